@@ -10,6 +10,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { StartGridOptions } from "./options.ts";
 import { isWindows, slashed, systemHas } from "../../box/system.ts";
+import { sourceFlags } from "../../core/engine_flags.ts";
 
 const linesMax = 30;
 
@@ -68,7 +69,7 @@ function ownCommand(): string[] {
   }
   const [, root] = /^(.*)\/admin\/test_grid\/[^/]+$/.exec(here) ?? [];
   if (root !== undefined && existsSync(join(root, "cli/main.ts"))) {
-    const flags = ["--allow-all", "--quiet", "--config", join(root, "deno.json")];
+    const flags = ["--allow-all", "--quiet", sourceFlags, "--config", join(root, "deno.json")];
     return [Deno.execPath(), "run", ...flags, join(root, "cli/main.ts")];
   }
   return [process.env.OVID_EXE ?? "ovid"];

@@ -1,8 +1,7 @@
 // How Deno runs the built program on Windows. tools/binary/launch.sh does the same on Unix, and
 // explains the flags.
 
-// Defined by the bundler.
-declare const OVID_ENGINE_FLAGS: string;
+import { engineFlags } from "../../core/engine_flags.ts";
 
 /** Deno's arguments for running the program in the folder `lib` with `args`. */
 export function runtimeArgs(lib: string, args: readonly string[]): string[] {
@@ -11,5 +10,5 @@ export function runtimeArgs(lib: string, args: readonly string[]): string[] {
     ? ["--no-npm"]
     : ["--node-modules-dir=manual", ...args[0] === "sim" ? [] : ["--unstable-detect-cjs"]];
   const map = `--import-map=${lib}/import_map.json`;
-  return ["run", OVID_ENGINE_FLAGS, ...flags, map, ...packages, `${lib}/main.js`, ...args];
+  return ["run", engineFlags, ...flags, map, ...packages, `${lib}/main.js`, ...args];
 }

@@ -2,6 +2,7 @@
 
 import { basename, dirname, fromFileUrl, join } from "@std/path";
 import { isWindows } from "../../box/system.ts";
+import { sourceFlags } from "../../core/engine_flags.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { runtimeArgs } from "./runtime_args.ts";
 
@@ -32,7 +33,7 @@ export function selfCommand(
   }
   if (isBuilt) return { command: builtExecutable(), args: [...args] };
   const main = fromFileUrl(new URL("../main.ts", import.meta.url));
-  const run = ["run", "--allow-all", "--quiet", "--no-prompt", ...runtimeFlags];
+  const run = ["run", "--allow-all", "--quiet", "--no-prompt", sourceFlags, ...runtimeFlags];
   return { command: Deno.execPath(), args: [...run, "--config", configFile(), main, ...args] };
 }
 

@@ -1,17 +1,8 @@
 // Starts a ceiling as a program of its own, without any of Ovid's code around it.
 
 import { fileURLToPath } from "node:url";
+import { engineFlags } from "../../core/engine_flags.ts";
 import type { Invocation, Self } from "./process.ts";
-
-/**
- * What the executable tells its engine. All functions are compiled at once, so that they are in the cache that the next
- * start reads; the young generation is large enough for a start to end before its first collection; the old one may grow
- * by three quarters between two collections, and not by more than its size; and a collection can be asked for without
- * Node's library. Marking advances on other threads and with each allocation, and not by tasks, which would keep the box
- * from its sockets until the collection ends. A ceiling is told the same.
- */
-export const engineFlags =
-  "--v8-flags=--no-lazy,--min-semi-space-size=8,--max-semi-space-size=8,--heap-growing-percent=75,--no-incremental-marking-task,--expose-gc";
 
 const bare = new URL("./bare.ts", import.meta.url);
 

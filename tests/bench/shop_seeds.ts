@@ -6,7 +6,7 @@
 
 import { join } from "@std/path";
 import { inColumns } from "../../core/text/wording.ts";
-import { engineFlags } from "../../master/bench/bare_command.ts";
+import { engineFlags } from "../../core/engine_flags.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { readArguments } from "../../tools/arguments.ts";
 import { hasCommit, unpackCommit } from "../e2e/older.ts";

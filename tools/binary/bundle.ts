@@ -6,7 +6,7 @@ import { basename, dirname, join, relative, resolve } from "@std/path";
 import type ts from "typescript";
 import { ifThere } from "../../box/if_there.ts";
 import { LICENSES } from "../../cli/shell/self.ts";
-import { engineFlags } from "../../master/bench/bare_command.ts";
+import { engineFlags } from "../../core/engine_flags.ts";
 import { config, ENTRY_POINTS, ROOT } from "../files.ts";
 import { openForDeclarations } from "../npm/declarations.ts";
 import { Lowering, PONYFILLS } from "../npm/lower.ts";
@@ -191,7 +191,6 @@ async function bundle(
     // it for the project's own files.
     define: {
       OVID_BUILT: "true",
-      OVID_ENGINE_FLAGS: JSON.stringify(engineFlags),
       "globalThis.process": "undefined",
     },
     plugins: [adaptSources(named), zodInTwo(packages), leaveBundler],

@@ -1,7 +1,7 @@
 // Builds an executable with `deno compile`, which downloads its runtime unless DENORT_BIN names one.
 
 import { join } from "@std/path";
-import { engineFlags } from "../../master/bench/bare_command.ts";
+import { engineFlags } from "../../core/engine_flags.ts";
 import { inScratch } from "../scratch.ts";
 import { type Files, IMPORT_MAP, MAIN } from "./bundle.ts";
 

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve, toFileUrl } from "@std/path";
 import { UsageError } from "../../cli/shell/command.ts";
-import { engineFlags } from "../../master/bench/bare_command.ts";
+import { engineFlags } from "../../core/engine_flags.ts";
 import { ROOT, runDeno } from "../files.ts";
 
 export interface Program {

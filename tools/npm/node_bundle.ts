@@ -4,7 +4,6 @@
 import * as esbuild from "esbuild";
 import { dirname, join, relative } from "@std/path";
 import type ts from "typescript";
-import { engineFlags } from "../../master/bench/bare_command.ts";
 import { IMPORTS, withPackages } from "../binary/bundle.ts";
 import { ROOT } from "../files.ts";
 import { Lowering, PONYFILLS } from "./lower.ts";
@@ -78,7 +77,6 @@ export async function bundleWindowsLauncher(): Promise<Uint8Array> {
     format: "esm",
     platform: "node",
     target: "node18",
-    define: { OVID_ENGINE_FLAGS: JSON.stringify(engineFlags) },
     write: false,
   }).finally(esbuild.stop);
   if (module === undefined) throw new Error("Cannot bundle the launcher for Windows");

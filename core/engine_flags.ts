@@ -1,0 +1,27 @@
+// What V8 is told in every process of Ovid. A program that embeds a box has its own flags.
+
+/**
+ * The flags of the garbage collector. The tasks in deno.json repeat them, and a test compares those.
+ */
+export const collectorFlags: readonly string[] = [
+  // The young generation is large enough for a start to end before its first collection.
+  "--min-semi-space-size=8",
+  "--max-semi-space-size=8",
+  // The old generation may grow by three quarters between two collections.
+  "--heap-growing-percent=75",
+  // A marking task would keep the box from its sockets until the collection ends.
+  "--no-incremental-marking-task",
+  // The code that makes a cached entity also makes short-lived copies. V8 would put those into the
+  // old generation too, which triples the major collections.
+  "--no-allocation-site-pretenuring",
+  // A parallel scavenge waits for helper threads that a busy machine does not run.
+  "--no-parallel-scavenge",
+  // A collection can be asked for without Node's library.
+  "--expose-gc",
+];
+
+/** Deno's argument for a program that runs from its sources. */
+export const sourceFlags: string = `--v8-flags=${collectorFlags}`;
+
+/** Deno's argument for the built program. It compiles all functions at once, for the next start's cache. */
+export const engineFlags: string = `--v8-flags=--no-lazy,${collectorFlags}`;
