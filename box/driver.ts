@@ -132,6 +132,8 @@ export class Driver {
   readonly #timers = new Set<ClockTimer>();
   /** The callbacks for a snapshot that has not begun yet. */
   readonly #snapshotWaiters: ((isDone: boolean) => void)[] = [];
+  /** How many callers wait for a snapshot, or for the box to become idle. */
+  #waitingCallers = 0;
   /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
   #reached: PromiseWithResolvers<boolean> | undefined;
   /** The states in the snapshot that is being written. */
@@ -174,6 +176,8 @@ export class Driver {
               () => this.#flush(stores, store, changes).catch(refusalIn),
               (why) => this.#closed || done(why ?? undefined),
             ),
+          isAwaited: () => this.#isAwaited,
+          hurry: () => stores.folder?.hurry(),
           abandoned: () => this.#reached?.resolve(false),
           after: (ms, act) => this.#after(ms, act),
           resume: () => host.queued > 0 && this.#stepInputs(),
@@ -335,17 +339,34 @@ export class Driver {
 
   /** Compacts the journal soon, however short it is. `done` is told whether that was possible. */
   compact(done?: (isDone: boolean) => void): void {
-    if (done !== undefined) this.#snapshotWaiters.push(done);
+    if (done !== undefined) {
+      const endWait = this.#beginWait();
+      this.#snapshotWaiters.push((isDone) => (endWait(), done(isDone)));
+    }
     this.#commit.compact();
+  }
+
+  /** Ends the pacing of flushes, until the returned function is called. */
+  #beginWait(): () => void {
+    this.#waitingCallers++;
+    this.#options.journal.stores?.folder?.hurry();
+    return () => void this.#waitingCallers--;
+  }
+
+  /** Whether flushes must go at full speed, for a caller or to free space on the disk. */
+  get #isAwaited(): boolean {
+    return this.#waitingCallers > 0 || (this.#options.room?.level ?? "enough") !== "enough";
   }
 
   /** Resolves when all inputs so far have been carried out, except for timers. */
   async idle(): Promise<void> {
+    const endWait = this.#beginWait();
     do await turn(); while (
       !this.#closed && !this.#isRefused &&
       (this.#scheduled || this.#isDue || this.#options.host.queued > 0 || this.#commit.isBusy ||
         this.#commit.isCompacting)
     );
+    endWait();
   }
 
   /** Whether a store takes no changes. Mail and snapshots may then wait for ever. */
@@ -398,6 +419,7 @@ export class Driver {
   /** Stops taking inputs, waits for the disk, and releases the held effects. */
   async close(): Promise<void> {
     this.#stop();
+    this.#beginWait();
     while (this.#commit.isBusy || this.#isDue) await turn();
     this.#commit.close();
   }
@@ -431,6 +453,7 @@ export class Driver {
   }
 
   #flush(stores: JournalStores, store: Store, changes: readonly Change[]): Promise<void> {
+    if (this.#isAwaited) stores.folder?.hurry();
     const write = () => stores.write(store, changes);
     const written = this.#options.room?.flush(changes, write) ?? write();
     return written.finally(this.#diskWatch.begin("a store"));

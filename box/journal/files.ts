@@ -63,8 +63,8 @@ export interface JournalFiles {
   open(path: string, how: "new" | "existing"): Promise<JournalFile>;
   /** Replaces `to`, atomically. */
   rename(from: string, to: string): Promise<void>;
-  /** Deletes a file. */
-  remove(path: string): Promise<void>;
+  /** Deletes a file. It may take its time while `mayRest` returns true. */
+  remove(path: string, mayRest?: () => boolean): Promise<void>;
   /** Makes earlier changes of names in this folder durable. */
   syncFolder(folder: string): Promise<void>;
 }
@@ -72,9 +72,14 @@ export interface JournalFiles {
 /** How much of a file is read at once. */
 const partBytes = 1024 * 1024;
 
-/** How much of a file is deleted at once, and the time until the next part. */
-const freedBytes = 32 * 1024 * 1024;
-const freePauseMs = 50;
+/** How much of a file is deleted at once, and the time until the next piece. */
+const freeing = {
+  paced: { bytes: 512 * 1024, pauseMs: 10 },
+  hurried: { bytes: 32 * 1024 * 1024, pauseMs: 50 },
+};
+
+/** A file that would need more pieces gets larger ones. */
+const piecesMax = 200;
 
 /** The system's own files. */
 export const realFiles: JournalFiles = {
@@ -124,17 +129,19 @@ export const realFiles: JournalFiles = {
   },
   rename: (from, to) => Deno.rename(from, to),
   // All at once, half a gigabyte of old data would delay the syncs of new records by up to 0.4 s on some disks.
-  async remove(path) {
+  async remove(path, mayRest) {
     // A snapshot may replace a file that has gone missing.
     if (!exists(path)) return;
     if (systemHas.advisoryLocks) {
       using file = await Deno.open(path, { write: true });
       const { size } = await file.stat();
       // A backup that still reads it has locked it, and needs all of it.
-      let left = await file.tryLock(true) ? size - freedBytes : 0;
-      for (; left > 0; left -= freedBytes) {
+      for (let left = await file.tryLock(true) ? size : 0;;) {
+        const { bytes, pauseMs } = freeing[mayRest?.() ? "paced" : "hurried"];
+        left -= Math.max(bytes, Math.ceil(size / piecesMax));
+        if (left <= 0) break;
         await file.truncate(left);
-        await pause(freePauseMs);
+        await pause(pauseMs);
       }
     }
     await Deno.remove(path).catch((error) => {

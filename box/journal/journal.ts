@@ -159,6 +159,8 @@ class FileJournal implements Journal {
   #compaction: Promise<unknown> = Promise.resolve();
   /** Settles when no other task reads or replaces files. */
   #exclusive: Promise<unknown> = Promise.resolve();
+  /** How many of those tasks run or wait. */
+  #exclusiveCount = 0;
   #watch = <T>(work: Promise<T>) => work;
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
@@ -292,8 +294,14 @@ class FileJournal implements Journal {
       const store = storeOfFile(name);
       const path = join(this.#folder, name);
       if (store === undefined || kept(store)) continue;
-      await attempt("remove", path, () => this.#files.remove(path));
+      await this.#removeGently(path);
     }
+  }
+
+  /** Deletes a file in small pieces, for as long as nothing waits for that. */
+  #removeGently(path: string): Promise<void> {
+    const mayRest = () => this.#exclusiveCount <= 1 && !this.#closing && !this.#stores.isHurried;
+    return attempt("remove", path, () => this.#files.remove(path, mayRest));
   }
 
   /** See {@linkcode OpenedJournal}. */
@@ -540,7 +548,7 @@ class FileJournal implements Journal {
     const stale = this.#chain.filter((part) => part.generation < generation);
     const paths = stale.map(({ path }) => path);
     if (this.#base !== undefined) paths.push(snapshotPath(this.#folder, this.#base));
-    for (const path of paths) await attempt("remove", path, () => this.#files.remove(path));
+    for (const path of paths) await this.#removeGently(path);
     this.#chain.splice(0, stale.length);
     this.#base = generation;
     this.#snapshotBytes = bytes;
@@ -548,10 +556,11 @@ class FileJournal implements Journal {
 
   /** Runs `work` when no other exclusive work is running; if it fails, the journal fails. */
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    this.#exclusiveCount++;
     const result = this.#exclusive.then(work).catch((error) => {
       throw this.#fail(error);
     });
-    this.#exclusive = result.catch(() => {});
+    this.#exclusive = result.catch(() => {}).then(() => this.#exclusiveCount--);
     return result;
   }
 

@@ -16,6 +16,7 @@ import {
   type StoreView,
   type Table,
   tables,
+  unavailableError,
 } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import {
@@ -34,7 +35,8 @@ import { draftSalvaged, installSalvaged, type SalvageOptions } from "./salvage.t
 import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
-import { partSize, Writer } from "./writer.ts";
+import { syncLog } from "./pacing.ts";
+import { Writer } from "./writer.ts";
 import { systemHas } from "../system.ts";
 
 /** The name of the file of a store. */
@@ -62,6 +64,18 @@ function pathOf(folder: string, name: string): string {
   throw storeError(String(name), `it is not the name of a store in "${folder}"`);
 }
 
+function requireSynced(path: string): void {
+  try {
+    syncLog(path);
+  } catch (error) {
+    throw unavailableError(
+      path,
+      `its write-ahead log cannot be synced: ${messageOf(error)}`,
+      error,
+    );
+  }
+}
+
 /** Reads a store of any folder, also while its box runs. */
 export function viewStore(folder: string, name: string): SqliteReader {
   return new SqliteReader(pathOf(folder, name), "view");
@@ -83,7 +97,7 @@ export class FileStore implements Store {
   /** Called for each read or write that finds new damage. */
   onDamage: ((error: unknown) => void) | undefined;
   /** Called with a transaction each time that a part of it goes to the writer's thread. */
-  onPart: ((changes: readonly Change[]) => void) | undefined;
+  onPart: ((changes: readonly Change[], count: number) => void) | undefined;
   /** Called after each transaction. */
   onWritten: ((changes: readonly Change[]) => void) | undefined;
   /** The latest transaction in the writer's thread. `onWritten` has had it before anything else that awaits this. */
@@ -189,7 +203,7 @@ export class FileStore implements Store {
     this.#filters.beginWrite();
     const onPart = (part: readonly Change[]) => {
       this.#filters.add(part);
-      this.onPart?.(changes);
+      this.onPart?.(changes, part.length);
     };
     try {
       const { why } = await (this.writing = writer.ask({ path: this.path, changes }, onPart));
@@ -255,6 +269,8 @@ export class FileStore implements Store {
 export class StoreFolder implements Stores {
   /** Called for each read or write that finds new damage. */
   onDamage: ((store: string, error: unknown) => void) | undefined;
+  /** Called if no store can be written any more. */
+  onFailure: ((error: Error) => void) | undefined;
   readonly changeLogs: ChangeLogs = new ChangeLogs();
   /** The stores that take no transaction, since their drafts would lack it. */
   readonly #salvaging = new Set<string>();
@@ -268,7 +284,7 @@ export class StoreFolder implements Stores {
   readonly #paused = new Map<string, Promise<unknown>>();
   /** The latest {@linkcode buildChecksumTables}. */
   #building: Promise<unknown> | undefined;
-  #writer: Writer | undefined;
+  readonly #writer = new Writer((error) => this.onFailure?.(error));
   #isClosed = false;
 
   constructor(folder: string) {
@@ -282,6 +298,8 @@ export class StoreFolder implements Stores {
   open(name: string): FileStore {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
+    // Whoever opens a store trusts its position, so that must be durable: see pacing.ts.
+    requireSynced(pathOf(this.#folder, name));
     const store = this.#add(name);
     store.written();
     // The box has ended before the store had shrunk. An empty transaction resumes that, and the next flush reports any error.
@@ -292,7 +310,7 @@ export class StoreFolder implements Stores {
   #add(name: string): FileStore {
     const store = new FileStore(this.#folder, name);
     store.onDamage = (error) => this.onDamage?.(name, error);
-    store.onPart = (changes) => this.changeLogs.prepare(name, changes, partSize);
+    store.onPart = (changes, count) => this.changeLogs.prepare(name, changes, count);
     store.onWritten = (changes) => this.changeLogs.add(name, changes);
     return this.#open.getOrInsert(name, store);
   }
@@ -323,7 +341,16 @@ export class StoreFolder implements Stores {
       throw new Error(`Cannot write to "${name}": it is closed`);
     }
     if (this.#salvaging.has(name)) throw storeError(store.path, "it is being salvaged");
-    await store.commitBy(this.#writer ??= new Writer(), changes);
+    await store.commitBy(this.#writer, changes);
+  }
+
+  /** Lets the writer work at full speed for a while, since something waits for it. */
+  hurry(): void {
+    this.#writer.hurry();
+  }
+
+  get isHurried(): boolean {
+    return this.#writer.isHurried;
   }
 
   /**
@@ -334,7 +361,7 @@ export class StoreFolder implements Stores {
     if (this.#isClosed || !lacksChecksumTables(this.#folder, name)) return;
     onBegin();
     const path = pathOf(this.#folder, name);
-    const writer = this.#writer ??= new Writer();
+    const writer = this.#writer;
     this.#building = Promise.allSettled([writer.ask({ path, changes: [] }), writer.ask({ path })]);
     await this.#building;
   }
@@ -371,7 +398,7 @@ export class StoreFolder implements Stores {
     const store = this.#open.get(name);
     if (!store?.hasFile || store.awaitsSalvage || this.#isClosed) return null;
     store.requireFile();
-    const answer = await (this.#writer ??= new Writer()).ask({ path: store.path, scrub });
+    const answer = await this.#writer.ask({ path: store.path, scrub });
     if (answer.why === undefined) return answer.result;
     const error = readError(store.path, answer.why);
     // Trouble of the machine says nothing about the file, and the next pass tries again.
@@ -441,7 +468,7 @@ export class StoreFolder implements Stores {
 
   #withoutWriter<T>({ name, path }: FileStore, act: () => Promise<T>): Promise<T> {
     // The thread answers in order, so the observer has had all earlier transactions when `act` begins.
-    const done = Promise.resolve(this.#writer?.ask({ path })).then(act)
+    const done = this.#writer.ask({ path }).then(act)
       .finally(() => this.#paused.delete(name));
     this.#paused.set(name, done.catch(() => {}));
     return done;
@@ -462,7 +489,7 @@ export class StoreFolder implements Stores {
     this.#isClosed = true;
     for (const store of [...this.#open.values()]) await this.#close(store);
     await this.#building;
-    this.#writer?.end();
+    this.#writer.end();
   }
 
   async #close(store: FileStore): Promise<void> {
@@ -470,7 +497,7 @@ export class StoreFolder implements Stores {
     running?.stop.abort(new Error("the store is no longer in use"));
     await running?.ended;
     // A failure loses nothing: the write-ahead log stays, and the next connection reads it.
-    await this.#writer?.ask({ path: store.path }).catch(() => {});
+    await this.#writer.ask({ path: store.path }).catch(() => {});
     store.close();
     this.#open.delete(store.name);
     this.changeLogs.drop(store.name);

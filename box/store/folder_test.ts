@@ -7,7 +7,7 @@ import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
 import { lineOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
-import { partSize } from "./writer.ts";
+import { partSizes } from "./writer.ts";
 
 const agent = agentId("orders");
 
@@ -31,7 +31,10 @@ testStores("StoreFolder", open);
 Deno.test("StoreFolder: a transaction of several messages stays whole, and keeps its turn", async () => {
   await using place = open();
   const [kept, refused] = [place.stores.create(agent), place.stores.create(agent)];
-  const rows = Array.from({ length: 2 * partSize + 1 }, (_, at) => ["entity", `k${at}`, "old"]);
+  const rows = Array.from(
+    { length: 2 * partSizes.hurried + 1 },
+    (_, at) => ["entity", `k${at}`, "old"],
+  );
   await Promise.all([
     assertRejects(() => place.stores.write(refused, [...rows, ["entity", "b", {}]]), OvidError),
     place.stores.write(refused, []),
@@ -174,11 +177,14 @@ Deno.test("StoreFolder: a view keeps its moment, also if the file was closed whe
 Deno.test("StoreFolder: one turn works on one part of a transaction", async () => {
   await using place = open();
   const store = place.stores.open(place.stores.create(agent).name);
-  const rows = Array.from({ length: 2 * partSize + 1 }, (_, at) => ["entity", `k${at}`, ""]);
+  const rows = Array.from(
+    { length: 2 * partSizes.hurried + 1 },
+    (_, at) => ["entity", `k${at}`, ""],
+  );
   let parts = 0;
   store.onPart = () => parts++;
   const written = place.stores.write(store, rows);
   assertEquals(parts, 1);
   await written;
-  assertEquals(parts, 3);
+  assertEquals(parts, Math.ceil(rows.length / partSizes.paced));
 });

@@ -51,7 +51,7 @@ export function scrubSlice(
   path: string,
   { tables, from }: ScrubCursor,
 ): ScrubCursor | null {
-  const left = { rows: 2000, length: 4_000_000 };
+  const left = { rows: 128, length: 500_000 };
   // SQLite checks a file only as a whole. In a larger one, a write finds damage to the list of free pages.
   const wholePagesMax = 2048;
   const database = new parts.DatabaseSync(path, { readOnly: true });

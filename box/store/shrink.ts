@@ -41,10 +41,11 @@ export function shrinkStore(database: Database, isIdle: boolean): "now" | "later
 export function shrinkingBy(
   shrink: typeof shrinkStore,
   open: ReadonlyMap<string, Database>,
-): (path: string, rows: number) => void {
+): (path: string, rows: number, wasPaced: boolean) => void {
   const laterMs = 1000;
   // A large flush is seconds away from the next one. A log that has to grow again then delays the journal's syncs.
-  const busyMsPerRow = 0.1;
+  const busyMsPerRow = { hurried: 0.1, paced: 1 };
+  const busyMsMax = 30_000;
   const idleAt = new Map<string, number>();
   const step = (path: string): void => {
     const database = open.get(path);
@@ -53,9 +54,10 @@ export function shrinkingBy(
     if (next === "done") idleAt.delete(path);
     else setTimeout(() => step(path), next === "now" ? 5 : laterMs);
   };
-  return (path, rows) => {
+  return (path, rows, wasPaced) => {
     if (!idleAt.has(path)) setTimeout(() => step(path), laterMs);
-    const busyUntil = performance.now() + 1.5 * laterMs + rows * busyMsPerRow;
+    const busyMs = Math.min(busyMsMax, rows * busyMsPerRow[wasPaced ? "paced" : "hurried"]);
+    const busyUntil = performance.now() + 1.5 * laterMs + busyMs;
     idleAt.set(path, Math.max(busyUntil, idleAt.get(path) ?? 0));
   };
 }

@@ -95,8 +95,13 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
   }
 }
 
-/** Writes one transaction. Like {@linkcode loadModules}, it stands alone. */
-export function commitTo(modules: Modules, database: Database, changes: readonly Change[]): void {
+/** Writes one transaction, and calls `rest` between its pieces. Like {@linkcode loadModules}, it stands alone. */
+export function commitTo(
+  modules: Modules,
+  database: Database,
+  changes: readonly Change[],
+  rest = () => {},
+): void {
   /** Runs a statement for some rows, of which each has `width` parameters. One call for many rows is faster. */
   const runFor = (parameters: unknown[], width: number, sqlOf: (rows: string) => string) => {
     const row = `(${Array(width).fill("?")})`;
@@ -106,6 +111,7 @@ export function commitTo(modules: Modules, database: Database, changes: readonly
       for (const size = count * width; at + size <= parameters.length; at += size) {
         statement ??= database.prepare(sqlOf(Array(count).fill(row).join()));
         statement.run(...parameters.slice(at, at + size));
+        rest();
       }
     }
   };
@@ -127,7 +133,7 @@ export function commitTo(modules: Modules, database: Database, changes: readonly
         }
         const checksum = modules.checksumOf(key, value);
         rows.push(key, checksum, value);
-        checksums.push(key, checksum);
+        if (checksums.push(key, checksum) % 128 === 0) rest();
       }
       // With "or fail", SQLite keeps no journal for each statement. An error rolls the whole transaction back.
       const upsert = (name: string, rows: string) =>
@@ -151,16 +157,18 @@ export function commitTo(modules: Modules, database: Database, changes: readonly
 
 /**
  * Moves the write-ahead log of SQLite into the main file, so that the next transaction can begin it again. While a backup
- * reads, that has to wait. Like {@linkcode loadModules}, it stands alone.
+ * reads, that has to wait. Returns the error, if any. Like {@linkcode loadModules}, it stands alone.
  */
-export function restartLog(database: Database): void {
+export function restartLog(database: Database): unknown {
   try {
     // The box's own reads end within a step.
     database.exec("pragma busy_timeout = 100; pragma wal_checkpoint(restart)");
-  } catch {
+  } catch (error) {
     // The log keeps all of it, and the next transaction says what is wrong with the disk.
+    return error;
+  } finally {
+    database.exec("pragma busy_timeout = 60000");
   }
-  database.exec("pragma busy_timeout = 60000");
 }
 
 function openToView({ DatabaseSync }: Modules, path: string, mayChange: boolean): Database {

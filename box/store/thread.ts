@@ -1,7 +1,7 @@
 // A thread that works on stores. Its code is passed as text, since the bundle that a user makes of a program would lack
 // a worker's module.
 
-/** What a thread does with its requests. */
+/** What a thread does with its requests. After an error with the cause `fatal`, it takes no more. */
 export interface Service<Request, Result> {
   /** Returns undefined for a message that gets no answer. An error with the cause `damage` blames the store's file. */
   answer(request: Request, report: (progress: number) => void): Result | undefined;
@@ -17,23 +17,34 @@ export type Answer<Result> =
 /** Runs in the thread, as text. */
 function listen(service: Service<unknown, unknown>): void {
   const post = (message: unknown) => Reflect.get(globalThis, "postMessage")(message);
-  addEventListener("message", (event) => {
-    const { data: request } = event as MessageEvent;
+  let hasFailed = false;
+  const take = (request: unknown): void => {
     let answer: Answer<unknown>;
     try {
       answer = { result: service.answer(request, post) };
       if (answer.result === undefined) return;
     } catch (error) {
       const { message, cause } = error instanceof Error ? error : new Error(String(error));
+      if (cause === "fatal") throw error;
       answer = { why: message, isDamage: cause === "damage" };
     }
     post(answer);
     service.afterAnswer?.(request, answer);
+  };
+  addEventListener("message", (event) => {
+    try {
+      if (!hasFailed) take((event as MessageEvent).data);
+    } catch (error) {
+      // An uncaught error would end the thread, and close its connections before those of the box.
+      hasFailed = true;
+      post(error instanceof Error ? error.message : String(error));
+    }
   });
 }
 
 export class Thread<Parts extends object, Request, Result> {
   onProgress: ((progress: number) => void) | undefined;
+  onFailure: ((error: Error) => void) | undefined;
   readonly #worker: Worker;
   /** For the requests without an answer, oldest first. */
   readonly #waiting: PromiseWithResolvers<Answer<Result>>[] = [];
@@ -51,13 +62,19 @@ export class Thread<Parts extends object, Request, Result> {
     this.#worker = new Worker(`data:text/javascript,${source}`, { type: "module" });
     this.#worker.onmessage = ({ data }) => {
       if (typeof data === "number") return this.onProgress?.(data);
+      if (typeof data === "string") return this.#fail(data);
       this.#waiting.shift()?.resolve(data);
     };
     this.#worker.onerror = (event) => {
       event.preventDefault();
-      this.#failure = new Error(`Cannot write to a store: ${event.message}`);
-      for (const each of this.#waiting.splice(0)) each.reject(this.#failure);
+      this.#fail(event.message);
     };
+  }
+
+  #fail(why: string): void {
+    this.#failure = new Error(`Cannot write to a store: ${why}`);
+    for (const each of this.#waiting.splice(0)) each.reject(this.#failure);
+    this.onFailure?.(this.#failure);
   }
 
   post(request: Request): void {

@@ -74,6 +74,7 @@ export class StoreUpkeep {
     this.#folder = folder;
     this.#options = options;
     folder.onDamage = (store, error) => this.#takeDamage(store, error);
+    folder.onFailure = options.failed;
   }
 
   /** For the status of the box. */

@@ -3,6 +3,7 @@
 import { assert } from "../../core/error.ts";
 import { type Change, tables } from "../../core/store.ts";
 import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+import { type Pace, type Pacer, pacerOf, restIn, syncLog, writeAhead } from "./pacing.ts";
 import { shrinkingBy, shrinkStore } from "./shrink.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "./scrub.ts";
@@ -14,6 +15,7 @@ interface Request {
   /** Asks for the result of {@linkcode scrubSlice}. */
   readonly scrub?: ScrubCursor;
   readonly changes?: readonly Change[];
+  readonly pace?: Pace | undefined;
 }
 
 /** The first changes of the next request. They get no answer. One flat array is copied three times as fast as one for each. */
@@ -23,13 +25,24 @@ interface FirstChanges {
 
 type OnPart = (part: readonly Change[]) => void;
 
-/** How many changes one message has. Copying them to the thread holds up the box for about a millisecond. */
-export const partSize = 1024;
+/** How many changes one message has. Copying 1,024 to the thread holds up the box for about a millisecond. */
+export const partSizes = { hurried: 1024, paced: 128 };
+
+/**
+ * How long a transaction may rest for each row, or for each `rowLength` characters. One that would
+ * rest for less than `msMin` is not paced. All that wait rest for at most `msMax` together, which
+ * stays well below the time of a stalled disk.
+ */
+const pacing = { msPerRow: 0.3, rowLength: 2048, msMin: 20, msMax: 4000 };
 
 const threadParts = {
   loadModules,
   openToWrite,
   commitTo,
+  pacerOf,
+  restIn,
+  syncLog,
+  writeAhead,
   restartLog,
   shrinkStore,
   shrinkingBy,
@@ -45,6 +58,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
   const open = new Map<string, Database>();
   const shrinkLater = parts.shrinkingBy(parts.shrinkStore, open);
   const received: Change[] = [];
+  let pacer: Pacer | undefined;
   return {
     answer(request) {
       if ("part" in request) {
@@ -54,7 +68,8 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
         }
         return;
       }
-      const { path, scrub, changes } = request;
+      const { path, scrub, changes, pace } = request;
+      pacer = undefined;
       if (scrub !== undefined) return parts.scrubSlice({ ...modules, ...parts }, path, scrub);
       let database = open.get(path);
       if (changes === undefined) {
@@ -62,7 +77,10 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
         database?.close();
       } else {
         open.set(path, database ??= parts.openToWrite(modules, path, parts.tables));
-        parts.commitTo(modules, database, received.concat(changes));
+        const transact = parts.commitTo.bind(null, modules, database, received.concat(changes));
+        pacer = pace && parts.pacerOf({ ...modules, ...parts }, database, path, pace);
+        if (pacer === undefined) transact();
+        else pacer.commit(transact);
       }
       return null;
     },
@@ -70,10 +88,11 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       const earlier = received.splice(0);
       const database = open.get(path);
       if (database === undefined || changes === undefined) return;
-      parts.restartLog(database);
+      if (pacer === undefined) parts.restartLog(database);
+      else pacer.checkpoint();
       // A transaction that did not fit has left its pages in the log.
       if (why?.endsWith("disk is full")) parts.shrinkStore(database, true);
-      shrinkLater(path, earlier.length + changes.length);
+      shrinkLater(path, earlier.length + changes.length, pacer !== undefined);
       // Each has a cache of its own.
       if (open.size > 2) database.exec("pragma shrink_memory");
     },
@@ -81,23 +100,74 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
 }
 
 export class Writer {
-  readonly #thread = new Thread(serve, threadParts);
+  readonly #onFailure: (error: Error) => void;
+  /** Made for the first request, since most boxes have no store. */
+  #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
   /** Each step of these posts one message. While there are any, `#timer` is set. */
   readonly #outbox: Generator<void, void>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
+  /** The number of the latest transaction. The thread rests in none up to the number in `#hurried`. */
+  #transactions = 0;
+  readonly #hurried = new Int32Array(new SharedArrayBuffer(4));
+  #hurriedAt = -Infinity;
+  /** How long the transactions that have no answer yet may rest. */
+  #restMs = 0;
+
+  /** @param onFailure Called if the thread can write no more. */
+  constructor(onFailure: (error: Error) => void) {
+    this.#onFailure = onFailure;
+  }
+
+  get #thread() {
+    this.#started ??= new Thread(serve, threadParts);
+    this.#started.onFailure = this.#onFailure;
+    return this.#started;
+  }
+
+  /** Whether something has lately waited for the writer. */
+  get isHurried(): boolean {
+    return performance.now() < this.#hurriedAt + pacing.msMax;
+  }
+
+  /** Ends the rests of all transactions so far, and of those that follow soon. */
+  hurry(): void {
+    this.#hurriedAt = performance.now();
+    if (Atomics.exchange(this.#hurried, 0, this.#transactions) < this.#transactions) {
+      Atomics.notify(this.#hurried, 0);
+    }
+  }
+
+  #paceOf(changes: readonly Change[]): Pace | undefined {
+    const number = ++this.#transactions;
+    if (this.isHurried) return undefined;
+    const length = changes.reduce((sum, [, , value]) => sum + (value?.length ?? 0), 0);
+    const rows = changes.length + length / pacing.rowLength;
+    const restMs = Math.min(pacing.msPerRow * rows, pacing.msMax);
+    if (restMs < pacing.msMin) return undefined;
+    if (this.#restMs + restMs > pacing.msMax) return void this.hurry();
+    return { restMs, number, hurried: this.#hurried };
+  }
 
   /** @param onPart Gets each part of the changes before the thread does, in a turn of its own. */
   ask(request: Request, onPart?: OnPart): Promise<Answer<ScrubCursor | null>> {
-    this.#outbox.push(this.#postInParts(request, onPart));
+    const { changes, scrub } = request;
+    if (!this.#started && !changes && !scrub) return Promise.resolve({ result: null });
+    // Closing a store and an empty transaction are never background work.
+    if (scrub === undefined && !changes?.length) this.hurry();
+    const pace = changes && this.#paceOf(changes);
+    this.#outbox.push(this.#postInParts({ ...request, pace }, onPart));
     if (this.#timer === undefined) this.#postNext();
-    return this.#thread.nextAnswer();
+    const restMs = Math.floor(pace?.restMs ?? 0);
+    this.#restMs += restMs;
+    return this.#thread.nextAnswer().finally(() => this.#restMs -= restMs);
   }
 
   *#postInParts(request: Request, onPart?: OnPart): Generator<void, void> {
-    const { changes } = request;
+    const { changes, pace } = request;
     if (changes === undefined) return this.#thread.post(request);
     for (let at = 0;;) {
-      const part = changes.slice(at, at += partSize);
+      const isPaced = pace !== undefined && Atomics.load(this.#hurried, 0) < pace.number;
+      const part = changes.slice(at, at += partSizes[isPaced ? "paced" : "hurried"]);
       onPart?.(part);
       if (at >= changes.length) return this.#thread.post({ ...request, changes: part });
       yield this.#thread.post({ part: part.flat() });
@@ -114,6 +184,6 @@ export class Writer {
   /** Ends the thread. Close its stores first. */
   end(): void {
     clearTimeout(this.#timer);
-    this.#thread.end();
+    this.#started?.end();
   }
 }

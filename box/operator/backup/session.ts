@@ -75,7 +75,10 @@ export class Session implements Handlers {
     const store = this.#store(name);
     const [{ lines, next, damage }, moment] = withMoment(store, () => this.#slice(store, cursor));
     // The scan may have seen a transaction that the log is still to get. No cut may come before that one.
-    if (next === undefined) await store.writing;
+    if (next === undefined) {
+      this.#source.stores.hurry();
+      await store.writing;
+    }
     this.#scanned = new TextEncoder().encode(lines);
     return { ...partOf(this.#scanned, 0), next, damage, moment };
   }

@@ -33,6 +33,10 @@ export interface FlushDuties {
   dueLoad?(): number;
   /** A multiplier on how many rows may change before a flush is due; default 1. */
   rowsFactor?(): number;
+  /** Whether something outside the box waits for the flushes of a snapshot; default true. */
+  isAwaited?(): boolean;
+  /** Asks for the transactions that are being written, and the next ones, to go at full speed. */
+  hurry?(): void;
   /** Called when a flush is given up, so that a snapshot that waits for it fails. */
   abandoned?(): void;
   /** Called after a flush. Steps the host if backpressure from a store has held messages back. */
@@ -84,6 +88,9 @@ const sliceGrowth = 4;
  * `restMs` between them.
  */
 const pacing = { lengthMin: 40_000, loadMax: 0.1, share: 1 / 4, restMs: 1 };
+
+/** From this load on, the next flush is near, and the running one is written at full speed. */
+const hurryLoad = 1 / 3;
 
 /** Each time this many characters go into a flush, the next idle flush waits another `idleMs`. */
 const idleLength = 1_000_000;
@@ -177,6 +184,8 @@ export class Flushes {
       if (data.begun < flushes && !this.#flushes.has(data)) this.#begin(data, agent);
     }
     for (const [data, flush] of this.#flushes) {
+      // An agent that has ended cannot start again until its flush is over.
+      if (data.load >= hurryLoad || !this.#duties.stored().has(data)) this.#duties.hurry?.();
       if (flush.wake !== undefined && !this.#isPaced(data, flush)) {
         this.#duties.after(0, flush.wake);
       }
@@ -228,7 +237,9 @@ export class Flushes {
   }
 
   #begin(data: KeyedData, agent: AgentId): void {
-    const flush: Flush = { agent, writes: this.#path.written(), transaction: undefined, length: 0 };
+    // An audit has encoded most rows of a replica already.
+    const { length } = data.rows;
+    const flush: Flush = { agent, writes: this.#path.written(), transaction: undefined, length };
     this.#flushes.set(data, flush);
     const encoding = data.beginFlush(this.#duties.rowsFactor?.());
     const encodeSlice = (): void => {
@@ -254,7 +265,8 @@ export class Flushes {
   }
 
   #isPaced(data: KeyedData, { length }: Flush): boolean {
-    return length >= pacing.lengthMin && data.load < pacing.loadMax && this.#waiters.length === 0;
+    const isAwaited = this.#waiters.length > 0 && (this.#duties.isAwaited?.() ?? true);
+    return length >= pacing.lengthMin && data.load < pacing.loadMax && !isAwaited;
   }
 
   #rest(flush: Flush, nextSlice: () => void): void {
@@ -271,7 +283,7 @@ export class Flushes {
     const { transaction, writes } = flush;
     if (transaction === undefined || !rules.mayFlush(writes, this.#path.synced())) return;
     flush.transaction = undefined;
-    // `flush.length` lacks the rows that were encoded before the flush, as by a replica's audit.
+    // `flush.length` counts a row once for each time that it was encoded.
     this.#lengths.set(data, transaction.reduce((sum, [, , row]) => sum + (row?.length ?? 0), 0));
     this.#write(data, flush, rules.transactionsOf(transaction));
   }

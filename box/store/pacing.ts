@@ -1,0 +1,194 @@
+// Spreads a large transaction over time. Otherwise SQLite hands the disk megabytes in one sync, for
+// its write-ahead log and again for the checkpoint, and the journal's syncs wait behind them. So the
+// writer rests between statements, commits without a sync, and asks the kernel to write the pages
+// in small pieces. A second transaction of one page then makes SQLite sync, with little left to do.
+//
+// Safety: no journal is deleted before the rows that replace it are synced.
+//
+// 1. A journal is deleted only after a snapshot, which waits until each store's flush has ended.
+// 2. A flush ends only when the writer has answered, which is after the second transaction. The log
+//    is one file, so that sync also covers the first.
+// 3. A box that is killed between the two leaves a transaction in the kernel's cache. The next start
+//    reads it, has nothing to flush, and could delete the journal. So opening a store syncs its log
+//    (`syncLog`).
+// 4. A power cut between the two loses the whole transaction or none of it, by the checksums of
+//    SQLite's log. The journal still has its records.
+// 5. The request to the kernel is only a hint. It waits for nothing, and so leaves any error of a
+//    write for SQLite's sync to report (sync_file_range(2)).
+// 6. Linux reports such an error once, and then takes the pages for written (Rebello et al., "Can
+//    Applications Recover from fsync Failures?", 2020). SQLite would not write them again either. So
+//    the error ends the box. A read-only connection keeps the log, and the next start copies all of it.
+//
+// These functions run in the writer's thread, as text, and so use nothing outside of themselves.
+
+import type { Database, Modules, restartLog } from "./sqlite.ts";
+
+export interface Pace {
+  /** About how long the transaction and its checkpoint may rest in all. */
+  readonly restMs: number;
+  /** They rest no more once the shared cell `hurried` has reached their `number`. */
+  readonly number: number;
+  readonly hurried: Int32Array;
+}
+
+/** Rests for `ms`, unless the box waits for this transaction. Returns whether it has rested. */
+export function restIn({ number, hurried }: Pace, ms: number): boolean {
+  const seen = Atomics.load(hurried, 0);
+  return seen < number && Atomics.wait(hurried, 0, seen, ms) === "timed-out";
+}
+
+/** Syncs a store's write-ahead log, and returns whether it has one. SQLite keeps no lock on that file. */
+export function syncLog(path: string): boolean {
+  let log;
+  try {
+    log = Deno.openSync(`${path}-wal`, { read: true, write: Deno.build.os === "windows" });
+  } catch (error) {
+    // SQLite cannot use a log that this process may not open, and says so itself.
+    const { NotFound, PermissionDenied } = Deno.errors;
+    if (error instanceof NotFound || error instanceof PermissionDenied) return false;
+    throw error;
+  }
+  try {
+    log.syncSync();
+    return true;
+  } finally {
+    log.close();
+  }
+}
+
+/**
+ * Asks the kernel to write a file's changed pages, a piece at a time, with a `rest` after each. It
+ * does nothing on other systems than Linux, or without the permissions to read all files and to use FFI.
+ */
+export function writeAhead(path: string, restMs: number, rest: (ms: number) => boolean): void {
+  const [pieceBytesMin, startWriting] = [128 * 1024, 2];
+  // A prompt for a permission would hold up the flush.
+  const names = ["read", "ffi"] as const;
+  if (names.some((name) => Deno.permissions.querySync({ name }).state !== "granted")) return;
+  let libc;
+  try {
+    const { ino, dev, size } = Deno.statSync(path);
+    // The descriptor is SQLite's, since closing another one would drop SQLite's locks on the file.
+    const own = [...Deno.readDirSync("/proc/self/fd")].find(({ name }) => {
+      try {
+        const file = Deno.statSync(`/proc/self/fd/${name}`);
+        return file.ino === ino && file.dev === dev;
+      } catch {
+        return false;
+      }
+    });
+    if (own === undefined) return;
+    libc = Deno.dlopen("libc.so.6", {
+      sync_file_range: { parameters: ["i32", "i64", "i64", "u32"], result: "i32" },
+    });
+    // A large file has larger pieces, of which only a few pages have changed.
+    const count = Math.ceil(Math.min(size / pieceBytesMin, restMs / 2));
+    const piece = BigInt(Math.ceil(size / count));
+    for (let at = 0n; at < count; at++) {
+      libc.symbols.sync_file_range(Number(own.name), at * piece, piece, startWriting);
+      if (!rest(Math.min(4, restMs / count))) return;
+    }
+  } catch {
+    // SQLite's sync writes what is left.
+  } finally {
+    libc?.close();
+  }
+}
+
+interface PacerParts extends Modules {
+  readonly restartLog: typeof restartLog;
+  readonly restIn: typeof restIn;
+  readonly syncLog: typeof syncLog;
+  readonly writeAhead: typeof writeAhead;
+}
+
+/** An error of either method that has the cause `fatal` must end the box. The connection is closed then. */
+export interface Pacer {
+  /** Runs a transaction, which calls `rest` often, and makes it durable. */
+  commit(transact: (rest: () => void) => void): void;
+  /** Copies the transaction into the main file, like {@linkcode restartLog}. */
+  checkpoint(): void;
+}
+
+/** Paces one transaction and its checkpoint. Half of the rests are between statements. */
+export function pacerOf(parts: PacerParts, database: Database, path: string, pace: Pace): Pacer {
+  const [workMs, pauseMs] = [0.5, 2];
+  const rest = (ms: number) => parts.restIn(pace, ms);
+  /** A reader that has seen the paced transaction, and not the one that syncs it. */
+  let reader: Database | undefined;
+
+  function beginReading(): void {
+    try {
+      reader = new parts.DatabaseSync(path, { readOnly: true });
+      reader.exec("pragma busy_timeout = 1000; begin; select 1 from sqlite_schema");
+    } catch {
+      // Without the reader, the checkpoint syncs all at once.
+    }
+  }
+
+  /** The last connection to close would delete the log, unless it is read-only. So the reader stays open. */
+  function fail(error: unknown): never {
+    if (reader === undefined) beginReading();
+    Reflect.set(globalThis, `reader of ${path}`, reader);
+    database.close();
+    throw new Error(`a sync of "${path}" has failed (${error}). Check the disk`, {
+      cause: "fatal",
+    });
+  }
+
+  function sync(): void {
+    try {
+      // This changes nothing, but writes a page.
+      database.exec("pragma user_version = 0");
+    } catch (error) {
+      // Readers see the first transaction already, so it must not fail for want of that page.
+      if (!String(error).endsWith("disk is full") || !parts.syncLog(path)) throw error;
+    }
+  }
+
+  /** Copies all but the last page. SQLite syncs the main file only when a checkpoint reaches the end of the log. */
+  function copyWithoutSync(): boolean {
+    if (reader === undefined) return false;
+    try {
+      // The box's own reads, which would hold the checkpoint back, end within a step.
+      rest(Math.min(50, pace.restMs / 10));
+      database.exec("pragma wal_checkpoint(passive)");
+      return true;
+    } catch {
+      // The log keeps all of it.
+      return false;
+    } finally {
+      reader.close();
+      reader = undefined;
+    }
+  }
+
+  return {
+    commit(transact) {
+      let [leftMs, restedAt] = [pace.restMs / 2, performance.now()];
+      database.exec("pragma synchronous = normal");
+      try {
+        transact(() => {
+          if (leftMs <= 0 || performance.now() < restedAt + workMs) return;
+          leftMs = rest(pauseMs) ? leftMs - pauseMs : 0;
+          restedAt = performance.now();
+        });
+      } finally {
+        database.exec("pragma synchronous = full");
+      }
+      parts.writeAhead(`${path}-wal`, pace.restMs / 4, rest);
+      beginReading();
+      try {
+        sync();
+      } catch (error) {
+        fail(error);
+      }
+    },
+    checkpoint() {
+      const isCopied = copyWithoutSync();
+      if (isCopied) parts.writeAhead(path, pace.restMs / 4, rest);
+      const error = parts.restartLog(database);
+      if (isCopied && String(error).endsWith("I/O error")) fail(error);
+    },
+  };
+}
