@@ -80,6 +80,8 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
     "too many durable questions of that agent are open here, so its new ones wait. Answer or cancel some, or add shards",
   [overloadedEvent]:
     "it gets more calls than it can answer, so they wait or are refused. See docs/reference/overload.md",
+  "messages.dropped":
+    "too many plain messages wait behind a slow one after a failover. Send requests, which their callers repeat",
   "answer.too_large": "its caller gets an error",
   [largeValueEvent]: "it is accepted here. Split it, or store it elsewhere and pass a reference",
   "state.likely_rename":
@@ -114,6 +116,7 @@ const frequent: ReadonlySet<string> = new Set([
   "queue.no_value",
   "activity.unfit",
   "activity.unusable",
+  "messages.dropped",
   "answer.too_large",
   largeValueEvent,
   "request.held_back",

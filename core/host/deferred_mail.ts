@@ -20,6 +20,7 @@ export class DeferredMail {
   #count = 0;
   #length = 0;
   #retryMs: number | undefined;
+  #dropped = 0;
 
   /**
    * Whether a message may run now. If not, it is kept, or it is a copy.
@@ -62,6 +63,13 @@ export class DeferredMail {
     return ms;
   }
 
+  /** How many messages have found no room since the last call. */
+  takeDropped(): number {
+    const count = this.#dropped;
+    this.#dropped = 0;
+    return count;
+  }
+
   /** The first message of each sender. It stays here until it is admitted. */
   due(): Envelope[] {
     if (this.#count > 0) this.#retryMs = deferredMs;
@@ -77,7 +85,10 @@ export class DeferredMail {
   }
 
   #reserve(envelope: Envelope): boolean {
-    if (this.#count >= deferredMax.messages || this.#length >= deferredMax.length) return false;
+    if (this.#count >= deferredMax.messages || this.#length >= deferredMax.length) {
+      this.#dropped++;
+      return false;
+    }
     this.#seen.add(envelope);
     this.#account(envelope, 1);
     return true;

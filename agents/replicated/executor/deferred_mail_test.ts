@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { Interruption, setTimeLimits } from "../../../core/contract/time_limit.ts";
+import { deferredMax } from "../../../core/host/deferred_mail.ts";
 import { act, add, answer, executor, mail, till, told } from "../../../tests/rigs/executor.ts";
 
 /** An acting executor whose limit defers `add` of 9 while `limit.defers`. `ran` has the amounts that were added. */
@@ -71,4 +72,14 @@ Deno.test("a plain message that was interrupted for now returns to its proxy onc
   using site = actingUnder(true);
   mail(site.agent, add(9));
   assertEquals(returned(site.agent), ["9"]);
+});
+
+Deno.test("a plain message that finds no room behind a deferred one is noted", () => {
+  using site = actingUnder(false);
+  const { agent } = site;
+  const dropped = () => agent.notes.filter(({ event }) => event === "messages.dropped");
+  for (let count = 0; count < deferredMax.messages; count++) mail(agent, add(9));
+  assertEquals(dropped(), []);
+  mail(agent, add(1));
+  assertEquals(dropped().map(({ detail }) => detail), [{ count: 1 }]);
 });

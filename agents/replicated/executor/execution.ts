@@ -21,7 +21,6 @@ import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts"
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { jsonLength, lengths, listedLength, roughLength } from "../../../core/data/lengths.ts";
-import { refusesData } from "../../../core/host/disk/free_space.ts";
 import { awaitsGroupSpace } from "../../group/leader/full_disk.ts";
 import type { GroupMessage } from "../../group/protocol.ts";
 import { setNewest } from "../../maps.ts";
@@ -101,7 +100,7 @@ function isBehind(step: ExecutorStep): boolean {
   const { state: { phase, uncommitted }, ctx } = step;
   return uncommitted.mail >= uncommittedLengthMax ||
     ("overlay" in phase && phase.overlay?.isBehind === true) ||
-    (refusesData(internalsOf(ctx).spaceLevel) && awaitsGroupSpace(ctx, replicaOf(step)));
+    awaitsGroupSpace(ctx, replicaOf(step));
 }
 
 /**
@@ -289,6 +288,8 @@ export function holdUntilCommitted(
   if (fault !== undefined) return takeFault(step, fault);
   const deferredMs = state.deferred.takeRetryMs();
   if (deferredMs !== undefined) ctx.setTimer("deferred", deferredMs);
+  const dropped = state.deferred.takeDropped();
+  if (dropped > 0) ctx.note("messages.dropped", { count: dropped });
   if (busy) ctx.setTimer("wake", 0);
   else if (overlay?.isBehind && host.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
