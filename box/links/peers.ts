@@ -1,7 +1,7 @@
 // The other boxes as one box sees them: its links to them, and which of them it considers alive.
 
 import { lineBytesMax } from "../../core/data/lengths.ts";
-import { openLinkMs } from "../../core/grid/timing.ts";
+import { openLinkMs, pauseMargin } from "../../core/grid/timing.ts";
 import type { PeerState } from "../../core/host/peer_state.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { type Answer, Membership } from "../../core/messages/membership.ts";
@@ -135,7 +135,7 @@ export class Peers implements PeerState {
       this.#parts.time.machineNow,
       !this.#parts.garbage.wasActive,
       // Closing a link loses its mail, so it stays open for longer than a group waits.
-      () => openLinkMs + 1.5 * this.slowCallMs(undefined, 0),
+      () => openLinkMs + pauseMargin * this.slowCallMs(undefined, 0),
     );
     for (const peer of drop) {
       this.#silent.add(peer);

@@ -29,6 +29,9 @@ export const replicaTimes = {
 /** How long a box may be silent on an open link, unless its group has a timeout of its own. */
 export const openLinkMs = 1000;
 
+/** The factor between a known pause of a box and the time for which it may then be silent. */
+export const pauseMargin = 1.5;
+
 /** The defaults of the attrs of a group's client. */
 export const groupClientTimes = { retryMs: 60, retryMsMax: 500, deadlineMs: 10_000 } as const;
 

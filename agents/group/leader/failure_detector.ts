@@ -14,12 +14,10 @@
 
 import { assert } from "../../../core/error.ts";
 import { agentOfGroup, groupOf } from "../../../core/grid/parts.ts";
+import { pauseMargin } from "../../../core/grid/timing.ts";
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { isLeaderLeaving } from "./slow_disk.ts";
 import type { Step } from "../step.ts";
-
-/** The factor between the longest recent pause and the time that a silent leader gets. */
-const margin = 1.5;
 
 /** A pause is half forgotten after this many times the least wait on an open link. */
 const halfLife = 30;
@@ -37,7 +35,7 @@ export function silenceLimitMs(step: Step): number {
     return ctx.attrs.viewChangeMs;
   }
   const slowCallMs = peers.slowCallMs(agentOfGroup(groupOf(ctx.self)), ctx.now - state.heardAt);
-  const limitMs = Math.max(learnedLimitMs(step), Math.floor(margin * slowCallMs));
+  const limitMs = Math.max(learnedLimitMs(step), Math.floor(pauseMargin * slowCallMs));
   assert(limitMs >= ctx.attrs.viewChangeMs, "an open link never shortens the wait for a leader");
   return limitMs;
 }
@@ -55,7 +53,7 @@ function recentPauseMs(step: Step): number {
 }
 
 const learnedLimitMs = (step: Step): number =>
-  Math.max(leastMs(step), Math.floor(margin * recentPauseMs(step)));
+  Math.max(leastMs(step), Math.floor(pauseMargin * recentPauseMs(step)));
 
 /**
  * Records a heartbeat of the leader of `view`, and learns from how late it is. Heartbeats of a

@@ -99,24 +99,41 @@ export function checkGroupSpace(step: Step): void {
   state.fullSince = isFull ? state.fullSince ?? ctx.now : undefined;
   const searchMs = Math.max(moreSpaceMs, 8 * ctx.attrs.heartbeatMs);
   const isOverdue = ctx.now >= (state.fullSince ?? Infinity) + searchMs;
-  if (!consensus.leads(step)) {
-    // A replica that no leader informs goes by its own disk.
-    if (isOverdue && !groupSpace.has(ctx.self)) groupSpace.set(ctx.self, "local");
-    // If it becomes the leader, its search for a successor begins then.
-    if (groupSpace.has(ctx.self)) state.fullSince = undefined;
-    return;
-  }
-  const shortageAt = (agent: AgentId) => memberRooms?.get(agent)?.shortage ?? 0;
+  if (!consensus.leads(step)) return checkAsFollower(step, isOverdue);
+  decideGroupSpace(step, isFull, isOverdue);
+  handOverForSpace(step, isFull);
+}
+
+/** A follower whose disk is full goes by that disk if no leader informs it in time. */
+function checkAsFollower({ state, ctx }: Step, isOverdue: boolean): void {
+  const { groupSpace } = internalsOf(ctx).disk;
+  if (isOverdue && !groupSpace.has(ctx.self)) groupSpace.set(ctx.self, "local");
+  // If it becomes the leader, its search for a successor begins then.
+  if (groupSpace.has(ctx.self)) state.fullSince = undefined;
+}
+
+const isFullAt = ({ state }: Step, member: AgentId): boolean =>
+  (state.memberRooms?.get(member)?.shortage ?? 0) >= shortages.full;
+
+/** Records at the leader which level of free space applies to the group's writes. */
+function decideGroupSpace(step: Step, isFull: boolean, isOverdue: boolean): void {
+  const { ctx } = step;
+  const { groupSpace } = internalsOf(ctx).disk;
   if (!isFull && needsFullMember(step)) groupSpace.set(ctx.self, "full");
   else if (
-    isFull && (isOverdue || othersOf(step).every((each) => shortageAt(each) >= shortages.full))
+    isFull && (isOverdue || othersOf(step).every((each) => isFullAt(step, each)))
   ) {
     groupSpace.set(ctx.self, "local");
   } else groupSpace.delete(ctx.self);
+}
+
+/** Hands leadership over to a member with more free space, if there is one. */
+function handOverForSpace(step: Step, isFull: boolean): void {
+  const { state, state: { memberRooms }, ctx, consensus } = step;
   for (const agent of othersOf(step)) {
     const { roomierSince = Infinity, heardAt = 0 } = memberRooms?.get(agent) ?? {};
     // A report that was on its way when this disk filled up may be outdated too.
-    const isRelief = shortageAt(agent) < shortages.full && roomierSince < Infinity &&
+    const isRelief = !isFullAt(step, agent) && roomierSince < Infinity &&
       heardAt >= (state.fullSince ?? Infinity) + ctx.attrs.heartbeatMs;
     if (!isRelief && heardAt < roomierSince + moreSpaceMs) continue;
     if (!drainExecutor(step, agent, { isUrgent: isFull })) return;
@@ -128,9 +145,9 @@ export function checkGroupSpace(step: Step): void {
 
 /** Whether some member's disk is full, and the responsive members with free space are no quorum. */
 function needsFullMember(step: Step): boolean {
-  const { state: { memberRooms, heard }, ctx } = step;
+  const { state: { heard }, ctx } = step;
   const others = othersOf(step);
-  const isFull = (agent: AgentId) => (memberRooms?.get(agent)?.shortage ?? 0) >= shortages.full;
+  const isFull = (agent: AgentId) => isFullAt(step, agent);
   const since = ctx.now - silentTimeouts * ctx.attrs.viewChangeMs;
   const able = others.filter((agent) => !isFull(agent) && (heard.get(agent) ?? -Infinity) > since);
   return others.some(isFull) && able.length + 1 < quorumOf(step);

@@ -84,9 +84,6 @@ const isolatedOverrunsMax = 5;
 /** How long the copies of an interrupted request fail without running. */
 const refusedMs = 5000;
 
-/** The log warns of a replicated call that may have taken this long. Peers are told of shorter ones too. */
-const warningMs = 700;
-
 /** A peer is silent after `least`. Its report is awaited for `grace` beyond the limit, since it may have to restart. */
 const silenceMs = { least: 90, grace: 5000 } as const;
 
@@ -252,7 +249,8 @@ export class Limiter implements TimeLimits {
     const slow = { agent, ms, kind: call.kind, name: call.name, spentMs };
     this.#slow.add(slow, now);
     this.#tellPeers({ slow });
-    if (spentMs < warningMs) return;
+    // A call of this length would be deferred after a failover.
+    if (spentMs < cautiousMs) return;
     this.#runtime.log.warn(
       `${describeCall(agent, call)} took up to ${Math.round(spentMs / 100) / 10} s, and held up ` +
         "all other calls of this box. Move its computation to an activity",
