@@ -48,7 +48,7 @@ const sliceCost = 256 * 1024;
  * How many units of `sliceCost` one character of a stored row uses up. Rows are more expensive to
  * audit, since each entity is also encoded and indexed.
  */
-const rowCostFactor = 16;
+const rowCostFactor = 8;
 
 /**
  * The extra digest work for each character of log that is executed during an audit. Checkpoints
