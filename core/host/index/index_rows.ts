@@ -79,6 +79,15 @@ export function valuePrefix(field: string, value: IndexValue, sortable?: string)
 export const orderPrefix = (sortable: string): string =>
   rowKeyOf(`order ${JSON.stringify([sortable])} `);
 
+/**
+ * The start of a row's key, which names its kind and its first field. Each prefix in this file has
+ * the section of its rows.
+ */
+export function sectionOf(key: string): string {
+  if (key.startsWith(fieldsPrefix)) return fieldsPrefix;
+  return key.slice(0, key.search(/[,\]]|$/));
+}
+
 /** The key prefix of all `value` rows of a field. */
 export const fieldPrefix = (field: string): string => rowKeyOf(`value [${JSON.stringify(field)},`);
 

@@ -6,7 +6,7 @@ import type { AgentDefinition } from "../../contract/definition.ts";
 import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError, type KeyRange, rowKeyOf } from "../../store.ts";
-import { changeRows, fieldsPrefix, formatFields, noFields } from "./index_rows.ts";
+import { changeRows, fieldsPrefix, formatFields, noFields, sectionOf } from "./index_rows.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
 
 /** Access to the entities' current states, including changes that are not in rows yet. */
@@ -28,9 +28,10 @@ export class RecentIndex {
   readonly #texts = new Map<string, string | null>();
   /**
    * The keys of the index rows, as in index_rows.ts. Unlike in a store, an entity with no indexed
-   * fields has a `fields` row too.
+   * fields has a `fields` row too. Each section has its own map, so a list sorts only the rows of
+   * the fields that it asks for.
    */
-  readonly #rows = new SortedMap<"">();
+  readonly #rows = new Map<string, SortedMap<"">>();
   #hasUnindexed = false;
 
   constructor(entities: Entities) {
@@ -83,10 +84,10 @@ export class RecentIndex {
     return this.#texts.size === 0 ? undefined : this.#texts.get(rowKey);
   }
 
-  /** Lists the keys of index rows in order, as {@linkcode StoreReader.keys} does. */
+  /** Lists the keys of the index rows in the section of `from`, as {@linkcode StoreReader.keys} does. */
   keys(from: string, limit: number, range?: KeyRange): string[] {
     assert(this.#backlog === 0, "update() has finished before a read");
-    return this.#rows.keys(from, limit, range);
+    return this.#rows.get(sectionOf(from))?.keys(from, limit, range) ?? [];
   }
 
   /** Asserts that no change is missing, which takes a pass over the unwritten entities. */
@@ -98,8 +99,11 @@ export class RecentIndex {
   #replace(rowKey: string, text: string | null | undefined): void {
     const before = this.#texts.get(rowKey);
     if (before === text) return;
-    const set = (key: string, value: "" | null) =>
-      value === null ? this.#rows.delete(key) : this.#rows.set(key, value);
+    const set = (key: string, value: "" | null) => {
+      const rows = this.#rows.getOrInsertComputed(sectionOf(key), () => new SortedMap());
+      if (value === null) rows.delete(key);
+      else rows.set(key, value);
+    };
     changeRows(rowKey, [before ?? noFields, text ?? noFields], set);
     set(fieldsPrefix + rowKey, text ? "" : null);
     if (text === undefined) this.#texts.delete(rowKey);
