@@ -454,6 +454,7 @@ export class Driver {
 
   #flush(stores: JournalStores, store: Store, changes: readonly Change[]): Promise<void> {
     if (this.#isAwaited) stores.folder?.hurry();
+    if (stores.folder) stores.folder.onProgress = () => this.#diskWatch.noteProgress("a store");
     const write = () => stores.write(store, changes);
     const written = this.#options.room?.flush(changes, write) ?? write();
     return written.finally(this.#diskWatch.begin("a store"));

@@ -36,7 +36,7 @@ import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
 import { syncLog } from "./pacing.ts";
-import { Writer } from "./writer.ts";
+import { Writer, type WriterListener } from "./writer.ts";
 import { systemHas } from "../system.ts";
 
 /** The name of the file of a store. */
@@ -266,11 +266,11 @@ export class FileStore implements Store {
 }
 
 /** The stores of a box that runs. */
-export class StoreFolder implements Stores {
+export class StoreFolder implements Stores, WriterListener {
   /** Called for each read or write that finds new damage. */
   onDamage: ((store: string, error: unknown) => void) | undefined;
-  /** Called if no store can be written any more. */
-  onFailure: ((error: Error) => void) | undefined;
+  onFailure: WriterListener["onFailure"];
+  onProgress: WriterListener["onProgress"];
   readonly changeLogs: ChangeLogs = new ChangeLogs();
   /** The stores that take no transaction, since their drafts would lack it. */
   readonly #salvaging = new Set<string>();
@@ -284,7 +284,7 @@ export class StoreFolder implements Stores {
   readonly #paused = new Map<string, Promise<unknown>>();
   /** The latest {@linkcode buildChecksumTables}. */
   #building: Promise<unknown> | undefined;
-  readonly #writer = new Writer((error) => this.onFailure?.(error));
+  readonly #writer: Writer = new Writer(this);
   #isClosed = false;
 
   constructor(folder: string) {

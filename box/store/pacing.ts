@@ -18,10 +18,12 @@
 // 6. Linux reports such an error once, and then takes the pages for written (Rebello et al., "Can
 //    Applications Recover from fsync Failures?", 2020). SQLite would not write them again either. So
 //    the error ends the box. A read-only connection keeps the log, and the next start copies all of it.
+// 7. The same holds for a checkpoint that a backup's reader has held back. SQLite counts its pages as
+//    copied, and leaves their sync to the next checkpoint (`requireCopies`).
 //
 // These functions run in the writer's thread, as text, and so use nothing outside of themselves.
 
-import type { Database, Modules, restartLog } from "./sqlite.ts";
+import type { Database, Modules } from "./sqlite.ts";
 
 export interface Pace {
   /** About how long the transaction and its checkpoint may rest in all. */
@@ -95,19 +97,51 @@ export function writeAhead(path: string, restMs: number, rest: (ms: number) => b
   }
 }
 
+/**
+ * Closes the writer's connection, and throws an error with the cause `fatal`, which must end the box.
+ * The last connection to close would delete the log, unless it is read-only. So such a one stays open.
+ */
+export function stopWriting(
+  modules: Modules,
+  database: Database,
+  path: string,
+  error: unknown,
+): never {
+  try {
+    const reader = new modules.DatabaseSync(path, { readOnly: true });
+    Reflect.set(globalThis, `reader of ${path}`, reader);
+    reader.exec("pragma busy_timeout = 1000; begin; select 1 from sqlite_schema");
+  } catch {
+    // A disk that cannot be read will not take the checkpoint before that deletion either.
+  }
+  database.close();
+  throw new Error(`a sync of "${path}" has failed (${error}). Check the disk`, { cause: "fatal" });
+}
+
+/** Stops writing if the `error` of a checkpoint may have lost pages that an earlier one has copied without a sync. */
+export function requireCopies(
+  parts: PacerParts,
+  database: Database,
+  path: string,
+  error: unknown,
+): void {
+  if (!String(error).endsWith("I/O error")) return;
+  const { log, checkpointed } = Object(database.prepare("pragma wal_checkpoint(noop)").get());
+  if (checkpointed !== 0 && checkpointed !== log) parts.stopWriting(parts, database, path, error);
+}
+
 interface PacerParts extends Modules {
-  readonly restartLog: typeof restartLog;
+  readonly stopWriting: typeof stopWriting;
   readonly restIn: typeof restIn;
   readonly syncLog: typeof syncLog;
   readonly writeAhead: typeof writeAhead;
 }
 
-/** An error of either method that has the cause `fatal` must end the box. The connection is closed then. */
 export interface Pacer {
-  /** Runs a transaction, which calls `rest` often, and makes it durable. */
+  /** Runs a transaction, which calls `rest` often, and makes it durable. It may stop writing. */
   commit(transact: (rest: () => void) => void): void;
-  /** Copies the transaction into the main file, like {@linkcode restartLog}. */
-  checkpoint(): void;
+  /** Copies most of the transaction into the main file. The next checkpoint completes that, and syncs it. */
+  copyAhead(): void;
 }
 
 /** Paces one transaction and its checkpoint. Half of the rests are between statements. */
@@ -124,16 +158,6 @@ export function pacerOf(parts: PacerParts, database: Database, path: string, pac
     } catch {
       // Without the reader, the checkpoint syncs all at once.
     }
-  }
-
-  /** The last connection to close would delete the log, unless it is read-only. So the reader stays open. */
-  function fail(error: unknown): never {
-    if (reader === undefined) beginReading();
-    Reflect.set(globalThis, `reader of ${path}`, reader);
-    database.close();
-    throw new Error(`a sync of "${path}" has failed (${error}). Check the disk`, {
-      cause: "fatal",
-    });
   }
 
   function sync(): void {
@@ -181,14 +205,12 @@ export function pacerOf(parts: PacerParts, database: Database, path: string, pac
       try {
         sync();
       } catch (error) {
-        fail(error);
+        reader?.close();
+        parts.stopWriting(parts, database, path, error);
       }
     },
-    checkpoint() {
-      const isCopied = copyWithoutSync();
-      if (isCopied) parts.writeAhead(path, pace.restMs / 4, rest);
-      const error = parts.restartLog(database);
-      if (isCopied && String(error).endsWith("I/O error")) fail(error);
+    copyAhead() {
+      if (copyWithoutSync()) parts.writeAhead(path, pace.restMs / 4, rest);
     },
   };
 }

@@ -3,7 +3,7 @@ import { agentId } from "../../core/id.ts";
 import { tables } from "../../core/store.ts";
 import { WatchedDisk } from "../../tests/rigs/watched_disk.ts";
 import { StoreFolder } from "./folder.ts";
-import { pacerOf, restIn, writeAhead } from "./pacing.ts";
+import { pacerOf, requireCopies, restIn, stopWriting, writeAhead } from "./pacing.ts";
 import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
 const modules = loadModules();
@@ -40,7 +40,7 @@ function watched(failure = undefined, failing = "user_version") {
   const pacer = pacerOf(
     {
       ...modules,
-      restartLog,
+      stopWriting,
       restIn: () => true,
       syncLog: () => steps.push("sync of the log"),
       writeAhead(file) {
@@ -53,17 +53,22 @@ function watched(failure = undefined, failing = "user_version") {
     path,
     paceOf(),
   );
+  const checkpoint = () => {
+    pacer.copyAhead();
+    requireCopies({ ...modules, stopWriting }, database, path, restartLog(database));
+  };
   return {
     path,
     steps,
     copied,
     uncopiedPages,
-    pacer,
+    real,
+    checkpoint,
     isSyncing,
     commit: (changes) => pacer.commit((rest) => commitTo(modules, database, changes, rest)),
     [Symbol.dispose]() {
       Reflect.get(globalThis, `reader of ${path}`)?.close();
-      if (real.isOpen) pacer.checkpoint(), real.close();
+      if (real.isOpen) pacer.copyAhead(), real.close();
       Deno.removeSync(folder, { recursive: true });
     },
   };
@@ -90,7 +95,7 @@ Deno.test("after a paced transaction has failed, later ones are synced again", (
 Deno.test("a paced checkpoint copies the rows before the one that syncs, which empties the log", () => {
   using store = watched();
   store.commit(rows);
-  store.pacer.checkpoint();
+  store.checkpoint();
   assert(store.copied.bytes > 1_000_000);
   assertEquals([store.copied.pages, store.uncopiedPages()], [1, 0]);
 });
@@ -99,7 +104,7 @@ for (const failing of ["user_version", "wal_checkpoint(restart)"]) {
   Deno.test(`a failed sync in "${failing}" is fatal, and the log outlasts the box's connections`, () => {
     using store = watched("disk I/O error", failing);
     const live = new SqliteReader(store.path, "live");
-    const error = assertThrows(() => (store.commit(rows), store.pacer.checkpoint()));
+    const error = assertThrows(() => (store.commit(rows), store.checkpoint()));
     assertEquals(error.cause, "fatal");
     live.close();
     const key = `reader of ${store.path}`;
@@ -112,6 +117,19 @@ for (const failing of ["user_version", "wal_checkpoint(restart)"]) {
     next.close();
   });
 }
+
+Deno.test("a failed checkpoint is fatal only after one that a reader has held back", () => {
+  using store = watched("disk I/O error", "wal_checkpoint(restart)");
+  commitTo(modules, store.real, rows);
+  store.checkpoint();
+  {
+    using backup = new modules.DatabaseSync(store.path, { readOnly: true });
+    backup.exec("begin; select 1 from sqlite_schema");
+    commitTo(modules, store.real, [["entity", "later", "1"]]);
+    restartLog(store.real);
+  }
+  assertEquals(assertThrows(store.checkpoint).cause, "fatal");
+});
 
 Deno.test("a store that a killed box has left is synced before its position is read", async () => {
   using disk = new WatchedDisk();

@@ -8,8 +8,13 @@ import type { Database } from "./sqlite.ts";
  * `later`, or that it is `done`.
  *
  * @param isIdle A store in use keeps its log and a few free pages, since it would soon need them again.
+ * @param onError Gets an error of the disk, after which it tries again later.
  */
-export function shrinkStore(database: Database, isIdle: boolean): "now" | "later" | "done" {
+export function shrinkStore(
+  database: Database,
+  isIdle: boolean,
+  onError?: (error: unknown) => void,
+): "now" | "later" | "done" {
   const pragma = (name: string): number =>
     Number(Object.values(database.prepare(`pragma ${name}`).get() ?? {})[0]);
   try {
@@ -29,8 +34,9 @@ export function shrinkStore(database: Database, isIdle: boolean): "now" | "later
       database.prepare("pragma incremental_vacuum(16)").all();
     }
     return "now";
-  } catch {
+  } catch (error) {
     // The next transaction says what is wrong with the disk.
+    onError?.(error);
     return "later";
   } finally {
     database.exec("pragma busy_timeout = 60000");
@@ -39,8 +45,7 @@ export function shrinkStore(database: Database, isIdle: boolean): "now" | "later
 
 /** Returns a function to call after each transaction. The store then shrinks in short steps between later transactions. */
 export function shrinkingBy(
-  shrink: typeof shrinkStore,
-  open: ReadonlyMap<string, Database>,
+  shrink: (path: string, isIdle: boolean) => ReturnType<typeof shrinkStore>,
 ): (path: string, rows: number, wasPaced: boolean) => void {
   const laterMs = 1000;
   // A large flush is seconds away from the next one. A log that has to grow again then delays the journal's syncs.
@@ -48,9 +53,8 @@ export function shrinkingBy(
   const busyMsMax = 30_000;
   const idleAt = new Map<string, number>();
   const step = (path: string): void => {
-    const database = open.get(path);
     const isIdle = performance.now() > (idleAt.get(path) ?? 0);
-    const next = database === undefined ? "done" : shrink(database, isIdle);
+    const next = shrink(path, isIdle);
     if (next === "done") idleAt.delete(path);
     else setTimeout(() => step(path), next === "now" ? 5 : laterMs);
   };

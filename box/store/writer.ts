@@ -3,7 +3,16 @@
 import { assert } from "../../core/error.ts";
 import { type Change, tables } from "../../core/store.ts";
 import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
-import { type Pace, type Pacer, pacerOf, restIn, syncLog, writeAhead } from "./pacing.ts";
+import {
+  type Pace,
+  type Pacer,
+  pacerOf,
+  requireCopies,
+  restIn,
+  stopWriting,
+  syncLog,
+  writeAhead,
+} from "./pacing.ts";
 import { shrinkingBy, shrinkStore } from "./shrink.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "./scrub.ts";
@@ -30,17 +39,19 @@ export const partSizes = { hurried: 1024, paced: 128 };
 
 /**
  * How long a transaction may rest for each row, or for each `rowLength` characters. One that would
- * rest for less than `msMin` is not paced. All that wait rest for at most `msMax` together, which
- * stays well below the time of a stalled disk.
+ * rest for less than `msMin` is not paced. All that wait rest for at most `msMax` together. After a call
+ * of `hurry`, none is paced for `hurriedMs`.
  */
-const pacing = { msPerRow: 0.3, rowLength: 2048, msMin: 20, msMax: 4000 };
+const pacing = { msPerRow: 0.3, rowLength: 2048, msMin: 20, msMax: 12_000, hurriedMs: 4000 };
 
 const threadParts = {
   loadModules,
   openToWrite,
   commitTo,
   pacerOf,
+  requireCopies,
   restIn,
+  stopWriting,
   syncLog,
   writeAhead,
   restartLog,
@@ -56,11 +67,28 @@ const threadParts = {
 function serve(parts: typeof threadParts): Service<Request | FirstChanges, ScrubCursor | null> {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
-  const shrinkLater = parts.shrinkingBy(parts.shrinkStore, open);
+  const all = { ...modules, ...parts };
+  /** The fatal error of a store's shrinking, which the next request reports. */
+  let failure: unknown;
+  const shrink = (path: string, isIdle: boolean) => {
+    const database = open.get(path);
+    if (database === undefined || failure !== undefined) return "done";
+    let error: unknown;
+    const next = parts.shrinkStore(database, isIdle, (thrown) => error = thrown);
+    try {
+      parts.requireCopies(all, database, path, error);
+    } catch (fatal) {
+      failure = fatal;
+    }
+    return next;
+  };
+  const shrinkLater = parts.shrinkingBy(shrink);
   const received: Change[] = [];
   let pacer: Pacer | undefined;
+  let reportedAt = 0;
   return {
-    answer(request) {
+    answer(request, report) {
+      if (failure !== undefined) throw failure;
       if ("part" in request) {
         const { part } = request;
         for (let at = 0; at < part.length; at += 3) {
@@ -70,7 +98,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       }
       const { path, scrub, changes, pace } = request;
       pacer = undefined;
-      if (scrub !== undefined) return parts.scrubSlice({ ...modules, ...parts }, path, scrub);
+      if (scrub !== undefined) return parts.scrubSlice(all, path, scrub);
       let database = open.get(path);
       if (changes === undefined) {
         open.delete(path);
@@ -78,7 +106,12 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       } else {
         open.set(path, database ??= parts.openToWrite(modules, path, parts.tables));
         const transact = parts.commitTo.bind(null, modules, database, received.concat(changes));
-        pacer = pace && parts.pacerOf({ ...modules, ...parts }, database, path, pace);
+        // A writer that rests is not stuck on its disk, and says so twice a second.
+        const restIn = (pace: Pace, ms: number): boolean => {
+          if (performance.now() > reportedAt + 500) report(reportedAt = performance.now());
+          return parts.restIn(pace, ms);
+        };
+        pacer = pace && parts.pacerOf({ ...all, restIn }, database, path, pace);
         if (pacer === undefined) transact();
         else pacer.commit(transact);
       }
@@ -88,19 +121,26 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       const earlier = received.splice(0);
       const database = open.get(path);
       if (database === undefined || changes === undefined) return;
-      if (pacer === undefined) parts.restartLog(database);
-      else pacer.checkpoint();
+      pacer?.copyAhead();
+      parts.requireCopies(all, database, path, parts.restartLog(database));
       // A transaction that did not fit has left its pages in the log.
-      if (why?.endsWith("disk is full")) parts.shrinkStore(database, true);
+      if (why?.endsWith("disk is full")) shrink(path, true);
       shrinkLater(path, earlier.length + changes.length, pacer !== undefined);
       // Each has a cache of its own.
-      if (open.size > 2) database.exec("pragma shrink_memory");
+      if (open.size > 2 && failure === undefined) database.exec("pragma shrink_memory");
     },
   };
 }
 
+export interface WriterListener {
+  /** Called if no store can be written any more. */
+  onFailure: ((error: Error) => void) | undefined;
+  /** Called now and then while a paced transaction advances. */
+  onProgress: (() => void) | undefined;
+}
+
 export class Writer {
-  readonly #onFailure: (error: Error) => void;
+  readonly #listener: WriterListener;
   /** Made for the first request, since most boxes have no store. */
   #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
   /** Each step of these posts one message. While there are any, `#timer` is set. */
@@ -113,20 +153,20 @@ export class Writer {
   /** How long the transactions that have no answer yet may rest. */
   #restMs = 0;
 
-  /** @param onFailure Called if the thread can write no more. */
-  constructor(onFailure: (error: Error) => void) {
-    this.#onFailure = onFailure;
+  constructor(listener: WriterListener) {
+    this.#listener = listener;
   }
 
   get #thread() {
     this.#started ??= new Thread(serve, threadParts);
-    this.#started.onFailure = this.#onFailure;
+    this.#started.onFailure = (error) => this.#listener.onFailure?.(error);
+    this.#started.onProgress = () => this.#listener.onProgress?.();
     return this.#started;
   }
 
   /** Whether something has lately waited for the writer. */
   get isHurried(): boolean {
-    return performance.now() < this.#hurriedAt + pacing.msMax;
+    return performance.now() < this.#hurriedAt + pacing.hurriedMs;
   }
 
   /** Ends the rests of all transactions so far, and of those that follow soon. */

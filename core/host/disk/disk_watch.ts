@@ -112,6 +112,12 @@ export class DiskWatch {
     };
   }
 
+  /** Notes that the running operations on a kind of file are slow by choice, and still advance. */
+  noteProgress(file: DiskFile): void {
+    const running = this.#running.get(file);
+    if (running !== undefined) running.progressAt = this.#now;
+  }
+
   /** The longest time for which running operations have made no progress. */
   get ageMs(): number {
     const running = this.#running.values().filter(({ count }) => count > 0);
