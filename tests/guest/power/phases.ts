@@ -30,6 +30,20 @@ export const phases: readonly Phase[] = [
     delayMsMax: 30,
   },
   {
+    name: "flush, between commit and sync",
+    cuts: 2,
+    begin: flush,
+    condition: "is_pacing committed",
+    delayMsMax: 30,
+  },
+  {
+    name: "flush, between copy and sync",
+    cuts: 2,
+    begin: flush,
+    condition: "is_pacing copied",
+    delayMsMax: 30,
+  },
+  {
     name: "flush, checkpoint",
     cuts: 2,
     begin: flush,

@@ -55,7 +55,7 @@ start_writes() {
   done
 }
 
-# Each of the next four conditions describes what it has found in $evidence.
+# Each of the next conditions describes what it has found in $evidence.
 
 is_writing() {
   evidence='the client has unanswered writes'
@@ -79,6 +79,24 @@ is_syncing_journal() {
 has_lock() {
   read -rd '' locks </proc/locks
   [[ $locks$'\n' =~ WRITE\ [0-9]+\ [0-9a-f:]+\ ($1)$'\n' ]] && evidence="SQLite locks bytes ${BASH_REMATCH[1]/ /-}"
+}
+
+# Whether a store's log is in the state $1 of a paced flush. Its -shm file counts the frames of the log at byte 16, and
+# those that were copied at byte 96. The transaction that syncs the log writes only page 1.
+is_pacing() {
+  for shm in $journal/*.sqlite-shm; do
+    words=($(od -An -v -tu4 -N100 "$shm"))
+    local frames=${words[4]-0} copied=${words[24]-0}
+    ((frames > 100)) || continue
+    if [[ $1 == copied ]]; then
+      evidence="$copied of $frames frames are copied"
+      ((copied == frames - 1)) && return
+    elif ((copied == 0)); then
+      evidence="$frames frames are committed, and their sync is still to come"
+      (($(od -An -tu4 --endian=big -j$((32 + (frames - 1) * 4120)) -N4 "${shm%shm}wal") > 1)) && return
+    fi
+  done 2>/dev/null
+  return 1
 }
 
 # Whether a file matches the pattern $1.
@@ -108,10 +126,13 @@ repeat() {
   { while "$@"; do :; done; : >/run/ended; } &
 }
 
-# A box flushes its stores when the writes pause for a second.
+# A box flushes large changes when the writes pause for a second, and for another with each MB of its last flush.
 pause_writes() {
   kill -STOP "$(</run/client)"
-  rest 2200
+  for agent in plain replicated; do
+    for key in a b; do curl -sS -o /dev/null --json "{\"key\":\"$key\"}" 127.0.0.1:5780/$agent/fill; done
+  done
+  rest 5500
   kill -CONT "$(</run/client)"
   rest 500
 }
