@@ -14,8 +14,6 @@ export const collectorFlags: readonly string[] = [
   // The code that makes a cached entity also makes short-lived copies. V8 would put those into the
   // old generation too, which triples the major collections.
   "--no-allocation-site-pretenuring",
-  // A parallel scavenge waits for helper threads that a busy machine does not run.
-  "--no-parallel-scavenge",
   // A collection can be asked for without Node's library.
   "--expose-gc",
 ];
