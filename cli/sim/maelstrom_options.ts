@@ -63,7 +63,7 @@ export const flags: Flags = {
   "--nemesis FAULTS": `Faults to cause repeatedly, separated by commas: ${faults.join(", ")}`,
   "--nemesis-interval S":
     "Mean duration of a fault, and time until the next, in seconds; default 10",
-  "--recovery S": "Time for nodes to agree after the last fault, in seconds; default 12",
+  "--recovery S": "Time from the last fault to the final reads, in seconds; default 12",
   "--availability total|SHARE": "Share of requests that must succeed, such as 0.9; default 0",
   "--topology NAME": `Neighbours suggested to broadcast nodes: ${
     topologies.join(", ")
@@ -126,9 +126,8 @@ export async function readOptions(call: Call): Promise<Options> {
     },
     loss: (call.integer("loss", 0, 100) ?? 0) / 100,
     ...readFaults(call, ids.length),
-    // Some programs repeat what was lost every 10 s.
+    // Maelstrom waits 10 s, which is too short for programs that repeat what was lost every 10 s.
     recoveryMs: 1000 * (call.integer("recovery", 1, 100_000) ?? 12),
-    waitsForQuiet: true,
     availability: readShare(call.value("availability") ?? "0"),
     topology: (nodes) => arrange(nodes, shape),
     txn: readTxnOptions(call),

@@ -1,5 +1,5 @@
 // One run of a workload, in real time. Clients send requests to the nodes, while the nemesis causes faults. Afterwards,
-// the nodes have some time to agree.
+// the nodes are left alone for a while, and the final reads show whether they agree.
 
 import { quote, show } from "../../core/text/wording.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -19,7 +19,6 @@ import {
   type Finding,
   finding,
   type Kind,
-  lastCalls,
   nodeOf,
   type Topology,
   type Trial,
@@ -36,10 +35,8 @@ export interface RunOptions extends ClusterOptions, NemesisOptions {
   readonly clientCount: number;
   /** Clients stop beyond so many calls, even if there is time left. */
   readonly callsMax?: number;
-  /** How long the nodes have to put things right after the last fault. */
+  /** How long the nodes are left alone between the last fault and the final reads. */
   readonly recoveryMs: number;
-  /** Whether the last reads wait as long as Maelstrom's do, even if the nodes agree sooner. */
-  readonly waitsForQuiet?: boolean;
   /** The share of requests that must be answered without an error, from 0 to 1. */
   readonly availability: number;
   /** Receives all calls, also those of a run that fails. */
@@ -56,9 +53,9 @@ export interface Report extends FaultCounts {
   readonly calls: readonly Call[];
   /** How long each addition took to reach all nodes, in milliseconds; empty for workloads without additions. */
   readonly delays: readonly number[];
-  /** How many operations clients have begun, with the last reads. Most are one call. */
+  /** How many operations clients have begun, with the final reads. Most are one call. */
   readonly operations: number;
-  /** How many messages nodes and services have sent to each other. */
+  /** How many messages nodes and services have sent to each other, except after 10 s of the recovery. */
   readonly messages: number;
   /** How many of them were lost. */
   readonly lost: number;
@@ -70,23 +67,23 @@ const answerMsMaxDefault = 5000;
 /** How far a client may be late and still make up for it. */
 const backlogMsMax = 100;
 
-/** The last questions must find room in the history. */
+/** The final reads must find room in the history. */
 const clientCallsMax = 0.9 * callsMaxDefault;
 
 /** In a short run, so many reads or cas may all miss by chance. */
 const unluckyCallsMax = 20;
 
-/** The pause between the last questions. */
+/** The pause before a final read is repeated. */
 const roundMs = 100;
 
-/**
- * How long Maelstrom leaves the nodes alone before the last reads. What they send in that time counts as messages, so
- * a shorter wait would give a better figure than Maelstrom's.
- */
-const quietMsMax = 10_000;
+/** How long final reads are repeated, unless the recovery is shorter. Maelstrom's final polls go on for as long. */
+const finalReadsMsMax = 10_000;
 
-/** The end of the time for recovery, which is always left for the last reads. */
-const lastReadsMs = 2000;
+/**
+ * How long Maelstrom leaves the nodes alone before the final reads. What they send in the rest of a longer recovery is
+ * not counted, since that would give a worse figure than Maelstrom's.
+ */
+const countedRecoveryMs = 10_000;
 
 /** How long an operation of many calls may go on after its time is up. */
 const overtimeMsMax = 10_000;
@@ -113,6 +110,7 @@ class Run {
   readonly #history: History;
   readonly #callsMax: number;
   #operations = 0;
+  readonly #uncounted = { sent: 0, lost: 0 };
   /** When the next operation is due. The first client that is free takes it. */
   #dueMs = 0;
   readonly #firstOperations: Promise<unknown>[] = [];
@@ -146,7 +144,7 @@ class Run {
       ...workers,
     ]);
     const calls = this.#history.calls();
-    const found = await this.#checkHistory(calls);
+    const found = await this.#checkHistory(calls, faults);
     return {
       delays: this.#trial.delays?.(this.#history.calls()) ?? [],
       model: this.#trial.model,
@@ -154,8 +152,8 @@ class Run {
       calls,
       ...faults,
       operations: this.#operations,
-      messages: network.sent,
-      lost: network.lost,
+      messages: network.sent - this.#uncounted.sent,
+      lost: network.lost - this.#uncounted.lost,
     };
   }
 
@@ -234,60 +232,90 @@ class Run {
   }
 
   /** What is wrong with the run. A violation of safety comes first, and needs no time for recovery. */
-  async #checkHistory(calls: readonly Call[]): Promise<Finding | undefined> {
-    const { final } = this.#trial;
+  async #checkHistory(calls: readonly Call[], faults: FaultCounts): Promise<Finding | undefined> {
+    const { final, mustFail } = this.#trial;
     const found = this.#trial.check(calls, []);
     if (found?.kind === "safety") return found;
-    return this.#findSilence(calls) ??
-      (final === undefined ? found : await this.#recover(calls, final));
+    const hopeful = calls.filter((call) => !mustFail?.(call));
+    const silence = findSilence(hopeful);
+    if (silence !== undefined) return silence;
+    const { workload, availability } = this.#options;
+    const isTotal = workload.isAlwaysAvailable && faults.kills + faults.pauses === 0;
+    const share = isTotal ? 1 : availability;
+    if (final === undefined) return findUnavailable(hopeful, share) ?? found;
+    await this.#recover();
+    const { first, found: atEnd } = await this.#readFinally(calls, final);
+    return atEnd ?? findUnavailable([...hopeful, ...first], share);
   }
 
-  /** A type of request that was never answered but by errors, or too few answers in all. */
-  #findSilence(calls: readonly Call[]): Finding | undefined {
-    const { availability } = this.#options;
-    for (const [type, some] of Map.groupBy(calls, (call) => asked(call, "type"))) {
-      if (some.some((call) => fateOf(call) === "done")) continue;
-      if (some.length <= unluckyCallsMax && some.some(isMiss)) continue;
-      return finding("liveness", `No ${type} has succeeded`, some.slice(0, 3));
-    }
-    const failed = calls.filter((call) => fateOf(call) !== "done");
-    if (calls.length - failed.length >= availability * calls.length) return undefined;
-    return finding(
-      "liveness",
-      `${failed.length} of ${calls.length} requests have not succeeded`,
-      failed.slice(0, 3),
-    );
-  }
-
-  /** Asks all nodes until there is nothing wrong any more, or time is up. */
-  async #recover(calls: readonly Call[], final: () => Client): Promise<Finding | undefined> {
+  /** Leaves the nodes alone. No client may ask meanwhile, since a read can help a node to catch up. */
+  async #recover(): Promise<void> {
     const { recoveryMs } = this.#options;
-    const endMs = performance.now() + recoveryMs;
-    if (this.#cluster.network.sent > 0 && this.#options.waitsForQuiet) {
-      await pause(
-        Math.max(0, Math.min(quietMsMax, recoveryMs - lastReadsMs)),
-        this.#cluster.signal,
-      );
-    }
-    const callers = this.#cluster.ids.map((node) => this.#callsAt(node, final));
+    const { network, signal } = this.#cluster;
+    await pause(Math.min(recoveryMs, countedRecoveryMs), signal);
+    if (recoveryMs <= countedRecoveryMs) return;
+    const { sent, lost } = network;
+    await pause(recoveryMs - countedRecoveryMs, signal);
+    this.#uncounted.sent = network.sent - sent;
+    this.#uncounted.lost = network.lost - lost;
+  }
+
+  /**
+   * Makes the final reads, and returns those of the first round and what is wrong. As in Maelstrom, each client reads
+   * once, and a wrong answer stands. Only a node that has given none is asked again, unless the workload polls.
+   */
+  async #readFinally(calls: readonly Call[], final: () => Client) {
+    const { ids, signal } = this.#cluster;
+    const { recoveryMs, clientCount } = this.#options;
+    const { pollsAtEnd = false } = this.#trial;
+    const endMs = performance.now() + Math.min(recoveryMs, finalReadsMsMax);
+    const length = pollsAtEnd ? ids.length : Math.max(ids.length, clientCount);
+    let readers = Array.from({ length }, (_, index) => ids[index % ids.length] ?? "")
+      .map((node) => ({ node, caller: this.#callsAt(node, final) }));
+    let first: readonly Call[] | undefined;
     const finals: Call[] = [];
     for (;;) {
-      const round = callers.map((caller) => this.#operate(caller, endMs));
-      for (const call of (await Promise.all(round)).flat()) finals.push(call);
+      const round = await Promise.all(readers.map(({ caller }) => this.#operate(caller, endMs)));
+      first ??= round.flat();
+      for (const call of round.flat()) finals.push(call);
       finals.sort((a, b) => a.invokeUs - b.invokeUs);
-      const silent = lastCalls(finals).find((call) => fateOf(call) !== "done");
-      const found = silent === undefined
-        ? this.#trial.check([...calls, ...finals], finals)
-        : finding(
-          "liveness",
-          `No ${asked(silent, "type")} has succeeded at ${nodeOf(silent)} since the last fault`,
-          [silent],
-        );
-      const isOver = performance.now() > endMs || this.#cluster.signal.aborted;
-      if (found?.kind !== "liveness" || isOver) return found;
-      await pause(roundMs, this.#cluster.signal);
+      const answers = finals.filter((call) => fateOf(call) === "done");
+      const wrong = this.#trial.check([...calls, ...finals], answers);
+      const heard = new Set(answers.map(nodeOf));
+      const found = wrong ?? findUnheard(finals, heard);
+      const mayChange = wrong === undefined || (pollsAtEnd && wrong.kind === "liveness");
+      const isOver = performance.now() > endMs || signal.aborted;
+      if (found === undefined || !mayChange || isOver) return { first, found };
+      if (!pollsAtEnd) readers = readers.filter(({ node }) => !heard.has(node));
+      await pause(roundMs, signal);
     }
   }
+}
+
+/** A type of request that was never answered but by errors. */
+function findSilence(calls: readonly Call[]): Finding | undefined {
+  for (const [type, some] of Map.groupBy(calls, (call) => asked(call, "type"))) {
+    if (some.some((call) => fateOf(call) === "done")) continue;
+    if (some.length <= unluckyCallsMax && some.some(isMiss)) continue;
+    return finding("liveness", `No ${type} has succeeded`, some.slice(0, 3));
+  }
+  return undefined;
+}
+
+/** Fewer requests have succeeded than this share of all. */
+function findUnavailable(calls: readonly Call[], share: number): Finding | undefined {
+  const failed = calls.filter((call) => fateOf(call) !== "done");
+  if (calls.length - failed.length >= share * calls.length) return undefined;
+  const sentence = `${failed.length} of ${calls.length} requests have not succeeded`;
+  return finding("liveness", sentence, failed.slice(0, 3));
+}
+
+/** A node at which no final read has succeeded. */
+function findUnheard(finals: readonly Call[], heard: ReadonlySet<string>): Finding | undefined {
+  const call = finals.find((each) => !heard.has(nodeOf(each)));
+  if (call === undefined) return undefined;
+  const what = `No ${asked(call, "type")} has succeeded at ${nodeOf(call)} since the last fault`;
+  return finding("liveness", what, [call]);
 }
 
 /** Whether a call is a read or cas that has found no key, or another value. */

@@ -13,6 +13,8 @@ export interface Workload {
   readonly answers: Readonly<Record<string, Readonly<Record<string, Kind>>>>;
   /** How long a client waits for an answer; default 5 s. */
   readonly answerMsMax?: number;
+  /** Whether each request must succeed, unless nodes are killed or paused. */
+  readonly isAlwaysAvailable?: boolean;
   /** Prepares a run. */
   start(context: Context): Trial;
 }
@@ -40,15 +42,19 @@ export interface Trial {
   readonly setup?: Body;
   /** A client of one node during the run. */
   client(): Client;
-  /** A client of one node after the last fault. It asks until the check finds nothing, or time is up. */
+  /** A client of one node after the recovery. Its first answer counts, unless `pollsAtEnd` is true. */
   final?(): Client;
+  /** Whether the final clients go on until the check misses nothing, or time is up. */
+  readonly pollsAtEnd?: boolean;
+  /** Whether a call was made to be refused, and so says nothing about availability. */
+  mustFail?(call: Call): boolean;
   /** Whether the client's next request belongs to the same operation as this call, and follows it at once. */
   continues?(call: Call): boolean;
   /**
    * What is wrong, if anything.
    *
    * @param calls All calls of the run, in the order of invocation.
-   * @param finals The calls of the final clients.
+   * @param finals The calls of the final clients that have succeeded.
    */
   check(calls: readonly Call[], finals: readonly Call[]): Finding | undefined;
   /** How long each addition took to reach all nodes, in milliseconds, as far as reads show it. */
@@ -116,16 +122,6 @@ export function listed(call: Call, field: string): readonly Json[] {
 export function fateOf(call: Call): "done" | "refused" | "unknown" {
   if (call.result === undefined) return "unknown";
   return answered(call, "type") === "error" ? "refused" : "done";
-}
-
-/** The last call of each client that was answered, and the calls of those that were never answered. */
-export function lastCalls(calls: readonly Call[]): readonly Call[] {
-  const last = new Map<string, Call>();
-  for (const call of calls) {
-    const before = last.get(nodeOf(call));
-    if (before === undefined || fateOf(call) === "done") last.set(nodeOf(call), call);
-  }
-  return [...last.values()];
 }
 
 /** The names of the topologies. */

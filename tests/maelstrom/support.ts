@@ -25,7 +25,7 @@ export function runNodes(name: string, options: Partial<RunOptions> = {}): Promi
     latency: { meanMs: 3, distribution: "exponential" },
     loss: 0.1,
     partitionMs: 300,
-    recoveryMs: 10_000,
+    recoveryMs: 3000,
     availability: 0,
     topology: (nodes) => arrange(nodes, "grid"),
     signal: new AbortController().signal,

@@ -14,6 +14,8 @@ import { isEqual } from "../../../core/data/equal.ts";
 export const echo: Workload = {
   doc: "Answer with the text that was sent",
   answers: { echo: { echo: "any" } },
+  // Maelstrom takes an error or a timeout for a wrong echo.
+  isAlwaysAvailable: true,
   start: ({ random }) => ({
     *client() {
       for (;;) yield { type: "echo", echo: `Please echo ${randomInteger(random, 0, 127)}` };

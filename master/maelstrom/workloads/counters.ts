@@ -8,7 +8,6 @@ import {
   fateOf,
   type Finding,
   finding,
-  lastCalls,
   nodeOf,
   type Workload,
 } from "../workload.ts";
@@ -52,7 +51,7 @@ function findImpossible(calls: readonly Call[]): Finding | undefined {
   return undefined;
 }
 
-/** A node whose last sum is not that of all numbers. One whose add was not answered may be missing in it. */
+/** A final read whose sum is not that of all numbers. One whose add was not answered may be missing in it. */
 function findWrongSum(calls: readonly Call[], finals: readonly Call[]): Finding | undefined {
   const adds = calls.filter((call) => asked(call, "type") === "add");
   let sums = new Set([0]);
@@ -63,7 +62,7 @@ function findWrongSum(calls: readonly Call[], finals: readonly Call[]): Finding 
       sums = new Set([...sums].flatMap((sum) => [sum, sum + deltaOf(add)]));
     }
   }
-  const wrong = lastCalls(finals).find((read) => !sums.has(valueOf(read) - known));
+  const wrong = finals.find((read) => !sums.has(valueOf(read) - known));
   if (wrong === undefined) return undefined;
   const least = Math.min(...sums) + known;
   const most = Math.max(...sums) + known;

@@ -12,7 +12,6 @@ import {
   fateOf,
   type Finding,
   finding,
-  lastCalls,
   listed,
   nodeOf,
   type Trial,
@@ -102,7 +101,7 @@ function findLost(
   const seen = new Set(calls.flatMap((call) => listed(call, all).map(key)));
   const added = [...additionsIn(names, calls)]
     .filter(([each, call]) => fateOf(call) === "done" || seen.has(each));
-  for (const read of lastCalls(finals)) {
+  for (const read of finals) {
     const present = new Set(listed(read, all).map(key));
     const missing = added.filter(([each]) => !present.has(each));
     if (missing[0] === undefined) continue;

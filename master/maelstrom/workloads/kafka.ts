@@ -82,6 +82,8 @@ export const kafka: Workload = {
           if (last.size === 0) index = (index + 1) % batches.length;
         }
       },
+      // A poll may return any part of what is there, or nothing.
+      pollsAtEnd: true,
       // Maelstrom counts a poll and the commit of what it returned as one operation.
       continues: (call) =>
         fateOf(call) === "done" &&

@@ -5,7 +5,7 @@ import { randomInteger } from "../../../core/random.ts";
 import { inOriginal, translate } from "../../../sim/checker/known_models.ts";
 import { checkLinearizable, verdictLines } from "../../../sim/checker/linearizable.ts";
 import type { Body } from "../message.ts";
-import type { Workload } from "../workload.ts";
+import { asked, type Workload } from "../workload.ts";
 
 /** How many keys are in use at a time, and how many requests each gets before a new one takes its place. */
 const keysMax = 3;
@@ -18,6 +18,8 @@ export const linKv: Workload = {
   start({ random }) {
     /** The last value of each key that a client has heard of: what a cas expects. */
     const known = new Map<number, Json>();
+    /** Values that a cas expects, but that no client writes. */
+    const unwritten = new Set<Json>();
     let requests = 0;
     let values = 0;
     const draw = (): Body & { readonly key: number } => {
@@ -25,8 +27,14 @@ export const linKv: Workload = {
         randomInteger(random, 0, keysMax - 1);
       const kind = random();
       if (kind < 0.5) return { type: "read", key };
-      if (kind < 0.75 || !known.has(key)) return { type: "write", key, value: values++ };
-      return { type: "cas", key, from: known.get(key), to: values++ };
+      if (kind < 0.72) return { type: "write", key, value: values++ };
+      if (kind < 0.93 && known.has(key)) {
+        return { type: "cas", key, from: known.get(key), to: values++ };
+      }
+      // Without such a cas, a node that ignores `from`, or creates a missing key, passes unless clients race.
+      const from = values++;
+      unwritten.add(from);
+      return { type: "cas", key, from, to: values++ };
     };
     return {
       *client() {
@@ -37,6 +45,7 @@ export const linKv: Workload = {
           known.set(request.key, reply["value"] ?? request["value"] ?? request["to"] ?? null);
         }
       },
+      mustFail: (call) => unwritten.has(asked(call, "from")),
       check(history) {
         const { model, calls } = translate(history, "kv");
         const verdict = inOriginal(checkLinearizable([...calls.keys()], model), calls);
