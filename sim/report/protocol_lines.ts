@@ -6,6 +6,7 @@ import { withoutTags } from "../../core/contract/tags.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { printable } from "../../core/text/escape.ts";
+import { type Delay, medianOf } from "../world/chance.ts";
 import {
   agentOf,
   type BoxEvent,
@@ -16,6 +17,7 @@ import {
   type Mail,
   type WorldEvent,
 } from "../world/event.ts";
+import { latencyDefault } from "../world/network.ts";
 import { askerType } from "../world/plain_grid.ts";
 import { describeRecord } from "../world/service_words.ts";
 import { boxNamerOf } from "./box_names.ts";
@@ -36,7 +38,10 @@ interface Line {
   hasWritten: boolean;
 }
 
-/** A message is late if it takes this many times as long as the median, and at least `lateUsMin`. */
+/**
+ * A message is late if it takes this many times as long as usual, and at least `lateUsMin`. Usual is the median of the
+ * story, or that of the network if it is less: most messages of a short story may be late.
+ */
 const lateFactor = 5;
 const lateUsMin = 1000;
 
@@ -46,13 +51,21 @@ const jumpWindowUs = 1000;
 /** Fewer repetitions in a row are told, not counted. */
 const repetitionsMin = 4;
 
-/** @param options `isExcerpt`: whether events are missing, so that nothing follows from a gap. */
+export interface LineOptions {
+  /** Whether events are missing, so that nothing follows from a gap. */
+  readonly isExcerpt?: boolean;
+  /** How long the network takes for a message that no fault holds back; default: as without faults. */
+  readonly latency?: Delay | undefined;
+}
+
 export function protocolLines(
   events: readonly StoryEvent[],
   grid: Grid,
-  { isExcerpt = false } = {},
+  { isExcerpt = false, latency = latencyDefault }: LineOptions = {},
 ): string[] {
-  const { lines } = new Lines(events, grid, isExcerpt);
+  const usualUs = Math.min(medianDelayUs(events), medianOf(latency));
+  const lateUs = Math.max(lateUsMin, lateFactor * usualUs);
+  const { lines } = new Lines(events, grid, { isExcerpt, lateUs });
   return isExcerpt ? lines.map(formatLine) : countRepetitions(lines);
 }
 
@@ -70,10 +83,14 @@ class Lines {
   #receivers: string[] = [];
   #firings = { count: 0, jumpUs: 0 };
 
-  constructor(events: readonly StoryEvent[], grid: Grid, isExcerpt: boolean) {
+  constructor(
+    events: readonly StoryEvent[],
+    grid: Grid,
+    { isExcerpt, lateUs }: { readonly isExcerpt: boolean; readonly lateUs: number },
+  ) {
     const askers = grid.agents.values().filter(({ type }) => type === askerType);
     this.#clients = new Set(askers.map(({ id }) => id));
-    this.#lateUs = Math.max(lateUsMin, lateFactor * medianDelayUs(events));
+    this.#lateUs = lateUs;
     // A long list of links is cut, so the short names must be in it before that.
     const nameBoxes = boxNamerOf(grid);
     const named = (box: BoxId) => nameBoxes(box) as BoxId;

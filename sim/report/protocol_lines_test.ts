@@ -1,5 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { agentId, type BoxId } from "../../core/id.ts";
+import type { Delay } from "../world/chance.ts";
 import type { Fate } from "../world/event.ts";
 import { askerType, plainGrid } from "../world/plain_grid.ts";
 import { boxNamerOf } from "./box_names.ts";
@@ -64,6 +65,18 @@ Deno.test("protocolLines() joins a lost broadcast, and marks a late message", ()
     "a -> b  ping {}",
     "a -> c  ping {} (late: sent 1.000)",
   ]);
+});
+
+Deno.test("protocolLines() marks late messages even if they are most, but none of a slow network", () => {
+  const events = [ping("b", "delivered", 1000), ping("c", "delivered", 2000)];
+  assertEquals(told(...events), [
+    "a -> b  ping {} (late: sent 1.000)",
+    "a -> c  ping {} (late: sent 2.000)",
+  ]);
+  const lateWith = (latency: Delay) =>
+    protocolLines(events, grid, { latency }).filter((line) => line.includes("late")).length;
+  assertEquals(lateWith({ minUs: 100, maxUs: 10_000 }), 0);
+  assertEquals(lateWith({ minUs: 100, maxUs: 10_000, heavyTail: true }), 2);
 });
 
 Deno.test("protocolLines() counts repetitions, up to one that writes", () => {

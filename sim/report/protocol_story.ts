@@ -29,7 +29,8 @@ export function protocolStoryOf(
   { seed, hash, verdict }: Result,
   changes: Changes,
 ): ProtocolStory | undefined {
-  const { grid } = programOf(scenario, makePlan(scenario, BigInt(seed), changes).sizes);
+  const { sizes, profile: { network: { latency } } } = makePlan(scenario, BigInt(seed), changes);
+  const { grid } = programOf(scenario, sizes);
   if (verdict === "determinism" || !grid.boxes.some(isAddress)) return undefined;
   const all: StoryEvent[] = [];
   const add = (event: StoryEvent) => void all.push(event);
@@ -53,12 +54,12 @@ export function protocolStoryOf(
   const events = all.filter(({ atUs }) =>
     clash.length === 0 || clash.some(({ returnUs = Infinity }) => atUs <= returnUs)
   );
-  const lines = protocolLines(events, grid);
+  const lines = protocolLines(events, grid, { latency });
   // The causes of an answer omit what timers have set off, such as an election.
   const hasTimers = events.some((event) => event.kind === "wake" && isAddress(event.box));
   const isShort = lines.length <= wholeLinesMax;
   if (again.storyTitle !== undefined && !(isShort && hasTimers)) {
-    return story(again.storyTitle, protocolLines(causes, grid, { isExcerpt: true }));
+    return story(again.storyTitle, protocolLines(causes, grid, { isExcerpt: true, latency }));
   }
   if (isShort) return story("What happened", lines);
   const last = lines.slice(-lastLinesMax);

@@ -33,6 +33,11 @@ export function drawDelay(random: Random, delay: Delay): number {
   return minUs + randomInteger(random, lowUs, highUs);
 }
 
+/** The time within which half of all draws of a delay lie. */
+export function medianOf({ minUs, maxUs, heavyTail }: Delay): number {
+  return minUs + Math.ceil((maxUs - minUs) / (heavyTail ? heavyTailSteps : 2));
+}
+
 /** So many of a list, drawn one after the other. */
 export function drawSome<T>(random: Random, all: readonly T[], count: number): T[] {
   const left = [...all];

@@ -29,8 +29,11 @@ export interface Late extends Delay {
   readonly share: number;
 }
 
+/** How long a message takes on a network without faults. */
+export const latencyDefault: Delay = { minUs: 100, maxUs: 1000 };
+
 const calmOptions: Required<NetworkOptions> = {
-  latency: { minUs: 100, maxUs: 1000 },
+  latency: latencyDefault,
   loss: 0,
   duplicate: 0,
   reorder: 0,
