@@ -142,7 +142,7 @@ export interface NamedInvariant {
 /** What the invariants of a run look at. */
 export type Watched =
   & Pick<World, "grid" | "types" | "now" | "wallNow" | "inspect" | "printed" | "observe">
-  & Partial<Pick<World, "handlers" | "staging">>
+  & Partial<Pick<World, "handlers" | "staging" | "hostOf" | "clock" | "nowUs">>
   & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
 
 /** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
@@ -318,7 +318,7 @@ export class InvariantWatch {
     if (this.#failure !== undefined) return this.#failure.states;
     const whole = new WholeAgents(this.#grid.agents.values());
     const views = this.#agents().filter(({ id }) => !whole.isPart(id));
-    return statesToShow(views, this.#world.activities.states, seen);
+    return statesToShow(views, this.#world.activities.states, seen, this.#world);
   }
 
   #checkAll(when: "always" | "atEnd", stepping?: string, actingAgent?: string): void {
