@@ -6,6 +6,13 @@ import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
 import { isInfrastructure, wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
+import { type PendingTimer, pendingTimers, type WorldWithTimers } from "./pending_timers.ts";
+
+/** The field of a shown state that lists its pending timers. No field of a user's state begins with `ovid.`. */
+export const timersField = "ovid.timers";
+
+/** How many timers of one state are shown. */
+const timersMax = 8;
 
 /** How many entities of an agent are shown, unless the failure names some. */
 const entitiesMax = 5;
@@ -22,22 +29,38 @@ export function statesToShow(
   agents: readonly Sighting[],
   standIns: ReadonlyMap<string, unknown>,
   seen: string,
+  world: WorldWithTimers,
 ): { [name: string]: Json } {
   const own = Map.groupBy(
     agents.filter(({ type }) => !isInfrastructure(type)),
     ({ id }) => id,
   );
   const states = [...own].flatMap(([id, shards]): (readonly [string, Json])[] => {
-    if (shards[0]?.isKeyed) return outlines(entitiesOf(id, shards, seen));
-    return shards.flatMap(({ state }, index) => {
+    if (shards[0]?.isKeyed) {
+      const timers = shards.flatMap((shard) => pendingTimers(world, shard));
+      const byName = Map.groupBy(timers, ({ entity }) => `${id} ${entity}`);
+      return outlines(entitiesOf(id, shards, seen))
+        .map(([name, state]) => [name, withTimers(state, byName.get(name) ?? []) ?? null]);
+    }
+    return shards.flatMap((shard, index) => {
       const name = shards.length === 1
         ? id
         : `${id} (${index + 1} of ${shards.length} running shards)`;
-      const shown = outlineAgent(ownState(fieldsOf(state)));
+      const state = outlineAgent(ownState(fieldsOf(shard.state)));
+      const shown = withTimers(state, pendingTimers(world, shard));
       return shown === undefined ? [] : [[name, shown]];
     });
   });
   return Object.fromEntries([...states, ...outlines([...standIns])]);
+}
+
+/** A state with the field for its timers, if it has any. One without fields becomes the field `durable`. */
+function withTimers(state: Json | undefined, timers: readonly PendingTimer[]): Json | undefined {
+  if (timers.length === 0) return state;
+  const texts = timers.slice(0, timersMax).map(({ text }) => text);
+  if (timers.length > timersMax) texts.push(`${timers.length - timersMax} more`);
+  const hasFields = state === undefined || (isObject(state) && !Array.isArray(state));
+  return Object.assign({}, hasFields ? state : { durable: state }, { [timersField]: texts });
 }
 
 function outlines(states: readonly [string, unknown][]): [string, Json][] {

@@ -2,25 +2,44 @@
 // as a whole, it would lose those in its middle.
 
 import { inColumns } from "../../core/text/wording.ts";
-import { isObject } from "../../core/data/record.ts";
+import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { printable } from "../../core/text/escape.ts";
+import { timersField } from "../checks/shown_states.ts";
 import { abbreviatorOf, type Cut, shortenerOf } from "./narrative/abbreviations.ts";
 
 const columnsMax = 90;
 const fieldCut: Cut = { lengthMax: 500, start: 200, end: 280, gap: " … " };
 
-/** The lines of these states, which are JSON. The first line of each has its name. */
-export function stateLines(states: readonly (readonly [string, unknown])[]): string[] {
+/** The lines of these states, which are JSON. The first line of each has its name, and the last its timers. */
+export function stateLines(all: readonly (readonly [string, unknown])[]): string[] {
+  const parts = all.map(([name, state]) => [name, ...splitTimers(state)] as const);
+  const states = parts.map(([name, state]) => [name, state] as const);
   const abbreviate = abbreviatorOf(states.map((each) => JSON.stringify(each)));
   const isShort = states.every(([, state]) => JSON.stringify(state).length <= columnsMax);
   const texts = states.map(([, state]) =>
     (isShort ? [JSON.stringify(state)] : fieldTexts(state)).map(abbreviate)
   );
   const shorten = shortenerOf(texts.flat(), fieldCut);
-  return inColumns(states.flatMap(([name], index) =>
-    wrapped(texts[index]?.map(shorten) ?? [])
-      .map((text, row) => [`    ${row === 0 ? printable(name) : ""}`, printable(text)])
-  ));
+  return inColumns(
+    states.flatMap(([name], index) =>
+      [...wrapped(texts[index]?.map(shorten) ?? []), ...timerLines(parts[index]?.[2] ?? [])]
+        .map((text, row) => [`    ${row === 0 ? printable(name) : ""}`, printable(text)])
+    ),
+  );
+}
+
+function splitTimers(state: unknown): [state: unknown, timers: readonly string[]] {
+  const { [timersField]: timers, ...others } = fieldsOf(state);
+  return Array.isArray(timers) ? [others, timers] : [state, []];
+}
+
+function timerLines(timers: readonly string[]): string[] {
+  if (timers.length === 0) return [];
+  const texts = timers.map(shortenerOf(timers, fieldCut));
+  return wrapped([
+    "timers:",
+    ...texts.map((text, at) => at < texts.length - 1 ? `${text},` : text),
+  ]);
 }
 
 const hasFields = (value: unknown): value is object =>

@@ -230,6 +230,45 @@ Deno.test("an invariant does not see an executor that was replaced without knowi
   watch.checkAlways();
 });
 
+Deno.test("a failure's states show each entity of an agent on three boxes with its own timers", () => {
+  const cart = defineAgent({
+    type: "cart",
+    keyedBy: "key",
+    protocol: { add: z.object({ key: z.string() }), total: z.object({}) },
+    requests: { add: "total" },
+    timers: ["expire"],
+    record: z.object({}),
+    durable: () => ({ items: 0 }),
+    apply: (durable) => void durable.items++,
+    on: {
+      add(_state, { key }, ctx) {
+        ctx.append({});
+        if (key === "k1") ctx.setTimer("expire", 600_000);
+        ctx.answer({ type: "total" });
+      },
+    },
+    onTimer: { expire() {} },
+  });
+  const agents = {
+    carts: { type: "cart", boxes: ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"] },
+    ann: { type: "asker", box: "127.0.0.1:4" },
+  };
+  const { grid, world } = worldOf(agents, [cart, makeAsker("asker", ["add"], ["total"])]);
+  world.start();
+  for (const [index, key] of ["k1", "k2"].entries()) {
+    world.line("ann", formatRequest("carts", { type: "add", key }));
+    world.runUntil(() => world.printed("ann").length > index, { withinMs: 2000, what: key });
+  }
+  const violated = ({ text: what }: { text: string }): never => {
+    throw new Error(what);
+  };
+  const states = new InvariantWatch(world, [], violated, grid).states("");
+  assertEquals([states["carts k1"], states["carts k2"]], [
+    { items: 1, "ovid.timers": ["expire in 10.0 min"] },
+    { items: 1 },
+  ]);
+});
+
 /** Adds 1 every 20 ms, unless it waits for the total. */
 const adder = defineAgent({
   type: "adder",
