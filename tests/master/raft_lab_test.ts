@@ -18,7 +18,9 @@ Deno.test("the Raft lab tells a student which rule is broken", async () => {
 
 Deno.test("the Raft lab's handout has the grader's points and seeds", () => {
   for (const [stage, { points, runs }] of Object.entries(stages)) {
-    const row = new RegExp(` ${points} +\\| \`ovid sim ${stage}.json 1 --runs ${runs}\``);
+    const row = new RegExp(
+      ` ${points} +\\| \`ovid sim ${stage}.json 1 --runs ${runs} --until-failure\``,
+    );
     assertMatch(readLab("handout.md"), row);
   }
 });
