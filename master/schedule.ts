@@ -1,6 +1,6 @@
 // Decides when each test of a folder runs, and reports the results in the order of the tests. Tests first run side by
-// side, where they can. Only a pass counts there, since a test may fail because its neighbours took the processor. All
-// other tests then run alone, one after the other.
+// side, where they can. A test may fail there because its neighbours took the processor, so only a pass counts, or a
+// failure that no load can cause. All other tests then run alone, one after the other.
 
 import { type Worth, worthDefault } from "./points.ts";
 import { plainRun, type Report, type Skipped, type TestResult, type TestRun } from "./report.ts";
@@ -61,6 +61,8 @@ export interface Grading extends ScheduleOptions {
   readonly skipped?: readonly Skipped[];
   /** Grades a test while no other one runs. */
   readonly grade: Grade<TestRun>;
+  /** Whether a failure beside other tests counts, since no load can have caused it; by default none does. */
+  readonly isConclusive?: (run: TestRun) => boolean;
   /** Undefined if there is no room for another job. */
   readonly openJob: () => Job | undefined;
 }
@@ -137,7 +139,7 @@ export class Schedule {
       const [index, test] = next;
       const run = await this.#attempt(index, test, job.grade);
       if (this.#signal.aborted) return;
-      if (run?.verdict === "correct") {
+      if (run !== undefined && (run.verdict === "correct" || this.#grading.isConclusive?.(run))) {
         this.#end(index, run);
       } else {
         if (run !== undefined) this.#failures.set(index, run);

@@ -107,3 +107,13 @@ Deno.test("Schedule ends all tests before it passes on an error", async () => {
   await Promise.all([assertRejects(() => report, Error, "The disk is full"), end("b", "correct")]);
   assertEquals([running(), closed.length], [[], 3]);
 });
+
+Deno.test("Schedule does not repeat a failure that no load can cause", async () => {
+  const isConclusive = ({ verdict }) => verdict === "wrong";
+  const { running, end, ended, report } = begin("ab", { jobs: 2, isConclusive });
+  await end("a", "wrong");
+  await end("b", "timeout");
+  assertEquals([ended, running()], [["a"], ["b alone"]]);
+  await end("b", "correct");
+  assertEquals((await report).tests.map(({ verdict }) => verdict), ["wrong", "correct"]);
+});

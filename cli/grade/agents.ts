@@ -45,20 +45,22 @@ export async function gradeAgents(lab: string, options: AgentOptions): Promise<R
     ...found.skipped,
     ...scripts.map(({ name, drawn }) => ({ file: drawn ? name : `${name}.input`, why })),
   ];
-  const grader = (isAlone: boolean): Grading["grade"] => async (test, limits) => {
+  const grade: Grading["grade"] = async (test, limits) => {
     const runs = worth.get(test.name)?.runs ?? runsDefault;
     using copy = temporaryFolder("ovid-grade-");
     await copyFolder(options.submission, copy.path);
     // The files of the test replace those of the same name: a submission cannot bring its own invariants.
     await copyFolder(dirname(test.input), copy.path);
-    const run = await simulate(test, copy.path, runs, { ...limits, isAlone });
+    const run = await simulate(test, copy.path, runs, limits);
     const problems = run.verdict === "error" ? await mistakesIn(test.input) : [];
     return problems.length === 0
       ? run
       : { ...run, verdict: "ungraded", faults: problems, notes: problems };
   };
-  const openJob = () => ({ grade: grader(false), [Symbol.dispose]() {} });
-  const grading = { ...options, worth, skipped, grade: grader(true), openJob };
+  const openJob = () => ({ grade, [Symbol.dispose]() {} });
+  // A seed fails whatever else the machine does. A timeout, or a process that has ended, may be due to the load.
+  const isConclusive = ({ verdict }: TestRun) => verdict === "wrong";
+  const grading = { ...options, worth, skipped, grade, openJob, isConclusive };
   return await new Schedule(lab, simulations, grading).run();
 }
 
@@ -72,16 +74,11 @@ async function mistakesIn(file: string): Promise<string[]> {
   }
 }
 
-interface SimulateOptions extends Limits {
-  /** A failure beside other tests does not count, so it needs no explanation. */
-  readonly isAlone: boolean;
-}
-
 async function simulate(
   { name, input }: FoundTest,
   folder: string,
   runs: number,
-  { timeoutMs, signal, isAlone }: SimulateOptions,
+  { timeoutMs, signal }: Limits,
 ): Promise<TestRun> {
   const start = performance.now();
   const grid = basename(input);
@@ -105,7 +102,7 @@ async function simulate(
     plainRun(name, verdict, performance.now() - start, ...problems);
   if (failed !== undefined) {
     const verdict = failed.verdict === "unknown" ? "ungraded" : "wrong";
-    return isAlone ? end(verdict, await explain(failed, grid, folder, signal)) : end(verdict);
+    return end(verdict, await explain(failed, grid, folder, signal));
   }
   if (clock.signal.aborted) return end("ungraded", tooBusy);
   const progress = `${fine} of ${runs} runs were fine`;

@@ -68,6 +68,7 @@ which servers waited for a processor. A test that the load may have failed runs 
 
 With --agents, the tests are the grid files below DIR that have a "simulation". Ovid lays the files beside each over a
 copy of FOLDER, which has the agents, and runs it there as ovid sim does. points.json may say how many "runs" (default 100).
+A simulation that finds a mistake does not run again, since its seeds decide the result.
 
 With --process, a test that fails is run again with the pauses of the original master, 3 s after each start and 1 s
 after each crash. Only the second verdict counts. After each test ./stopall in the servers' folder is run, so that it

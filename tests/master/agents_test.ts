@@ -92,6 +92,23 @@ Deno.test("gradeAgents() fails agents that never do what the lab asks for", asyn
   assertEquals([verdict, text], ["wrong", "ovid: never reached: note.waited"]);
 });
 
+Deno.test("gradeAgents() explains a mistake that it finds beside other tests, and does not repeat them", async () => {
+  using lab = new Workspace().copyAsIs("examples/agent_lab", "tests");
+  await Deno.copyFile(lab.file("causal.json"), lab.file("twin.json"));
+  const steps: string[] = [];
+  const { tests: results } = await gradeAgents(lab.path, {
+    submission: projectPath("examples/agent_lab/skeleton"),
+    jobs: 2,
+    onProgress: ({ kind }) => void steps.push(kind),
+  });
+  assertEquals(steps.filter((kind) => kind === "begun" || kind === "postponed"), [
+    "begun",
+    "begun",
+  ]);
+  assertEquals(results.map(({ verdict }) => verdict), ["wrong", "wrong"]);
+  for (const { faults } of results) assertMatch(faults.join("\n"), /^SAFETY: .*Again with:/s);
+});
+
 Deno.test("gradeAgents() uses the lab's own files instead of a submission's", async () => {
   const invariant =
     'import { defineInvariant } from "ovid/sim"; export default defineInvariant({ doc: "None." });';
