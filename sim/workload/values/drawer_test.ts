@@ -1,7 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
+import { toStandardJsonSchema } from "@valibot/to-json-schema";
+import { type } from "arktype";
+import * as v from "valibot";
 import { z } from "zod";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
-import type { Schema } from "../../../core/schema/schema.ts";
+import { type Schema, validate } from "../../../core/schema/schema.ts";
 import { firstWallMs } from "../../world/clock.ts";
 import { drawerOf, fieldsIn } from "./drawer.ts";
 import { dayMs } from "./times.ts";
@@ -65,6 +68,67 @@ Deno.test("drawerOf() finds values for the schemas that services have", () => {
   for (const [index, schema] of all.entries()) {
     assert(drawn(schema).every((value) => schema.safeParse(value).success), `schema ${index}`);
   }
+});
+
+const email = z.string().trim().toLowerCase().pipe(z.email());
+const password = z.string().min(10).regex(/[A-Z]/).regex(/[a-z]/).regex(/\d/).regex(/[^\w\s]/);
+const valibotUser = v.object({
+  email: v.pipe(v.string(), v.trim(), v.email(), v.endsWith("@corp.com")),
+  code: v.pipe(v.string(), v.regex(/^[A-Z]/), v.regex(/\d$/), v.minLength(6)),
+  count: v.pipe(v.string(), v.transform(Number), v.integer(), v.minValue(100)),
+  size: v.picklist(["small", "large"]),
+  tags: v.pipe(v.array(v.object({ id: v.pipe(v.string(), v.uuid()) })), v.minLength(1)),
+});
+
+/** Their JSON Schemas do not say all that they want. */
+const hidden = {
+  email,
+  password,
+  lookaheads: z.string().regex(/^(?=.*[A-Z])(?=.*\d)(?=.*[!?#])[\w!?#]{12,}$/),
+  uuid: z.string().trim().pipe(z.uuid()),
+  date: z.string().pipe(z.iso.date()),
+  code: z.string().toUpperCase().pipe(z.string().regex(/^[A-Z]{3}-\d{4}$/)),
+  choice: z.string().toLowerCase().pipe(z.enum(["red", "green"], "Pick a colour")),
+  digits: z.string().transform(Number).pipe(z.int().min(1024).max(65_535)),
+  number: z.number().pipe(z.int().min(10_000_000).multipleOf(777)),
+  refined: z.string().transform((text) => text.split("@")).refine(({ length }) => length === 2),
+  list: z.string().transform((text) => text.split(",")).pipe(z.array(z.string().min(1)).min(2)),
+  ends: z.string().startsWith("ord_").endsWith("_eu").includes("-"),
+  prefixed: z.string().startsWith("SKU").regex(/^[A-Z]{5}\d{3}$/),
+  counted: z.string().regex(/^[a-f0-9]+$/).startsWith("ab").endsWith("ef").length(32),
+  domain: z.email().endsWith("@corp.com"),
+  link: z.url().startsWith("https://shop.test/").endsWith(".png"),
+  both: z.string().regex(/^[a-z]+-/).and(z.string().regex(/-\d{3}$/)),
+  nested: z.object({ to: z.array(z.object({ email })).min(2), password, again: email }),
+  union: z.union([z.object({ email, password }), z.object({ to: email, cc: email })]),
+  pipedObject: z.unknown().pipe(z.object({ email, password })),
+  valibot: toStandardJsonSchema(valibotUser),
+  plainValibot: valibotUser,
+  arktype: type({
+    email: type("string.trim").to("string.email"),
+    code: type(/^[A-Z]{2}/).and(/\d{4}$/),
+    port: type("string.integer.parse").to("1024 <= number <= 65535"),
+  }),
+};
+
+for (const [name, schema] of Object.entries(hidden)) {
+  Deno.test(`drawerOf() learns from its complaints what a schema wants: ${name}`, () => {
+    const values = drawn(schema);
+    assert(values.every((value) => value !== undefined && validate(schema, value).ok));
+    assert(new Set(values.map((each) => JSON.stringify(each))).size > 1);
+  });
+}
+
+Deno.test("drawerOf() also fills a piped field that it could leave out", () => {
+  for (const field of [email.optional(), email.nullable(), z.literal("").or(email)]) {
+    const messages = drawnWith({ type: "signUp" }, [z.object({ field })]);
+    assert(messages.filter((each) => Object(each).field?.includes("@")).length > 10);
+  }
+});
+
+Deno.test("drawerOf() finds messages for a library without JSON Schema", () => {
+  const messages = drawnWith({ type: "signUp" }, [valibotUser]);
+  assert(messages.every((each) => v.is(valibotUser, each) && Object(each).type === "signUp"));
 });
 
 Deno.test("drawerOf() reaches declared bounds, and not those of a machine type", () => {

@@ -1,0 +1,86 @@
+// Draws values until a schema accepts one: first whole ones, and then the last with the refused parts replaced.
+
+import type { Json } from "../../../core/data/data.ts";
+import { pick } from "../../../core/random.ts";
+import { type SchemaIssue, stepsOf } from "../../../core/schema/schema.ts";
+import { drawByRule, type Leaf, type Path, type Remedy, type Rule } from "./rules.ts";
+import { drawNumber, drawText, type Supply } from "./scalars.ts";
+
+export type Fields = { readonly [field: string]: Json };
+
+/** What values are drawn for. */
+export interface Target {
+  /** Undefined if the schema's library has no JSON Schema. */
+  readonly root: Rule | undefined;
+  /** The fields that each value gets. */
+  readonly fixed: Fields | undefined;
+  issuesOf(value: Json): readonly SchemaIssue[];
+}
+
+export interface Attempt {
+  readonly value: Json;
+  readonly issues: readonly SchemaIssue[];
+  /** Those of the last value that was drawn whole. */
+  readonly leaves: readonly Leaf[];
+}
+
+/** How many values are drawn whole, and how often the last one is then repaired. */
+const tries = { whole: 20, repairs: 40 };
+
+/**
+ * Ends with the first value that is accepted, if there is one.
+ *
+ * @param remedies Is called once the first value has been refused.
+ */
+export function* attempts(
+  target: Target,
+  supply: Supply,
+  remedies: () => ReadonlyMap<string, Remedy>,
+): Generator<Attempt> {
+  const { root } = target;
+  let value: Json = null;
+  let issues: readonly SchemaIssue[] = [];
+  let leaves: Leaf[] = [];
+  for (let turn = 0; turn < tries.whole + tries.repairs; turn++) {
+    const known = turn > 0 && remedies().size > 0 ? remedies() : undefined;
+    if (turn === 0 || ((root ?? known) !== undefined && turn < tries.whole)) {
+      value = drawByRule(root ?? {}, supply, { remedies: known, leaves: leaves = [] });
+    } else for (const issue of issues) value = repaired(value, stepsOf(issue), supply);
+    value = withFixed(target, value);
+    issues = target.issuesOf(value);
+    yield { value, issues, leaves };
+    if (issues.length === 0) return;
+  }
+}
+
+export const withFixed = ({ fixed }: Target, value: Json): Json =>
+  fixed === undefined ? value : { ...fixed, ...objectIn(value), ...fixed };
+
+const objectIn = (value: Json | undefined) =>
+  (typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}) as Fields;
+
+/** A copy with a value of any type at the end of a path. */
+function repaired(value: Json, path: Path, supply: Supply): Json {
+  return replaced(value, path, (name) => {
+    const scalars = [
+      drawText({ name, type: "string", rule: {} }, supply),
+      drawNumber({ name, type: "integer", rule: {} }, supply),
+    ];
+    return pick<Json>(supply.random, [...scalars, supply.random() < 0.5, [], {}, null]) ?? null;
+  });
+}
+
+/** A copy with another part at the end of a path. `partOf` gets the name of its field. */
+export function replaced(
+  value: Json | undefined,
+  [step, ...rest]: Path,
+  partOf: (field: string) => Json,
+  field = "",
+): Json {
+  if (step === undefined) return partOf(field);
+  if (Array.isArray(value)) {
+    return value.map((each, index) => index === step ? replaced(each, rest, partOf, field) : each);
+  }
+  const fields = objectIn(value);
+  return { ...fields, [step]: replaced(fields[step], rest, partOf, String(step)) };
+}
