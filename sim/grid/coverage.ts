@@ -12,6 +12,7 @@ import type { Program } from "../world/definitions.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import { effectMark, offersIn } from "../workload/generated.ts";
 import { waitingMark } from "../workload/open_requests.ts";
+import { sentMark } from "../workload/request_sender.ts";
 import { wrappedList } from "./wrapped_list.ts";
 import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
 import { nameOfStep, type Run, type RunRecord } from "../../core/workflow/run.ts";
@@ -159,6 +160,14 @@ export function effectMarks(parts: Simulated): Map<string, string> | undefined {
 /** The types of requests that have had no effect in any run. */
 export function idleRequests(parts: Simulated, isReached: (mark: string) => boolean): string[] {
   return [...effectMarks(parts) ?? []].flatMap(([name, mark]) => isReached(mark) ? [] : [name]);
+}
+
+/** The requests and queries that no client has sent, as `AGENT.TYPE`. */
+export function unsentRequests(parts: Simulated, isReached: (mark: string) => boolean): string[] {
+  const { workload } = parts.simulation;
+  if (typeof workload === "string" || workload.type !== "generated") return [];
+  return offersIn(workload, [parts])
+    .flatMap(({ agent, type }) => isReached(sentMark(agent, type)) ? [] : `${agent}.${type}`);
 }
 
 /** The last lines of a summary. */

@@ -20,7 +20,7 @@ import type { StackOf } from "../world/thrown.ts";
 import { livenessMsDefault } from "../search/run.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
-import { adviceFor, Coverage } from "./coverage.ts";
+import { adviceFor, Coverage, unsentRequests } from "./coverage.ts";
 import { withCallbacks } from "../workload/callback_sender.ts";
 import { generatedWorkload } from "../workload/generated.ts";
 import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
@@ -105,6 +105,7 @@ export function gridScenario(given: GridSimulation): Scenario {
       ...ignoredResults(parts.invariants, isReached),
       ...isGenerated ? adviceFor(parts, settings, isReached, coverage?.unreached(isReached)) : [],
     ],
+    ...coverage && { unsent: (isReached) => unsentRequests(parts, isReached) },
     // We cannot know what the agents of a grid file do on their own.
     writesByItself: true,
     ...stackOf === undefined ? {} : { stackOf },

@@ -300,14 +300,21 @@ function countTable(
 
 /** The result of a single run without a failure. */
 export function formatRun(result: Result, options: CountOptions): string {
-  const advice = adviceLines(options.scenario.advice?.((mark) => mark in result.counters));
+  const isReached = (mark: string) => mark in result.counters;
+  const advice = adviceLines(options.scenario.advice?.(isReached));
   return [
     `fine: ${
       plural(result.events, "event")
-    } in ${result.virtualMs} virtual ms, hash ${result.hash}`,
+    } in ${result.virtualMs} virtual ms, hash ${result.hash}${formatUnsent(options, isReached)}`,
     ...countTable(Object.entries(result.counters), [], options, 2 + advice.length),
     ...advice,
   ].join("\n");
+}
+
+/** The end of a verdict's line. "Fine" says nothing about a request that was never sent. */
+function formatUnsent({ scenario }: CountOptions, isReached: (mark: string) => boolean): string {
+  const unsent = scenario.unsent?.(isReached) ?? [];
+  return unsent.length === 0 ? "" : `; never sent: ${unsent.join(", ")}`;
 }
 
 function adviceLines(advice: readonly string[] = []): string[] {
@@ -348,7 +355,8 @@ export function formatSummary(
     `  fine ${verdicts.fine}, safety ${verdicts.safety}, liveness ${verdicts.liveness}` +
     (verdicts.unknown > 0 ? `, unknown ${verdicts.unknown}` : "") +
     (verdicts.determinism > 0 ? `, not deterministic ${verdicts.determinism}` : "") +
-    (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`),
+    (moments === undefined ? `; hash ${summary.hash}` : `; ${moments} different moments`) +
+    (summary.failed > 0 ? "" : formatUnsent(options, summary.isReached)),
     ...severity.map((line) => `  ${line}`),
     "",
   ];

@@ -284,6 +284,12 @@ export interface Scenario<S extends string = string> extends Climate {
    * @internal
    */
   advice?(isReached: (mark: string) => boolean): readonly string[];
+  /**
+   * The requests that clients may send, and that runs with these marks have never sent.
+   *
+   * @internal
+   */
+  unsent?(isReached: (mark: string) => boolean): readonly string[];
 }
 
 /** A mark that only few seeds reach. */

@@ -122,6 +122,9 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
   }
 }
 
+/** The mark of the requests of a type that clients have sent to an agent. */
+export const sentMark = (agent: string, type: string): string => `mail.asked.${agent}.${type}`;
+
 /** Sends a request of a generated or scripted client. */
 export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): void {
   const { stage: { world, history, count }, open, rivals, requests } = run;
@@ -133,6 +136,7 @@ export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): vo
   const number = sender.asked + 1;
   const sent = { asker, number, message, retryMs: retryMsDefault, nextTarget, onReply };
   sender.send(sent);
+  count(sentMark(agent, message.type));
   rivals.follow(drawn, () => sent === sender.sent);
 
   function nextTarget(copies: number): string | undefined {
