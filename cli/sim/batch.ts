@@ -2,32 +2,18 @@
 // result does not depend on the process that ran it.
 
 import { messageOf } from "../../core/error.ts";
-import { checkDeterminism, confirmFailure } from "../../sim/search/determinism.ts";
+import { checkDeterminism, confirmFailure, judgeSeed } from "../../sim/search/determinism.ts";
 import { Coverage, type Moment, type Trial } from "../../sim/search/guide.ts";
-import type { Changes } from "../../sim/search/plan.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
-import { type Result, runScenario } from "../../sim/search/run.ts";
+import type { Result } from "../../sim/search/run.ts";
 import { isFailure } from "../../sim/report/summary.ts";
-import { searchSeeds, type Seeds } from "../../sim/search/seeds.ts";
-import type { Hits, LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
-import { formatScript, parseScript } from "../../sim/faults/script.ts";
-import type { Interruption } from "../shell/signals.ts";
-import { readSeed } from "../shell/command.ts";
-import type { Named } from "../../sim/report/report.ts";
+import { searchSeeds } from "../../sim/search/seeds.ts";
+import type { Hits } from "../../sim/simulate/lines/line_coverage.ts";
+import { formatScript } from "../../sim/faults/script.ts";
+import { isMachineRead } from "../../sim/world/simulated_machine.ts";
+import { KeptReadCheck } from "./kept_reads.ts";
+import { type Batch, trialOf } from "./trial.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
-
-/** Which seeds to run, and how. */
-export interface Batch extends Named, Seeds {
-  /** Whether to start no more seeds after a failure. */
-  readonly untilFailure: boolean;
-  readonly jobs: number;
-  readonly changes: Changes;
-  readonly twice: boolean;
-  /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
-  readonly lines?: LineCoverage | undefined;
-  /** Ends the batch early. */
-  readonly interruption: Interruption;
-}
 
 /** How many unanswered seeds a process is given: enough that it never waits for the next one. */
 const inFlight = 4;
@@ -36,16 +22,25 @@ const inFlight = 4;
 const confirmedMax = 10;
 
 /** A result, and what a guide and the count of lines learn from the run. */
-type Covered = Result & { readonly moments?: readonly Moment[]; readonly hits?: Hits };
+type Covered = Result & {
+  readonly moments?: readonly Moment[];
+  readonly hits?: Hits;
+  /** Whether a package has read the simulated machine in the process of the run. */
+  readonly hasReads?: boolean;
+};
+
+type Runner = (trial: Trial) => Promise<Covered | undefined>;
 
 function runOne(batch: Batch, trial: Trial): Covered {
   const { lines } = batch;
-  if (lines === undefined) return runTrial(batch, trial);
-  return { ...lines.during(() => runTrial(batch, trial)), hits: lines.takeNews() };
+  const result = lines === undefined
+    ? runTrial(batch, trial)
+    : { ...lines.during(() => runTrial(batch, trial)), hits: lines.takeNews() };
+  return isMachineRead() ? { ...result, hasReads: true } : result;
 }
 
 function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
-  const run = twice ? checkDeterminism : runScenario;
+  const run = twice ? checkDeterminism : judgeSeed;
   if (guide === undefined) return run(scenario, seed, { changes });
   const coverage = new Coverage();
   const result = run(scenario, seed, { changes, observer: coverage.see });
@@ -53,22 +48,18 @@ function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): 
   return { ...result, ...script === "" ? {} : { script }, moments: coverage.moments };
 }
 
-/** The run of a batch that has this seed and, if a guide has chosen it, this script. */
-export function trialOf(
-  { changes }: Batch,
-  { seed, script = "" }: { readonly seed: string; readonly script?: string | undefined },
-): Trial {
-  return {
-    seed: readSeed(seed),
-    changes: script === "" ? changes : { ...changes, script: parseScript(script) },
-  };
-}
-
 /** Runs the seeds of a batch and passes on each result as it arrives, in any order. */
 export async function runBatch(batch: Batch, show: (result: Result) => void): Promise<void> {
   const { interruption, jobs, untilFailure } = batch;
   let failures = 0;
-  const onAnswer = async ({ moments = [], hits = [], ...result }: Covered) => {
+  await using keptReads = new KeptReadCheck(batch);
+  /** A runner whose fine runs are also checked in other processes. */
+  const checked = (run: Runner): Runner => async (trial) => {
+    const covered = await run(trial);
+    if (covered?.hasReads !== true || covered.verdict !== "fine") return covered;
+    return await keptReads.judge(covered, trial);
+  };
+  const onAnswer = async ({ moments = [], hits = [], hasReads: _, ...result }: Covered) => {
     batch.lines?.add(hits);
     if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
     if (!isFailure(result) || interruption.signal.aborted) return show(result);
@@ -80,13 +71,16 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
       await interruption.look();
       return interruption.signal.aborted ? undefined : runOne(batch, trial);
     };
-    await searchSeeds({ ...batch, runners: [runHere], isWanted, onAnswer });
+    await searchSeeds({ ...batch, runners: [checked(runHere)], isWanted, onAnswer });
     // A signal may have come during the last run.
     return await interruption.look();
   }
   using _listening = interruption.listen();
   await using workers = new AsyncDisposableStack();
-  const runners = Array.from({ length: jobs }, () => runnerOf(workers.use(startWorker(batch))));
+  const runners = Array.from(
+    { length: jobs },
+    () => checked(runnerOf(workers.use(startWorker(batch)))),
+  );
   await searchSeeds({ ...batch, runners, inFlight, isWanted, onAnswer });
 }
 
@@ -96,7 +90,7 @@ async function confirm(batch: Batch, failed: Result): Promise<Result> {
   await using worker = startWorker({ ...batch, twice: true });
   const covered = await runnerOf(worker)(trialOf(batch, failed));
   if (covered === undefined) return failed;
-  const { moments: _, hits: _hits, ...again } = covered;
+  const { moments: _, hits: _hits, hasReads: _hasReads, ...again } = covered;
   return confirmFailure(failed, again);
 }
 

@@ -2,7 +2,7 @@
 // search takes those in order, so its result does not depend on how many processes there are.
 
 import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/search/shrink.ts";
-import type { Batch } from "./batch.ts";
+import type { Batch } from "./trial.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
 
 /** A search that ends sooner would only be slowed down by the start of processes. */

@@ -31,7 +31,9 @@ import {
   warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
-import { type Batch, runBatch, trialOf, work } from "./batch.ts";
+import { runBatch, work } from "./batch.ts";
+import { workOnOtherMachine } from "./kept_reads.ts";
+import { type Batch, trialOf } from "./trial.ts";
 import { changeFlags, findScenario, readChanges, requirePlan } from "./call.ts";
 import { Interruption } from "../shell/signals.ts";
 import {
@@ -125,6 +127,8 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--worker": "",
     // A worker also reports the lines that its runs reach.
     "--count-lines": "",
+    // A worker whose packages see another simulated machine.
+    "--other-machine": "",
   },
   examples: {
     "ovid sim examples/service/grid.json 1 --runs 10": "Ten runs of a service",
@@ -166,7 +170,8 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
       : await (await import("./rehearsal.ts")).loadRehearsal(name, from, call);
     const batch = readBatch(call, { scenario, name, from, first, lines: untested?.coverage });
     if (call.has("worker")) {
-      await (call.has("shrink") ? screenForPool : work)(batch);
+      const serve = call.has("other-machine") ? workOnOtherMachine : work;
+      await (call.has("shrink") ? screenForPool : serve)(batch);
       return exitCodes.fine;
     }
     if (batch.guide !== undefined && batch.runsMax === 1) {

@@ -6,7 +6,8 @@ import { shellWord } from "../../core/text/wording.ts";
 import { type ChangeRehearsal, rehearsalOfChange } from "../rehearsal/change/rehearsal.ts";
 import { formatFailure, type Named } from "../report/report.ts";
 import type { Trial } from "../search/guide.ts";
-import { type Result, runScenario } from "../search/run.ts";
+import { judgeSeed } from "../search/determinism.ts";
+import type { Result } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 import { isFailure } from "../report/summary.ts";
 import { realNow, searchSeeds } from "../search/seeds.ts";
@@ -166,7 +167,7 @@ class Search {
     using stretch = new Stretches({ isMuted: true });
     await stretch.next();
     this.#options.signal?.throwIfAborted();
-    const result = runScenario(scenario, seed, { brief: true });
+    const result = judgeSeed(scenario, seed, { brief: true });
     // The caller may want to print.
     stretch[Symbol.dispose]();
     this.runs++;

@@ -7,12 +7,13 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { gridScenario, type GridSimulation } from "../grid/scenario.ts";
-import { checkDeterminism, confirmFailure } from "../search/determinism.ts";
+import { wrappedList } from "../grid/wrapped_list.ts";
+import { checkDeterminism, confirmFailure, judgeSeed } from "../search/determinism.ts";
 import type { Trial } from "../search/guide.ts";
 import type { Changes } from "../search/plan.ts";
 import { repeatCommand } from "../report/repeat_command.ts";
 import { formatFailure, formatMissed, tellFailure } from "../report/report.ts";
-import { type Result, runScenario } from "../search/run.ts";
+import type { Result } from "../search/run.ts";
 import { isFailure, Summary } from "../report/summary.ts";
 import { searchSeeds } from "../search/seeds.ts";
 import { SimulationError } from "./error.ts";
@@ -68,7 +69,7 @@ export async function search(
   const run = async ({ seed }: Trial) => {
     await stretches.next();
     signal?.throwIfAborted();
-    const result = coverage.during(() => runScenario(scenario, seed, { changes }));
+    const result = coverage.during(() => judgeSeed(scenario, seed, { changes }));
     summary.add(result);
     return result;
   };
@@ -82,7 +83,9 @@ export async function search(
     const message = `${plural(runs, "seed")} of ${source.path} ${formatMissed(summary.missed)}`;
     throw new OvidError("sim.unreached", message);
   }
-  const { events, virtualMs, hash, tallies, advice } = summary;
+  const { events, virtualMs, hash, tallies } = summary;
+  const unsent = scenario.unsent?.(summary.isReached) ?? [];
+  const advice = [...wrappedList("Requests that were never sent:", unsent), ...summary.advice];
   // Few tests print the advice.
   const warnings = ignoredResults(parts.invariants, summary.isReached);
   if (warnings.length > 0) console.warn(warnings.join("\n"));

@@ -1,9 +1,13 @@
 // Makes the real clock, randomness, timers, files, network and language throw inside simulated handlers. A handler that
 // used them would act differently in each run or on each machine, and no seed could repeat it. The error names what to
-// use instead. The functions are only replaced for as long as needed, since a test runner shares them.
+// use instead. A package may still read them, from simulated_machine.ts. The functions are only replaced for as long as
+// needed, since a test runner shares them.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { asHandler, isInHandlers, outsideHandlers } from "../../core/in_handlers.ts";
+import { packageCalling } from "./call_site.ts";
+import { readMachine } from "./simulated_machine.ts";
+import { type Real, type Substitute, substitutes, withLocaleAt } from "./substitutes.ts";
 
 /** Thrown for a step that breaks a rule of all agents. No workload can expect that. */
 export class StepError extends TypeError {}
@@ -28,11 +32,12 @@ let isMuted = false;
 
 /** Calls `act`, whose handlers print nothing. */
 export function muted<T>(act: () => T): T {
+  const before = isMuted;
   isMuted = true;
   try {
     return act();
   } finally {
-    isMuted = false;
+    isMuted = before;
   }
 }
 
@@ -118,13 +123,15 @@ function putUpGuards(): void {
   for (const [path, names, index] of localized) {
     replaceAll(path, names, (name) => {
       const what = `${path === "Intl" ? "Intl." : ""}${name}() without one`;
-      return refusing(what, locale, (args) => args[index] !== undefined);
+      const isFine = (args: readonly unknown[]) => args[index] !== undefined;
+      return refusing(what, locale, { isFine, substitute: withLocaleAt(index) });
     });
   }
   // A date made from a given time is deterministic.
   const isGiven = (args: readonly unknown[], isNew: boolean) => isNew && args.length > 0;
-  const trap = refusing("Date()", timeOfDay, isGiven);
+  const trap = refusing("Date()", timeOfDay, { isFine: isGiven });
   replace(surroundings, "Date", trap);
+  replaceVariables();
   // Node's console, and that of a test runner, use timers and clocks.
   const outside: Trap = {
     apply: (target, self, args) =>
@@ -173,26 +180,73 @@ function replace(owner: object, name: string, trap: Trap): void {
   });
 }
 
-/** @param isFine Whether a call with these arguments is deterministic. */
-function refusing(
-  what: string,
-  instead: Advice,
-  isFine: (args: readonly unknown[], isNew: boolean) => boolean = () => false,
-): Trap {
-  const refuse = (call: string) => {
+interface Exceptions {
+  /** Whether a call with these arguments is deterministic. */
+  readonly isFine?: (args: readonly unknown[], isNew: boolean) => boolean;
+  /** What a package gets; default: what `substitutes` has for the call. */
+  readonly substitute?: Substitute;
+}
+
+function refusing(what: string, instead: Advice, { isFine, substitute }: Exceptions = {}): Trap {
+  /** @param trap The function that the handler has reached by its call. */
+  function guard(trap: AnyFunction, call: string, args: unknown[], real: Real): unknown {
+    const known = substitute ?? substitutes.get(call);
+    const caller = known && packageCalling(trap);
+    if (known !== undefined && caller !== undefined) {
+      const read = {
+        ...caller,
+        of: known.of,
+        call: call.replace("without one", "without a locale"),
+      };
+      return known.answer(readMachine(read), args, real);
+    }
     const error = new AmbientError(`a handler must use ${instead.handler} instead of ${call}`);
     error.forClient = `a scripted client must use ${instead.client} instead of ${call}`;
     refusal ??= error;
     throw error;
-  };
-  return {
-    apply(target, self, args) {
-      if (isInHandlers() && !isFine(args, false)) refuse(what);
-      return Reflect.apply(target, self, args);
-    },
-    construct(target, args, newTarget) {
-      if (isInHandlers() && !isFine(args, true)) refuse(`new ${what}`);
-      return Reflect.construct(target, args, newTarget);
-    },
-  };
+  }
+  function apply(target: AnyFunction, self: unknown, args: unknown[]): unknown {
+    if (!isInHandlers() || isFine?.(args, false)) return Reflect.apply(target, self, args);
+    return guard(apply, what, args, (...others) => Reflect.apply(target, self, others));
+  }
+  function construct(target: AnyFunction, args: unknown[], newTarget: AnyFunction): object {
+    if (!isInHandlers() || isFine?.(args, true)) return Reflect.construct(target, args, newTarget);
+    const real = (...others: unknown[]) => Reflect.construct(target, others, newTarget);
+    return guard(construct, `new ${what}`, args, real) as object;
+  }
+  return { apply, construct };
 }
+
+/** Gives packages the variables of the simulated machine. In Node, no function lies behind `process.env`. */
+function replaceVariables(): void {
+  const process = fieldsOf(fieldsOf(surroundings).process);
+  const { env } = process;
+  if (typeof env !== "object" || env === null) return;
+  const readingsFor = (trap: AnyFunction, call: string) => {
+    const caller = isInHandlers() ? packageCalling(trap) : undefined;
+    return caller && readMachine({ ...caller, of: "environment", call });
+  };
+  /** The variables that `trap` is to see. */
+  const visible = (trap: AnyFunction, name: string | symbol): object => {
+    const isVariable = typeof name === "string" && !(name in Object.prototype);
+    const readings = isVariable ? readingsFor(trap, `process.env.${name}`) : undefined;
+    if (readings === undefined) return env;
+    const value = readings.variable(String(name));
+    return value === undefined ? {} : { [name]: value };
+  };
+  const traps: Required<Pick<ProxyHandler<object>, VariableTrap>> = {
+    get: (_, name) => Reflect.get(visible(traps.get, name), name),
+    has: (_, name) => name in visible(traps.has, name),
+    getOwnPropertyDescriptor: (_, name) =>
+      Reflect.getOwnPropertyDescriptor(visible(traps.getOwnPropertyDescriptor, name), name),
+    ownKeys: () =>
+      Reflect.ownKeys(readingsFor(traps.ownKeys, "process.env")?.machine.variables ?? env),
+    // Node refuses the descriptor by which a proxy would set it.
+    set: (_, name, value) => Reflect.set(env, name, value),
+  };
+  const replaced = new Proxy(env, traps);
+  Reflect.set(process, "env", replaced);
+  restorers.push(() => process.env === replaced && Reflect.set(process, "env", env));
+}
+
+type VariableTrap = "get" | "has" | "getOwnPropertyDescriptor" | "ownKeys" | "set";

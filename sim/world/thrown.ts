@@ -9,10 +9,11 @@ export type StackOf = (type: string, error: unknown) => string | undefined;
 const pathTo = (relative: string): string => pathOf(new URL(relative, import.meta.url).href);
 const checks = pathTo("../checks/purity/step_checks.ts");
 const views = ["invariant", "invariant_reads", "read_only"].map((name) => `../checks/${name}.ts`);
+const guards = ["ambient", "simulated_machine", "substitutes"].map((name) => `./${name}.ts`);
 // What a handler or an invariant calls: its context or view, the traps of this folder, and
 // packages. In the executable the whole program lies in one folder.
 const called = pathOf(import.meta.url).endsWith(".ts")
-  ? ["../../core/", "../checks/purity/", "./ambient.ts", "../workload/scripted_code.ts", ...views]
+  ? ["../../core/", "../checks/purity/", "../workload/scripted_code.ts", ...guards, ...views]
     .map(pathTo)
   : [pathTo(".")];
 const packages = /\/(?:node_modules|npm)\//;

@@ -23,6 +23,7 @@ import { Operator } from "./operator.ts";
 import { requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
 import { peerStateOf } from "./box/peer_state.ts";
 import { type BoxWakeUp, SimulatedBox } from "./box/simulated_box.ts";
+import { restartMachines } from "./simulated_machine.ts";
 import { Staging } from "./staging.ts";
 import { Timeline, toUs } from "./timeline.ts";
 import { type Observer, Transcript } from "./transcript.ts";
@@ -131,6 +132,7 @@ export class World {
     const { grid, seed } = options;
     requireRanges(options);
     this.seed = seed;
+    restartMachines(seed);
     this.startedAt = options.startedAt ?? firstWallMs;
     this.random = seededRandom(deriveSeed(seed, "test"));
     this.transcript = new Transcript(options.transcriptLines);

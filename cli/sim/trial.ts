@@ -1,0 +1,34 @@
+// The settings of a batch, and the run that they give for a seed.
+
+import { parseScript } from "../../sim/faults/script.ts";
+import type { Named } from "../../sim/report/report.ts";
+import type { Trial } from "../../sim/search/guide.ts";
+import type { Changes } from "../../sim/search/plan.ts";
+import type { Seeds } from "../../sim/search/seeds.ts";
+import type { LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
+import { readSeed } from "../shell/command.ts";
+import type { Interruption } from "../shell/signals.ts";
+
+/** Which seeds to run, and how. */
+export interface Batch extends Named, Seeds {
+  /** Whether to start no more seeds after a failure. */
+  readonly untilFailure: boolean;
+  readonly jobs: number;
+  readonly changes: Changes;
+  readonly twice: boolean;
+  /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
+  readonly lines?: LineCoverage | undefined;
+  /** Ends the batch early. */
+  readonly interruption: Interruption;
+}
+
+/** The run of a batch that has this seed and, if a guide has chosen it, this script. */
+export function trialOf(
+  { changes }: Batch,
+  { seed, script = "" }: { readonly seed: string; readonly script?: string | undefined },
+): Trial {
+  return {
+    seed: readSeed(seed),
+    changes: script === "" ? changes : { ...changes, script: parseScript(script) },
+  };
+}

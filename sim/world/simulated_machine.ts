@@ -1,0 +1,113 @@
+// The clock, random numbers, environment and locale that packages see inside simulated handlers. Many packages read
+// these as defaults, and then do not use them. The values follow from the seed, so a run is the same everywhere.
+// sim/checks/purity/package_reads.ts repeats such a run with other values.
+
+import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
+import type { PackageCall } from "./call_site.ts";
+import { firstWallMs } from "./clock.ts";
+
+/** What differs between computers, and between two moments on one. */
+export interface Machine {
+  /** The time of day when a run begins. */
+  readonly startMs: number;
+  /** How far each read moves the clock, since a package may wait for it. */
+  readonly tickMs: number;
+  readonly locale: string;
+  readonly timeZone: string;
+  readonly variables: Readonly<Record<string, string>>;
+  /** The value of every other environment variable. */
+  readonly otherVariables?: string;
+}
+
+export const usualMachine: Machine = {
+  startMs: firstWallMs,
+  tickMs: 1,
+  locale: "en-US",
+  timeZone: "UTC",
+  variables: {},
+};
+
+// One is decades earlier and one later. At any moment, one of their time zones has another date than UTC.
+const earlierMachine: Machine = {
+  startMs: Date.UTC(2003, 10, 13, 21, 47, 38, 291),
+  tickMs: 7,
+  locale: "tr-TR",
+  timeZone: "Etc/GMT+11",
+  variables: { NODE_ENV: "production", TZ: "Etc/GMT+11", LANG: "tr_TR.UTF-8" },
+  otherVariables: "1",
+};
+const laterMachine: Machine = {
+  startMs: Date.UTC(2071, 1, 22, 3, 19, 54, 736),
+  tickMs: 13,
+  locale: "sv-SE",
+  timeZone: "Etc/GMT-14",
+  variables: { NODE_ENV: "development", TZ: "Etc/GMT-14", LANG: "sv_SE.UTF-8" },
+  otherVariables: "true",
+};
+
+/** The machine on which a seed is repeated. */
+export const otherMachineOf = (seed: bigint): Machine =>
+  seed % 2n === 0n ? earlierMachine : laterMachine;
+
+/** A package asks for something that differs between machines. */
+export interface PackageRead extends PackageCall {
+  readonly of: "clock" | "random numbers" | "environment" | "locale" | "time zone";
+  /** Such as `Date.now()`. */
+  readonly call: string;
+}
+
+/** Is told of each read, and says which machine answers it. */
+export type MachineChooser = (read: PackageRead) => Machine;
+
+/** The answers to one read. */
+export interface Readings {
+  readonly machine: Machine;
+  /** The milliseconds since the process began. */
+  uptimeMs(): number;
+  wallNow(): number;
+  readonly random: Random;
+  variable(name: string): string | undefined;
+}
+
+let choose: MachineChooser = () => usualMachine;
+let seed = 0n;
+let hasBeenRead = false;
+const readings = new Map<Machine, Readings>();
+
+/** Sets the clocks back, and lets the random numbers follow from this seed. */
+export function restartMachines(newSeed: bigint): void {
+  seed = newSeed;
+  readings.clear();
+}
+
+/** Whether any package has read a machine in this process. */
+export const isMachineRead = (): boolean => hasBeenRead;
+
+/** Calls `act`, during which `chooser` decides what packages read. */
+export function withChooser<T>(chooser: MachineChooser, act: () => T): T {
+  const before = choose;
+  choose = chooser;
+  try {
+    return act();
+  } finally {
+    choose = before;
+  }
+}
+
+export function readMachine(read: PackageRead): Readings {
+  hasBeenRead = true;
+  return readings.getOrInsertComputed(choose(read), startMachine);
+}
+
+function startMachine(machine: Machine): Readings {
+  const { startMs, tickMs, variables, otherVariables } = machine;
+  let ticks = 0;
+  const uptimeMs = () => ++ticks * tickMs;
+  return {
+    machine,
+    uptimeMs,
+    wallNow: () => startMs + uptimeMs(),
+    random: seededRandom(deriveSeed(seed, `machine ${startMs}`)),
+    variable: (name) => Object.hasOwn(variables, name) ? variables[name] : otherVariables,
+  };
+}
