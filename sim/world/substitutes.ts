@@ -41,14 +41,22 @@ const hrtime = ofClock(({ uptimeMs }, [since = [0, 0]]) => {
   return [Math.floor(passed / 1e9), passed % 1e9];
 });
 
-/** A function of `Temporal.Now` that takes a time zone. */
-const zoned = (convert: (time: Temporal.ZonedDateTime) => unknown) =>
-  ofClock(({ wallNow, machine }, [zone = machine.timeZone]) =>
-    convert(instantAt(wallNow()).toZonedDateTimeISO(zone as string))
-  );
+/** Node 20 has no `Temporal`, so the npm package must not name it or its methods. */
+const callMethod = (owner: unknown, name: string, ...args: unknown[]): unknown =>
+  Reflect.apply(Reflect.get(Object(owner), name), owner, args);
 
-// deno-lint-ignore ovid/virtual -- The time is given.
-const instantAt = (ms: number) => Temporal.Instant.fromEpochMilliseconds(ms);
+function instantAt(ms: number): unknown {
+  // deno-lint-ignore ovid/virtual -- The time is given.
+  const { Instant } = Reflect.get(globalThis, "Temporal" as string);
+  return callMethod(Instant, "fromEpochMilliseconds", ms);
+}
+
+/** A function of `Temporal.Now` that takes a time zone. */
+const zoned = (conversion?: string) =>
+  ofClock(({ wallNow, machine }, [zone = machine.timeZone]) => {
+    const time = callMethod(instantAt(wallNow()), "toZonedDateTimeISO", zone);
+    return conversion === undefined ? time : callMethod(time, conversion);
+  });
 
 /** By the call, as an error names it. */
 export const substitutes: ReadonlyMap<string, Substitute> = new Map([
@@ -63,10 +71,10 @@ export const substitutes: ReadonlyMap<string, Substitute> = new Map([
   ["process.uptime()", ofClock(({ uptimeMs }) => uptimeMs() / 1000)],
   ["process.hrtime()", hrtime],
   ["Temporal.Now.instant()", ofClock(({ wallNow }) => instantAt(wallNow()))],
-  ["Temporal.Now.zonedDateTimeISO()", zoned((time) => time)],
-  ["Temporal.Now.plainDateTimeISO()", zoned((time) => time.toPlainDateTime())],
-  ["Temporal.Now.plainDateISO()", zoned((time) => time.toPlainDate())],
-  ["Temporal.Now.plainTimeISO()", zoned((time) => time.toPlainTime())],
+  ["Temporal.Now.zonedDateTimeISO()", zoned()],
+  ["Temporal.Now.plainDateTimeISO()", zoned("toPlainDateTime")],
+  ["Temporal.Now.plainDateISO()", zoned("toPlainDate")],
+  ["Temporal.Now.plainTimeISO()", zoned("toPlainTime")],
   ["Temporal.Now.timeZoneId()", substituteOf("time zone")(({ machine }) => machine.timeZone)],
   ["Deno.env.get()", ofEnvironment(({ variable }, [name]) => variable(String(name)))],
   ["Deno.env.has()", ofEnvironment(({ variable }, [name]) => variable(String(name)) !== undefined)],
