@@ -10,7 +10,7 @@ import { isFailure } from "../../sim/report/summary.ts";
 import { searchSeeds } from "../../sim/search/seeds.ts";
 import type { Hits } from "../../sim/simulate/lines/line_coverage.ts";
 import { formatScript } from "../../sim/faults/script.ts";
-import { isMachineRead } from "../../sim/world/simulated_machine.ts";
+import { readingPackages } from "../../sim/world/simulated_machine.ts";
 import { KeptReadCheck } from "./kept_reads.ts";
 import { type Batch, trialOf } from "./trial.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
@@ -36,7 +36,7 @@ function runOne(batch: Batch, trial: Trial): Covered {
   const result = lines === undefined
     ? runTrial(batch, trial)
     : { ...lines.during(() => runTrial(batch, trial)), hits: lines.takeNews() };
-  return isMachineRead() ? { ...result, hasReads: true } : result;
+  return readingPackages.size > 0 ? { ...result, hasReads: true } : result;
 }
 
 function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {

@@ -1,11 +1,7 @@
 // A package may read the machine once and keep the value, as Luxon does with the locale. A repeated run in the same
 // process cannot vary that. So the first seeds with reads also run in processes that have only seen another machine.
 
-import {
-  type OtherRun,
-  runOnOtherMachine,
-  withKeptReads,
-} from "../../sim/checks/purity/kept_reads.ts";
+import { type OtherRun, runOnOtherMachine, withKeptReads } from "../../sim/search/kept_reads.ts";
 import { formatScript } from "../../sim/faults/script.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
 import type { Trial } from "../../sim/search/guide.ts";

@@ -1,7 +1,7 @@
 // Runs a seed twice and finds the first event that differs. The agent that it names depends on something outside its
 // state, most often on a module variable that an earlier run has changed.
 
-import { checkPackageReads } from "../checks/purity/package_reads.ts";
+import { checkPackageReads } from "./package_reads.ts";
 import {
   asUnrepeatable,
   eventRecorder,

@@ -100,6 +100,12 @@ Deno.test("judgeSeed() names the read that matters, among harmless ones", () => 
   assertMatch(failure, /random numbers: package @acme\/kit calls Math\.random\(\), [^;]+$/);
 });
 
+Deno.test("judgeSeed() varies the time zone for a package that has kept its other reads", () => {
+  const hour = packaged("((start) => () => (start ??= Date.now(), new Date(0).getHours()))()");
+  assertEquals(failuresOf(() => void hour()), []);
+  assertMatch(failuresOf(() => hour())[0], /time zone: package @acme\/kit calls getHours/);
+});
+
 Deno.test("judgeSeed() lets a note tell of a package's clock", () => {
   const now = packaged("() => Date.now()");
   assertEquals(failuresOf((ctx) => ctx.note("took", { ms: now() - now() })), []);

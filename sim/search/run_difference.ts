@@ -38,7 +38,8 @@ export function firstDifference(
   seconds: readonly RecordedEvent[],
 ): Difference | undefined {
   const at = [...firsts, undefined].findIndex((event, at) => event?.hash !== seconds[at]?.hash);
-  const [first, second] = [firsts[at], seconds[at]];
+  const first = firsts[at];
+  const second = seconds[at];
   const who = (first ?? second)?.who;
   return who === undefined ? undefined : { at, who, first, second };
 }

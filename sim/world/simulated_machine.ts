@@ -1,6 +1,6 @@
 // The clock, random numbers, environment and locale that packages see inside simulated handlers. Many packages read
 // these as defaults, and then do not use them. The values follow from the seed, so a run is the same everywhere.
-// sim/checks/purity/package_reads.ts repeats such a run with other values.
+// sim/search/package_reads.ts repeats such a run with other values.
 
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import type { PackageCall } from "./call_site.ts";
@@ -29,7 +29,7 @@ export const usualMachine: Machine = {
 
 // One is decades earlier and one later. At any moment, one of their time zones has another date than UTC.
 const earlierMachine: Machine = {
-  startMs: Date.UTC(2003, 10, 13, 21, 47, 38, 291),
+  startMs: 1_068_760_058_291, // 2003-11-13, in the evening
   tickMs: 7,
   locale: "tr-TR",
   timeZone: "Etc/GMT+11",
@@ -37,7 +37,7 @@ const earlierMachine: Machine = {
   otherVariables: "1",
 };
 const laterMachine: Machine = {
-  startMs: Date.UTC(2071, 1, 22, 3, 19, 54, 736),
+  startMs: 3_191_800_794_736, // 2071-02-22, at night
   tickMs: 13,
   locale: "sv-SE",
   timeZone: "Etc/GMT-14",
@@ -71,7 +71,7 @@ export interface Readings {
 
 let choose: MachineChooser = () => usualMachine;
 let seed = 0n;
-let hasBeenRead = false;
+const readers = new Set<string>();
 const readings = new Map<Machine, Readings>();
 
 /** Sets the clocks back, and lets the random numbers follow from this seed. */
@@ -80,8 +80,8 @@ export function restartMachines(newSeed: bigint): void {
   readings.clear();
 }
 
-/** Whether any package has read a machine in this process. */
-export const isMachineRead = (): boolean => hasBeenRead;
+/** The packages that have read a machine in this process. */
+export const readingPackages: ReadonlySet<string> = readers;
 
 /** Calls `act`, during which `chooser` decides what packages read. */
 export function withChooser<T>(chooser: MachineChooser, act: () => T): T {
@@ -95,7 +95,7 @@ export function withChooser<T>(chooser: MachineChooser, act: () => T): T {
 }
 
 export function readMachine(read: PackageRead): Readings {
-  hasBeenRead = true;
+  readers.add(read.package);
   return readings.getOrInsertComputed(choose(read), startMachine);
 }
 

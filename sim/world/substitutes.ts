@@ -43,7 +43,7 @@ const hrtime = ofClock(({ uptimeMs }, [since = [0, 0]]) => {
 
 /** Node 20 has no `Temporal`, so the npm package must not name it or its methods. */
 const callMethod = (owner: unknown, name: string, ...args: unknown[]): unknown =>
-  Reflect.apply(Reflect.get(Object(owner), name), owner, args);
+  Reflect.apply(Reflect.get(owner as object, name), owner, args);
 
 function instantAt(ms: number): unknown {
   // deno-lint-ignore ovid/virtual -- The time is given.

@@ -9,7 +9,13 @@ export type StackOf = (type: string, error: unknown) => string | undefined;
 const pathTo = (relative: string): string => pathOf(new URL(relative, import.meta.url).href);
 const checks = pathTo("../checks/purity/step_checks.ts");
 const views = ["invariant", "invariant_reads", "read_only"].map((name) => `../checks/${name}.ts`);
-const guards = ["ambient", "simulated_machine", "substitutes"].map((name) => `./${name}.ts`);
+const guards = [
+  "./ambient.ts",
+  "./simulated_machine.ts",
+  "./substitutes.ts",
+  "../search/package_reads.ts",
+  "../search/time_zone.ts",
+];
 // What a handler or an invariant calls: its context or view, the traps of this folder, and
 // packages. In the executable the whole program lies in one folder.
 const called = pathOf(import.meta.url).endsWith(".ts")

@@ -40,7 +40,8 @@ export function guess(hints: Hints, key: number, random: Random): Scalar {
 }
 
 function guessNumber({ numbers }: Hints, key: number, random: Random): number {
-  const [near = 0, far = 0] = [pick(random, [...numbers]), pick(random, [...numbers])];
+  const near = pick(random, [...numbers]) ?? 0;
+  const far = pick(random, [...numbers]) ?? 0;
   const between = near + (far - near) * random();
   const all = [key, -key, near, near + key, near - key, near * key, between, Math.round(between)];
   // Adding 0 turns -0, which JSON lacks, into 0.

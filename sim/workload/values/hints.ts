@@ -7,8 +7,20 @@ import type { SchemaIssue } from "../../../core/schema/schema.ts";
 
 /** The fields of an issue that say what was wanted, and those that hold further issues. */
 const wanted = [
-  ...["pattern", "requirement", "rule", "values", "options", "unit"],
-  ...["prefix", "suffix", "includes", "startsWith", "endsWith", "minimum", "maximum", "divisor"],
+  "pattern",
+  "requirement",
+  "rule",
+  "values",
+  "options",
+  "unit",
+  "prefix",
+  "suffix",
+  "includes",
+  "startsWith",
+  "endsWith",
+  "minimum",
+  "maximum",
+  "divisor",
 ];
 const nested = ["errors", "issues", "unionErrors", "validation"];
 

@@ -2,7 +2,7 @@
 // stores or sends. So a run with such reads is repeated on another simulated machine. If the two differ, further runs
 // vary one read at a time, to find the one that matters.
 
-import { type Result, type RunOptions, runScenario } from "../../search/run.ts";
+import { type Result, type RunOptions, runScenario } from "./run.ts";
 import {
   type Difference,
   eventRecorder,
@@ -10,20 +10,21 @@ import {
   moduleCause,
   type RecordedEvent,
   withDifference,
-} from "../../search/run_difference.ts";
-import type { Trial } from "../../search/guide.ts";
-import type { Scenario } from "../../search/scenario.ts";
-import { muted } from "../../world/ambient.ts";
-import { stackBelow } from "../../world/call_site.ts";
-import { RunFailure } from "../../world/failure.ts";
+} from "./run_difference.ts";
+import type { Trial } from "./guide.ts";
+import type { Scenario } from "./scenario.ts";
+import { muted } from "../world/ambient.ts";
+import { stackBelow } from "../world/call_site.ts";
+import { RunFailure } from "../world/failure.ts";
 import {
   type Machine,
   otherMachineOf,
   type PackageRead,
+  readingPackages,
   usualMachine,
   withChooser,
-} from "../../world/simulated_machine.ts";
-import { placeOfThrow } from "../../world/thrown.ts";
+} from "../world/simulated_machine.ts";
+import { placeOfThrow } from "../world/thrown.ts";
 import { inTimeZone, watchingLocalTime } from "./time_zone.ts";
 
 /** A read, and the place in the user's code that has led to it. */
@@ -49,7 +50,7 @@ export function checkPackageReads(
   { changes = {} }: RunOptions,
   run: () => Result,
 ): Result {
-  const result = onMachine(scenario, () => usualMachine, run);
+  const result = runFirst(scenario, run);
   if (!firstReads.has(scenario)) return result;
   const trial = { seed, changes };
   const other = otherMachineOf(seed);
@@ -65,11 +66,24 @@ export function checkPackageReads(
   return { ...result, failure: [result.failure, ...otherCauses(scenario)].join("\n") };
 }
 
+function runFirst(scenario: Scenario, run: () => Result): Result {
+  const usual = () => onMachine(scenario, () => usualMachine, run);
+  if (readingPackages.size === 0 || firstReads.has(scenario)) return usual();
+  // A package that has kept its reads from another scenario may now ask only for local time.
+  return watchingLocalTime((read) => {
+    if (readingPackages.has(read.package)) noteRead(scenario, read);
+  }, usual);
+}
+
+function noteRead(scenario: Scenario, read: PackageRead): void {
+  firstReads.getOrInsertComputed(scenario, () => new Map())
+    .getOrInsertComputed(read.frame, () => placed(scenario, read));
+}
+
 /** Calls `act`, and notes the first reads. */
 function onMachine<T>(scenario: Scenario, choose: (read: PackageRead) => Machine, act: () => T): T {
   return withChooser((read) => {
-    firstReads.getOrInsertComputed(scenario, () => new Map())
-      .getOrInsertComputed(read.frame, () => placed(scenario, read));
+    noteRead(scenario, read);
     return choose(read);
   }, act);
 }

@@ -1,11 +1,11 @@
 // Compares a run with one in a process whose packages have only seen another machine. That finds the values that a
 // package has read once and kept.
 
-import type { Trial } from "../../search/guide.ts";
-import type { Result } from "../../search/run.ts";
-import { moduleCause, type RecordedEvent, withDifference } from "../../search/run_difference.ts";
-import type { Scenario } from "../../search/scenario.ts";
-import { otherMachineOf, usualMachine } from "../../world/simulated_machine.ts";
+import type { Trial } from "./guide.ts";
+import type { Result } from "./run.ts";
+import { moduleCause, type RecordedEvent, withDifference } from "./run_difference.ts";
+import type { Scenario } from "./scenario.ts";
+import { otherMachineOf, usualMachine } from "../world/simulated_machine.ts";
 import {
   describeCulprits,
   differenceIn,

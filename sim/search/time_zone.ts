@@ -1,10 +1,10 @@
 // Changes the time zone of the process for a repeated run, and finds who reads it. Too many functions depend on the
 // zone to give each a substitute, as the clock has.
 
-import { fieldsOf } from "../../../core/data/record.ts";
-import { isInHandlers } from "../../../core/in_handlers.ts";
-import { packageCalling } from "../../world/call_site.ts";
-import type { PackageRead } from "../../world/simulated_machine.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { isInHandlers } from "../../core/in_handlers.ts";
+import { packageCalling } from "../world/call_site.ts";
+import type { PackageRead } from "../world/simulated_machine.ts";
 
 // deno-lint-ignore ovid/virtual -- The real time zone is what must change.
 const surroundings = globalThis;
