@@ -1,5 +1,7 @@
 // What V8 is told in every process of Ovid. A program that embeds a box has its own flags.
 
+// deno-lint-ignore-file ovid/no-flags -- These are flags of V8, and of no command of Ovid.
+
 /**
  * The flags of the garbage collector. The tasks in deno.json repeat them, and a test compares those.
  */

@@ -298,7 +298,7 @@ export class StoreFolder implements Stores, WriterListener {
   open(name: string): FileStore {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
-    // Whoever opens a store trusts its position, so that must be durable: see pacing.ts.
+    // The caller trusts the position of the store, so that must be durable: see pacing.ts.
     requireSynced(pathOf(this.#folder, name));
     const store = this.#add(name);
     store.written();

@@ -63,7 +63,8 @@ export function syncLog(path: string): boolean {
  * does nothing on other systems than Linux, or without the permissions to read all files and to use FFI.
  */
 export function writeAhead(path: string, restMs: number, rest: (ms: number) => boolean): void {
-  const [pieceBytesMin, startWriting] = [128 * 1024, 2];
+  const pieceBytesMin = 128 * 1024;
+  const startWriting = 2;
   // A prompt for a permission would hold up the flush.
   const names = ["read", "ffi"] as const;
   if (names.some((name) => Deno.permissions.querySync({ name }).state !== "granted")) return;
@@ -126,7 +127,9 @@ export function requireCopies(
   error: unknown,
 ): void {
   if (!String(error).endsWith("I/O error")) return;
-  const { log, checkpointed } = Object(database.prepare("pragma wal_checkpoint(noop)").get());
+  const counts: { log?: unknown; checkpointed?: unknown } =
+    database.prepare("pragma wal_checkpoint(noop)").get() ?? {};
+  const { log, checkpointed } = counts;
   if (checkpointed !== 0 && checkpointed !== log) parts.stopWriting(parts, database, path, error);
 }
 
@@ -146,7 +149,8 @@ export interface Pacer {
 
 /** Paces one transaction and its checkpoint. Half of the rests are between statements. */
 export function pacerOf(parts: PacerParts, database: Database, path: string, pace: Pace): Pacer {
-  const [workMs, pauseMs] = [0.5, 2];
+  const workMs = 0.5;
+  const pauseMs = 2;
   const rest = (ms: number) => parts.restIn(pace, ms);
   /** A reader that has seen the paced transaction, and not the one that syncs it. */
   let reader: Database | undefined;
@@ -189,7 +193,8 @@ export function pacerOf(parts: PacerParts, database: Database, path: string, pac
 
   return {
     commit(transact) {
-      let [leftMs, restedAt] = [pace.restMs / 2, performance.now()];
+      let leftMs = pace.restMs / 2;
+      let restedAt = performance.now();
       database.exec("pragma synchronous = normal");
       try {
         transact(() => {
