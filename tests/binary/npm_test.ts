@@ -158,7 +158,10 @@ Deno.test({
     await test.step("from a git URL, it has the same files, and does the same", async () => {
       const cwd = join(scratch, "git");
       await Deno.mkdir(cwd);
+      // The manual's line, without which npm 12 refuses both commands.
+      await Deno.writeTextFile(join(cwd, ".npmrc"), "allow-git=root\n");
       await fine("npm", ["install", ...installFlags, "--prefix", cwd, url], { cwd });
+      await fine("npm", ["ci", ...installFlags], { cwd });
       assertEquals(await installed(cwd), fromArchive);
       await assertWorks(cwd);
       // As after an install with --ignore-scripts.
