@@ -131,9 +131,9 @@ async function importUnlessStuck<T>(file: string, load: () => Promise<T>, log: B
 /** Whether a module has failed before it could run. The class of its error does not tell: `JSON.parse` throws a SyntaxError. */
 async function isMalformed(file: string, error: unknown): Promise<boolean> {
   if (!exists(file) || messageOf(error).includes("does not provide an export named")) return true;
-  const { bundlePlugin } = await import("../box/plugins/bundle.ts");
+  const { checkImports } = await import("../box/plugins/graph.ts");
   // A failure of the bundler itself names no line, and says nothing about the module.
-  return await bundlePlugin(file).then(() => false, (why) => /:\d+:\d+/.test(messageOf(why)));
+  return await checkImports(file).then(() => false, (why) => /:\d+:\d+/.test(messageOf(why)));
 }
 
 /** The default export of a module that has run, if it has the `declared` activities. */
@@ -168,7 +168,8 @@ export async function loadActivities(
 ): Promise<ActivitiesByAgent> {
   requireModules(loaded, box);
   const all = new Map(Object.entries(loaded.activities ?? {}));
-  const options = { imported: loaded.written?.options.imported, log };
+  const { imported, bundled } = loaded.written?.options ?? {};
+  const options = { imported, bundled, log };
   for (const module of activityModules(loaded, box)) {
     const declared = declaredFor(module);
     let inBox: ActivityCode | undefined;

@@ -34,7 +34,7 @@ interface CodeModule {
   readonly file: string;
   /** The definition or the activities that were made of it, if it has been loaded. */
   readonly code: object | undefined;
-  /** Whether it is a plugin that the runtime has imported, and no bundle. */
+  /** Whether it is a plugin that the runtime has read itself. */
   readonly isImported?: boolean;
 }
 
@@ -73,7 +73,7 @@ export class RunningCode {
 
   /** Reads the sources of `code` the first time, and remembers them. */
   sourcesOf({ file, code, isImported }: CodeModule): Promise<Sources> {
-    const read = () => readSources(file, isImported ? this.#imported : new Map());
+    const read = () => readTexts(file, isImported ? this.#imported : new Map());
     return code === undefined ? read() : this.#sources.getOrInsertComputed(code, read);
   }
 }
@@ -112,7 +112,7 @@ function modulesOf(
   activities: ActivitiesByAgent = {},
 ): (CodeModule & { name: string })[] {
   const plugins = [...loaded.types].flatMap(([name, { file, definition: code, plugin }]) =>
-    file ? { name, file, code, isImported: plugin !== undefined && !plugin.bundle } : []
+    file ? { name, file, code, isImported: plugin !== undefined && !plugin.sources } : []
   );
   const modules = activityModules(loaded, box).map(({ file, users: [user] }) => (
     { name: user?.entry.activities ?? file, file, code: activities[user?.name ?? ""] }
@@ -122,12 +122,12 @@ function modulesOf(
 
 /** A module, and the user's files that it imports. */
 export async function filesOf(module: string): Promise<Map<string, OwnFile>> {
-  const { readImports } = await import("../box/plugins/import.ts");
-  return (await readImports(module)).files;
+  const { readSources } = await import("../box/plugins/sources.ts");
+  return (await readSources(module)).files;
 }
 
 /** @param known Texts that replace those of the files, by path. It gets the others. */
-async function readSources(module: string, known: Map<string, string>): Promise<Sources> {
+async function readTexts(module: string, known: Map<string, string>): Promise<Sources> {
   const files = await filesOf(module);
   const folderOf = (file: string) =>
     ifThere(() => Deno.realPathSync(dirname(file))) ?? dirname(file);

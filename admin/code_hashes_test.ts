@@ -82,5 +82,5 @@ Deno.test("RunningCode gives a later plugin the text that the runtime has import
   };
   assertEquals(await outdated("a.ts", "1", {}), []);
   assertEquals(await outdated("b.ts", "100", {}), ["b.ts"]);
-  assertEquals(await outdated("c.ts", "100", { bundle: {} }), []);
+  assertEquals(await outdated("c.ts", "100", { sources: {} }), []);
 });

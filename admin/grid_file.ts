@@ -60,7 +60,7 @@ export interface LoadGridOptions {
   readonly insecure?: boolean | undefined;
   /** How to start sandboxes, and whether all plugins run in them. Default: a grid that asks for one is refused. */
   readonly sandbox?: SandboxOptions & { readonly all: boolean } | undefined;
-  /** Bundles every plugin, so that its files are known and can be watched. Default: only those that need it. */
+  /** Reads every plugin anew and keeps its texts, so that its files can be watched. Default: the runtime reads each once. */
   readonly bundled?: boolean | undefined;
   /** Gets warnings about the encoding of the file. Default: they are dropped. */
   readonly warn?: ((text: string) => void) | undefined;

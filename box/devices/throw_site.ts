@@ -13,7 +13,7 @@ const most = { errors: 3, frames: 10, frameLength: 300 };
 
 const sources = new WeakMap<ActivityCode, PluginSource>();
 
-/** Makes the stacks of `code` name its author's files, even if it runs as a bundle. */
+/** Makes the stacks of `code` name its author's files, under whatever URLs they run. */
 export function withSource(code: ActivityCode, source: PluginSource): ActivityCode {
   sources.set(code, source);
   return code;

@@ -1,6 +1,5 @@
-// Bundles a plugin's file with what it imports. Reloads need this because the runtime never reads an imported module
-// again, and sandboxes because they cannot read files. The host's own modules are left out, so that there is only one
-// instance of them. So are packages, wherever the runtime can import them.
+// Bundles a plugin for sandboxes, which cannot read files. The host's own modules are left out, so
+// that there is only one instance of them.
 
 import { dirname, extname, join, resolve, SEPARATOR, toFileUrl } from "@std/path";
 import type {
@@ -20,7 +19,6 @@ import {
   included,
   leftOut,
   loadModules,
-  missing,
   notFound,
   resolveImport,
   runBundler,
@@ -29,76 +27,43 @@ import { wantsDebugger } from "../debugger.ts";
 import { loadCompiled, scripts } from "./compile/transform.ts";
 import { jsrUrl } from "./deno_cache.ts";
 import { pinnedFiles } from "./pinned.ts";
-import { isRemote, MissingPackage, Resolver, urlOf } from "./resolver.ts";
-import { withInlineMap } from "./rewriting.ts";
-import { shortcut } from "./shortcut.ts";
-import { sourceUrl } from "./own_files.ts";
+import { BundleError } from "./load_error.ts";
+import { isRemote, MissingPackage, Resolver } from "./resolver.ts";
+import type { Version } from "./watch.ts";
 
 /**
  * A bundled plugin.
  *
  * @internal
  */
-export interface PluginBundle {
-  /** The plugin's own file, absolute. */
-  readonly file: string;
+export interface PluginBundle extends Version {
   readonly code: string;
   /** Its source map, as JSON; the files in it are relative to the folder of `file`. */
   readonly map: string;
-  /** The files that it was built from, absolute. */
-  readonly inputs: readonly string[];
-  /** The URLs of the modules of packages that it leaves to the runtime. */
-  readonly packages?: readonly string[];
 }
 
-/** What a plugin may import. */
-export interface BundleOptions {
-  /**
-   * The exports of each host module. With this option the bundle takes these modules from the global that {@linkcode
-   * hostModules} names, and may import only them, scripts below the plugin's folder, and installed packages.
-   * Default: the host's modules and packages are left to the runtime.
-   */
-  readonly confined?: ReadonlyMap<string, readonly string[]>;
-  /** Texts to take in place of what the files have now, by their paths. */
-  readonly texts?: ReadonlyMap<string, string> | undefined;
-}
-
-/** The error for a plugin that cannot be bundled; one line for each problem, with its position. */
-export class BundleError extends Error {
-  override readonly name = "BundleError";
-
-  constructor(
-    message: string,
-    /** The files that were read, absolute. */ readonly inputs: readonly string[],
-  ) {
-    super(message);
-  }
-}
+/** The exports of each module that a bundle takes from the global that {@linkcode hostModules} names. */
+export type HostExports = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Bundles the plugin at `path`.
+ * Bundles the plugin at `path`. It may import only the host's modules, scripts below its folder,
+ * and installed packages.
  *
  * @throws {BundleError} if the file, or one that it imports, cannot be read or does not compile.
  */
-export async function bundlePlugin(
-  path: string,
-  options: BundleOptions = {},
-): Promise<PluginBundle> {
-  const { confined, texts } = options;
+export async function bundlePlugin(path: string, modules: HostExports): Promise<PluginBundle> {
   const file = resolve(path);
   const inputs = new Set<string>();
-  const packages = new Set<string>();
-  const pinned = Array.from(pinnedFiles(file) ?? [], ([path, { text }]) => [path, text] as const);
-  const resolver = new Resolver(new Map([...pinned, ...texts ?? []]));
+  const resolver = new Resolver(pinnedFiles(file));
   try {
     const { outputFiles = [] } = await runBundler({
-      ...settings(file, confined !== undefined),
-      plugins: [importsOf({ file, resolver, inputs, packages, modules: confined })],
+      ...settings(file),
+      plugins: [importsOf({ file, resolver, inputs, modules })],
     });
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
     const code = text(".js");
     const map = text(".map");
-    return { file, code, map, inputs: [...inputs], packages: [...packages] };
+    return { file, code, map, inputs: [...inputs], content: code + map };
   } catch (error) {
     // Installing a missing package changes one of the project's files.
     const read = new Set([file, ...inputs, ...resolver.projects.files]);
@@ -106,29 +71,22 @@ export async function bundlePlugin(
   }
 }
 
-/** A new URL for a bundle's code and source map, by which stacks name the author's files. */
-export function blobUrlOf({ file, code, map }: PluginBundle): string {
-  const parsed: { sources: string[] } = JSON.parse(map);
-  const sources = parsed.sources.map((path) => sourceUrl(path, file));
-  const mapped = withInlineMap({ code, map: JSON.stringify({ ...parsed, sources }) });
-  return URL.createObjectURL(new Blob([mapped], { type: "text/javascript" }));
-}
-
 // All files of a bundle run under one URL. So each gets an `import.meta` of its own, from a module that it imports.
 const metaName = "ovidImportMeta";
 const metaModule = "ovid.meta:";
 
-function settings(file: string, isConfined: boolean): BuildOptions {
+function settings(file: string): BuildOptions {
   return {
     entryPoints: [file],
     target: "esnext",
+    keepNames: true,
     // Only tells the bundler what the map's paths are relative to.
     outfile: resolve(dirname(file), "plugin.js"),
     absWorkingDir: dirname(file),
     sourcemap: "external",
     sourcesContent: wantsDebugger(),
     // Many packages look for a setting in the environment, which a sandbox may not read.
-    define: { "import.meta": metaName, ...isConfined && { "process.env": "{}" } },
+    define: { "import.meta": metaName, "process.env": "{}" },
   };
 }
 
@@ -136,11 +94,9 @@ function settings(file: string, isConfined: boolean): BuildOptions {
 interface Bundling {
   readonly file: string;
   readonly resolver: Resolver;
-  readonly modules: BundleOptions["confined"];
+  readonly modules: HostExports;
   /** Collects the files that are read. */
   readonly inputs: Set<string>;
-  /** Collects the URLs of packages that are left out. */
-  readonly packages: Set<string>;
 }
 
 // We read all files ourselves: the bundler's browser build cannot.
@@ -151,72 +107,37 @@ function importsOf(bundling: Bundling): Plugin {
     setup(build) {
       loadModules(build);
       build.onResolve({ filter: /.*/ }, (args): OnResolveResult => {
-        const { path, kind } = args;
-        if (kind === "entry-point" && modules === undefined) return { path };
+        const { path } = args;
         if (path.startsWith(metaModule)) {
           return { path: path.slice(metaModule.length), namespace: "meta" };
         }
         try {
-          return modules === undefined ? follow(args, bundling) : confine(args, bundling, modules);
+          return confine(args, bundling);
         } catch (error) {
-          // As without a bundle, an `import()` fails only when it runs.
-          const isLazy = kind === "dynamic-import" && modules === undefined;
-          return isLazy ? missing(error) : notFound(args, error);
+          return notFound(args, error);
         }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
-        if (modules !== undefined && !resolver.isPackaged(path)) {
+        if (!resolver.isPackaged(path)) {
           return read(build, path, bundling, scripts);
         }
         const others = type === "text" ? { [extname(path)]: "text" } as const : {};
         return read(build, path, bundling, { ...scripts, ".json": "json", ...others });
       });
-      build.onLoad({ filter: /.*/, namespace: "in-place" }, ({ path }) => ({
-        contents: `const path = ${JSON.stringify(path)};
-module.exports = globalThis.process.getBuiltinModule("node:module").createRequire(path)(path);`,
-      }));
       build.onLoad({ filter: /.*/, namespace: "meta" }, ({ path }) => ({
         contents: metaOf(path),
         loader: "js",
       }));
       build.onLoad({ filter: /.*/, namespace: "host" }, ({ path }) => ({
-        contents: takeFromHost(path, modules?.get(path) ?? []),
+        contents: takeFromHost(path, modules.get(path) ?? []),
         loader: "js",
       }));
     },
   };
 }
 
-/** Where a plugin finds what it imports. */
-function follow(args: OnResolveArgs, { file, resolver, packages }: Bundling): OnResolveResult {
-  // A pinned file may have been deleted or renamed.
-  const pinned = pinnedFiles(file);
-  const target = pinned?.get(args.importer)?.imports.get(args.path);
-  if (target !== undefined && pinned?.has(target)) return included(resolver, args, target);
-  const { module, external } = resolveImport(resolver, args, "node");
-  if (module === undefined) return leftOut(args, shortcut(external, args.importer) ?? external);
-  const isRequired = args.kind === "require-call";
-  if (isRequired && isRequiredInPlace(module, resolver)) {
-    packages.add(urlOf(module));
-    return { path: module, namespace: "in-place" };
-  }
-  if (isRequired || !resolver.isPackaged(module)) return included(resolver, args, module);
-  packages.add(urlOf(module));
-  return { path: urlOf(module), external: true };
-}
-
-/** Whether the runtime requires a module, which then finds its own files and keeps its state. */
-function isRequiredInPlace(module: string, resolver: Resolver): boolean {
-  return extname(module) === ".node" ||
-    (resolver.isPackaged(module) && resolver.isCommonJs(module));
-}
-
-/** Where a confined plugin finds what it imports, if it may import that. */
-function confine(
-  args: OnResolveArgs,
-  { file, resolver }: Bundling,
-  modules: ReadonlyMap<string, readonly string[]>,
-): OnResolveResult {
+/** Where a plugin finds what it imports, if it may import that. */
+function confine(args: OnResolveArgs, { file, resolver, modules }: Bundling): OnResolveResult {
   const folder = dirname(file);
   const names = [...modules.keys()].map((name) => JSON.stringify(name)).join(", ");
   const wanted = `expected ${names}, a script below ${folder}, or an installed package`;

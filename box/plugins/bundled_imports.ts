@@ -82,13 +82,8 @@ export function resolveImport(resolver: Resolver, args: OnResolveArgs, on: Platf
 /** The bundler's answer for an import that was not found. */
 export function notFound({ kind }: OnResolveArgs, error: unknown): OnResolveResult {
   // Packages try optional dependencies with `require`, so that fails only when it runs.
-  if (kind === "require-call") return missing(error);
+  if (kind === "require-call") return { path: messageOf(error), namespace: "missing" };
   return { errors: [{ text: messageOf(error), detail: error }] };
-}
-
-/** A module that throws the error when it runs. */
-export function missing(error: unknown): OnResolveResult {
-  return { path: messageOf(error), namespace: "missing" };
 }
 
 /** The bundler's answer for a module that goes into the bundle. */
@@ -150,6 +145,7 @@ export function importsForPage(files: readonly string[]): Plugin {
   return {
     name: "project",
     setup(build) {
+      build.initialOptions.keepNames = true;
       loadModules(build);
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
         const plan = known.has(path) && type === undefined ? resolver.planFor(path) : undefined;

@@ -2,7 +2,6 @@
 
 import { dirname, extname } from "@std/path";
 import type { Loader, OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
-import { BundleError } from "./bundle.ts";
 import { loadCompiled, scripts } from "./compile/transform.ts";
 import {
   describeBuildError,
@@ -11,6 +10,7 @@ import {
   resolveImport,
   runBundler,
 } from "./bundled_imports.ts";
+import { BundleError } from "./load_error.ts";
 import { isRemote, requireModule, type Resolved, Resolver } from "./resolver.ts";
 
 const loaders: Readonly<Record<string, Loader>> = { ...scripts, ".json": "json" };
@@ -28,15 +28,31 @@ export interface ImportGraph {
  *
  * @throws {BundleError} if one is missing or does not compile.
  */
-export async function importGraph(files: readonly string[]): Promise<ImportGraph> {
+export function importGraph(files: readonly string[]): Promise<ImportGraph> {
+  return followImports(files, true);
+}
+
+/**
+ * Checks a module and the user's files that it imports, and runs none of them.
+ *
+ * @throws {BundleError} if one does not compile, or lacks an import that it needs at once.
+ */
+export async function checkImports(file: string): Promise<void> {
+  await followImports([file], false);
+}
+
+/** @param isWhole Whether packages are entered, and an `import()` must be found too. */
+async function followImports(files: readonly string[], isWhole: boolean): Promise<ImportGraph> {
   const resolver = new Resolver();
+  // This warns of a tsconfig.json that cannot be read, even if no file needs it yet.
+  for (const file of files) resolver.projects.tsconfig(file);
   const found = new Map<string, Map<string, Resolved>>();
   const follow = (args: OnResolveArgs): OnResolveResult => {
     if (args.kind === "entry-point") return { path: args.path };
     const resolved = requireModule(resolveImport(resolver, args, "node"));
     const { module: path } = resolved;
     found.getOrInsertComputed(args.importer, () => new Map()).set(args.path, resolved);
-    return path === undefined
+    return path === undefined || (!isWhole && resolver.isPackaged(path))
       ? { external: true }
       : { path, namespace: isRemote(path) ? "remote" : "file" };
   };
@@ -49,7 +65,10 @@ export async function importGraph(files: readonly string[]): Promise<ImportGraph
           return follow(args);
         } catch (error) {
           // What a package lacks here is optional, or it would not run here either.
-          return resolver.isPackaged(args.importer) ? { external: true } : notFound(args, error);
+          const isOptional = isWhole
+            ? resolver.isPackaged(args.importer)
+            : args.kind === "dynamic-import";
+          return isOptional ? { external: true } : notFound(args, error);
         }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {

@@ -8,35 +8,39 @@ import Module, {
   stripTypeScriptTypes,
 } from "node:module";
 import { dirname, fromFileUrl, isAbsolute, resolve } from "@std/path";
-import { unlessThrown } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import { outsideHandlers } from "../../core/in_handlers.ts";
 import { exists, isFile } from "../if_there.ts";
-import { blobUrlOf, bundlePlugin } from "./bundle.ts";
-import { HookCompiler } from "./hook_compiler.ts";
-import { isTypeScript } from "./compile/scan.ts";
+import type { Compiler } from "./compile/compiler.ts";
+import { isTypeScript } from "./compile/plain.ts";
+import { optionalExport } from "./compile/type_exports.ts";
+import { firstGeneration, type Generation } from "./generation.ts";
+import { importBlob } from "./import_blob.ts";
+import {
+  admit,
+  admitRequired,
+  adopt,
+  compilerOf,
+  compilerOfFile,
+  compilerOfUrl,
+  isKnown,
+  isWrapped,
+  moduleAt,
+} from "./module_urls.ts";
 import { cachedText } from "./deno_cache.ts";
 import { isInstalled, positionIn, realPath } from "./project.ts";
-import { isOvids, isRemote, requireModule, Resolver, urlOf, withPlace } from "./resolver.ts";
+import { isOvids, isRemote, requireModule, type Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
-import { isPath, scriptAt } from "./own_files.ts";
+import { isPath, isScript, scriptAt } from "./own_files.ts";
 
-// The runtime has one list of modules for the whole process, and so have we.
-const resolver = new Resolver();
-const compiler = new HookCompiler(resolver);
-/** The URLs of the users' modules and of their packages. Ovid's own imports pass the hooks unchanged. */
-const known = new Set<string>();
+// The runtime has one list of hooks for the whole process, so this state is global too.
 let hooks: { deregister(): void } | undefined;
 /** Whether the resolve hook is running. Deno panics if it is removed meanwhile. */
 let isResolving = false;
 /** Loads the modules that the runtime can import as they are, while an import rewrites them. */
 let rewriting: LoadHookSync | undefined;
-/**
- * CommonJS and compiled files, by the URL of the ES module that stands for each. That URL ends in
- * ".mjs", since the runtime skips the load hook for a file that it might take for CommonJS.
- */
-const wrapped = new Map<string, string>();
-/** The modules that run as bundles, by their files. */
-const bundled = new Map<string, Promise<{ default?: unknown }>>();
+/** The code of the modules that stand for re-exports, by their URLs. The runtime loads no `data:` URL that only a hook has named. */
+const optionalExports = new Map<string, string>();
 let isExtended = false;
 
 // `require` cannot load every ES module. It runs without the hooks, which the module's imports may need. And for a
@@ -48,35 +52,42 @@ let missed: string | undefined;
 /** How many calls of `loadAll` wait for the runtime. */
 let loads = 0;
 
-/**
- * Imports a module. From now on, what it imports comes from its project: the hooks stay, for later imports.
- *
- * @param packages For a bundle, the URLs of the packages that it names.
- */
-export async function importWithPackages(
-  url: string,
-  packages: readonly string[] = [url],
+/** Imports a user's file. From now on, what it imports comes from its project: the hooks stay, for later imports. */
+export async function importCompiled(
+  file: string,
+  generation: Generation = firstGeneration,
 ): Promise<{ default?: unknown }> {
+  const compiler = compilerOf(generation);
+  const required = await compiler.prepare(file);
   if (!isExtended) {
     isExtended = true;
     register();
     extendRequire();
   }
-  for (const each of packages) known.add(each);
+  for (const each of generation.files.keys()) adopt(each, compiler);
+  for (const each of required) await loadForRequire(admit(each, compiler));
+  return await importAll(admit(file, compiler));
+}
+
+async function importAll(url: string): Promise<{ default?: unknown }> {
   await loadAll(url);
   return await import(url);
 }
 
-/** Compiles what a user's file needs, and imports it as {@linkcode importWithPackages} does. */
-export async function importCompiled(file: string): Promise<{ default?: unknown }> {
-  const { requiresModule } = await compiler.prepare(file);
-  if (!requiresModule) return await importWithPackages(urlOf(file));
-  // Only in a bundle can `require` run an ES module when it is called, and share it with imports.
-  return await bundled.getOrInsertComputed(file, async () => {
-    const bundle = await bundlePlugin(file);
-    const url = blobUrlOf(bundle);
-    return await importWithPackages(url, bundle.packages).finally(() => URL.revokeObjectURL(url));
-  });
+const dataUrl = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
+
+/** Loads an ES module without running it, so that `require` can run it. An import reports its errors. */
+async function loadForRequire(url: string): Promise<void> {
+  const code = `import defer * as all from ${JSON.stringify(url)}; export default () => all;`;
+  const loaded = await importBlob(dataUrl(code)).catch(() => {});
+  const namespace = loaded?.default as (() => object) | undefined;
+  if (namespace !== undefined) importedFirst.set(url, () => asRequired(namespace()));
+}
+
+/** What Node's `require` returns for the namespace of an ES module. */
+function asRequired(all: object): object {
+  return Reflect.get(all, "module.exports") ??
+    ("default" in all ? { __esModule: true, ...all } : all);
 }
 
 /** Imports a file as {@linkcode importCompiled} does, with a load hook. Only one such import runs at a time. */
@@ -91,7 +102,7 @@ async function loadAll(url: string): Promise<void> {
   const text = `import "data:text/javascript,throw 0"; import ${JSON.stringify(url)};`;
   for (;;) {
     loads++;
-    await import(`data:text/javascript,${encodeURIComponent(text)}`).catch(() => {});
+    await import(dataUrl(text)).catch(() => {});
     loads--;
     const first = missed;
     if (first === undefined) return;
@@ -104,9 +115,8 @@ async function loadAll(url: string): Promise<void> {
 /** Imports an ES module. The result returns or throws what Node's `require` would. */
 async function importForRequire(url: string): Promise<() => object> {
   try {
-    const all = await importWithPackages(url, []);
-    const exports = "default" in all ? { __esModule: true, ...all } : all;
-    return () => Reflect.get(all, "module.exports") ?? exports;
+    const exports = asRequired(await importAll(url));
+    return () => exports;
   } catch (error) {
     return () => {
       throw error;
@@ -117,42 +127,39 @@ async function importForRequire(url: string): Promise<() => object> {
 /** Notes a file that `require` cannot load, if it is an ES module and `loadAll` can import it. */
 function miss(file: string): void {
   if (loads === 0 || !isAbsolute(file) || !/\.m?[jt]sx?$/.test(file)) return;
-  if (!importedFirst.has(urlOf(file)) && !resolver.isCommonJs(file)) missed ??= urlOf(file);
+  const compiler = compilerOfFile(file);
+  if (compiler.resolver.isCommonJs(file)) return;
+  const url = admit(file, compiler);
+  if (!importedFirst.has(url)) missed ??= url;
 }
 
 function register(): void {
   hooks = registerHooks({
     resolve(specifier, context, next) {
       const { parentURL = "" } = context;
-      const byRuntime = () => next(specifier, context).url;
       isResolving = true;
       try {
-        if (known.has(parentURL)) {
-          const url = imported(specifier, moduleAt(parentURL), byRuntime);
-          const isData = context.importAttributes?.type !== undefined && wrapped.has(url);
-          return { url: isData ? urlOf(moduleAt(url)) : url, shortCircuit: true };
+        if (isKnown(parentURL)) {
+          const find = (name: string) => imported(name, parentURL, () => next(name, context).url);
+          const optional = optionalExport(specifier, find);
+          const url = optional === undefined ? find(specifier) : dataUrl(optional);
+          if (optional !== undefined) optionalExports.set(url, optional);
+          const isBinary = context.importAttributes?.type === "bytes" && isWrapped(url);
+          return { url: isBinary ? urlOf(moduleAt(url)) : url, shortCircuit: true };
         }
-        // The first module, or a package of a bundle.
-        if (known.has(specifier)) return { url: admit(moduleAt(specifier)), shortCircuit: true };
-        return next(specifier, context);
+        return isKnown(specifier)
+          ? { url: specifier, shortCircuit: true }
+          : next(specifier, context);
       } finally {
         isResolving = false;
       }
     },
     load(url, context, next) {
       const type = context.importAttributes?.type;
-      // Beside a load hook, the runtime would compile TypeScript that is imported as text.
-      if (type === "text" && url.startsWith("file:") && isTypeScript(url)) {
-        return {
-          format: "module",
-          source: Deno.readTextFileSync(new URL(url)),
-          shortCircuit: true,
-        };
-      }
-      const source = known.has(url) && type === undefined ? sourceOf(url) : undefined;
+      const source = type === undefined ? sourceOf(url) : dataOf(url, type);
       if (source === undefined) return rewriting?.(url, context, next) ?? next(url, context);
-      const loaded = { format: "module", source, shortCircuit: true };
-      if (rewriting === undefined || !isCompiledModule(moduleAt(url))) return loaded;
+      const loaded = { format: type === "json" ? "json" : "module", source, shortCircuit: true };
+      if (rewriting === undefined || type !== undefined || !isServedModule(url)) return loaded;
       return rewriting(urlOf(moduleAt(url)), context, () => loaded);
     },
   });
@@ -184,7 +191,9 @@ type RequireStep = (
 function extendRequire(): void {
   const load: (file: string) => void = Reflect.get(Module.prototype, "load");
   const extendedLoad = (module: Module, file: string): void => {
-    const exports = isAbsolute(file) ? importedFirst.get(urlOf(file))?.() : undefined;
+    const exports = importedFirst.size > 0 && isAbsolute(file)
+      ? importedFirst.get(admit(file, compilerOfFile(file)))?.()
+      : undefined;
     if (exports !== undefined) return void Object.assign(module, { exports, loaded: true });
     if (!isInstalled(file)) miss(file);
     try {
@@ -203,7 +212,8 @@ function extendRequire(): void {
   Reflect.set(Module.prototype, "_compile", function (this: Module, ...args: string[]) {
     const [text = "", file = ""] = args;
     const run = () => compile.apply(this, args);
-    return text.includes("import(") && resolver.isCommonJs(file) ? setHooks(true, run) : run();
+    const needsHooks = text.includes("import(") && compilerOfFile(file).resolver.isCommonJs(file);
+    return needsHooks ? setHooks(true, run) : run();
   });
   const find: RequireStep = Reflect.get(Module, "_resolveFilename");
   const extendedFind: RequireStep = (specifier, parent, ...rest) =>
@@ -211,8 +221,9 @@ function extendRequire(): void {
       const byRuntime = () => find.call(Module, specifier, parent, ...rest);
       const importer = parent?.filename ?? "";
       if (isResolving || !isAbsolute(importer)) return byRuntime();
-      const file = required(specifier, importer, byRuntime);
-      if (isAbsolute(file) && !isOvids(specifier)) known.add(urlOf(file));
+      const compiler = compilerOfFile(importer);
+      const file = required(specifier, importer, compiler.resolver, byRuntime);
+      if (isAbsolute(file) && !isOvids(specifier)) admitRequired(file, compiler);
       return file;
     });
   // These two steps read files, which the simulator forbids in a handler. But a package may require
@@ -224,21 +235,40 @@ function extendRequire(): void {
   });
 }
 
-/** Runs a file if it is CommonJS in TypeScript, and tells whether it is. */
+/** Runs a file if it is CommonJS or JSON that the hooks serve, and tells whether it is. */
 function runCompiled(module: Module, file: string): boolean {
-  if (!compiler.compiles(file) || isCompiledModule(file)) return false;
+  const compiler = compilerOfFile(file);
+  const { resolver } = compiler;
+  const isJson = file.endsWith(".json");
+  if (!isAbsolute(file) || !compiler.serves(file)) return false;
+  if (!isJson && !resolver.isCommonJs(file)) return false;
   module.filename = file;
   module.paths = Reflect.get(Module, "_nodeModulePaths")(dirname(file));
-  Reflect.get(module, "_compile").call(module, compiler.codeOf(file), file, "commonjs");
+  if (isJson) module.exports = parseJson(file, resolver.read(file) ?? "");
+  else Reflect.get(module, "_compile").call(module, compiler.codeOf(file), file, "commonjs");
   module.loaded = true;
   return true;
 }
 
-function required(specifier: string, importer: string, byRuntime: () => string): string {
-  if (isOvids(specifier)) return fromFileUrl(ownUrl(specifier, undefined));
+function parseJson(file: string, text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/^\ufeff/, ""));
+  } catch (error) {
+    throw new SyntaxError(`${file}: ${messageOf(error)}`);
+  }
+}
+
+function required(
+  specifier: string,
+  importer: string,
+  resolver: Resolver,
+  byRuntime: () => string,
+): string {
+  if (isOvids(specifier)) return fromFileUrl(ownUrl(specifier));
   if (isPath(specifier)) {
     const file = unlessThrown(byRuntime) ?? scriptAt(resolve(dirname(importer), specifier));
-    return isFile(file) ? file : byRuntime();
+    if (isFile(file) || resolver.isGiven(file)) return file;
+    return resolver.givenFor(specifier, importer) ?? byRuntime();
   }
   if (resolver.isLeftToRuntime(specifier, importer)) {
     const file = unlessThrown(byRuntime);
@@ -251,71 +281,68 @@ function required(specifier: string, importer: string, byRuntime: () => string):
   return module === undefined ? byRuntime() : realPath(module);
 }
 
-function imported(specifier: string, importer: string, byRuntime: () => string): string {
+function imported(specifier: string, parentUrl: string, byRuntime: () => string): string {
+  const importer = moduleAt(parentUrl);
+  const compiler = compilerOfUrl(parentUrl);
+  const { resolver } = compiler;
+  // A query makes another instance of a module.
+  const query = isPath(specifier) ? /[?#].*/.exec(specifier)?.[0] : "";
+  const given = resolver.givenFor(specifier, importer);
+  if (given !== undefined) return admit(given, compiler, query);
   if (resolver.isLeftToRuntime(specifier, importer)) {
     // From Ovid's sources, the runtime knows only Ovid's own packages.
     const file = unlessThrown(() => fromFileUrl(byRuntime()));
-    if (file !== undefined && isInstalled(file) && exists(file)) return admit(file);
+    if (file !== undefined && isInstalled(file) && exists(file)) return admit(file, compiler);
   }
   try {
     const { module, external } = requireModule(
       resolver.resolve(specifier, importer, ["node", "import"]),
     );
-    if (module === undefined) return ownUrl(external, importer);
-    // A query makes another instance of a module.
-    return admit(module, isPath(specifier) ? /[?#].*/.exec(specifier)?.[0] : "");
+    if (module === undefined) return ownUrl(external, importer, compiler);
+    return admit(module, resolver.isPackaged(importer) ? compilerOfFile(module) : compiler, query);
   } catch (error) {
-    throw new Error(withPlace(error, placeOf(specifier, importer)));
+    throw new Error(withPlace(error, placeOf(specifier, importer, resolver)));
   }
 }
 
-/** Notes a module as a user's, and returns the URL under which it runs. */
-function admit(module: string, query = ""): string {
-  let url = urlOf(isInstalled(module) ? realPath(module) : module);
-  const isCommonJs = resolver.isCommonJs(module);
-  if (isCommonJs || compiler.compiles(module)) {
-    url += isCommonJs ? ".mjs" : `.mjs${query}`;
-    wrapped.set(url, module);
-  } else url += query;
-  // For a URL with "/node_modules/", Deno compiles no TypeScript. An escape names the same file.
-  if (/\.(?:m?ts|[jt]sx)$/.test(module)) {
-    url = url.replaceAll("/node_modules/", "/node%5Fmodules/");
-  }
-  known.add(url);
-  return url;
+/** Whether a URL stands for a user's ES module, which the hooks compile. */
+function isServedModule(url: string): boolean {
+  if (!isWrapped(url)) return false;
+  const file = moduleAt(url);
+  return isScript(file) && !compilerOfUrl(url).resolver.isCommonJs(file);
 }
 
-function isCompiledModule(file: string): boolean {
-  return compiler.compiles(file) && !resolver.isCommonJs(file);
-}
-
-function moduleAt(url: string): string {
-  return wrapped.get(url) ?? (isRemote(url) ? url : fromFileUrl(url));
-}
-
-function ownUrl(specifier: string, importer: string | undefined): string {
-  return shortcut(specifier, importer) ?? import.meta.resolve(specifier);
+function ownUrl(specifier: string, importer?: string, compiler?: Compiler): string {
+  return shortcut(specifier, importer, compiler?.resolver.read) ?? import.meta.resolve(specifier);
 }
 
 /** Where `importer` names `specifier`; hooks are not told. */
-function placeOf(specifier: string, importer: string): string {
-  const text = isRemote(importer) ? cachedText(importer) : Deno.readTextFileSync(importer);
+function placeOf(specifier: string, importer: string, resolver: Resolver): string {
+  const text = isRemote(importer) ? cachedText(importer) : resolver.read(importer);
   const name = RegExp.escape(specifier);
   const offset = text?.search(new RegExp(`(?<=\\b(?:from|import)[\\s(]*)["'\`]${name}["'\`]`)) ??
     -1;
   return offset < 0 ? importer : `${importer}:${positionIn(text ?? "", offset)}`;
 }
 
+/** The text of a file that is imported with a `type`, if the runtime cannot read it itself. */
+function dataOf(url: string, type: string): string | undefined {
+  // Beside a load hook, the runtime would compile TypeScript that is imported as text.
+  const isTypeScriptText = type === "text" && url.startsWith("file:") && isTypeScript(url);
+  if (!isWrapped(url) && !isTypeScriptText) return undefined;
+  return compilerOfUrl(url).resolver.read(moduleAt(url));
+}
+
 /** The source of a module that the runtime cannot import as it is. */
 function sourceOf(url: string): string | undefined {
+  if (!isKnown(url)) return optionalExports.get(url);
   if (isRemote(url)) {
     const text = cachedText(url) ?? "";
     return /\.m?ts$/.test(url) ? stripTypeScriptTypes(text, { mode: "transform" }) : text;
   }
+  if (isServedModule(url)) return compilerOfUrl(url).codeOf(moduleAt(url));
   // JSON that is imported without its type is read as `require` reads it.
-  const file = url.endsWith(".json") ? fromFileUrl(url) : wrapped.get(url);
-  if (file === undefined) return undefined;
-  return isCompiledModule(file) ? compiler.codeOf(file) : commonJsSource(file);
+  return isWrapped(url) || url.endsWith(".json") ? commonJsSource(moduleAt(url)) : undefined;
 }
 
 /** A module that exports what a CommonJS file does. Only running the file tells all the names: the runtime's search misses lodash's. */

@@ -2,12 +2,11 @@
 // load, so a look at the text comes first: most plugins import only Ovid, zod and each other.
 
 import { fromFileUrl, toFileUrl } from "@std/path";
-import { planFor } from "./compile/plan.ts";
-import { followPath, isScript, type OwnFile, ownFiles, pathOf } from "./own_files.ts";
-import { pinnedFiles } from "./pinned.ts";
+import { isSurelyPlain } from "./compile/plain.ts";
+import { followPath, isScript, ownFiles, pathOf } from "./own_files.ts";
 import { isInstalled, Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
-import { essentials, mapped, needsOnlyEssentials, shortcut, textOf, whole } from "./shortcut.ts";
+import { essentials, mapped, needsOnlyEssentials, shortcut, whole } from "./shortcut.ts";
 
 const unreadableImport = /\bimport\(\s*[^\s"')]|\brequire\(["']|\bmodule\.exports\b/;
 const jsonWithoutType = /\b(?:from|import)[\s(]*["'][^"']*\.json["'](?!\s*(?:with\b|,))/;
@@ -35,7 +34,7 @@ async function importRewritten(file: string, rewriter: Rewriter): Promise<{ defa
     return await importWithHooks(file);
   }
   const load = rewritingHook(file, rewriter);
-  if (needsOf(file).packages) {
+  if ((await needsOf(file)).packages) {
     return await (await import("./hooks.ts")).importRewriting(file, load);
   }
   const hooks = (await import("node:module")).registerHooks({ load });
@@ -47,7 +46,7 @@ async function importWithHooks(file: string): Promise<{ default?: unknown }> {
   const usual = mapped();
   // Another program's runtime has that program's configuration, and finds its packages by itself.
   if (usual === undefined) return await import(url);
-  const { packages, allOfOvid } = needsOf(file);
+  const { packages, allOfOvid } = await needsOf(file);
   if (packages) return await (await import("./hooks.ts")).importCompiled(file);
   if (usual === (allOfOvid ? whole : essentials)) return await import(url);
   const { registerHooks } = await import("node:module");
@@ -67,14 +66,14 @@ async function importWithHooks(file: string): Promise<{ default?: unknown }> {
   }
 }
 
-/** What a file and those that it imports may need. Their text is only searched, so in doubt they need more. */
-export function needsOf(first: string): { packages: boolean; allOfOvid: boolean } {
+/** What a file and those that it imports may need. In doubt, they need more. */
+export async function needsOf(first: string): Promise<{ packages: boolean; allOfOvid: boolean }> {
   const projects = new Projects();
   projects.noteImporter(first);
-  let allOfOvid = false;
   const files = ownFiles(first);
-  for (const [file, { text, imports }] of files) {
-    if (!isScript(file)) continue;
+  const scripts = [...files].filter(([file]) => isScript(file));
+  const all = { packages: true, allOfOvid: true };
+  for (const [file, { text, imports }] of scripts) {
     const needsResolver = ([name, found]: [string, string | undefined]) => {
       // Such as ./lib, which means ./lib.ts.
       if (found !== undefined) return !files.has(pathOf(name, file));
@@ -82,40 +81,16 @@ export function needsOf(first: string): { packages: boolean; allOfOvid: boolean 
     };
     if (
       isInstalled(file) || unreadableImport.test(text) || jsonWithoutType.test(text) ||
-      [...imports].some(needsResolver) ||
-      planFor(file, { projects, read: textOf, follow: followPath }) !== undefined
+      [...imports].some(needsResolver)
     ) {
-      return { packages: true, allOfOvid: true };
+      return all;
     }
-    allOfOvid ||= !needsOnlyEssentials(text);
   }
-  return { packages: false, allOfOvid };
-}
-
-/**
- * The project's files that `first` imports, by paths or aliases, with each tsconfig.json by which
- * they are compiled; and the manifests of the packages that they import.
- */
-export async function readImports(
-  first: string,
-): Promise<{ files: Map<string, OwnFile>; manifests: Set<string> }> {
-  const manifests = new Set<string>();
-  const pinned = pinnedFiles(first);
-  if (!needsOf(first).packages) return { files: pinned ?? ownFiles(first), manifests };
-  const { isRemote, Resolver } = await import("./resolver.ts");
-  const resolver = new Resolver();
-  const files = ownFiles(first, (specifier, importer) => {
-    const { module } = resolver.resolve(specifier, importer, ["node", "import"]);
-    if (module === undefined || isRemote(module)) return undefined;
-    if (!resolver.isPackaged(module)) return module;
-    const above = resolver.projects.above(module, "package.json");
-    for (const path of above) if (resolver.isPackaged(path)) manifests.add(path);
-  });
-  for (
-    const path of new Set(files.keys().flatMap((file) => resolver.planFor(file)?.configs ?? []))
-  ) {
-    const text = textOf(path);
-    if (text !== undefined) files.set(path, { text, imports: new Map() });
+  const unsure = scripts.filter(([file, { text }]) => !isSurelyPlain(file, text));
+  if (unsure.length > 0) {
+    const { changesImport, planFor } = await import("./compile/plan.ts");
+    const context = { projects, read: (file: string) => files.get(file)?.text, follow: followPath };
+    if (unsure.some(([file]) => changesImport(planFor(file, context)))) return all;
   }
-  return { files: pinned ?? files, manifests };
+  return { packages: false, allOfOvid: scripts.some(([, { text }]) => !needsOnlyEssentials(text)) };
 }

@@ -8,14 +8,13 @@ import {
   validateDefinition,
 } from "../../core/definitions/define.ts";
 import { exists } from "../if_there.ts";
-import type { BundleOptions, PluginBundle } from "./bundle.ts";
+import { generationFor } from "./generation.ts";
 import { importFromProject } from "./import.ts";
-import { pinnedFiles } from "./pinned.ts";
-import { textOf } from "./shortcut.ts";
+import { type ModuleFiles, pinnedFiles } from "./pinned.ts";
 import { Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
 import { PluginSource } from "./source.ts";
-import { importBlob } from "./import_blob.ts";
+import { readSources, type Sources } from "./sources.ts";
 import { redact } from "../../transport/redaction.ts";
 import { LoadError } from "./load_error.ts";
 
@@ -25,29 +24,29 @@ export interface LoadedPlugin {
   readonly definition: AgentDefinition;
   /** The plugin's files, to find the place of an error in them. */
   readonly source: PluginSource;
-  /** The code that was run instead of its files; undefined if the runtime imported them. */
-  readonly bundle?: PluginBundle;
+  /** The texts that were run; undefined if the runtime has read the files itself. @internal */
+  readonly sources?: Sources;
 }
 
 /** How a plugin's file is loaded. */
 export interface LoadOptions {
   /**
-   * Whether the file is bundled with everything it imports, so that it is read again each time. By default the runtime
-   * imports it.
+   * Whether the file is read and run again each time, with the user's files that it imports. By default the runtime
+   * imports it, which reads a file only once.
    */
   readonly bundled?: boolean | undefined;
   /**
    * The files that this program has tried to import. The runtime remembers their code, and their failures, so they are
-   * bundled. Gets the others.
+   * read again. Gets the others.
    *
    * @internal
    */
   readonly imported?: Set<string> | undefined;
-  /** Imports a file that is not bundled, in a runtime that cannot import TypeScript itself. @ignore */
+  /** Imports a file that is not read again, in a runtime that cannot import TypeScript itself. @ignore */
   readonly importModule?:
     | ((file: string, rewriter?: Rewriter) => Promise<{ default?: unknown }>)
     | undefined;
-  /** Changes the code of a file that is not bundled, and of the user's files that it imports. @ignore */
+  /** Changes the code of a file that is not read again, and of the user's files that it imports. @ignore */
   readonly rewriter?: Rewriter | undefined;
 }
 
@@ -74,9 +73,10 @@ export async function loadPlugin(file: string, options: LoadOptions = {}): Promi
   return definitionIn(file, await importFile(file, "plugin", options));
 }
 
-/** Runs a plugin that has been bundled, as {@linkcode loadPlugin} does. */
-export async function loadBundle(bundle: PluginBundle): Promise<LoadedPlugin> {
-  return definitionIn(bundle.file, await importBundle(bundle, "plugin"));
+/** Runs a plugin's texts, as {@linkcode loadPlugin} does its files. */
+export async function loadSources(sources: Sources, reload: number): Promise<LoadedPlugin> {
+  const { file, files } = sources;
+  return definitionIn(file, { ...await importTexts(file, "plugin", files, reload), sources });
 }
 
 function definitionIn(file: string, { value, ...imported }: ImportedModule): LoadedPlugin {
@@ -101,40 +101,53 @@ export interface ImportedModule extends Omit<LoadedPlugin, "definition"> {
 export async function importFile(
   file: string,
   what: string,
-  { bundled = false, imported, importModule = importFromProject, rewriter, texts }:
-    & LoadOptions
-    & Pick<BundleOptions, "texts">,
+  { bundled = false, imported, importModule = importFromProject, rewriter }: LoadOptions,
+): Promise<ImportedModule> {
+  if (bundled || imported?.has(file)) {
+    const sources = await readSources(file);
+    return { ...await importTexts(file, what, sources.files), sources };
+  }
+  imported?.add(file);
+  const pinned = pinnedFiles(file);
+  if (pinned !== undefined) return await importTexts(file, what, pinned, 0);
+  return await run(file, what, () => importModule(file, rewriter));
+}
+
+/**
+ * Runs a module from texts, whatever has become of its files.
+ *
+ * @param reload See {@linkcode generationFor}.
+ */
+export function importTexts(
+  file: string,
+  what: string,
+  files: ModuleFiles,
+  reload?: number,
+): Promise<ImportedModule> {
+  const generation = generationFor(file, files, reload);
+  return run(file, what, async () => {
+    try {
+      if (files.keys().every((path) => generation.isOnDisk(path)) && generation.isOnDisk(file)) {
+        return await importFromProject(file);
+      }
+      return await (await import("./hooks.ts")).importCompiled(file, generation);
+    } catch (error) {
+      generation.noteFailure(file);
+      throw error;
+    }
+  });
+}
+
+async function run(
+  file: string,
+  what: string,
+  load: () => Promise<{ default?: unknown }>,
 ): Promise<ImportedModule> {
   const source = new PluginSource(file);
   try {
-    const isChanged = pinnedFiles(file)?.entries().some(([path, { text }]) =>
-      text !== textOf(path)
-    );
-    if (bundled || isChanged || imported?.has(file)) {
-      const { bundlePlugin } = await import("./bundle.ts");
-      return await importBundle(await bundlePlugin(file, { texts }), what);
-    }
-    imported?.add(file);
-    return { value: (await importModule(file, rewriter)).default, source };
+    return { value: (await load()).default, source };
   } catch (error) {
     throw loadErrorOf(error, what, source);
-  }
-}
-
-/** Runs a bundle; `what` is how error messages refer to it. */
-export async function importBundle(bundle: PluginBundle, what: string): Promise<ImportedModule> {
-  const url = (await import("./bundle.ts")).blobUrlOf(bundle);
-  const source = new PluginSource(bundle.file, { url, bundle });
-  try {
-    const { packages = [] } = bundle;
-    const module: { default?: unknown } = packages.length === 0
-      ? await importBlob(url)
-      : await (await import("./hooks.ts")).importWithPackages(url, packages);
-    return { value: module.default, source, bundle };
-  } catch (error) {
-    throw loadErrorOf(error, what, source);
-  } finally {
-    URL.revokeObjectURL(url);
   }
 }
 

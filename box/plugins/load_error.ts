@@ -9,3 +9,15 @@ export class LoadError extends Error {
     this.brief = /\.\w+:\d+:\d+/.test(reason) ? reason : this.message;
   }
 }
+
+/** The error for a module that does not compile; one line for each problem, with its position. */
+export class BundleError extends Error {
+  override readonly name = "BundleError";
+
+  constructor(
+    message: string,
+    /** The files that were read, absolute. */ readonly inputs: readonly string[],
+  ) {
+    super(message);
+  }
+}

@@ -4,9 +4,11 @@
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { dirname, join, toFileUrl } from "@std/path";
 import { agentId } from "../../core/id.ts";
-import { BundleError, bundlePlugin } from "./bundle.ts";
-import { loadPlugin } from "./load.ts";
-import { watchBundles } from "./watch.ts";
+import { bundlePlugin } from "./bundle.ts";
+import { loadPlugin, loadSources } from "./load.ts";
+import { BundleError } from "./load_error.ts";
+import { readSources } from "./sources.ts";
+import { watchModules } from "./watch.ts";
 import { Folder, pluginText } from "../../tests/rigs/boxes.ts";
 import { eventually } from "../../tests/eventually.ts";
 
@@ -109,7 +111,7 @@ test("loadPlugin() says where else a name may be that ovid does not have", async
   }
 });
 
-test("loadPlugin() of a bundle reads again what has changed, and what that imports", async () => {
+test("loadPlugin() with `bundled` reads again what has changed, and what that imports", async () => {
   using folder = new Folder();
   const file = folder.write("own.ts", `import "./lib/oops.ts";${pluginText("before")}`);
   folder.write("lib/oops.ts", "");
@@ -120,22 +122,22 @@ test("loadPlugin() of a bundle reads again what has changed, and what that impor
   folder.write("own.ts", `import "./lib/oops.ts";${pluginText("after")}`);
   const after = await loadPlugin(file, { bundled: true });
   assertEquals([before.definition.type, after.definition.type], ["before", "after"]);
-  assertEquals(after.bundle?.inputs, [file, join(folder.path, "lib/oops.ts")]);
+  assertEquals(after.sources?.inputs, [file, join(folder.path, "lib/oops.ts")]);
 });
 
 const confined = new Map([["ovid", ["defineAgent"]], ["zod", ["z", "default", "not a name"]]]);
 
-test("bundlePlugin() confined takes the host's modules from the host, and scripts below its folder", async () => {
+test("bundlePlugin() takes the host's modules from the host, and scripts below its folder", async () => {
   using folder = new Folder();
   folder.write("own/lib/oops.ts", oops);
   const own = `import z from "zod"; import { oops } from "./lib/oops.ts"; oops(1); z;`;
   const file = folder.write("own/own.ts", own + pluginText("own"));
-  const { code } = await bundlePlugin(file, { confined });
+  const { code } = await bundlePlugin(file, confined);
   assert(!/^import /m.test(code), code);
   assertStringIncludes(code, `Symbol.for("ovid.modules")`);
 });
 
-test("bundlePlugin() confined refuses every other import, and what a link leads to", async () => {
+test("bundlePlugin() refuses every other import, and what a link leads to", async () => {
   using folder = new Folder();
   folder.write("secret.ts", "export default 'secret';");
   folder.write("own/data.json", `"data"`);
@@ -148,23 +150,26 @@ test("bundlePlugin() confined refuses every other import, and what a link leads 
   ];
   for (const specifier of specifiers) {
     const file = folder.write("own/own.ts", `import x from ${JSON.stringify(specifier)}; x;`);
-    const error = await assertRejects(() => bundlePlugin(file, { confined }), BundleError);
+    const error = await assertRejects(() => bundlePlugin(file, confined), BundleError);
     assertStringIncludes(error.message, "Cannot import");
     assertStringIncludes(error.message, `${file}:1:15`);
   }
 });
 
-test("watchBundles notices a file behind a link, and one whose folder was away for a while", async () => {
+test("watchModules notices a file behind a link, and one whose folder was away for a while", async () => {
   using folder = new Folder();
   const target = folder.write("elsewhere/own.ts", `import "./lib/oops.ts";${pluginText("a")}`);
   const file = join(folder.path, "own.ts");
   folder.write("lib/oops.ts", "");
   Deno.symlinkSync(target, file);
   const told: string[] = [];
-  const plugins = new Map([["own", await bundlePlugin(file)]]);
-  await using _watch = watchBundles({
-    ...{ plugins, bundle: (file) => bundlePlugin(file), quietMs: 1 },
-    replace: (_type, { code }) => Promise.resolve(void told.push(code)),
+  const modules = new Map([["own", await readSources(file)]]);
+  await using _watch = watchModules({
+    ...{ modules, read: readSources, quietMs: 1 },
+    async replace(_type, sources, reload) {
+      await loadSources(sources, reload);
+      told.push(sources.content);
+    },
     failed: (_type, reason) => void told.push(reason),
     lost: (reason) => void told.push(reason),
   });
@@ -172,10 +177,10 @@ test("watchBundles notices a file behind a link, and one whose folder was away f
     await eventually(`${words} in ${told}`, () => told.some((each) => each.includes(words)));
     told.length = 0;
   };
-  folder.write("elsewhere/own.ts", `import "./lib/oops.ts";${pluginText("behind a link")}`);
-  await next("behind a link");
+  folder.write("elsewhere/own.ts", `import "./lib/oops.ts";${pluginText("linked")}`);
+  await next("linked");
   Deno.removeSync(join(folder.path, "lib"), { recursive: true });
   await next("there is no such file");
-  folder.write("lib/oops.ts", "console.log('back');");
+  folder.write("lib/oops.ts", "// It is back.");
   await next("back");
 });

@@ -5,6 +5,7 @@ import { dirname, join, toFileUrl } from "@std/path";
 import { parse, type ParseError, printParseErrorCode } from "jsonc-parser";
 import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
+import { printable } from "../../core/text/escape.ts";
 import { foldersAbove, ifThere, isFolder, textIfThere } from "../if_there.ts";
 import { readTsconfig, type Tsconfig } from "./tsconfig.ts";
 import { filesForZod4 } from "./legacy/zod_4.ts";
@@ -40,20 +41,29 @@ export class Projects {
   readonly #read = new Map<string, Fields | undefined>();
   readonly #noted = new Set<string>();
   readonly #forZod4 = new Set<string>();
+  readonly #tsconfigs = new Map<string, Tsconfig>();
 
-  /** What is wrong with the files that could not be read. A plugin that needs nothing of them must still load. */
-  readonly problems: string[] = [];
+  /** What is wrong with each file that could not be read. A plugin that needs nothing of them must still load. */
+  readonly problems = new Map<string, string>();
 
-  /** @param texts Texts to take in place of what the files have now, by their paths. */
-  constructor(readonly texts?: ReadonlyMap<string, string>) {}
+  readonly #given: ReadonlyMap<string, { readonly text: string }> | undefined;
+
+  /** @param given Files to take in place of those on the disk, by their paths. */
+  constructor(given?: ReadonlyMap<string, { readonly text: string }>) {
+    this.#given = given;
+  }
+
+  #textOf(file: string): string | undefined {
+    return this.#given?.get(file)?.text ?? textIfThere(file);
+  }
 
   /** The object in a file of JSON with comments; empty if it cannot be read, undefined if there is no such file. */
   read(file: string): Fields | undefined {
     if (this.#read.has(file)) return this.#read.get(file);
     try {
-      this.#read.set(file, parseObject(this.texts?.get(file) ?? textIfThere(file)));
+      this.#read.set(file, parseObject(this.#textOf(file)));
     } catch (error) {
-      this.problems.push(`Cannot read ${file}: ${messageOf(error)}`);
+      this.problems.set(file, `Cannot read ${file}: ${messageOf(error)}`);
       this.#read.set(file, {});
     }
     return this.#read.get(file);
@@ -105,10 +115,21 @@ export class Projects {
     }
   }
 
-  /** The tsconfig.json nearest to a user's file. */
+  /** The tsconfig.json nearest to a user's file. It warns of the parts that cannot be read. */
   tsconfig(importer: string): Tsconfig | undefined {
-    const [config] = this.above(importer, "tsconfig.json", "jsconfig.json");
-    return config === undefined ? undefined : readTsconfig(config, this);
+    const [path] = this.above(importer, "tsconfig.json", "jsconfig.json");
+    if (path === undefined) return undefined;
+    return this.#tsconfigs.getOrInsertComputed(path, () => {
+      const config = readTsconfig(path, this);
+      const unread = config.files.flatMap((file) => this.problems.get(file) ?? []);
+      const missing = config.missing.map(({ file, name }) => {
+        const text = this.#textOf(file) ?? "";
+        const place = positionIn(text, Math.max(0, text.indexOf(JSON.stringify(name))));
+        return `Cannot find ${JSON.stringify(name)}, which ${file}:${place} extends`;
+      });
+      for (const problem of [...unread, ...missing]) warnOnce(problem);
+      return config;
+    });
   }
 
   /** Takes note of a user's file before those that it imports, since it may decide which zod they get. */
@@ -136,6 +157,17 @@ export class Projects {
     return manifests.length === 0 ||
       manifests.some((file) => this.dependencies(file).includes("zod"));
   }
+}
+
+const warned = new Set<string>();
+
+/** A tsconfig.json is never refused, since the files of 0.3.0 ran beside any. */
+function warnOnce(problem: string): void {
+  if (warned.has(problem)) return;
+  warned.add(problem);
+  console.warn(
+    printable(`ovid: warning: ${problem}. Its options do not apply until you mend that`),
+  );
 }
 
 function covers(key: string, specifier: string): boolean {

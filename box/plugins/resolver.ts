@@ -17,8 +17,8 @@ import {
   type PackageRequest,
   parseRequest,
 } from "./deno_cache.ts";
-import { type Plan, planFor } from "./compile/plan.ts";
-import { isTypedCommonJs, isTypeScript } from "./compile/scan.ts";
+import { isTypeScript } from "./compile/plain.ts";
+import { isTypedCommonJs, type Plan, planFor } from "./compile/plan.ts";
 import { textOf } from "./shortcut.ts";
 import { isPath, type OwnFile, ownFiles, scriptAt, urlFrom } from "./own_files.ts";
 import { matchAlias, type Tsconfig } from "./tsconfig.ts";
@@ -54,15 +54,28 @@ const locksOfCached = new Map<string, Fields>();
 /** Resolves the imports of users' files, and of the packages that they import. */
 export class Resolver {
   readonly projects: Projects;
+  readonly #given: ReadonlyMap<string, OwnFile>;
+  /** Many files may import one, so each answer is kept. */
+  readonly #isCommonJs = new Map<string, boolean>();
 
-  /** @param texts Texts to take in place of what the files have now, by their paths. */
-  constructor(texts?: ReadonlyMap<string, string>) {
-    this.projects = new Projects(texts);
+  /** @param given Files to take in place of those on the disk, by their paths. */
+  constructor(given: ReadonlyMap<string, OwnFile> = new Map()) {
+    this.#given = given;
+    this.projects = new Projects(given);
   }
 
   /** The text of a file; undefined if it cannot be read. */
-  readonly read = (file: string): string | undefined =>
-    this.projects.texts?.get(file) ?? textOf(file);
+  readonly read = (file: string): string | undefined => this.#given.get(file)?.text ?? textOf(file);
+
+  isGiven(file: string): boolean {
+    return this.#given.has(file);
+  }
+
+  /** The given file that an import has meant. On the disk, it may have been deleted or renamed. */
+  givenFor(specifier: string, importer: string): string | undefined {
+    const module = this.#given.get(importer)?.imports.get(specifier);
+    return module !== undefined && this.isGiven(module) ? module : undefined;
+  }
 
   /** The module that an import means; undefined if it is the runtime's, or is not found. */
   readonly follow = (specifier: string, importer: string): string | undefined =>
@@ -89,6 +102,8 @@ export class Resolver {
    */
   resolve(specifier: string, importer: string, wanted: Conditions): Resolved {
     if (!this.isPackaged(importer)) this.projects.noteImporter(importer);
+    const given = this.givenFor(specifier, importer);
+    if (given !== undefined) return { module: given };
     const found = this.#resolve(specifier, importer, wanted);
     const { module } = found;
     const isReplaceable = wanted[0] === "browser" && module !== undefined && !isRemote(module);
@@ -186,7 +201,7 @@ export class Resolver {
     if (mapping === undefined && request.registry === undefined && runtimes(specifier)) {
       return { external: specifier };
     }
-    const [advice = this.#advice(request, importer, mapping)] = this.projects.problems;
+    const [advice = this.#advice(request, importer, mapping)] = this.projects.problems.values();
     throw new MissingPackage(specifier, advice);
   }
 
@@ -208,6 +223,10 @@ export class Resolver {
 
   /** Whether a file is CommonJS. As in Node, its syntax decides if neither its name nor its package does. */
   isCommonJs(file: string): boolean {
+    return this.#isCommonJs.getOrInsertComputed(file, () => this.#hasCommonJs(file));
+  }
+
+  #hasCommonJs(file: string): boolean {
     if (isTypeScript(file)) {
       return !this.isPackaged(file) && isTypedCommonJs(file, this.read(file) ?? "");
     }

@@ -134,19 +134,27 @@ Deno.test("lockedDependency() reads versions, aliases and peers of a deno.lock",
   ]);
 });
 
-Deno.test("needsOf() spares a plugin the hooks unless it may import a package", () => {
-  const needs = (text: string, files: Files = {}) =>
-    inProject({ "src/a.ts": text, ...files }, (file) => needsOf(file).packages);
+Deno.test("needsOf() spares a plugin the hooks unless it may import a package", async () => {
+  const needs = async (text: string, files: Files = {}) => {
+    using folder = new Folder();
+    for (const [name, content] of Object.entries(files)) {
+      folder.write(name, typeof content === "string" ? content : JSON.stringify(content));
+    }
+    return (await needsOf(folder.write("src/a.ts", text))).packages;
+  };
   const usual =
     'import { z } from "zod"; import "node:fs"; import "ovid/sim";\n// Comes from "far".';
   const chosen = { "package.json": { dependencies: { zod: "4" } } };
-  assertEquals(needs(usual, { ...chosen, ...installed("zod", zodVersion) }), false);
-  assertEquals(needs(usual, { ...chosen, ...installed("zod", "4.0.0") }), true);
-  assertEquals(needs('import "./b.ts";', { "src/b.ts": usual }), false);
-  assertEquals(needs('import "./b.ts";', { "src/b.ts": 'export * from "x";' }), true);
-  assertEquals(needs('import "./b.js";', { "src/b.ts": "" }), true);
-  assertEquals(needs('await import("x");'), true);
-  assertEquals(needs("await import(name);"), true);
+  assertEquals(await needs(usual, { ...chosen, ...installed("zod", zodVersion) }), false);
+  assertEquals(await needs(usual, { ...chosen, ...installed("zod", "4.0.0") }), true);
+  assertEquals(await needs('import "./b.ts";', { "src/b.ts": usual }), false);
+  assertEquals(await needs('import "./b.ts";', { "src/b.ts": 'export * from "x";' }), true);
+  assertEquals(await needs('import "./b.js";', { "src/b.ts": "" }), true);
+  const barrel = 'export { b } from "./b.ts"; class A { constructor(private n: number) {} }';
+  assertEquals(await needs(barrel, { "src/b.ts": "export const b = 1;" }), false);
+  assertEquals(await needs(barrel, { "src/b.ts": "export type b = 1;" }), true);
+  assertEquals(await needs('await import("x");'), true);
+  assertEquals(await needs("await import(name);"), true);
 });
 
 Deno.test("Resolver follows the paths of a tsconfig.json, and of those that it extends", () => {

@@ -42,10 +42,18 @@ export function needsOnlyEssentials(text: string): boolean {
   return !/["'`]ovid["'`]|\bimport\s*\(/.test(rest);
 }
 
-/** The URL of what the file `importer` gets for `specifier`; undefined to leave that to the runtime. */
-export function shortcut(specifier: string, importer: string | undefined): string | undefined {
+/**
+ * The URL of what the file `importer` gets for `specifier`; undefined to leave that to the runtime.
+ *
+ * @param read Gives the text that the importer runs.
+ */
+export function shortcut(
+  specifier: string,
+  importer: string | undefined,
+  read: typeof textOf = textOf,
+): string | undefined {
   if (specifier !== "ovid" || mapped() === undefined) return undefined;
-  const text = importer === undefined ? undefined : textOf(importer);
+  const text = importer === undefined ? undefined : read(importer);
   return text !== undefined && needsOnlyEssentials(text) ? essentials : whole;
 }
 

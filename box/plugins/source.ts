@@ -7,6 +7,9 @@ import type { PluginBundle } from "./bundle.ts";
 import { sourceUrl } from "./own_files.ts";
 import { isInstalled } from "./project.ts";
 
+/** The URL under which the module hooks serve a file. */
+const servedUrl = /(\bfile:\S+\.(?:[cm]?[jt]sx?|json))(?:\.\d+)?\.mjs\b/g;
+
 const sending = /\b(?:send|sendTo|reply)\(|\btype\b/;
 
 /** Describes what a plugin threw, with positions in its author's files. */
@@ -63,7 +66,7 @@ export class PluginSource {
   }
 
   #inOwnFiles(text: string): string {
-    if (this.#bundled === undefined) return text;
+    if (this.#bundled === undefined) return text.replaceAll(servedUrl, "$1");
     const { url, bundle } = this.#bundled;
     if (!text.includes(url)) return text;
     const map = this.#map ??= readMap(bundle.map);

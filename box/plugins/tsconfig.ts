@@ -17,6 +17,8 @@ export interface Tsconfig {
   readonly baseUrl: string | undefined;
   /** The tsconfig.json, and the files that it extends. */
   readonly files: readonly string[];
+  /** Each name in an `extends` that leads to no file, with the file that has it. */
+  readonly missing: readonly { readonly file: string; readonly name: string }[];
   /** Its `compilerOptions`. */
   readonly options: Readonly<Record<string, unknown>>;
   /** Whether its `files`, `include` and `exclude` take in a file. */
@@ -52,7 +54,11 @@ export function readTsconfig(config: string, reader: ConfigReader): Tsconfig {
     return isNamed || ((lists("include", file) ?? isNamed ?? true) && !lists("exclude", file));
   };
   const options = Object.assign({}, ...files.toReversed().map(optionsIn));
-  return { paths, baseUrl, files, options, includes };
+  const missing = files.flatMap((file) =>
+    basesOf(file, reader).filter(({ base }) => !base || !reader.read(base))
+      .map(({ name }) => ({ file, name }))
+  );
+  return { paths, baseUrl, files, missing, options, includes };
 }
 
 /** Whether a pattern with the wildcards `*`, `?` and `**` fits a file, or a folder above it. */
@@ -82,9 +88,14 @@ export function matchAlias(
 function withExtended(file: string, reader: ConfigReader, seen = new Set<string>()): string[] {
   if (seen.has(file)) return [];
   seen.add(file);
-  const bases = [reader.read(file)?.extends ?? []].flat().reverse()
-    .flatMap((name) => findExtended(String(name), file, reader) ?? []);
+  const bases = basesOf(file, reader).reverse().flatMap(({ base }) => base ?? []);
   return [file, ...bases.flatMap((base) => withExtended(base, reader, seen))];
+}
+
+/** The names in the `extends` of a file, each with the path that it means, if any. */
+function basesOf(file: string, reader: ConfigReader): { name: string; base: string | undefined }[] {
+  return [reader.read(file)?.extends ?? []].flat().map(String)
+    .map((name) => ({ name, base: findExtended(name, file, reader) }));
 }
 
 function findExtended(name: string, file: string, reader: ConfigReader): string | undefined {

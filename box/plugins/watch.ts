@@ -1,58 +1,77 @@
-// Watches the files of plugins, and reloads a plugin when they change. A plugin that cannot be bundled or loaded
+// Watches the files of modules, and reloads a module when they change. One that cannot be loaded
 // changes nothing; the next change of one of its files triggers the next attempt.
 
 import { messageOf } from "../../core/error.ts";
 import { FileWatch, type FileWatchOptions } from "../file_watch.ts";
-import { BundleError, type PluginBundle } from "./bundle.ts";
+import { BundleError } from "./load_error.ts";
+
+/**
+ * A module at one time.
+ *
+ * @internal
+ */
+export interface Version {
+  /** The module's own file, absolute. */
+  readonly file: string;
+  /** The files whose change may give another version, absolute. */
+  readonly inputs: readonly string[];
+  /** A text that differs between any two versions. */
+  readonly content: string;
+}
 
 /** What to watch, and what to do on a change. */
-export interface WatchOptions extends Pick<FileWatchOptions, "lost" | "quietMs"> {
-  /** The running plugins, by type name. */
-  readonly plugins: ReadonlyMap<string, PluginBundle>;
-  /** Bundles the current version of a plugin. */
-  readonly bundle: (file: string, type: string) => Promise<PluginBundle>;
-  /** Replaces the running plugin by its new version. */
-  readonly replace: (type: string, bundle: PluginBundle) => Promise<void>;
-  /** Reports why a plugin could not be bundled or replaced; the old one keeps running. */
-  readonly failed: (type: string, reason: string) => void;
+export interface WatchOptions<T extends Version>
+  extends Pick<FileWatchOptions, "lost" | "quietMs"> {
+  /** The running modules, by any names. */
+  readonly modules: ReadonlyMap<string, T>;
+  /** Reads the current version of a module. */
+  readonly read: (file: string, name: string) => Promise<T>;
+  /** The unchanged modules that must be reloaded with the changed ones. Default: none. */
+  readonly dependents?: (changed: readonly string[], all: ReadonlyMap<string, T>) => string[];
+  /** Replaces a running module. Those that are reloaded together have one number, from 1. */
+  readonly replace: (name: string, version: T, reload: number) => Promise<void>;
+  /** Reports why a module could not be read or replaced; the old one keeps running. */
+  readonly failed: (name: string, reason: string) => void;
 }
 
-interface Watched {
-  readonly type: string;
-  bundle: PluginBundle;
-  /** Includes the files of the latest attempt, since one of them may have made it fail. */
-  inputs: readonly string[];
-  /** The last error, so that it is reported only once. */
-  failure: string | undefined;
-}
+/** Watches modules until the result is disposed. */
+export function watchModules<T extends Version>(options: WatchOptions<T>): AsyncDisposable {
+  /** A version stays here also if it is refused: only a different one is worth another attempt. */
+  const versions = new Map(options.modules);
+  /** The last error of each module that cannot be read, so that it is reported only once. */
+  const unread = new Map<string, { reason: string; inputs: readonly string[] }>();
+  let reloads = 0;
 
-/** Watches plugins until the result is disposed. */
-export function watchBundles(options: WatchOptions): AsyncDisposable {
-  const all = Array.from(
-    options.plugins,
-    ([type, bundle]): Watched => ({ type, bundle, inputs: bundle.inputs, failure: undefined }),
-  );
+  async function hasChanged(name: string, { file, content }: T): Promise<boolean> {
+    try {
+      const version = await options.read(file, name);
+      versions.set(name, version);
+      unread.delete(name);
+      return version.content !== content;
+    } catch (error) {
+      const reason = messageOf(error);
+      if (reason !== unread.get(name)?.reason) options.failed(name, reason);
+      unread.set(name, { reason, inputs: error instanceof BundleError ? error.inputs : [] });
+      return false;
+    }
+  }
+
   return new FileWatch({
     ...options,
-    files: () => all.flatMap(({ inputs }) => inputs),
+    files: () => [...versions.values(), ...unread.values()].flatMap(({ inputs }) => inputs),
     async check(closed) {
-      for (const watched of all) if (!closed.aborted) await reloadIfChanged(watched, options);
+      const changed: string[] = [];
+      for (const [name, version] of versions) {
+        if (await hasChanged(name, version)) changed.push(name);
+      }
+      if (changed.length === 0) return;
+      const due = new Set([...changed, ...options.dependents?.(changed, versions) ?? []]);
+      reloads++;
+      for (const [name, version] of versions) {
+        if (closed.aborted || !due.has(name)) continue;
+        await options.replace(name, version, reloads)
+          .catch((error) => options.failed(name, messageOf(error)));
+      }
     },
   });
-}
-
-async function reloadIfChanged(watched: Watched, options: WatchOptions): Promise<void> {
-  const { type, bundle: { file, code, map }, inputs } = watched;
-  try {
-    // It is kept also if it is refused: only a different bundle is worth another attempt.
-    const bundle = watched.bundle = await options.bundle(file, type);
-    watched.inputs = bundle.inputs;
-    watched.failure = undefined;
-    if (bundle.code !== code || bundle.map !== map) await options.replace(type, bundle);
-  } catch (error) {
-    if (error instanceof BundleError) watched.inputs = [...new Set([...inputs, ...error.inputs])];
-    const reason = messageOf(error);
-    if (reason !== watched.failure) options.failed(type, reason);
-    watched.failure = reason;
-  }
 }

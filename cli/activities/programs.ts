@@ -1,11 +1,10 @@
-// Loads modules in an activity process, as its box has pinned them. The runtime imports those whose files are unchanged.
-// The others are bundled from their pinned texts.
+// Loads modules in an activity process, from the texts that its box has pinned.
 
 import type { PinnedModule, Program } from "../../box/isolation/activity_process/protocol.ts";
 import { activitiesIn, runActivityModule } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/attempt.ts";
-import { importBundle, type ImportedModule, importFile } from "../../box/plugins/load.ts";
+import { type ImportedModule, importTexts } from "../../box/plugins/load.ts";
 import { textOf } from "../../box/plugins/shortcut.ts";
 import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
 import { assert } from "../../core/error.ts";
@@ -18,20 +17,17 @@ export interface LoadedProgram {
 export class Programs {
   readonly #log: BoxLog;
   readonly #loaded = new Map<number, LoadedProgram>();
-  readonly #modules = new Map<number, Promise<ImportedModule>>();
-  /** See `LoadOptions.imported`. */
-  readonly #imported = new Set<string>();
-  /** The texts that the runtime has imported, by their paths. It never reads those files again. */
-  readonly #cached = new Map<string, string>();
+  /** By the id of the module, and the number of the reload. */
+  readonly #modules = new Map<string, Promise<ImportedModule>>();
 
   constructor(log: BoxLog) {
     this.#log = log;
   }
 
-  async load({ id, plugin, activities, declared }: Program): Promise<void> {
-    const { value: definition } = await this.#once(plugin, "plugin");
+  async load({ id, plugin, activities, declared, reload }: Program): Promise<void> {
+    const { value: definition } = await this.#once(plugin, "plugin", reload);
     assert(isAgentDefinition(definition), "a plugin that its box runs exports a definition");
-    const code = activitiesIn(await this.#once(activities, "activities"), declared);
+    const code = activitiesIn(await this.#once(activities, "activities", reload), declared);
     this.#loaded.set(id, { definition, code });
   }
 
@@ -41,30 +37,33 @@ export class Programs {
     return program;
   }
 
-  #once(module: PinnedModule, what: string): Promise<ImportedModule> {
-    return this.#modules.getOrInsertComputed(module.id, () => {
-      const loading = runActivityModule(module.file, () => this.#import(module, what), this.#log);
-      loading.catch(() => this.#modules.delete(module.id));
+  #once(module: PinnedModule, what: string, reload: number): Promise<ImportedModule> {
+    const key = `${module.id} ${reload}`;
+    return this.#modules.getOrInsertComputed(key, () => {
+      const loading = runActivityModule(
+        module.file,
+        () => this.#import(module, what, reload),
+        this.#log,
+      );
+      loading.catch(() => this.#modules.delete(key));
       return loading;
     });
   }
 
-  #import({ file, texts, manifests, bundle }: PinnedModule, what: string): Promise<ImportedModule> {
+  #import(
+    { file, files, manifests }: PinnedModule,
+    what: string,
+    reload: number,
+  ): Promise<ImportedModule> {
     for (const [path, text] of manifests) {
       if (text === (textOf(path) ?? "")) continue;
       this.#log.warn(
         `${path} has changed since this box loaded ${file}, and a new activity process gets the package as it is now; restart the box`,
       );
     }
-    if (bundle !== undefined) return importBundle(bundle, what);
-    if (
-      texts.some(([path, text]) =>
-        text !== textOf(path) || text !== (this.#cached.get(path) ?? text)
-      )
-    ) {
-      return importFile(file, what, { bundled: true, texts: new Map(texts) });
-    }
-    for (const [path, text] of texts) this.#cached.set(path, text);
-    return importFile(file, what, { imported: this.#imported });
+    const texts = files.map(([path, text, imports]) =>
+      [path, { text, imports: new Map(imports) }] as const
+    );
+    return importTexts(file, what, new Map(texts), reload);
   }
 }

@@ -7,7 +7,8 @@ import { versionEntered } from "../../admin/change/running_version.ts";
 import type { LoadedGrid } from "../../admin/load.ts";
 import { FileWatch } from "../../box/file_watch.ts";
 import { findBelow } from "../../box/start/loader.ts";
-import { BundleError, bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
+import { readSources } from "../../box/plugins/sources.ts";
+import type { Version } from "../../box/plugins/watch.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { fingerprintOf } from "../../core/grid/change.ts";
@@ -17,7 +18,7 @@ import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
 import { TaskWarnings } from "../tasks/check_tasks.ts";
-import { bundlesOf } from "./plugin_reload.ts";
+import { versionsOf } from "./plugin_reload.ts";
 
 export interface GridWatchOptions {
   /** Whether a box has failed, so that any edit is worth a restart. */
@@ -26,9 +27,6 @@ export interface GridWatchOptions {
   readonly say: (line: string) => void;
 }
 
-/** What a watched file holds at one time. */
-type Source = Pick<PluginBundle, "code" | "map" | "inputs">;
-
 /** Restarts the boxes after each such edit, if the grid still loads. */
 export function watchGrid(
   loaded: LoadedGrid,
@@ -36,8 +34,8 @@ export function watchGrid(
   { awaitsRestart, restart, say }: GridWatchOptions,
 ): AsyncDisposable {
   const { path } = loaded;
-  const replicated = () => [...bundlesOf(loaded).byRestart.values()];
-  let sources = new Map<string, Source>(replicated().map((bundle) => [bundle.file, bundle]))
+  const replicated = () => [...versionsOf(loaded).byRestart.values()];
+  let sources = new Map<string, Version>(replicated().map((version) => [version.file, version]))
     .set(path, readGrid(path));
   /** The files that have changed since the grid last loaded. */
   const edited = new Set<string>();
@@ -69,9 +67,9 @@ export function watchGrid(
     files: () => [...sources.values()].flatMap(({ inputs }) => inputs),
     async check() {
       const before = sources;
-      sources = await readSources(loaded);
-      const changed = [...sources].filter(([file, { code, map }]) =>
-        code !== before.get(file)?.code || map !== before.get(file)?.map
+      sources = await readVersions(loaded);
+      const changed = [...sources].filter(([file, { content }]) =>
+        content !== before.get(file)?.content
       ).map(([file]) => file);
       for (const file of changed) edited.add(file);
       if (changed.length > 0) {
@@ -94,35 +92,26 @@ function keepsPlaces(before: Grid, next: Grid): boolean {
 }
 
 /** If the file cannot be read, loading the grid says why. */
-function readGrid(path: string): Source {
-  const code = unlessThrown(() => Deno.readTextFileSync(path)) ?? "";
-  return { code, map: "", inputs: [resolve(path)] };
+function readGrid(path: string): Version {
+  const content = unlessThrown(() => Deno.readTextFileSync(path)) ?? "";
+  return { file: path, content, inputs: [resolve(path)] };
 }
 
 /** The grid file, the plugins that run, and the modules that the file names now, which may not exist yet. */
-async function readSources(loaded: LoadedGrid): Promise<Map<string, Source>> {
+async function readVersions(loaded: LoadedGrid): Promise<Map<string, Version>> {
   const { path, grid, types } = loaded;
   const written = readGrid(path);
-  const { agents, plugins } = parseGrid(written.code, path).draft;
+  const { agents, plugins } = parseGrid(written.content, path).draft;
   const named = [...agents.values()]
     .flatMap(({ type = "", activities = "" }) => [plugins.get(type) ?? type, activities])
     .filter((name) => /\.[cm]?[jt]s$/.test(name))
     .map((name) => unlessThrown(() => findBelow(name, grid.file, loaded)));
   const running = types.values().map(({ plugin, sandboxed }) =>
-    (plugin ?? sandboxed)?.bundle?.file
+    (plugin?.sources ?? sandboxed?.bundle)?.file
   );
   const sources = new Map([[path, written]]);
   for (const file of new Set([...running, ...named])) {
-    if (file !== undefined) sources.set(file, await readModule(file));
+    if (file !== undefined) sources.set(file, await readSources(file));
   }
   return sources;
-}
-
-/** An error takes the place of the code, so that each error is reported once. */
-function readModule(file: string): Promise<Source> {
-  return bundlePlugin(file).catch((error) => ({
-    code: messageOf(error),
-    map: "",
-    inputs: [file, ...error instanceof BundleError ? error.inputs : []],
-  }));
 }

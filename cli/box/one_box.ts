@@ -135,7 +135,7 @@ export async function runOneBox(
     ? (await import("./grid_file_watch.ts")).watchGridFile(path, (line) => log.warn(line))
     : undefined;
   const activities = { ...options.activities };
-  const modules = await reload?.bundleActivities(present, box) ?? [];
+  const modules = await reload?.readActivities(present, box) ?? [];
   // Loading has left garbage. Once the box leads a group, the pause of a collection could cause an election.
   if (Object.keys(activities).length > 0) collector.collectAll();
   starting[Symbol.dispose]();

@@ -7,9 +7,11 @@ import type { BoxLog, Replacement } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/activities.ts";
 import { importCatchingStrays } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
-import { bundlePlugin, type PluginBundle } from "../../box/plugins/bundle.ts";
-import { importBundle, loadBundle } from "../../box/plugins/load.ts";
-import { watchBundles } from "../../box/plugins/watch.ts";
+import type { PluginBundle } from "../../box/plugins/bundle.ts";
+import { importTexts, loadSources } from "../../box/plugins/load.ts";
+import { isScript } from "../../box/plugins/own_files.ts";
+import { readSources, type Sources } from "../../box/plugins/sources.ts";
+import { watchModules } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/isolation/sandbox/type.ts";
 import { messageOf } from "../../core/error.ts";
 import { entryOfData, partType, roleOf } from "../../core/grid/parts.ts";
@@ -23,40 +25,43 @@ import { type EntityCache, entityKeysIn } from "../../core/host/store/entity_cac
 import { pause } from "../../transport/pause.ts";
 
 /** A module with activities, as it was when its box started. */
-export interface BundledActivities extends ActivityModule {
-  readonly bundle: PluginBundle;
+export interface WatchedActivities extends ActivityModule {
+  readonly sources: Sources;
 }
+
+/** A sandbox runs a bundle, and a box runs the texts of files. */
+type Code = Sources | PluginBundle;
 
 /** What a box runs that can be reloaded. */
 export interface Reloadable extends Pick<RunnableGrid, "grid" | "types"> {
-  readonly modules?: readonly BundledActivities[];
+  readonly modules?: readonly WatchedActivities[];
   /** The box's option of that name, which a reload changes. */
   readonly activities?: { [agent: string]: ActivityCode };
   readonly remote?: RemoteModules;
 }
 
-export function bundleActivities(loaded: LoadedGrid, box: BoxId): Promise<BundledActivities[]> {
+export function readActivities(loaded: LoadedGrid, box: BoxId): Promise<WatchedActivities[]> {
   return Promise.all(
     activityModules(loaded, box).map(async (module) => ({
       ...module,
-      bundle: await bundlePlugin(module.file),
+      sources: await readSources(module.file),
     })),
   );
 }
 
 /** The plugins of a grid by their types: those that a box can reload, and those of grid_reload.ts. */
-export function bundlesOf(
+export function versionsOf(
   { grid, types }: Pick<RunnableGrid, "grid" | "types">,
-): Record<"inPlace" | "byRestart", Map<string, PluginBundle>> {
-  const inPlace = new Map<string, PluginBundle>();
-  const byRestart = new Map<string, PluginBundle>();
+): Record<"inPlace" | "byRestart", Map<string, Code>> {
+  const inPlace = new Map<string, Code>();
+  const byRestart = new Map<string, Code>();
   const used = new Set(grid.agents.values().map(({ type }) => type));
   for (const [type, { plugin, sandboxed }] of types) {
-    const bundle = plugin?.bundle ?? sandboxed?.bundle;
-    if (bundle === undefined || roleOf(type) !== undefined) continue;
+    const code = plugin?.sources ?? sandboxed?.bundle;
+    if (code === undefined || roleOf(type) !== undefined) continue;
     // Agents with "boxes", and composites, have become agents of other types.
-    if (used.has(type)) inPlace.set(type, bundle);
-    if (!used.has(type) || used.has(partType(type, "executor"))) byRestart.set(type, bundle);
+    if (used.has(type)) inPlace.set(type, code);
+    if (!used.has(type) || used.has(partType(type, "executor"))) byRestart.set(type, code);
   }
   return { inPlace, byRestart };
 }
@@ -68,45 +73,56 @@ export function watchPlugins(
   call: Call,
   log: BoxLog,
 ): AsyncDisposable {
-  const { inPlace: plugins, byRestart } = bundlesOf({ grid, types });
+  const { inPlace: plugins, byRestart } = versionsOf({ grid, types });
   for (const { file } of call.has("supervised") ? [] : byRestart.values()) {
     log.warn(`--watch cannot reload ${file} in one box; run all boxes by ovid box GRID --watch`);
   }
   const isSandboxed = (type: string) => types.get(type)?.sandboxed !== undefined;
-  const load = async (type: string, bundle: PluginBundle): Promise<Replacement> => {
-    if (!isSandboxed(type)) return await loadBundle(bundle);
+  const load = async (type: string, code: Code, reload: number): Promise<Replacement> => {
+    if ("files" in code) return await loadSources(code, reload);
     const own = [...grid.agents.values()].filter((entry) => entry.type === type);
     const attrs = own.map((entry) => entry.attrs);
-    const sandboxed = await describeConfined(bundle, attrs, readSandbox(call));
+    const sandboxed = await describeConfined(code, attrs, readSandbox(call));
     return { definition: sandboxed.definition, source: sandboxed.source, sandboxed };
   };
   // No type has a line feed in its name.
   const watched = new Map(modules.map((module) => [`\n${module.file}`, module]));
-  for (const [key, { bundle }] of watched) plugins.set(key, bundle);
+  for (const [key, { sources }] of watched) plugins.set(key, sources);
   const definitions = new Map(Array.from(types, ([type, { definition }]) => [type, definition]));
   // Attempts that run end with the old code.
-  const replaceActivities = async ({ users }: ActivityModule, bundle: PluginBundle) => {
+  const replaceActivities = async (
+    { file, users }: ActivityModule,
+    sources: Sources,
+    reload: number,
+  ) => {
     const declared = [
       ...new Set(users.flatMap(({ type }) => Object.keys(definitions.get(type)?.activities ?? {}))),
     ];
     const importHere = () =>
-      importCatchingStrays(strayLogger(log, bundle.file), () => importBundle(bundle, "activities"));
+      importCatchingStrays(
+        strayLogger(log, file),
+        () => importTexts(file, "activities", sources.files, reload),
+      );
     // A change of the grid may have taken an agent from this box.
     const names = [...new Set(users.map(({ name }) => name))].filter((name) =>
       Object.hasOwn(activities, name)
     );
     let inBox: ActivityCode | undefined;
     for (const name of names) {
-      activities[name] = await remote?.reload(activities[name] ?? {}, bundle, declared) ??
+      activities[name] = await remote?.reload(activities[name] ?? {}, sources, declared, reload) ??
         (inBox ??= activitiesIn(await importHere(), declared));
     }
     return names;
   };
-  const replaceType = async (type: string, bundle: PluginBundle) => {
-    const replacement = await load(type, bundle);
+  const replaceType = async (type: string, code: Code, reload: number) => {
+    const replacement = await load(type, code, reload);
     const agents = await box.replace(type, replacement);
     definitions.set(type, replacement.definition);
-    for (const code of Object.values(activities)) remote?.follow(code, bundle);
+    if ("files" in code) {
+      for (const each of Object.values(activities)) {
+        remote?.follow(each, code);
+      }
+    }
     return agents;
   };
   let scan = new AbortController();
@@ -128,18 +144,21 @@ export function watchPlugins(
   const taskWarnings = call.has("supervised")
     ? undefined
     : new TaskWarnings((line) => log.warn(line));
-  const reloaded = new Map<string, PluginBundle>();
+  const reloaded = new Map<string, Code>();
   void taskWarnings?.check({ types }, reloaded);
-  const watch = watchBundles({
-    plugins,
-    bundle: (file, type) => isSandboxed(type) ? bundleConfined(file) : bundlePlugin(file),
-    async replace(type, bundle) {
+  const watch = watchModules<Code>({
+    modules: plugins,
+    read: (file, type) => isSandboxed(type) ? bundleConfined(file) : readSources(file),
+    dependents: (changed, all) => sharingFiles(changed, [...watched.keys()], all),
+    async replace(type, code, reload) {
       const module = watched.get(type);
-      const agents = await (module ? replaceActivities(module, bundle) : replaceType(type, bundle));
+      const agents = module && "files" in code
+        ? await replaceActivities(module, code, reload)
+        : await replaceType(type, code, reload);
       // Only boxes with agents of this type log the reload.
-      if (agents.length > 0) log.info(`reloaded ${bundle.file} for ${agents.join(", ")}`);
+      if (agents.length > 0) log.info(`reloaded ${code.file} for ${agents.join(", ")}`);
       if (agents.length > 0 && module === undefined) void tryEntities();
-      reloaded.set(bundle.file, bundle);
+      reloaded.set(code.file, code);
       void taskWarnings?.check({ types }, reloaded);
     },
     failed(type, reason) {
@@ -151,6 +170,29 @@ export function watchPlugins(
   return {
     [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
   };
+}
+
+/**
+ * The `activities` that share a file with a changed module, directly or through each other. They
+ * are reloaded with it, or there would be two copies of that file's variables. Agents share no
+ * variables, so they keep running.
+ */
+function sharingFiles(
+  changed: readonly string[],
+  activities: readonly string[],
+  all: ReadonlyMap<string, Code>,
+): string[] {
+  const filesOf = (name: string) => {
+    const code = all.get(name);
+    return new Set(code && "files" in code ? code.files.keys().filter(isScript) : []);
+  };
+  const candidates = new Map(activities.map((name) => [name, filesOf(name)]));
+  const due = new Set(changed);
+  for (const name of due) {
+    const files = filesOf(name);
+    for (const [other, theirs] of candidates) if (!files.isDisjointFrom(theirs)) due.add(other);
+  }
+  return [...due];
 }
 
 const readinessPollMs = 200;

@@ -6,8 +6,8 @@ import { watchPlugins } from "./plugin_reload.ts";
 Deno.test("--watch names a plugin that it cannot reload", async () => {
   const warned: string[] = [];
   const grid = makeGrid({ "votes/1": { type: "votes.ts#actor" } });
-  const bundle = { file: "/own/votes.ts", code: "", map: "", inputs: [] };
-  const types = new Map([["votes.ts", { plugin: { bundle } }]]);
+  const sources = { file: "/own/votes.ts", content: "", inputs: [] };
+  const types = new Map([["votes.ts", { plugin: { sources } }]]);
   const log = { ...silent, warn: (text: string) => void warned.push(text) };
   await using _watch = watchPlugins(
     { host: { stored: new Map() }, status: () => ({ statuses: [] }) } as never,

@@ -5,7 +5,7 @@ import type { PinnedModule, Program } from "../../box/isolation/activity_process
 import type { RemoteLoader } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
-import type { PluginBundle } from "../../box/plugins/bundle.ts";
+import type { Sources } from "../../box/plugins/sources.ts";
 import { wantsDebugger } from "../../box/debugger.ts";
 import { pinnedCommand, version } from "../shell/self.ts";
 import { stopSignals } from "../shell/signals.ts";
@@ -35,28 +35,34 @@ export class RemoteModules implements AsyncDisposable {
     this.#onUse = onUse;
   }
 
-  readonly load: RemoteLoader = async (file, declared, { definition, source, bundle }) => {
-    const pin = async () =>
-      this.#pin(source.file, bundle ? { bundle } : await textsOf(source.file));
+  readonly load: RemoteLoader = async (file, declared, { definition, source, sources }) => {
+    const { readSources } = await import("../../box/plugins/sources.ts");
+    const pin = async () => this.#pin(sources ?? await readSources(source.file));
     const plugin = await this.#plugins.getOrInsertComputed(definition, pin);
-    return await this.#load(plugin, this.#pin(file, await textsOf(file)), declared);
+    return await this.#load({
+      plugin,
+      activities: this.#pin(await readSources(file)),
+      declared,
+      reload: 0,
+    });
   };
 
   /** Loads a new version of the module behind `code`; undefined if that runs in the box. */
   reload(
     code: ActivityCode,
-    bundle: PluginBundle,
+    sources: Sources,
     declared: readonly string[],
+    reload: number,
   ): Promise<ActivityCode> | undefined {
     const plugin = this.#current.get(code)?.program.plugin;
-    return plugin && this.#load(plugin, this.#pin(bundle.file, { bundle }), declared);
+    return plugin && this.#load({ plugin, activities: this.#pin(sources), declared, reload });
   }
 
   /** The box has reloaded a plugin. If it is that of `code`, later attempts go by its schemas. */
-  follow(code: ActivityCode, bundle: PluginBundle): void {
+  follow(code: ActivityCode, sources: Sources): void {
     const current = this.#current.get(code);
-    if (current?.program.plugin.file !== bundle.file) return;
-    const plugin = this.#pin(bundle.file, { bundle });
+    if (current?.program.plugin.file !== sources.file) return;
+    const plugin = this.#pin(sources);
     current.program = { ...current.program, id: ++this.#ids, plugin };
   }
 
@@ -70,38 +76,28 @@ export class RemoteModules implements AsyncDisposable {
     Deno.addSignalListener(signal, () => this.pool.forward(signal));
   }
 
-  async #load(
-    plugin: PinnedModule,
-    activities: PinnedModule,
-    declared: readonly string[],
-  ): Promise<ActivityCode> {
+  async #load(program: Omit<Program, "id">): Promise<ActivityCode> {
     this.#onUse();
-    const current = { program: { id: ++this.#ids, plugin, activities, declared } };
+    const current = { program: { ...program, id: ++this.#ids } };
     await this.pool.load(current.program);
     const code = remoteCode((request) => this.pool.start(current.program, request));
     this.#current.set(code, current);
     return code;
   }
 
-  #pin(file: string, { texts = [], manifests = [], bundle }: Partial<PinnedModule>): PinnedModule {
+  /** Keeps what a module is made of, so that a later process can run the same code. */
+  #pin({ file, files: texts, manifests: paths }: Sources): PinnedModule {
+    const files = Array.from(texts, ([path, { text, imports }]) => {
+      const found = [...imports].filter((pair): pair is [string, string] => pair[1] !== undefined);
+      return [path, text, found] as const;
+    });
     const last = this.#modules.get(file);
-    if (last && last.bundle === bundle && JSON.stringify(last.texts) === JSON.stringify(texts)) {
-      return last;
-    }
-    const module = { id: ++this.#ids, file, texts, manifests, bundle };
+    if (last && JSON.stringify(last.files) === JSON.stringify(files)) return last;
+    const manifests = paths.map((path) => [path, textIfThere(path) ?? ""] as const);
+    const module = { id: ++this.#ids, file, files, manifests };
     this.#modules.set(file, module);
     return module;
   }
-}
-
-/** What a module is made of, so that a later process can run the same code. */
-async function textsOf(file: string): Promise<Pick<PinnedModule, "texts" | "manifests">> {
-  const { readImports } = await import("../../box/plugins/import.ts");
-  const { files, manifests } = await readImports(file);
-  return {
-    texts: Array.from(files, ([path, { text }]) => [path, text]),
-    manifests: Array.from(manifests, (path) => [path, textIfThere(path) ?? ""]),
-  };
 }
 
 /**

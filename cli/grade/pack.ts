@@ -119,10 +119,11 @@ async function addPackages(files: Zippable, lab: string): Promise<void> {
   const grids = paths.filter((path) => path.endsWith(".json")).map((path) =>
     Deno.readTextFileSync(path)
   );
-  const modules = paths.filter((path) =>
-    /\.m?[jt]s$/.test(path) && grids.some((text) => text.includes(`${basename(path)}"`)) &&
-    needsOf(path).packages
-  );
+  const modules: string[] = [];
+  for (const path of paths.filter((each) => /\.m?[jt]s$/.test(each))) {
+    const isNamed = grids.some((text) => text.includes(`${basename(path)}"`));
+    if (isNamed && (await needsOf(path)).packages) modules.push(path);
+  }
   const graph = await importGraph(modules).catch(blameUser);
   if (!needsProject(graph)) return;
   const outside = ownModules(graph).find((module) => !isWithin(lab, module));

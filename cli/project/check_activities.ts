@@ -6,7 +6,7 @@ import { loadEnvFile } from "../grid/env_file.ts";
 import { importActivities } from "../../admin/activities.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { findBelow, repeatsPluginError } from "../../box/start/loader.ts";
-import { bundlePlugin } from "../../box/plugins/bundle.ts";
+import { checkImports } from "../../box/plugins/graph.ts";
 import { declaredActivities, withOwners } from "../../core/config/check.ts";
 import { type Problem, Problems } from "../../core/config/problem.ts";
 import { quote } from "../../core/text/wording.ts";
@@ -42,7 +42,7 @@ export async function checkActivities(
     } else {
       try {
         const found = findBelow(module, resolve(path), readGridOptions(call));
-        await (runModules ? importActivities(found, declared ?? []) : bundlePlugin(found));
+        await (runModules ? importActivities(found, declared ?? []) : checkImports(found));
         if (!runModules) notRun.add(module);
       } catch (error) {
         if (repeatsPluginError(loaded, error)) continue;

@@ -60,7 +60,8 @@ import vitest are left to it; if there are no others, the project's vitest runs 
       return call.has("check") ? exitCodes.fine : exitCodes.failure;
     }
     const flags = filter === undefined ? [] : [`--filter=${filter}`];
-    if (files.some(mayLoadPackages)) return await runInProject(files, flags);
+    const needs = await Promise.all(files.map(mayLoadPackages));
+    if (needs.includes(true)) return await runInProject(files, flags);
     return await runTool(testCommand([...flags, ...left.length > 0 ? files : paths]));
   },
 };
@@ -77,7 +78,8 @@ async function runAlone(files: readonly string[], call: Call): Promise<number> {
 
 async function checkTypes(paths: readonly string[]): Promise<number> {
   const scripts = (await findTests(paths, /\.[cm]?tsx?$/)).map((file) => resolve(file));
-  const user = scripts.find((file) => needsOf(file).packages);
+  const needs = await Promise.all(scripts.map(needsOf));
+  const user = scripts.find((_, index) => needs[index]?.packages);
   if (user === undefined) return await runTool(checkCommand(paths));
   return await inDraft({ dir: tmpdir(), prefix: "ovid-types-" }, async (folder) => {
     return await runTool(checkCommand(scripts, await writeTypesConfig(user, scripts, folder)));
@@ -99,9 +101,9 @@ function vitestCommand(tests: readonly string[], filter?: string): ToolCommand |
 }
 
 /** Whether a test imports packages, or names a grid whose plugins may. */
-function mayLoadPackages(test: string): boolean {
+async function mayLoadPackages(test: string): Promise<boolean> {
   const file = resolve(test);
-  return needsOf(file).packages || (/\.json["'`]/.test(Deno.readTextFileSync(file)) &&
+  return (await needsOf(file)).packages || (/\.json["'`]/.test(Deno.readTextFileSync(file)) &&
     new Projects().above(file, "package.json", "deno.json", "deno.jsonc").length > 0);
 }
 

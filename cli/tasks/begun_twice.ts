@@ -1,6 +1,7 @@
 // Finds a task that is begun twice. Conditions are not evaluated, so two uses that may exclude each other pass.
 
-import { isCall, isCast, isFunction, type Node, type Syntax, type Variable } from "./syntax.ts";
+import { isCall, isCast, isFunction, type Node } from "../../box/plugins/compile/syntax.ts";
+import type { Syntax, Variable } from "./syntax.ts";
 import { combinators, type Tasks } from "./tasks.ts";
 
 /** A use that begins a task again. In a loop, `first` and `second` are the same. */

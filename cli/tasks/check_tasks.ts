@@ -6,8 +6,8 @@ import { describeProblem, type Problem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
-import type { PluginBundle } from "../../box/plugins/bundle.ts";
-import { readImports } from "../../box/plugins/import.ts";
+import { readSources } from "../../box/plugins/sources.ts";
+import type { Version } from "../../box/plugins/watch.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
 /** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
@@ -15,7 +15,7 @@ export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem
   const files = workflowFiles(loaded);
   if (files.length === 0) return [];
   const { taskProblems } = await import("./task_problems.ts");
-  const imported = await Promise.all(files.map(readImports));
+  const imported = await Promise.all(files.map(readSources));
   const own = new Map(imported.flatMap((each) => [...each.files]));
   const resolve = (specifier: string, importer: string): string | undefined => {
     const file = own.get(importer)?.imports.get(specifier) ?? "";
@@ -27,7 +27,7 @@ export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem
 }
 
 /** The present code of plugins, by their files. A plugin that was never edited may be missing. */
-type Sources = ReadonlyMap<string, Pick<PluginBundle, "code" | "map">>;
+type Sources = ReadonlyMap<string, Pick<Version, "content">>;
 
 /** The check for `--watch`: a box runs a workflow that lacks a `yield*` until its next step, which may have effects. */
 export class TaskWarnings {
@@ -39,7 +39,7 @@ export class TaskWarnings {
   /** Checks the workflows, unless all are as they were at the last check. */
   async check(loaded: Pick<Loaded, "types">, sources: Sources): Promise<void> {
     const workflows = JSON.stringify(
-      workflowFiles(loaded).map((file) => [file, sources.get(file)?.code, sources.get(file)?.map]),
+      workflowFiles(loaded).map((file) => [file, sources.get(file)?.content]),
     );
     if (workflows === this.#checked) return;
     this.#checked = workflows;

@@ -1,7 +1,14 @@
 // Finds tasks that can never begin. It follows each new task to its uses, and trusts any use that it does not know.
 
 import { arrayExtendedBy } from "./origins.ts";
-import { type CallNode, isCall, isCast, isMember, nameOf, type Node } from "./syntax.ts";
+import {
+  type CallNode,
+  isCall,
+  isCast,
+  isMember,
+  nameOf,
+  type Node,
+} from "../../box/plugins/compile/syntax.ts";
 import { combinators, type TaskKind, type Tasks } from "./tasks.ts";
 
 /** A task, or an array or object that holds tasks. */

@@ -10,8 +10,8 @@ import {
   isMember,
   nameOf,
   type Node,
-  type Syntax,
-} from "./syntax.ts";
+} from "../../box/plugins/compile/syntax.ts";
+import type { Syntax } from "./syntax.ts";
 
 /** An expression with more origins counts as unknown, which keeps the cost linear for much-used functions. */
 const originsMax = 100;

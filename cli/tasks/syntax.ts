@@ -1,11 +1,13 @@
 // The syntax trees of a user's modules, with the parent of each node and the variable that each name means.
 
-import { parse } from "@babel/parser";
 import type * as ast from "@babel/types";
-
-export type Node = ast.Node;
-export type FunctionNode = ast.Function;
-export type CallNode = ast.CallExpression | ast.OptionalCallExpression | ast.NewExpression;
+import {
+  childrenOf,
+  type FunctionNode,
+  isFunction,
+  type Node,
+  parseScript,
+} from "../../box/plugins/compile/syntax.ts";
 
 /** Where modules come from. */
 export interface Modules {
@@ -19,40 +21,6 @@ export interface Variable {
   readonly reads: Node[];
   /** The targets of assignments, without the declaration. */
   readonly writes: Node[];
-}
-
-export function isFunction(node: Node | undefined): node is FunctionNode {
-  return node !== undefined && "params" in node && "body" in node;
-}
-
-export function isCall(node: Node | undefined): node is CallNode {
-  return node !== undefined && "callee" in node && "arguments" in node;
-}
-
-export function isMember(
-  node: Node | undefined,
-): node is ast.MemberExpression | ast.OptionalMemberExpression {
-  return node?.type === "MemberExpression" || node?.type === "OptionalMemberExpression";
-}
-
-/** Whether a node only gives a type to its expression. */
-export function isCast(node: Node | undefined): node is Node & { expression: ast.Expression } {
-  return /^TS(?:(?:As|Satisfies|NonNull|Instantiation)Expression|TypeAssertion)$/
-    .test(node?.type ?? "");
-}
-
-/** The name of an identifier, a property or a member; undefined if it is computed. */
-export function nameOf(node: Node): string | undefined {
-  if (node.type === "Identifier") return node.name;
-  if (node.type === "StringLiteral") return node.value;
-  if (node.type === "PrivateName") return `#${node.id.name}`;
-  const key = isMember(node) ? node.property : "key" in node ? node.key : undefined;
-  if (!key || ("computed" in node && node.computed && key.type !== "StringLiteral")) return;
-  return nameOf(key);
-}
-
-function isNode(value: unknown): value is Node {
-  return typeof value === "object" && value !== null && "type" in value;
 }
 
 function isScope(node: Node): boolean {
@@ -135,13 +103,7 @@ export class Syntax {
 
   #parse(file: string, modules: Modules): ast.Program | undefined {
     try {
-      const { program } = parse(modules.read(file), {
-        sourceType: "module",
-        sourceFilename: file,
-        errorRecovery: true,
-        attachComment: false,
-        plugins: ["typescript", "decorators", ...file.endsWith("x") ? ["jsx" as const] : []],
-      });
+      const { program } = parseScript(file, modules.read(file));
       this.#add(program, undefined);
       this.#programs.set(file, program);
       return program;
@@ -154,12 +116,9 @@ export class Syntax {
   #add(parent: Node, owner: FunctionNode | undefined): void {
     this.nodes.push(parent);
     this.#owned.getOrInsert(owner, []).push(parent);
-    for (const [role, value] of Object.entries(parent)) {
-      for (const child of Array.isArray(value) ? value : [value]) {
-        if (!isNode(child)) continue;
-        this.#places.set(child, { parent, role });
-        this.#add(child, isFunction(parent) ? parent : owner);
-      }
+    for (const [role, child] of childrenOf(parent)) {
+      this.#places.set(child, { parent, role });
+      this.#add(child, isFunction(parent) ? parent : owner);
     }
   }
 

@@ -4,7 +4,8 @@ import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { printable } from "../../core/text/escape.ts";
 import { findRepeat } from "./begun_twice.ts";
 import { adviceIfNeverBegun } from "./never_begun.ts";
-import { isCall, isMember, type Modules, nameOf, type Node, Syntax } from "./syntax.ts";
+import { isCall, isMember, nameOf, type Node } from "../../box/plugins/compile/syntax.ts";
+import { type Modules, Syntax } from "./syntax.ts";
 import { Tasks } from "./tasks.ts";
 
 /** Reads these files and what they import, and runs none of it. */

@@ -10,8 +10,8 @@ import {
   isMember,
   nameOf,
   type Node,
-  type Syntax,
-} from "./syntax.ts";
+} from "../../box/plugins/compile/syntax.ts";
+import type { Syntax } from "./syntax.ts";
 
 /** What an expression makes. An `optional` task may be null or undefined instead, and `run` may return a `restart`. */
 export type TaskKind = "task" | "optional" | "restart";

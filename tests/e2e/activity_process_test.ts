@@ -173,7 +173,7 @@ Deno.test("with --watch, a debugger gets the author's files from a source map", 
   socket.onmessage = ({ data }) => {
     const { id, params } = JSON.parse(data);
     if (id === 1) return socket.close();
-    if (!params.url?.startsWith("blob:") || !params.sourceMapURL) return;
+    if (!params.url?.endsWith(".1.mjs") || !params.sourceMapURL) return;
     const { sources, sourcesContent } = JSON.parse(atob(params.sourceMapURL.split(",")[1]));
     sources.forEach((url, index) => files.set(sourcesContent[index], url));
   };

@@ -9,6 +9,9 @@ export class Project extends Workspace {
   /** Added to the environment of each command. */
   readonly env: Record<string, string> = {};
 
+  /** The command of Ovid. Default: the program under test. */
+  command: string | undefined;
+
   /** Writes files by their paths; anything but a string as JSON. */
   write(files: Readonly<Record<string, unknown>>): this {
     for (const [name, content] of Object.entries(files)) {
@@ -26,7 +29,8 @@ export class Project extends Workspace {
   }
 
   start(...args: string[]): Running {
-    return new Running(args, { cwd: this.path, env: this.env });
+    const { path: cwd, env, command } = this;
+    return new Running(args, { cwd, env, ...command && { command, line: args } });
   }
 
   async run(...args: string[]): Promise<ProcessResult> {

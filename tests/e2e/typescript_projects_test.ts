@@ -1,120 +1,17 @@
-// Activities run the code of existing TypeScript projects, however a box comes to load them.
+// Activities run the code of existing TypeScript projects. loading_test.ts tries each way of loading it.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { mapValues } from "../../core/data/record.ts";
-import { eventually } from "../eventually.ts";
 import { gridOf, Project, teller } from "./packages_support.ts";
-import { freePorts, type Running } from "./support.ts";
-import { likeBefore, likeTsx, packages, type Sample } from "./typescript_samples.ts";
-
-const flow = `import { defineWorkflow } from "ovid";
-import { z } from "zod";
-export default defineWorkflow({
-  type: "job", input: z.null(), output: z.any(),
-  activities: { work: { input: z.null(), output: z.any(), timeoutMs: 60_000, attempts: 2 } },
-  *run(flow) { return yield* flow.run("work", null); },
-});`;
-
-/** A project whose activity returns what the default export of app.ts does. */
-function service(files: Readonly<Record<string, unknown>>): Project {
-  const job = { type: "./flow.ts", activities: "./work.ts", box: `127.0.0.1:${freePorts(1)[0]}` };
-  return new Project().write({ "grid.json": { job }, "flow.ts": flow, ...work(1), ...files });
-}
-
-function work(version: number): Record<string, string> {
-  return {
-    "work.ts": `import app from "./app.ts";
-export default { work: async () => ({ version: ${version}, pid: Deno.pid, said: await app() }) };`,
-  };
-}
-
-/** Runs the workflow, and returns the id of the activity's process. */
-async function assertSays(project: Project, said: unknown, version = 1): Promise<number> {
-  const start = { type: "start", key: crypto.randomUUID(), input: null, wait: true };
-  const answer = await project.fine(
-    "send",
-    "grid.json",
-    "job",
-    JSON.stringify(start),
-    "--timeout",
-    "60000",
-  );
-  assertStringIncludes(answer, '"output"');
-  const { pid, ...output } = JSON.parse(answer.slice(answer.indexOf("{"))).output;
-  assertEquals(output, { version, said });
-  return pid;
-}
-
-async function reload(project: Project, box: Running, files: Record<string, unknown>) {
-  const count = () => box.stderr.split("reloaded").length;
-  const before = count();
-  project.write(files);
-  await eventually("a reload", () => count() > before);
-}
-
-function filesOf(samples: Readonly<Record<string, Sample>>): Record<string, unknown> {
-  const names = Object.keys(samples);
-  const files = Object.entries(samples).flatMap(([name, { files }]) =>
-    Object.entries(files).map(([path, content]) => [`${name}/${path}`, content])
-  );
-  return {
-    ...packages,
-    ...Object.fromEntries(files),
-    "app.ts": `${names.map((name) => `import ${name} from "./${name}/main.ts";`).join("\n")}
-export default async () => ({ ${names.map((name) => `${name}: String(await ${name}())`)} });`,
-  };
-}
-
-const npmInstall = ["npm", "install", "--no-audit", "--prefer-offline"] as const;
-
-Deno.test("a project's TypeScript means the same wherever it is loaded", async (test) => {
-  const samples = { ...likeTsx, ...likeBefore };
-  const said = mapValues(samples, ({ says }) => says);
-  const otherJsx = { "importSource/tsconfig.json": { compilerOptions: { jsx: "preserve" } } };
-
-  await test.step("at the start, and after an edit of a module or a tsconfig.json", async () => {
-    using project = service(filesOf(samples));
-    await using box = project.start("box", "grid.json", "--watch");
-    await box.up();
-    await assertSays(project, said);
-    await reload(project, box, work(2));
-    await assertSays(project, said, 2);
-    await reload(project, box, otherJsx);
-    await assertSays(project, { ...said, importSource: "react:p" }, 2);
-  });
-
-  await test.step("in a replaced process, which keeps the tsconfig.json of the start", async () => {
-    using project = service(filesOf(samples));
-    await using box = project.start("box", "grid.json");
-    await box.up();
-    const pid = await assertSays(project, said);
-    project.write({ ...otherJsx, "jsx/tsconfig.json": {} });
-    Deno.kill(pid, "SIGKILL");
-    await assertSays(project, said);
-  });
-
-  await test.step("in checks and tests", async () => {
-    using project = service({
-      ...filesOf(samples),
-      "app_test.ts": `import { assertEquals } from "@std/assert"; import app from "./app.ts";
-Deno.test("app", async () => assertEquals(await app(), ${JSON.stringify(said)}));`,
-    });
-    await project.fine("check", "grid.json");
-    await project.fine("check", "grid.json", "--run-plugins");
-    await project.fine("test");
-  });
-
-  await test.step("in an exported folder", async () => {
-    using exported = new Project();
-    {
-      using project = service(filesOf(samples));
-      await project.fine("export", "folder", "grid.json", "--out", exported.path);
-    }
-    await using box = exported.start("box", "grid.json");
-    await box.up();
-    await assertSays(exported, said);
-  });
-});
+import { likeTsx, packages } from "./typescript_samples.ts";
+import {
+  assertSays,
+  filesOf,
+  flow,
+  npmInstall,
+  reload,
+  service,
+  work,
+} from "./typescript_support.ts";
 
 Deno.test("the real tsx agrees with the samples", async () => {
   using project = new Project().write({ "package.json": {} });
@@ -157,6 +54,64 @@ export default () => (log.push("first"), require("./late"), require("./log").log
   await using box = project.start("box", "grid.json");
   await box.up();
   await assertSays(project, ["first", "late"]);
+});
+
+Deno.test("a plugin and two modules of activities share one run of a file, also after a reload", async () => {
+  const app = (name: string) => `import { users } from "./shared.ts"; users.push("${name}");`;
+  using project = service({
+    "shared.ts": "export const users: string[] = [];",
+    "flow.ts": app("flow") + flow,
+    "app.ts": `${app("app")} export default () => users.toSorted();`,
+    "other.ts": `${app("other")} export default { work: async () => null };`,
+  });
+  const { job } = JSON.parse(Deno.readTextFileSync(project.file("grid.json")));
+  project.write({ "grid.json": { job, other: { ...job, activities: "./other.ts" } } });
+  await using box = project.start("box", "grid.json", "--watch");
+  await box.up();
+  await assertSays(project, ["app", "flow", "other"]);
+  project.write(work(2));
+  await box.until("both are reloaded", () => box.stderr.split("reloaded").length === 3);
+  await assertSays(project, ["app", "flow", "other"], 2);
+});
+
+Deno.test("a package's standard decorator that cannot be recognised names the option", async () => {
+  using project = service({
+    "tsconfig.json": { compilerOptions: { experimentalDecorators: true } },
+    "node_modules/hidden/package.json": { type: "module" },
+    "node_modules/hidden/index.js": "export const [traced] = [(method) => () => method()];",
+    "app.ts": 'import { traced } from "hidden"; export default class { @traced run() {} }',
+  });
+  const { code, stdout, stderr } = await project.run("check", "grid.json", "--run-plugins");
+  assertEquals(code === 0, false);
+  assertStringIncludes(stdout + stderr, 'remove "experimentalDecorators" from');
+});
+
+Deno.test("a tsconfig.json that cannot be read is a warning with its place", async () => {
+  const mistakes = {
+    '{ "compilerOptions": {\n"strict": true "jsx": "react" } }': "comma expected at 2:16",
+    '{\n  "extends": "./base" }': "tsconfig.json:2:14",
+    '{ "extends": "@tsconfig/absent" }': "tsconfig.json:1:14",
+  };
+  for (const [config, place] of Object.entries(mistakes)) {
+    using project = service({
+      "tsconfig.json": config,
+      "app.ts": 'export { default } from "./card.tsx";',
+      "card.tsx": "export default () => 1;",
+    });
+    const warns = (stderr: string) => {
+      assertStringIncludes(stderr, project.file("tsconfig.json"));
+      assertStringIncludes(stderr, place);
+    };
+    for (const command of ["check grid.json", "export folder grid.json --out out"]) {
+      const { code, stderr } = await project.run(...command.split(" "));
+      assertEquals(code, 0, stderr);
+      warns(stderr);
+    }
+    await using box = project.start("box", "grid.json");
+    await box.up();
+    await assertSays(project, 1);
+    warns(box.stderr);
+  }
 });
 
 Deno.test("errors in a compiled file name the user's line", async () => {

@@ -4,6 +4,8 @@ export interface Sample {
   /** What the function returns, as a string. */
   readonly says: string;
   readonly files: Readonly<Record<string, unknown>>;
+  /** The ways of loading that lack what it needs, as the manual says. */
+  readonly except?: readonly ("sandbox" | "node")[];
 }
 
 const main = (head: string, expression: string) =>
@@ -29,6 +31,13 @@ export const packages = {
   "node_modules/.orm/client/schema.txt": "Item",
   "node_modules/.orm/client/default.js":
     'exports.Model = require("fs").readFileSync(__dirname + "/schema.txt", "utf8");',
+  "node_modules/traces/package.json": { name: "traces", type: "module" },
+  "node_modules/traces/index.js": `export const wrap = (method) => () => "wrapped " + method();
+export const labelled = (label) => (_method, about) => () => label + " " + about.name;
+export const either = (_, about) => void (either.kind = typeof about === "object" ? about.kind : "key");`,
+  "node_modules/routes/package.json": { name: "routes" },
+  "node_modules/routes/index.js": `const names = [];
+module.exports = { names, route: (_method, about) => void names.push(about.name) };`,
   "node_modules/modern/package.json": { name: "modern", type: "module" },
   "node_modules/modern/index.js": "/** Takes Options. */ export const Client = 'client';",
 };
@@ -95,6 +104,7 @@ class User { @note name!: string; static make = () => new User(); greet(@note to
   },
   variables: {
     says: "variables,main.ts,old,false,2,true",
+    except: ["sandbox"],
     files: {
       "old/place.js": "exports.folder = __dirname;",
       "data.json": { n: 2 },
@@ -120,6 +130,7 @@ import { n } from "./c";`,
   },
   json: {
     says: "1,1,2,modern",
+    except: ["sandbox"],
     files: {
       "data.json": { n: 1 },
       "list.json": [2],
@@ -131,6 +142,7 @@ import { n } from "./c";`,
   },
   types: {
     says: "1,client,Item",
+    except: ["sandbox"],
     files: {
       "user.ts": "export interface User {}\nexport type Id = string; export const one = 1;",
       "all.ts": 'export * from "./user";',
@@ -161,9 +173,14 @@ export { PathLike } from "node:fs"; export { ZodTypeAny } from "zod";`,
       "main.ts": main('import { name } from "./client";', "name"),
     },
   },
-  generated: { says: "Item", files: { "main.ts": main("", 'require("orm").Model') } },
+  generated: {
+    says: "Item",
+    except: ["sandbox"],
+    files: { "main.ts": main("", 'require("orm").Model') },
+  },
   stack: {
     says: "stack/fail.tsx:4",
+    except: ["sandbox"],
     files: {
       "fail.tsx":
         "interface A {\n}\n\nexport const fail = () => new Error(__dirname + import.meta.url);",
@@ -228,6 +245,7 @@ export class B { @twice two() { return 2; } }`,
   },
   text: {
     says: "export default __dirname;",
+    except: ["sandbox"],
     files: {
       "script.ts": "export default __dirname;",
       "main.ts": main('import text from "./script.ts" with { type: "text" };', "text"),
@@ -244,6 +262,159 @@ export class B { @twice two() { return 2; } }`,
         'import { N, set } from "./index.ts"; import { T } from "./count.ts";',
         "(set(), N)",
       ),
+    },
+  },
+};
+
+const flag = options({ experimentalDecorators: true });
+
+/** The compiler, or the way of loading, has once changed the meaning of these. */
+export const byMeaning: Readonly<Record<string, Sample>> = {
+  misleadingNames: {
+    says: "amount,size,total",
+    files: {
+      ...flag,
+      "main.ts": main(
+        `const keys: string[] = [];
+function Check(_rule: (value: number, ctx: object) => boolean) {
+  return (_: object, field: string) => void keys.push(field);
+}
+const Sized = (_value: any, ctx: any) => void keys.push(ctx);
+/** It needs no addInitializer. */
+const Logged = (on: object, context: string) => note(on, context);
+const note = (_on: object, key: string) => void keys.push(key);
+class Order { @Check((n, ctx) => n > 0) amount = 1; @Sized size = 2; @Logged total() {} }`,
+        "keys",
+      ),
+    },
+  },
+  wrappedByPackage: {
+    says: "wrapped 1",
+    files: {
+      ...flag,
+      "main.ts": main(
+        `import { wrap } from "traces";
+function traced(method: any, ctx: any) { return wrap(method); }
+class A { @traced one() { return 1; } }`,
+        "new A().one()",
+      ),
+    },
+  },
+  contextInHelper: {
+    says: "run",
+    files: {
+      ...flag,
+      "names.ts": `export const names: string[] = [];
+const add = (about: any) => names.push(about?.name);
+export const marks = { route: (_: any, it: any) => void add(it) };`,
+      "main.ts": main(
+        'import { marks, names } from "./names.ts"; class A { @marks.route run() {} }',
+        "names",
+      ),
+    },
+  },
+  decoratorsOfPackages: {
+    says: "new run,list,key",
+    files: {
+      ...flag,
+      "a.ts": 'import { labelled } from "traces"; export class A { @labelled("new") run() {} }',
+      "b.ts": 'import { route } from "routes"; class B { @route list() {} }',
+      "c.ts": 'import { either } from "traces"; class C { @either size = 1; }',
+      "main.ts": main(
+        `import { A } from "./a.ts"; import "./b.ts"; import "./c.ts";
+import { names } from "routes"; import { either } from "traces";`,
+        "[new A().run(), names.at(-1), either.kind]",
+      ),
+    },
+  },
+  fieldInitializer: {
+    says: "7",
+    files: {
+      "main.ts": main(
+        `let seen: unknown;
+function note(_: undefined, about: ClassFieldDecoratorContext) {
+  about.addInitializer(function (this: any) { seen = this.size; });
+}
+class A { @note size = 7; }`,
+        "(new A(), seen)",
+      ),
+    },
+  },
+  fieldReadsParameter: {
+    says: "42,42,42",
+    files: {
+      "direct.ts": "export class A { gross = this.net * 2; constructor(private net: number) {} }",
+      "method.ts": `export class B {
+  gross = this.twice();
+  constructor(readonly net: number) {}
+  twice() { return this.net * 2; }
+}`,
+      "new/tsconfig.json": { compilerOptions: { target: "es2022" } },
+      "new/c.ts": "export class C { gross = this.net * 2; constructor(private net: number) {} }",
+      "main.ts": main(
+        'import { A } from "./direct.ts"; import { B } from "./method.ts"; import { C } from "./new/c.ts";',
+        "[A, B, C].map((Price) => new Price(21).gross)",
+      ),
+    },
+  },
+  classNames: {
+    says: "Invoice,Bill,Plain,NotFound,NotFound,own",
+    files: {
+      "users.ts": "export class NotFound extends Error {}",
+      "orders.ts": "export class NotFound extends Error {}",
+      "plain.ts": "export class Plain { static blank() { return new Plain(); } }",
+      "main.ts": main(
+        `import * as users from "./users.ts"; import * as orders from "./orders.ts";
+import { Plain } from "./plain.ts";
+const traced = (method: any, _: ClassMethodDecoratorContext) => method;
+class Invoice { static blank() { return new Invoice(); } @traced total() {} }
+const Bill = class { @traced total() {} };
+class Named { static name = "own"; @traced total() {} }`,
+        "[Invoice.blank().constructor, Bill, Plain, users.NotFound, orders.NotFound, Named].map((it) => it.name)",
+      ),
+    },
+  },
+  jsxComment: {
+    says: "preact:p",
+    files: {
+      "card.tsx": "/** @jsxImportSource preact */\nexport default <p />;",
+      "main.ts": main('import card from "./card.tsx";', "card"),
+    },
+  },
+  globalReact: {
+    says: "preact:p",
+    files: {
+      ...options({ jsx: "react-jsx", jsxImportSource: "preact" }),
+      "card.tsx": `Object.assign(globalThis, { React: { createElement: () => "global" } });
+export default <p />;`,
+      "main.ts": main('import card from "./card.tsx";', "card"),
+    },
+  },
+  cycle: {
+    says: "order",
+    files: {
+      "order.ts": `import "./index.ts";
+export const { Order } = { Order: "order" }; export type Order = string; export type Id = number;`,
+      "index.ts": 'export { Id, Order } from "./order.ts";',
+      "main.ts": main('import "./order.ts"; import { Order } from "./index.ts";', "Order"),
+    },
+  },
+  functionText: {
+    says: "3",
+    except: ["sandbox", "node"],
+    files: {
+      "sum.tsx": "export const sum = () => { const add = (a: number) => a + 2; return add(1); };",
+      "main.ts": main('import { sum } from "./sum.tsx";', "new Function(`return (${sum})()`)()"),
+    },
+  },
+  sharedOnce: {
+    says: "1,a,b",
+    except: ["node"],
+    files: {
+      "log.ts": "export const log: unknown[] = [1];",
+      "a.ts": 'import { log } from "./log.ts"; log.push("a");',
+      "b.ts": 'require("./log.ts").log.push("b"); export const done = true;',
+      "main.ts": main('import "./a.ts"; import "./b.ts"; import { log } from "./log.ts";', "log"),
     },
   },
 };

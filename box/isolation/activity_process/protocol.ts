@@ -10,7 +10,6 @@ import type {
 import { assert } from "../../../core/error.ts";
 import { LineDecoder } from "../../../transport/lines.ts";
 import type { BoxLog } from "../../box_options.ts";
-import type { PluginBundle } from "../../plugins/bundle.ts";
 
 /** The file descriptors of the pipes, in the activity process. */
 export const pipes = { commands: 3, reports: 4, samples: 5 } as const;
@@ -19,11 +18,10 @@ export const pipes = { commands: 3, reports: 4, samples: 5 } as const;
 export interface PinnedModule {
   readonly id: number;
   readonly file: string;
-  /** The texts of its own files by their paths, unless it has a bundle. */
-  readonly texts: readonly (readonly [string, string])[];
+  /** Each of its own files, with the file that each of its imports has meant. */
+  readonly files: readonly (readonly [path: string, text: string, imports: [string, string][]])[];
   /** The path and text of each package's package.json. Packages are not pinned, but a change is reported. */
   readonly manifests: readonly (readonly [string, string])[];
-  readonly bundle?: PluginBundle | undefined;
 }
 
 /** What the attempts of one agent need. Its plugin has the schemas of inputs, events and results. */
@@ -31,6 +29,8 @@ export interface Program {
   readonly id: number;
   readonly plugin: PinnedModule;
   readonly activities: PinnedModule;
+  /** The number of the reload that has last changed either module, or 0. Programs with one number share their files. */
+  readonly reload: number;
   /** The functions that `activities` must have. */
   readonly declared: readonly string[];
 }

@@ -41,7 +41,7 @@ export async function bundleConfined(file: string): Promise<PluginBundle> {
   const zod = await import("zod");
   const modules = Object.entries({ ...pluginApi, zod });
   const confined = new Map(modules.map(([name, module]) => [name, Object.keys(module)]));
-  return await bundlePlugin(file, { confined });
+  return await bundlePlugin(file, confined);
 }
 
 /** Whether a plugin could be bundled for sandboxes if they had all of Ovid. None of its code runs. */
@@ -53,7 +53,7 @@ export async function fitsWithAllOfOvid(file: string): Promise<boolean> {
       Object.keys(await import(name === "ovid" ? whole : import.meta.resolve(name))),
     );
   }
-  return await bundlePlugin(file, { confined }).then(() => true, () => false);
+  return await bundlePlugin(file, confined).then(() => true, () => false);
 }
 
 /**

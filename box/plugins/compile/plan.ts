@@ -1,85 +1,135 @@
-// Decides whether a user's file needs esbuild before it can run, and with which settings. Module
-// hooks, bundles and exports all ask here, so a file means the same in each. Most files need nothing.
+// Decides what a user's file needs besides the removal of its types, by its syntax and its
+// tsconfig.json. Every way of loading asks here, so a file means the same in each.
 
 import { dirname } from "@std/path";
+import { hasStandardDecorators } from "../legacy/standard_decorators.ts";
 import { isScript } from "../own_files.ts";
 import type { Fields, Projects } from "../project.ts";
-import { decoratesMembers, decoratorsIn, hasStandardDecorators } from "./decorators.ts";
+import { classNameEdits, decoratorCheckEdits, type Edit } from "./edits.ts";
 import {
-  declarationOf,
-  isTypedCommonJs,
-  isTypeScript,
-  readsParameterProperty,
+  commonJsVariables,
+  isClass,
+  type Outline,
+  outlineOf,
   type SourceReader,
-  withoutComments,
-} from "./scan.ts";
-import { withTypeExports } from "./type_exports.ts";
+} from "./outline.ts";
+import { isSurelyPlain, isTypeScript } from "./plain.ts";
+import { typeExportEdits } from "./type_exports.ts";
 
 /** How one file is compiled. */
 export interface Plan {
   readonly file: string;
   readonly text: string;
+  /** The edits for a compiler that sees one file at a time. */
+  readonly linkEdits: readonly Edit[];
+  /** The edits for esbuild. */
+  readonly loweringEdits: readonly Edit[];
+  /** Whether it needs esbuild: for JSX, decorators, TypeScript's CommonJS, or an option for fields. */
+  readonly needsLowering: boolean;
   readonly isCommonJs: boolean;
+  readonly isStrict: boolean;
+  readonly hasParameterProperties: boolean;
+  /** The specifiers of `require` that are written out. */
+  readonly required: readonly string[];
   /** The options of its tsconfig.json that apply to it. */
   readonly compilerOptions: Fields;
   /** The tsconfig.json that was consulted, if any, and the files that it extends. */
   readonly configs: readonly string[];
-  /** The variables of CommonJS that the file uses, with an expression for each. */
+  /** The variables of CommonJS that it uses, each with the expression that defines it. */
   readonly variables: readonly (readonly [name: string, value: string])[];
 }
 
-/** What a plan depends on. */
 export interface PlanContext extends SourceReader {
   readonly projects: Projects;
+  /** Default: only TypeScript can be, by its syntax. */
   readonly isCommonJs?: (file: string) => boolean;
 }
 
-/** The plan for a file; undefined if it runs as it is. */
+/** The plan for a file; undefined if any compiler gives it the same meaning. */
 export function planFor(file: string, context: PlanContext): Plan | undefined {
-  const original = isScript(file) ? context.read(file) : undefined;
-  if (original === undefined) return undefined;
-  const text = isTypeScript(file) ? withTypeExports(file, original, context) : original;
-  const isTyped = isTypedCommonJs(file, text);
-  const isCommonJs = isTyped || context.isCommonJs?.(file) === true;
-  const variables = variablesOf(file, text, isCommonJs);
+  const text = isScript(file) ? context.read(file) : undefined;
+  if (text === undefined || isSurelyPlain(file, text)) return undefined;
+  // The compiler says what is wrong with a file that cannot be parsed.
+  const outline = outlineOf(file, text) ?? outlineOf(".ts", "");
+  if (outline === undefined) return undefined;
+  const isTyped = isTypeScript(file);
+  const isCommonJs = context.isCommonJs?.(file) ?? isTypedCommonJs(file, text);
+  const { syntax, isStrict, required } = outline;
+  const { compilerOptions, configs, needsLowering } = optionsFor(file, outline, context);
+  const plan = {
+    file,
+    text,
+    linkEdits: isTyped ? typeExportEdits(file, text, outline, context) : [],
+    loweringEdits: compilerOptions.experimentalDecorators
+      ? decoratorCheckEdits(outline, text, configs[0] ?? "")
+      : classNameEdits(outline),
+    needsLowering: needsLowering || (isTyped && isCommonJs) ||
+      syntax.has("ClassAccessorProperty") || syntax.has("TSExternalModuleReference"),
+    isCommonJs,
+    isStrict,
+    hasParameterProperties: syntax.has("TSParameterProperty"),
+    required,
+    compilerOptions,
+    configs,
+    variables: variablesOf(file, outline, isCommonJs),
+  };
+  return plan.hasParameterProperties || changesImport(plan) ? plan : undefined;
+}
+
+/** Whether a file needs more than the runtime's own import does. */
+export function changesImport(plan: Plan | undefined): boolean {
+  if (plan === undefined) return false;
+  // The runtime gives CommonJS its variables.
+  return plan.needsLowering || plan.linkEdits.length > 0 ||
+    (plan.variables.length > 0 && !plan.isCommonJs);
+}
+
+/** Whether a TypeScript file exports as CommonJS does. */
+export function isTypedCommonJs(file: string, text: string): boolean {
+  if (!/\.tsx?$/.test(file)) return file.endsWith(".cts");
+  return !isSurelyPlain(file, text) && outlineOf(file, text)?.isCommonJs === true;
+}
+
+/** What applies to a file of its tsconfig.json. Only files that need an option read it. */
+function optionsFor(
+  file: string,
+  outline: Outline,
+  context: PlanContext,
+): Pick<Plan, "compilerOptions" | "configs" | "needsLowering"> {
   const hasJsx = file.endsWith("x");
-  const hasDecorators = isTypeScript(file) && decoratorsIn(text).length > 0;
-  const needsAssignment = isTypeScript(file) && readsParameterProperty(text);
-  const needsConfig = hasJsx || hasDecorators || needsAssignment;
+  const hasDecorators = isTypeScript(file) && outline.decorators.length > 0;
+  const readsProperty = outline.readsParameterProperty;
+  const needsConfig = hasJsx || hasDecorators || readsProperty;
   const config = needsConfig ? context.projects.tsconfig(file) : undefined;
   const { options = {}, files: configs = [] } = config ?? {};
   const { experimentalDecorators, useDefineForClassFields, target } = options;
   const isExperimental = hasDecorators && experimentalDecorators === true &&
-    config?.includes(file) && !hasStandardDecorators(file, context);
+    config?.includes(file) === true && !hasStandardDecorators(file, outline, context);
   // Other classes have always had standard fields in Ovid, and must keep them.
-  const mayAssignFields = needsAssignment || (isExperimental && decoratesMembers(text));
+  const mayAssignFields = (readsProperty && config !== undefined) ||
+    (isExperimental && outline.decorators.some(({ target }) => !isClass(target)));
   const compilerOptions = {
-    ...hasJsx && !/@jsx\s/.test(text) && jsxOptions(withoutComments(text), options),
+    ...hasJsx && jsxOptions(outline, options),
     ...isExperimental && { experimentalDecorators },
     ...mayAssignFields && { useDefineForClassFields, target },
   };
-  const isNeeded = needsConfig || isTyped || variables.length > 0 || text !== original;
-  return isNeeded ? { file, text, isCommonJs, compilerOptions, configs, variables } : undefined;
+  return { compilerOptions, configs, needsLowering: hasJsx || hasDecorators || mayAssignFields };
 }
 
-/** A file with a `React` of its own keeps using it, unless the project names another library. */
-function jsxOptions(code: string, options: Fields): Fields {
+/** A file's own comment goes first, and then its own `React`, unless the project names another library. */
+function jsxOptions(outline: Outline, options: Fields): Fields {
+  if (outline.pragmas.includes("jsx")) return {};
+  if (outline.pragmas.includes("jsxImportSource")) {
+    return { jsx: options.jsx === "react-jsxdev" ? options.jsx : "react-jsx" };
+  }
   const { jsx, jsxFactory, jsxFragmentFactory, jsxImportSource = "react" } = options;
-  const hasReact = /\b(?:import(?:\s*\*\s*as)?|const|let|var)\s+React\b(?!\.)/.test(code);
-  if (hasReact && jsxImportSource === "react" && jsxFactory === undefined) return {};
+  if (outline.binds("React") && jsxImportSource === "react" && jsxFactory === undefined) return {};
   // Next.js says "preserve", and then compiles for the automatic runtime itself.
   const mode = jsx === "preserve" && jsxFactory === undefined ? "react-jsx" : jsx;
   return { jsx: mode, jsxFactory, jsxFragmentFactory, jsxImportSource: options.jsxImportSource };
 }
 
-function variablesOf(file: string, text: string, isCommonJs: boolean): Plan["variables"] {
-  const use = /(?<![\w$]|[^.]\.)(?:__dirname|__filename|require(?=\s*\(|\.\w))\b/g;
-  if (text.search(use) < 0) return [];
-  const code = withoutComments(text);
-  const used = new Set(code.match(use));
-  if (!isCommonJs && code.includes("require.main") && !code.includes("typeof require")) {
-    used.add("module");
-  }
+function variablesOf(file: string, outline: Outline, isCommonJs: boolean): Plan["variables"] {
   const path = JSON.stringify(file);
   const values = {
     __dirname: JSON.stringify(dirname(file)),
@@ -87,12 +137,11 @@ function variablesOf(file: string, text: string, isCommonJs: boolean): Plan["var
     require: `globalThis.process?.getBuiltinModule?.("node:module").createRequire(${path})`,
     module: "{}",
   };
-  return Object.entries(values).filter(([name]) => used.has(name)).flatMap(([name, value]) => {
-    if (isCommonJs) return [[name, value]];
-    // An ES module that defines a variable, or tests for it, already works without ours.
-    const own = `${
-      declarationOf(name)
-    }\\s*[=(]|(?:typeof\\s+|global(?:This)?\\b.{0,9}\\.)${name}\\b`;
-    return new RegExp(own).test(code) ? [] : [[name, `globalThis.${name} ?? ${value}`]];
-  });
+  // An ES module that defines a variable, or tests for it, already works without ours.
+  const lacks = (name: string) =>
+    outline.named.has(name) && !outline.binds(name) && (isCommonJs || !outline.handled.has(name));
+  // `module` is only for `require.main === module`.
+  const needsModule = !isCommonJs && lacks("require");
+  return commonJsVariables.filter((name) => lacks(name) && (name !== "module" || needsModule))
+    .map((name) => [name, isCommonJs ? values[name] : `globalThis.${name} ?? ${values[name]}`]);
 }

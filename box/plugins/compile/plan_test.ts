@@ -8,7 +8,7 @@ const compilerOptions = { experimentalDecorators: true, useDefineForClassFields:
 function planOf(text: string, config: object = {}): Plan | undefined {
   const tsconfig = JSON.stringify({ compilerOptions, ...config });
   return planFor(resolve("/project/src/[id]/a.ts"), {
-    projects: new Projects(new Map([[resolve("/project/tsconfig.json"), tsconfig]])),
+    projects: new Projects(new Map([[resolve("/project/tsconfig.json"), { text: tsconfig }]])),
     read: () => text,
     follow: () => undefined,
   });
@@ -28,13 +28,16 @@ Deno.test("a file that the runtime can run needs no esbuild", () => {
     "class A { get = () => this.n; constructor(private n: number) { m = this.n; } }",
     "class A { m = 1\n constructor(private n: number) {}\n add(k = this.n) {} }",
   ];
-  for (const text of texts) assertEquals(planOf(text), undefined, text);
+  for (const text of texts) assertEquals(planOf(text)?.needsLowering ?? false, false, text);
 });
 
 Deno.test("the declaration of a decorator tells its kind", () => {
   const standard = [
     "function mark(target: unknown, it: ClassMethodDecoratorContext) { box.value = 1; }",
     "function mark(_: any, context: any) {}",
+    "function mark(_: any, it: any) { it.addInitializer(bind); }",
+    "const mark = (method: any, ctx: any) => wrap(method);",
+    "const mark = (method: any) => void routes.push(() => method.call(app));",
     "const mark = (value: any, { name }: any) => value;",
     "function mark(run: any) {\n  return function () { return run.call(this); };\n}",
   ];
@@ -42,7 +45,12 @@ Deno.test("the declaration of a decorator tells its kind", () => {
     'import { mark } from "class-validator";',
     "function mark(t: any, k: string) { names.push(k); }",
     "function mark(t: any, k: string, d: any) { d.value = (request, ctx) => 1; }",
-    "const mark = (check: any) => (target: any, key: string) => check(key);",
+    "const by = (check: any) => (target: any, key: string) => check(key), mark = by(log);",
+    "function mark(a: any, b?: string) { if (!b) return (t: any, k: string) => {}; }",
+    "function mark(value: any, ctx: string) { names.push(value, ctx); }",
+    "function mark(value: any, ctx: any) { names.push(ctx); }",
+    "function mark(value: any, ctx: any) { wrap(value[ctx]); }",
+    "const mark = (target: any) => register(target);",
     "const mark = createParamDecorator((data, ctx) => ctx.user);",
     "const mark: MethodDecorator = () => use((request, ctx) => 1);",
   ];

@@ -11,7 +11,8 @@ import type {
 import { SourceMap } from "node:module";
 import { scriptOf } from "../rewriting.ts";
 import type { Plan } from "./plan.ts";
-import { withoutComments } from "./scan.ts";
+import { type Edit, edited } from "./edits.ts";
+import { isTypeScript } from "./plain.ts";
 
 /** How esbuild reads each kind of script. */
 export const scripts: Readonly<Record<string, "ts" | "tsx" | "js" | "jsx">> = {
@@ -29,12 +30,12 @@ export const scripts: Readonly<Record<string, "ts" | "tsx" | "js" | "jsx">> = {
 const prefix = "ovid$";
 
 /** In compiled code, the name of a `require` whose specifier is written out. */
-export const staticRequire = /\bovid\$require(?=\("([^"]*)"\))/g;
+const staticRequire = /\bovid\$require(?=\("([^"]*)"\))/g;
 
 export function transformOptions(plan: Plan): TransformOptions {
-  const { file, text, isCommonJs, compilerOptions, variables } = plan;
+  const { file, isCommonJs, compilerOptions, variables } = plan;
   // A directive counts only before the first statement.
-  const strict = /^\s*["']use strict/.test(withoutComments(text)) ? '"use strict";' : "";
+  const strict = plan.isStrict ? '"use strict";' : "";
   return {
     loader: scripts[extname(file)] ?? "js",
     sourcefile: toFileUrl(file).href,
@@ -42,7 +43,8 @@ export function transformOptions(plan: Plan): TransformOptions {
     logLevel: "silent",
     ...isCommonJs && { format: "cjs" },
     tsconfigRaw: JSON.stringify({ compilerOptions }),
-    supported: { decorators: false },
+    // As in Deno, fields get their values after parameter properties.
+    supported: { decorators: false, "class-field": !plan.hasParameterProperties },
     // Libraries name tables and schemas after decorated classes.
     keepNames: compilerOptions.experimentalDecorators === true,
     define: Object.fromEntries(variables.map(([name]) => [name, prefix + name])),
@@ -53,13 +55,23 @@ export function transformOptions(plan: Plan): TransformOptions {
 /** The latest compilation of each file for a bundle. The bundler's errors point into its code. */
 const bundled = new Map<string, { readonly text: string; readonly code: string }>();
 
-/** Compiles a file for a bundle, which takes over its source map, and follows what it requires. */
-export function loadCompiled({ esbuild }: PluginBuild, plan: Plan): Promise<OnLoadResult> {
-  return esbuild.transform(plan.text, transformOptions(plan)).then(
+/**
+ * Compiles a file for a bundle, which takes over its source map, and follows what it requires.
+ *
+ * @param edits Those that the file needs beside the plan's `loweringEdits`.
+ */
+export function loadCompiled(
+  { esbuild }: PluginBuild,
+  plan: Plan,
+  edits: readonly Edit[] = [],
+): Promise<OnLoadResult> {
+  const text = edited(plan.text, [...plan.loweringEdits, ...edits]);
+  return esbuild.transform(text, transformOptions(plan)).then(
     (result) => {
       const code = result.code.replaceAll(staticRequire, (name) => "require".padEnd(name.length));
       bundled.set(plan.file, { text: plan.text, code });
-      return { contents: code, loader: "js" };
+      // In TypeScript, the bundler lets a re-exported name be a type.
+      return { contents: code, loader: isTypeScript(plan.file) ? "ts" : "js" };
     },
     (error: TransformFailure) => error.errors ? { errors: error.errors } : Promise.reject(error),
   );

@@ -1,66 +1,89 @@
 // Lets a file re-export a type without the word `type`. A compiler that sees one file at a time keeps
-// such a name, and the runtime then refuses to link it. So the name is read from the other module's
-// namespace, where a type is undefined. A value that is mistaken for a type is still exported.
+// such a name, and the runtime then refuses to link it. So the name is taken from a module in
+// between, where a type is undefined.
 
 import { isScript } from "../own_files.ts";
-import { isInstalled } from "../project.ts";
+import type { Edit } from "./edits.ts";
+import { type Origin, type Outline, outlineOf, type SourceReader } from "./outline.ts";
+import { isTypeScript } from "./plain.ts";
 import { essentialNames } from "../shortcut.ts";
-import { blank, codeIn, declarationOf, type SourceReader, withoutComments } from "./scan.ts";
+import { nameOf } from "./syntax.ts";
 
-const list = /\b(import|export)(?:\s+[\w$]+\s*,)?\s*\{[\w$\s,]*\}(?:\s*from\s*["'](.*?)["'])?/g;
-const item = /(?<=[{,]\s*)([\w$]+)(?:\s+as\s+([\w$]+))?\s*(?:,|(?=\}))/g;
-const exportAll =
-  /(?:\bexport\s*(?:type\s*)?\*\s*from\s*|(?:exportStar\(|exports\s*=\s*|\.\.\.)require\()["'](.*?)["']/g;
-
-/** The text of a TypeScript file, with its re-exported types rewritten. No other code moves. */
-export function withTypeExports(file: string, text: string, reader: SourceReader): string {
-  if (!/\bexport\s*\{/.test(text)) return text;
-  const code = codeIn(text);
-  const items = withoutComments(text).matchAll(list).filter(({ index }) => code[index] !== " ")
-    .flatMap(({ 0: statement, 1: keyword, 2: from, index: start }) =>
-      statement.matchAll(item).map(({ 0: written, 1: name = "", 2: alias = name, index }) => (
-        { isExport: keyword === "export", from, name, alias, written, at: start + index }
-      ))
-    ).toArray();
-  for (const exported of items.filter(({ isExport }) => isExport)) {
-    const { from, name } = exported.from !== undefined
-      ? exported
-      : items.find(({ isExport, alias }) => !isExport && alias === exported.name) ?? exported;
-    if (from === undefined || !isType(name, from, file, reader)) continue;
-    const { at, written, alias } = exported;
-    text = `${text.slice(0, at)}${blank(written)}${text.slice(at + written.length)}
-import * as ovidModule${at} from ${JSON.stringify(from)};
-const ovidType${at} = ovidModule${at}.${name}; export { ovidType${at} as ${alias} };`;
-  }
-  return text;
+/** The names that a module exports, also by `export *`. */
+interface Exports {
+  /** Each value, with the module that exports it by name. */
+  readonly values: Map<string, string>;
+  readonly types: Set<string>;
+  /** Whether there may be more names: JavaScript has lost its types, and CommonJS declares none. */
+  isOpen: boolean;
 }
 
-function isType(name: string, specifier: string, importer: string, reader: SourceReader): boolean {
-  const first = reader.follow(specifier, importer);
-  if (first === undefined) {
-    if (!/^[A-Z]/.test(name)) return false;
-    // Node lacks this function before 20.16.
-    const builtIn = globalThis.process.getBuiltinModule?.(specifier);
-    if (builtIn !== undefined) return !(name in builtIn);
-    // Of Ovid's modules and its zod, users re-export hardly any classes but errors.
-    return /^(?:ovid|zod)$/.test(specifier) && !name.endsWith("Error") &&
-      !essentialNames.includes(name);
-  }
-  const word = `\\b${RegExp.escape(name)}\\b`;
-  const asType = name === "default"
-    ? /\bdefault\s+interface\b/
-    : new RegExp(`\\b(?:(?:interface|type)\\s+|type\\s*\\{[^}]*)${word}`);
-  const modules = new Set([first]);
-  let isFound = false;
-  for (const module of modules) {
-    const code = withoutComments((isScript(module) && reader.read(module)) || "");
-    // The JavaScript of a package does not mention its types.
-    const isCompiled = isInstalled(module) && module.endsWith("js");
-    if (new RegExp(isCompiled ? word : declarationOf(name)).test(code)) return false;
-    isFound ||= isCompiled ? /^[A-Z]/.test(name) : asType.test(code);
-    for (const [, next = ""] of code.matchAll(exportAll)) {
-      modules.add(reader.follow(next, module) ?? module);
+const known = new WeakMap<SourceReader, Map<string | undefined, Exports>>();
+
+/** @param first Undefined for a module whose file is unknown. */
+export function exportsOf(first: string | undefined, reader: SourceReader): Exports {
+  return known.getOrInsertComputed(reader, () => new Map()).getOrInsertComputed(first, () => {
+    const all: Exports = { values: new Map(), types: new Set(), isOpen: false };
+    const modules = new Set([first ?? ""]);
+    for (const module of modules) {
+      const outline = isScript(module) ? outlineOf(module, reader.read(module)) : undefined;
+      all.isOpen ||= outline?.isCommonJs !== false || !isTypeScript(module);
+      for (const [name, origin] of outline?.exports ?? []) {
+        if (origin === "type") all.types.add(name);
+        else if (name !== "default" || module === first) all.values.getOrInsert(name, module);
+      }
+      for (const { source, exportKind } of outline?.stars ?? []) {
+        modules.add(exportKind !== "type" && reader.follow(source.value, module) || "");
+      }
     }
-  }
-  return isFound;
+    return all;
+  });
+}
+
+/** The edits after which no re-export of a file can fail for being a type. */
+export function typeExportEdits(
+  file: string,
+  text: string,
+  { exportLists, exports }: Outline,
+  reader: SourceReader,
+): Edit[] {
+  const bySpecifier = new Map<string, Exports>();
+  const mayBeType = ({ name, from }: Origin): boolean => {
+    if (from === undefined || name === "*") return false;
+    if (from === "ovid" && essentialNames.includes(name)) return false;
+    const { values, types, isOpen } = bySpecifier
+      .getOrInsertComputed(from, () => exportsOf(reader.follow(from, file), reader));
+    return !values.has(name) && (types.has(name) || (isOpen && name !== "default"));
+  };
+  return exportLists.flatMap(({ specifiers, start, end, source }) => {
+    const kept: string[] = [];
+    const moved: string[] = [];
+    const written = (node: { start?: number | null; end?: number | null }) =>
+      text.slice(node.start ?? 0, node.end ?? 0).replaceAll(/[\r\n]/g, " ");
+    for (const each of specifiers) {
+      const origin = exports.get(nameOf(each.exported) ?? "") ?? "type";
+      if (origin !== "type" && mayBeType(origin)) {
+        const from = JSON.stringify(`${scheme}${encodeURIComponent(origin.name)}:${origin.from}`);
+        moved.push(`export { default as ${written(each.exported)} } from ${from};`);
+      } else kept.push(written(each));
+    }
+    if (moved.length === 0) return [];
+    const rest = `export { ${kept} }${source ? ` from ${written(source)}` : ""};`;
+    return { start: start ?? 0, end: end ?? 0, text: rest + moved.join("") };
+  });
+}
+
+const scheme = "ovid-optional:";
+
+/** The code of the module in between, if the specifier names one. */
+export function optionalExport(
+  specifier: string,
+  urlOf: (from: string) => string,
+): string | undefined {
+  if (!specifier.startsWith(scheme)) return undefined;
+  const [, name = "", ...from] = specifier.split(":");
+  const [url, key] = [urlOf(from.join(":")), decodeURIComponent(name)].map((it) =>
+    JSON.stringify(it)
+  );
+  return `import * as all from ${url}; export default all[${key}];`;
 }

@@ -2,15 +2,16 @@
 // have imported them already, and to the test runner a load hook looks like a leak. A copy stands in for its original
 // only if the test cannot tell them apart.
 
-import { registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module";
+import { registerHooks, type ResolveHookSync } from "node:module";
 import { parse } from "@babel/parser";
 import type { StringLiteral } from "@babel/types";
-import { basename, toFileUrl } from "@std/path";
+import { basename } from "@std/path";
+import { withoutTypes } from "../../../box/plugins/compile/compiler.ts";
+import { changesImport } from "../../../box/plugins/compile/plan.ts";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
 import { importsIn } from "../../../box/plugins/own_files.ts";
 import { type Resolved, Resolver, urlOf } from "../../../box/plugins/resolver.ts";
-import type { Rewriter, Script } from "../../../box/plugins/rewriter.ts";
-import { scriptOf } from "../../../box/plugins/rewriting.ts";
+import type { Rewriter } from "../../../box/plugins/rewriter.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { keepsState } from "./module_state.ts";
 
@@ -134,12 +135,13 @@ export class ModuleCopies implements Disposable {
   #rewritten(file: string): string {
     const name = basename(file);
     if (
-      !/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file) || this.#resolver.planFor(file)
+      !/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file) ||
+      changesImport(this.#resolver.planFor(file))
     ) {
       throw new Error(`${name} is no plain ES module`);
     }
     const text = Deno.readTextFileSync(file);
-    const script = file.endsWith("js") ? { file, code: text } : compiled(file, text);
+    const script = file.endsWith("js") ? { file, code: text } : withoutTypes(file, text);
     if (script.code.includes("import.meta")) throw new Error(`${name} uses import.meta`);
     if (keepsState(script.code)) throw new Error(`${name} has variables that the test may share`);
     const rewritten = this.#others.has(file) ? script : this.#rewriter.rewrite(script);
@@ -152,12 +154,6 @@ export class ModuleCopies implements Disposable {
 function withScheme(code: string, { start, end, value }: StringLiteral): string {
   const marked = JSON.stringify(scheme + encodeURIComponent(value));
   return code.slice(0, start ?? 0) + marked + code.slice(end ?? 0);
-}
-
-function compiled(file: string, text: string): Script {
-  const script = scriptOf(file, stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }));
-  const sources = [toFileUrl(file).href];
-  return { ...script, map: JSON.stringify({ ...JSON.parse(script.map ?? "{}"), sources }) };
 }
 
 /** Whether two values have the same plain data, and functions of the same names. Instances of classes are alike. */

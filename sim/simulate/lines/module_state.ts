@@ -3,7 +3,7 @@
 
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
-import { childrenOf, isFunction } from "./probes.ts";
+import { childrenOf, isFunction } from "../../../box/plugins/compile/syntax.ts";
 
 const changingMethods = /^(?:push|pop|shift|unshift|splice|add|set|delete|clear)$/;
 

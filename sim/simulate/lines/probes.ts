@@ -1,6 +1,7 @@
 // Finds the places in a module whose run is noted: in its functions, each statement and each branch of an expression.
 
 import type { Node, Program } from "@babel/types";
+import { childrenOf, isFunction } from "../../../box/plugins/compile/syntax.ts";
 
 /** A place whose run is noted. */
 export interface Probe {
@@ -93,16 +94,4 @@ function mayBeOfHandler(node: Node, parent: Node, owner: Node | undefined): bool
   if (owner !== undefined || parent.type !== "CallExpression") return true;
   const method = parent.callee.type === "MemberExpression" ? parent.callee.property : undefined;
   return method?.type !== "Identifier" || !schemaMethods.test(method.name);
-}
-
-export function isFunction(node: Node): boolean {
-  return "params" in node && "body" in node;
-}
-
-export function* childrenOf(parent: Node): Generator<[role: string, node: Node]> {
-  for (const [role, value] of Object.entries(parent)) {
-    for (const child of Array.isArray(value) ? value : [value]) {
-      if (typeof child?.type === "string") yield [role, child];
-    }
-  }
 }

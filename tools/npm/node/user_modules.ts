@@ -13,6 +13,7 @@ import type * as esbuild from "esbuild";
 import { exists } from "../../../box/if_there.ts";
 import { describeBuildError } from "../../../box/plugins/bundled_imports.ts";
 import { loadCompiled } from "../../../box/plugins/compile/transform.ts";
+import { optionalExport } from "../../../box/plugins/compile/type_exports.ts";
 import { isInstalled } from "../../../box/plugins/project.ts";
 import { Resolver } from "../../../box/plugins/resolver.ts";
 import type { Rewriter } from "../../../box/plugins/rewriter.ts";
@@ -106,6 +107,7 @@ class CompiledModules implements UserModules {
       },
       // The plan of each file decides what applies of a tsconfig.json, as in a box.
       tsconfigRaw: {},
+      keepNames: true,
       logLevel: "silent",
       plugins: [importsByUrl(this.#resolver, urlOf)],
     }).catch((error) => {
@@ -124,6 +126,10 @@ class CompiledModules implements UserModules {
 /** @param urlOf Where the module of a user's file will be. */
 function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbuild.Plugin {
   function place(specifier: string, importer: string, isData: boolean): esbuild.OnResolveResult {
+    const optional = optionalExport(specifier, (from) => place(from, importer, false).path ?? "");
+    if (optional !== undefined) {
+      return { path: `data:text/javascript,${encodeURIComponent(optional)}`, external: true };
+    }
     const { module, external } = resolver.resolve(specifier, importer, ["node", "import"]);
     if (external !== undefined) return { path: ownModule(external), external: true };
     if (resolver.isCached(module)) {
@@ -145,7 +151,7 @@ function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbu
     setup(build) {
       build.onLoad({ filter: /./ }, ({ path, with: { type } }) => {
         const plan = type === undefined ? resolver.planFor(path) : undefined;
-        return plan && loadCompiled(build, plan);
+        return plan && loadCompiled(build, plan, plan.linkEdits);
       });
       build.onResolve({ filter: /./ }, ({ path, importer, kind, with: { type } }) => {
         try {

@@ -1,0 +1,65 @@
+// A generation is one state of the user's files in this process. The runtime never reads a URL
+// twice, so each generation has URLs of its own. Within one, each file runs once, as at a first
+// start.
+
+import type { ModuleFiles } from "./pinned.ts";
+import { textOf } from "./shortcut.ts";
+
+export class Generation {
+  /** The files that were given as texts. Any other is read when it is imported. */
+  readonly files: ModuleFiles = new Map();
+  /** Those of them that differed from the disk. Only the first generation notes that. */
+  readonly #changed = new Set<string>();
+  /** Each module, with the files that it was the first to bring. */
+  readonly #entries = new Map<string, readonly string[]>();
+  /** The files that may have failed. The runtime remembers that, and would not run them again. */
+  readonly #failed = new Set<string>();
+
+  /** @param number 0 for the first, whose unchanged files run under their own URLs. */
+  constructor(readonly number: number) {}
+
+  /** Adds a module, unless it has run here already, or one of its files has failed or has another text here. */
+  take(entry: string, files: ModuleFiles): boolean {
+    const fits = files.entries().every(([path, { text }]) =>
+      !this.#failed.has(path) && (this.files.get(path)?.text ?? text) === text
+    );
+    if (!fits || this.#entries.has(entry)) return false;
+    const added = [...files].filter(([path]) => !this.files.has(path));
+    this.#entries.set(entry, added.map(([path]) => path));
+    for (const [path, file] of added) {
+      this.files.set(path, file);
+      if (this.number === 0 && file.text !== textOf(path)) this.#changed.add(path);
+    }
+    return true;
+  }
+
+  noteFailure(entry: string): void {
+    for (const path of this.#entries.get(entry) ?? []) this.#failed.add(path);
+  }
+
+  /** Whether the runtime would run this generation's text of a file if it imported the file itself. */
+  isOnDisk(file: string): boolean {
+    return this.number === 0 && !this.#changed.has(file);
+  }
+}
+
+// The runtime has one list of modules for the whole process, so this state is global too.
+export const firstGeneration = new Generation(0);
+/** The newest generation of each reload. */
+const newest = new Map<number | undefined, Generation>([[0, firstGeneration]]);
+let count = 0;
+
+/**
+ * The generation in which a module runs.
+ *
+ * @param reload The number of the reload that loads it, or 0 for a start. Modules with one number
+ * share their files, unless they disagree on a text. So do those without a number.
+ */
+export function generationFor(entry: string, files: ModuleFiles, reload?: number): Generation {
+  const known = newest.get(reload);
+  if (known?.take(entry, files)) return known;
+  const generation = new Generation(++count);
+  newest.set(reload, generation);
+  generation.take(entry, files);
+  return generation;
+}
