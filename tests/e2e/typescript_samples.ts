@@ -4,7 +4,7 @@ export interface Sample {
   /** What the function returns, as a string. */
   readonly says: string;
   readonly files: Readonly<Record<string, unknown>>;
-  /** The ways of loading that lack what it needs, as the manual says. */
+  /** The ways of loading that lack what it needs, such as files in a sandbox. */
   readonly except?: readonly ("sandbox" | "node")[];
 }
 
@@ -37,7 +37,8 @@ export const labelled = (label) => (_method, about) => () => label + " " + about
 export const either = (_, about) => void (either.kind = typeof about === "object" ? about.kind : "key");`,
   "node_modules/routes/package.json": { name: "routes" },
   "node_modules/routes/index.js": `const names = [];
-module.exports = { names, route: (_method, about) => void names.push(about.name) };`,
+const route = (_method, about) => void names.push(about.name);
+module.exports = { names, route };`,
   "node_modules/modern/package.json": { name: "modern", type: "module" },
   "node_modules/modern/index.js": "/** Takes Options. */ export const Client = 'client';",
 };
@@ -180,7 +181,7 @@ export { PathLike } from "node:fs"; export { ZodTypeAny } from "zod";`,
   },
   stack: {
     says: "stack/fail.tsx:4",
-    except: ["sandbox"],
+    except: ["sandbox", "node"],
     files: {
       "fail.tsx":
         "interface A {\n}\n\nexport const fail = () => new Error(__dirname + import.meta.url);",

@@ -12,6 +12,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as esbuild from "esbuild";
 import { exists } from "../../../box/if_there.ts";
 import { describeBuildError } from "../../../box/plugins/bundled_imports.ts";
+import { isTypeScript } from "../../../box/plugins/compile/plain.ts";
 import { loadCompiled } from "../../../box/plugins/compile/transform.ts";
 import { optionalExport } from "../../../box/plugins/compile/type_exports.ts";
 import { isInstalled } from "../../../box/plugins/project.ts";
@@ -108,6 +109,11 @@ class CompiledModules implements UserModules {
       // The plan of each file decides what applies of a tsconfig.json, as in a box.
       tsconfigRaw: {},
       keepNames: true,
+      // The bundler leaves `require` to the module for all that it does not take in.
+      banner: {
+        js: `import { createRequire as ovid$createRequire } from "node:module";
+const require = ovid$createRequire(${JSON.stringify(file)});`,
+      },
       logLevel: "silent",
       plugins: [importsByUrl(this.#resolver, urlOf)],
     }).catch((error) => {
@@ -139,7 +145,8 @@ function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbu
     }
     if (!exists(module)) throw new Error(`Cannot read ${module}: there is no such file`);
     // It becomes part of the module that imports it.
-    if (isData || module.endsWith(".json")) return { path: module };
+    const isTypedCommonJs = isTypeScript(module) && resolver.isCommonJs(module);
+    if (isData || module.endsWith(".json") || isTypedCommonJs) return { path: module };
     const isPlain = resolver.isCommonJs(module) || (isInstalled(module) && /\.m?js$/.test(module));
     return {
       path: isPlain ? pathToFileURL(module).href : urlOf(realpathSync(module)),
@@ -155,7 +162,9 @@ function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbu
       });
       build.onResolve({ filter: /./ }, ({ path, importer, kind, with: { type } }) => {
         try {
-          return kind === "entry-point" ? { path } : place(path, importer, type !== undefined);
+          if (kind === "entry-point") return { path };
+          const found = place(path, importer, type !== undefined);
+          return kind === "require-call" && found.external ? { path, external: true } : found;
         } catch (error) {
           return { errors: [{ text: messageOf(error), detail: error }] };
         }
