@@ -130,9 +130,9 @@ const mail = z.strictObject({
   clients,
   requests,
   keys,
-  patienceMs: millis.default(1000)
+  patienceMs: millis.optional()
     .describe(
-      "How long a client waits for an answer; the request may still take effect after that",
+      "How long a client waits for an answer; the request may still take effect after that. Default: 1000, and longer in runs that follow a slow timer",
     ),
   retryMs: millis.optional()
     .describe(
@@ -169,7 +169,7 @@ export const simulationSchema = z.strictObject({
   ),
   livenessMs: z.int().min(1).max(3_600_000).optional()
     .describe(
-      "How long all may take after the faults, without the time that is skipped; default 60000",
+      "How long all may take after the faults, without the time that is skipped; default 60000, or more for slow timers",
     ),
   faults: z.strictObject({
     spares: z.array(z.enum([...faultNames])).default([])
@@ -192,7 +192,7 @@ export const simulationSchema = z.strictObject({
       size: z.int().min(1).describe("How many of them are healed, at least"),
     }).optional()
       .describe(
-        "The voters of a protocol: they get many leaders, and only a quorum is healed at the end",
+        "The voters of a protocol: they get more churn, and only a quorum is healed at the end",
       ),
   }).default({ spares: [] }).describe("Where faults may strike"),
   sometimes: z.array(z.string().min(1)).default([])

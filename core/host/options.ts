@@ -207,6 +207,10 @@ export interface Acting {
   begin(agent: AgentId): void;
   /** Called after the handler has returned or thrown. */
   end(): void;
+  /** Called when a handler sets a timer of at most `ms`. @internal */
+  onSetTimer?(agent: AgentId, name: string, ms: number): void;
+  /** Called before the handler of a timer runs. @internal */
+  onFireTimer?(agent: AgentId, name: string): void;
   /**
    * Creates the hooks for the inner host in which an executor runs its agent.
    *

@@ -5,7 +5,7 @@ import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { messageOf } from "../../core/error.ts";
+import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
@@ -33,6 +33,8 @@ export interface AgentView<S> {
   readonly state: DeepReadonly<S>;
   /** Whether everything that its box has appended is on disk. */
   readonly synced: boolean;
+  /** Set once the faults have ended, if its box stays cut off for good, as `faults.quorum` allows. */
+  readonly isLeftOut?: true;
 }
 
 /** A grid as an invariant sees it. */
@@ -76,7 +78,7 @@ export interface Invariant<M = unknown> {
   always?(view: View, memory: M): Done;
   /**
    * True once everything that must happen has; before that false, or what is missing, in words. Called as often as
-   * `always`, once the faults are over and all is answered.
+   * `always`, once the faults are over and all is answered. It is asked first without the agents that are left out.
    */
   eventually?(view: View, memory: M): boolean | string;
   /** Checks the grid for the last time, and throws as `always` does. */
@@ -211,6 +213,8 @@ export class InvariantWatch {
   /** Before the first check, boxes start one by one. A grid without crashes must never be seen in part. */
   #hasBegun = false;
   readonly #own = new Map<AgentId, boolean>();
+  /** The agents on boxes that the end of the faults has not healed. */
+  #leftOut: ReadonlySet<string> = new Set();
   readonly #readOnly = new ReadOnly();
   /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
   readonly #terms = new Map<string, number>();
@@ -281,6 +285,13 @@ export class InvariantWatch {
     return this.#own.getOrInsert(agent, isOwn);
   }
 
+  /** The faults are over for the boxes of `core`, and never end for the others. */
+  heal(core: readonly string[]): void {
+    const entries = this.#grid.agents.values().filter(({ box }) => !core.includes(box));
+    this.#leftOut = new Set(entries.map(({ id }) => id));
+    for (const { answers } of this.#kept) answers.eventually = undefined;
+  }
+
   /** Checks the grid after an event. */
   checkAlways(): void {
     this.#hasBegun = true;
@@ -295,14 +306,14 @@ export class InvariantWatch {
 
   /** The first invariant whose `eventually` is not true yet; undefined if all are true. */
   waitsFor(): string | undefined {
-    let view: View | undefined;
+    let scene: Scene | undefined;
     for (const kept of this.#kept) {
       const { name, invariant } = kept;
       if (invariant.eventually === undefined) continue;
       const known = this.#knownAnswer(kept, "eventually");
       const found = known
         ? known.value
-        : this.#check(kept, "eventually", view ??= this.#look("eventually"));
+        : this.#check(kept, "eventually", scene ??= this.#look("eventually"));
       if (found === true) continue;
       const missing = typeof found === "string" ? found : undefined;
       const text = `Invariant ${name} stays false with all work done: ${missing ?? invariant.doc}`;
@@ -324,10 +335,10 @@ export class InvariantWatch {
   #checkAll(when: "always" | "atEnd", stepping?: string, actingAgent?: string): void {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.broken = undefined;
-    let view: View | undefined;
+    let scene: Scene | undefined;
     for (const kept of this.#kept) {
       if (kept.invariant[when] === undefined || this.#knownAnswer(kept, when)) continue;
-      const result = this.#check(kept, when, view ??= this.#look(when, stepping, actingAgent));
+      const result = this.#check(kept, when, scene ??= this.#look(when, stepping, actingAgent));
       if (looksLikeFailure(result)) this.count(ignoredMark(kept.name, when));
       // It may have changed the memory, and in the middle of a step nothing is shown as synced.
       if (kept.memory !== undefined) kept.answers.eventually = undefined;
@@ -342,10 +353,16 @@ export class InvariantWatch {
     return answer.syncs === undefined || answer.syncs === this.#changes.syncs ? answer : undefined;
   }
 
-  #check(kept: Kept, when: When, view: View): unknown {
+  #check(kept: Kept, when: When, scene: Scene): unknown {
     kept.answers[when] = undefined;
     this.#read = reading.nothing;
-    const value = this.#run(kept, () => this.#ask(kept, when, view));
+    const value = this.#run(
+      kept,
+      () =>
+        when === "eventually"
+          ? this.#askSurvivors(kept, scene)
+          : this.#ask(kept, when, this.#view(scene)),
+    );
     const read = this.#read;
     const changes = this.#changes;
     // A check that reads nothing of its view has other sources.
@@ -362,6 +379,22 @@ export class InvariantWatch {
   #reads<T>(level: number, value: T): T {
     this.#read = Math.max(this.#read, level);
     return value;
+  }
+
+  /**
+   * An `eventually` holds if it does so for the survivors, since no protocol can reach the others.
+   * One that needs to see an agent that is left out may also hold for all.
+   */
+  #askSurvivors(kept: Kept, scene: Scene): unknown {
+    const askAll = () => this.#ask(kept, "eventually", this.#view(scene));
+    if (this.#leftOut.size === 0) return askAll();
+    const survivors = scene.agents().filter(({ id }) => !this.#leftOut.has(id));
+    if (survivors.length === scene.agents().length) return askAll();
+    const view = this.#view({ ...scene, agents: () => survivors });
+    const answer = unlessThrown(() => this.#ask(kept, "eventually", view));
+    if (answer === true) return true;
+    const ofAll = askAll();
+    return ofAll === true ? true : answer ?? ofAll;
   }
 
   /** An invariant that objects is asked once more, if its memory has steps that were undone. */
@@ -422,8 +455,8 @@ export class InvariantWatch {
     return this.#violated(this.broken);
   }
 
-  /** The present view, which becomes a part of the past. */
-  #look(when: When, stepping?: string, actingAgent?: string): View {
+  /** The present scene, which becomes a part of the past. */
+  #look(when: When, stepping?: string, actingAgent?: string): Scene {
     const world = this.#world;
     let agents: readonly Sighting[] | undefined;
     const scene: Scene = {
@@ -437,14 +470,21 @@ export class InvariantWatch {
       if (this.#grid.agents.has(agent)) this.#past?.countLines(agent, world.printed(agent).length);
     }
     this.#past?.add(when, scene, actingAgent);
-    return this.#view(scene);
+    return scene;
   }
 
   #view(scene: Scene): View {
     const world = this.#world;
     let agents: readonly AgentView<unknown>[] | undefined;
     const show = ({ id, box, type, state, synced }: Sighting): AgentView<unknown> => (
-      { id, box, type, state: this.#readOnly.show(state), synced }
+      {
+        id,
+        box,
+        type,
+        state: this.#readOnly.show(state),
+        synced,
+        ...this.#leftOut.has(id) && { isLeftOut: true },
+      }
     );
     const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
       const found = scene.agents().filter((each) => each.type === type).map(show);

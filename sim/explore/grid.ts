@@ -2,6 +2,7 @@
 // messages arrive or are lost, timers fire and boxes crash. Its model must explain the answers on each way, and its
 // invariants must hold in each state.
 
+import { noEffect } from "../workload/template.ts";
 import { asNew } from "../../agents/new_group.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
 import { copyData, type Json } from "../../core/data/data.ts";
@@ -283,15 +284,19 @@ function historyOf(script: Script, calls: GridSeen["calls"]): Call[] {
   const sumOf = ({ since }: SeenCall) => since.reduce((sum, count) => sum + count, 0);
   return calls.flatMap((own, client) =>
     own.flatMap((told, turn): Call[] => {
-      const { operation, isJudged = true } = script[client]?.[turn]?.[told.choice] ?? {};
-      if (operation === undefined || !isJudged) return [];
+      const asked = script[client]?.[turn]?.[told.choice];
+      if (asked?.operation === undefined || asked.isJudged === false) return [];
+      const { operation, lines, again = [] } = asked;
+      // An aborted request has had no effect, but another copy of it may have one.
+      if (told.result === noEffect && lines.length + again.length === 1) return [];
+      const result = told.result === noEffect ? undefined : told.result;
       const later = all.filter(({ since }) => (since[client] ?? 0) > turn).map(sumOf);
       return [{
         client: `client${client + 1}`,
         operation,
-        result: told.result,
+        result,
         invokeUs: 2 * sumOf(told) + 1,
-        returnUs: told.result === undefined ? undefined : 2 * Math.min(all.length + 1, ...later),
+        returnUs: result === undefined ? undefined : 2 * Math.min(all.length + 1, ...later),
       }];
     })
   );

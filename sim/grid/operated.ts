@@ -10,7 +10,7 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { InvariantWatch, type NamedInvariant, type Shown } from "../checks/invariant.ts";
 import { withReads } from "../checks/invariant_reads.ts";
 import { beforeOverdue } from "../checks/overdue.ts";
-import { livenessMsDefault } from "../search/run.ts";
+import { livenessMsDefault } from "../search/plan.ts";
 import type { Play, Stage } from "../search/scenario.ts";
 import type { Replicated } from "../workload/replicated.ts";
 import type { SkippingPlay } from "../workload/scripted_play.ts";
@@ -146,6 +146,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     healed(healed) {
       core = healed;
       play.healed?.(core);
+      watch.heal(core);
       pending.heal(core, play);
       stage.world.operator.boxes = core;
       faults.heal();

@@ -1,5 +1,5 @@
 // Suggests `faults.quorum` for agents of one type that talk to each other. They probably run a
-// protocol, and without a quorum it does not meet the fault `churn`.
+// protocol, and without a quorum all of its boxes return in the end.
 
 import type { Grid } from "../../core/grid/grid.ts";
 import { majorityOf } from "../../core/grid/majority.ts";
@@ -37,7 +37,7 @@ export function quorumAdvice(
   if (ids === undefined) return [];
   const size = majorityOf(ids.length);
   return [
-    `${ids.join(", ")} talk to each other. To test them with many leaders, add to "simulation":`,
+    `${ids.join(", ")} talk to each other. If a majority should suffice, add to "simulation":`,
     `"faults": { "quorum": { "agents": ${JSON.stringify(ids)}, "size": ${size} } }`,
   ];
 }

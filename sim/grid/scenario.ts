@@ -17,7 +17,7 @@ import { plainGrid } from "../world/plain_grid.ts";
 import { groupsIn, quorumIn, Replicated, sparableDisks } from "../workload/replicated.ts";
 import { defineScenario, type Exposure, type Scenario, type Sizes } from "../search/scenario.ts";
 import type { StackOf } from "../world/thrown.ts";
-import { livenessMsDefault } from "../search/run.ts";
+import { livenessMsDefault } from "../search/plan.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
 import { adviceFor, Coverage, unsentRequests } from "./coverage.ts";
@@ -27,6 +27,10 @@ import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../workload/mail.ts";
 import { operated, workFaultsOf } from "./operated.ts";
 import { countPeerMail, peersIn, quorumAdvice } from "./quorum_advice.ts";
+import { probeProtocol } from "./probe.ts";
+import { countTimers, type TimedAgents, unfiredAdvice } from "./timer_marks.ts";
+import type { Protocol } from "../search/protocol.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { revivalsIn } from "../checks/revivals.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";
 import { unendedAdvice } from "../workload/scripted_play.ts";
@@ -79,7 +83,15 @@ export function gridScenario(given: GridSimulation): Scenario {
   const hasQuorum = (simulation.faults.quorum ?? groupsIn(grid)) !== undefined;
   const peers = hasQuorum ? new Map<string, string[]>() : peersIn(grid);
   const firstGrid = asNew(grid, definitions);
-  return defineScenario({
+  const whole = new WholeAgents(grid.agents.values());
+  // The replicas of groups have timers too.
+  const timed = new Map(
+    agents.filter(([name, { timers = [], replica }]) =>
+      timers.length > 0 && !replica && !whole.isPart(name)
+    ),
+  );
+  let probed: { readonly protocol: Protocol | undefined } | undefined;
+  const scenario: Scenario = defineScenario({
     name,
     doc: simulation.doc ?? `The grid ${name}`,
     sizes: workload.sizes,
@@ -97,9 +109,12 @@ export function gridScenario(given: GridSimulation): Scenario {
     // No lease survives a clock that jumps forward.
     spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
     exposure: () => exposureOf(parts),
+    protocol: () =>
+      (probed ??= { protocol: protocolOf(scenario, parts, workload, timed) }).protocol,
     sometimes: [...simulation.sometimes, ...workload.sometimes ?? []],
     advice: (isReached) => [
       ...unendedAdvice(parts.scriptedClients ?? [], isReached),
+      ...unfiredAdvice(timed, isReached),
       ...quorumAdvice(peers, isReached),
       ...revivalsIn(agents, isReached),
       ...ignoredResults(parts.invariants, isReached),
@@ -112,6 +127,7 @@ export function gridScenario(given: GridSimulation): Scenario {
     play(stage) {
       coverage?.begin(stage.count);
       countPeerMail(peers, stage);
+      countTimers(timed, stage);
       const play = workload.play(stage);
       const groups = new Replicated(stage.world, grid, stage.violated);
       const checked = operated(play, stage, { ...checks, groups });
@@ -120,6 +136,23 @@ export function gridScenario(given: GridSimulation): Scenario {
       return { ...checked, core: (random) => play.core?.(random) ?? groups.core(random, quorum) };
     },
   });
+  return scenario;
+}
+
+/** A protocol has several boxes and no groups. If it declares requests, as a service does, it also has peers that talk. */
+function protocolOf(
+  scenario: Scenario,
+  { grid, definitions, simulation }: GridSimulation,
+  workload: Workload,
+  timed: TimedAgents,
+): Protocol | undefined {
+  if (grid.boxes.length < 2 || groupsIn(grid) !== undefined) return undefined;
+  const isService = ownAgentsOf(grid, definitions).values()
+    .some(({ requests, queries, activities }) => requests ?? queries ?? activities);
+  if (isService && peersIn(grid).size === 0) return undefined;
+  const found = probeProtocol(scenario, workload, grid, timed);
+  if (isService && found.peers === undefined) return undefined;
+  return { ...found, hasOwnLiveness: simulation.livenessMs !== undefined };
 }
 
 /** A rehearsal brings a workload in the place of that of its file. What is typed at a terminal is lost in a crash. */

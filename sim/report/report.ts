@@ -258,9 +258,9 @@ type CountRow = readonly [mark: string, ...figures: number[]];
 const columnWidth = 49;
 const figureWidth = 9;
 
-/** The counts of messages and handlers, and the notes of Ovid's own protocols. */
+/** The counts of messages, timers and handlers, and the notes of Ovid's own protocols. */
 const ofProtocols =
-  /^(mail|handler|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
+  /^(mail|timer|handler|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
 
 /**
  * All counts as a table, or those that matter most and fit on a screen. It has a heading if `headings` has any.

@@ -9,22 +9,30 @@ import { RunFailure } from "../world/failure.ts";
 import type { World } from "../world/world.ts";
 import type { Play } from "./scenario.ts";
 
-/** How many messages a protocol may send after the faults, while no client gets an answer. */
-const unansweredMessagesMax = 100_000;
+/**
+ * How many messages may be sent after the faults while no client gets an answer: a fixed number,
+ * and a multiple of what the run has sent in as much time before.
+ */
+const unanswered = { messages: 100_000, timesUsual: 3 };
 
 /**
  * Wraps `play.done`, so that it fails the run when messages multiply without an answer. Servers
  * that reject and repeat each other's messages for ever would take hours to reach the time limit.
  */
 export function unlessLivelocked(
-  { mail }: Pick<World, "mail">,
+  world: Pick<World, "mail" | "now">,
   play: Pick<Play, "committed" | "done" | "waitsFor">,
 ): () => boolean {
-  let last = { answers: play.committed(), sent: mail.sent };
+  const { mail } = world;
+  const allowedPerMs = unanswered.timesUsual * mail.sent / Math.max(world.now, 1);
+  const present = () => ({ answers: play.committed(), sent: mail.sent, at: world.now });
+  let last = present();
   return () => {
-    if (play.committed() > last.answers) last = { answers: play.committed(), sent: mail.sent };
-    if (mail.sent - last.sent <= unansweredMessagesMax) return play.done();
-    const text = `Livelock: ${unansweredMessagesMax} messages after the last fault, and no answer`;
+    if (play.committed() > last.answers) last = present();
+    const sent = mail.sent - last.sent;
+    if (sent <= unanswered.messages + allowedPerMs * (world.now - last.at)) return play.done();
+    const text =
+      `Livelock: over ${unanswered.messages} messages after the last fault, and no answer`;
     throw new RunFailure("liveness", { kind: "standstill", text: `${text}: ${play.waitsFor?.()}` });
   };
 }
@@ -54,6 +62,20 @@ export function unansweredIn(calls: readonly Call[]): { call: Call; seen: string
 }
 
 const isAnswered = ({ returnUs }: Call) => returnUs !== undefined;
+
+/** A line that names the boxes that were not healed, if there are any. It begins with its line break. */
+export function describeLeftOut({ grid }: Pick<World, "grid">, boxes: readonly string[]): string {
+  if (boxes.length === 0) return "";
+  const whole = new WholeAgents(grid.agents.values());
+  const named = boxes.map((box) => {
+    const agents = grid.agents.values().filter((each) =>
+      each.box === box && !whole.isPart(each.id)
+    );
+    const ids = agents.map(({ id }) => id).toArray();
+    return ids.length === 0 ? box : `${box} (${ids.join(", ")})`;
+  });
+  return `\nLeft out when the faults ended, and cut off for good: ${named.join(", ")}`;
+}
 
 /** A line for each of these replicas that has not been taken in since. Each begins with its line break. */
 export function describeStandingBy(world: World, replicas: Iterable<string>): string {

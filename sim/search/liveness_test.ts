@@ -5,7 +5,7 @@ Deno.test("canary: unlessLivelocked() fails a run whose messages multiply withou
   const mail = { sent: 500_000 };
   let answers = 0;
   const play = { committed: () => answers, done: () => false, waitsFor: () => "ann waits" };
-  const isDone = unlessLivelocked({ mail }, play);
+  const isDone = unlessLivelocked({ mail, now: 3000 }, play);
   mail.sent += 100_000;
   assertEquals(isDone(), false);
   mail.sent++;
@@ -13,4 +13,12 @@ Deno.test("canary: unlessLivelocked() fails a run whose messages multiply withou
   assertEquals(isDone(), false);
   mail.sent += 100_001;
   assertThrows(isDone, Error, "no answer: ann waits");
+});
+
+Deno.test("unlessLivelocked() lets a busy protocol go on at its usual rate", () => {
+  const world = { mail: { sent: 30_000 }, now: 3000 };
+  const isDone = unlessLivelocked(world, { committed: () => 0, done: () => false });
+  world.now += 20_000;
+  world.mail.sent += 400_000;
+  assertEquals(isDone(), false);
 });

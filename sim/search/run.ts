@@ -19,7 +19,14 @@ import { type Call, History } from "../checker/history.ts";
 import { aimCrashes, isAimed } from "../faults/aimed.ts";
 import { ColdStart } from "../faults/cold_start.ts";
 import { drawCore, Injector } from "../faults/injector.ts";
-import { type Changes, exposureOf, makePlan, type Plan, programOf } from "./plan.ts";
+import {
+  type Changes,
+  exposureOf,
+  livenessMsDefault,
+  makePlan,
+  type Plan,
+  programOf,
+} from "./plan.ts";
 import {
   type CheckLimits,
   checkLinearizable,
@@ -27,7 +34,7 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import { describeStandingBy, unansweredIn, unlessLivelocked } from "./liveness.ts";
+import { describeLeftOut, describeStandingBy, unansweredIn, unlessLivelocked } from "./liveness.ts";
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import { startDate } from "../world/start_date.ts";
@@ -124,8 +131,6 @@ export interface RunOptions {
 /** Ends a run that has more events than it may. Made once, since a search ends thousands of runs by it. */
 const tooLong = new RunFailure("unknown", { kind: "tooLong", text: "The run has too many events" });
 
-export const livenessMsDefault = 60_000;
-
 /** How often a wait begins anew for work that `perSecond` slows down. Such work may also be endless. */
 const renewalsMax = 100;
 
@@ -210,6 +215,8 @@ class Run {
   readonly #isBrief: boolean;
   readonly #steps = new StepChecks();
   #play: Play | undefined;
+  /** The boxes that the end of the faults has not healed. */
+  #leftOut: readonly string[] = [];
   /** What to say if the run fails now. */
   #mismatch: () => Pick<Result, keyof Mismatch | "call"> | undefined = () => undefined;
   /** The upgrades of boxes. Every story shows them, however long ago they were. */
@@ -254,7 +261,10 @@ class Run {
     } catch (error) {
       ({ verdict, finding, summary: failure } = asFailure(error));
       if (lacksUpgrade(error)) failure += `\n${upgradeAdvice}`;
-      if (verdict === "liveness") failure += describeStandingBy(this.world, this.#standingBy);
+      if (verdict === "liveness") {
+        failure += describeLeftOut(this.world, this.#leftOut) +
+          describeStandingBy(this.world, this.#standingBy);
+      }
       if (verdict === "safety" && this.calls.length === 0) {
         this.flying = this.world.flying().slice(-flyingMax);
       }
@@ -310,6 +320,8 @@ class Run {
       sizes,
       safetyMs,
       hasChurn: churn !== undefined,
+      timeScale: this.#plan.timeScale,
+      hasRaces: this.#plan.hasRaces,
       random: () => random(),
       history: this.history,
       count: this.#count,
@@ -332,6 +344,7 @@ class Run {
       (this.#plan.isCalm || upgrades.length > 0
         ? boxes
         : play.core?.(this.#random) ?? drawCore(this.#random, boxes, exposure.quorum));
+    this.#leftOut = boxes.filter((box) => !core.includes(box));
     if (change !== undefined) {
       injector.heal(core);
       this.#awaitChange(play, change);
@@ -382,7 +395,7 @@ class Run {
   }
 
   #awaitChange(play: Play, change: ChangePlay): void {
-    const withinMs = Math.max(livenessMsDefault, this.#scenario.livenessMs ?? 0);
+    const withinMs = Math.max(livenessMsDefault, this.#plan.livenessMs);
     this.world.runUntil(() => (play.done(), change.isOver()), {
       withinMs,
       explain: () => timedOut(withinMs, "the change to finish", change.waitsFor()),
@@ -412,7 +425,7 @@ class Run {
     const start = new ColdStart(this.world, groups, core, this.#count);
     for (const box of core) play.call?.(box);
     this.world.runUntil(() => play.done() && start.isOver, {
-      withinMs: this.#scenario.livenessMs ?? livenessMsDefault,
+      withinMs: this.#plan.livenessMs,
       what: "all groups to serve again after their boxes restarted at once",
     });
     start.end();
@@ -436,7 +449,7 @@ class Run {
   }
 
   #awaitAnswers(play: Play): void {
-    const { livenessMs: withinMs = livenessMsDefault } = this.#scenario;
+    const { livenessMs: withinMs } = this.#plan;
     const over = (what: string) => {
       const open = play.waitsFor?.();
       const why = [open, play.pending?.()].filter((each) => each !== undefined).join("; ");
@@ -447,9 +460,7 @@ class Run {
       expected: `an answer to each call ${inTime}`,
       ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
     });
-    const isDone = this.#plan.endsWithChurn
-      ? unlessLivelocked(this.world, play)
-      : () => play.done();
+    const isDone = unlessLivelocked(this.world, play);
     this.#await(play, isDone, { withinMs, explain: () => over("all answers") });
     if (play.committed() === 0) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });
@@ -484,7 +495,7 @@ class Run {
    */
   #awaitQuiet(core: readonly string[]): void {
     const { world } = this;
-    const withinMs = (this.#scenario.livenessMs ?? livenessMsDefault) + quietMs;
+    const withinMs = this.#plan.livenessMs + quietMs;
     let writtenAt = world.now;
     let writer = "";
     world.observe((event) => {

@@ -21,6 +21,7 @@ import type { DiskOptions } from "../world/disk/disk.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { OldCode } from "../world/upgrade.ts";
 import type { World } from "../world/world.ts";
+import type { Protocol } from "./protocol.ts";
 import type { Finding } from "../world/failure.ts";
 
 /** The numbers that set the size of a run, by name. */
@@ -74,6 +75,18 @@ export interface Stage<S extends string> {
    * @internal
    */
   readonly hasChurn?: boolean;
+  /**
+   * How many times as long as usual the faults and the waits of this run are; default 1.
+   *
+   * @internal
+   */
+  readonly timeScale?: number;
+  /**
+   * Whether clients should ask at the same moments, and without pauses.
+   *
+   * @internal
+   */
+  readonly hasRaces?: boolean;
   /** Randomness for the play alone. */
   readonly random: Random;
   /** Where the play records what the clients saw. */
@@ -256,6 +269,13 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly churnMs?: number;
   /** How long everything may take after the faults; default 60,000. */
   readonly livenessMs?: number;
+  /**
+   * What its runs must know of the user's protocol; undefined for a service. It is called for each
+   * run, and rehearsals do without.
+   *
+   * @internal
+   */
+  protocol?(): Protocol | undefined;
   /** Begins the workload of one run. The world has started, and no time has passed. */
   play(stage: Stage<S>): Play;
   /**

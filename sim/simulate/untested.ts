@@ -35,6 +35,8 @@ export class Untested {
     this.#folder = dirname(resolve(path));
     // An invariant or a stand-in may call a function of an agent's module, which does not test the agent.
     const plain = gridScenario(withWrappedChecks(parts, (functions) => coverage.apart(functions)));
+    // The probe of a protocol tests nothing, so it runs now, while no lines are counted.
+    plain.protocol?.();
     this.scenario = defineScenario({
       ...plain,
       advice: (isReached) => [

@@ -7,7 +7,7 @@ import type { Stage } from "../search/scenario.ts";
 import { isPresent } from "./open_requests.ts";
 import { askerOn, copiesMax, RequestSender, sendDrawn, type Sending } from "./request_sender.ts";
 import type { Rival } from "./rivals.ts";
-import { paceOf } from "./typist.ts";
+import { paceIn } from "./typist.ts";
 import type { Client } from "./workload.ts";
 
 export type GeneratedSizes = "clients" | "requests" | "keys";
@@ -46,11 +46,11 @@ export class GeneratedClient implements Client, Rival {
   #visits = 0;
 
   constructor(readonly box: string, run: Run) {
-    const { random, sizes, safetyMs } = run.stage;
+    const { sizes } = run.stage;
     this.#sender = new RequestSender(this.box, run.stage, () => this.#plan());
     this.#run = run;
     this.#left = this.#spare = sizes.requests;
-    this.#think = paceOf(random, sizes.requests, safetyMs);
+    this.#think = paceIn(run.stage, sizes.requests);
     this.#plan();
   }
 

@@ -21,7 +21,7 @@ import {
   stepsOf,
   validate,
 } from "../../core/schema/schema.ts";
-import { fill, type Holes } from "./template.ts";
+import { fill, type Holes, noEffect } from "./template.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
 
 /** Stands in for all values that are drawn. */
@@ -87,7 +87,7 @@ function operationProblems(
 function resultProblems(machine: AnyMachine, steps: Path, answers: object): WorkloadProblem[] {
   const wanted = `a result of the model ${machine.name}`;
   return Object.entries(answers).flatMap(([answer, result]) => {
-    if (answer === failureType) return [];
+    if (answer === failureType || result === noEffect) return [];
     const verdict = validate(machine.result, fill(result, sample));
     // What an answer will fill in is not known yet.
     const issues = verdict.ok ? [] : verdict.issues.filter((issue) => {

@@ -68,6 +68,8 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
   committed = 0;
   /** Counts the calls of unknown outcome: in a history, a client has one open call at most. */
   lives = 0;
+  /** How many copies of the latest request it has sent. */
+  copies = 0;
   /** Undefined if it can take another request. */
   sent: Sent | undefined;
 
@@ -96,6 +98,7 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
   send(sent: Sent): void {
     assert(this.isFree, "a client sends one request at a time");
     this.asked++;
+    this.copies = 0;
     this.sent = sent;
     this.#repeat(sent, 0);
   }
@@ -104,6 +107,7 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
   sendCopy(target: string): void {
     if (this.sent === undefined) return;
     const { asker, message, number } = this.sent;
+    this.copies++;
     this.stage.world.line(asker, formatRequest(target, message, number));
   }
 

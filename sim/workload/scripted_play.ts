@@ -2,7 +2,7 @@
 
 import type { Simulation } from "../../core/config/simulation.ts";
 import { pick } from "../../core/random.ts";
-import { livenessMsDefault } from "../search/run.ts";
+import { livenessMsDefault } from "../search/plan.ts";
 import type { Play, Sizes } from "../search/scenario.ts";
 import type { World } from "../world/world.ts";
 import type { PendingWatch } from "./pending.ts";

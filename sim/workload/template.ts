@@ -4,6 +4,7 @@
 import { type drawnHoles, holePattern, holesIn } from "../../core/config/simulation.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { failureType } from "../../core/messages/failure.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 
 /** What fills the holes of a template, by their names. */
@@ -96,6 +97,9 @@ export function match(pattern: string, text: string, holes: Holes): Holes | unde
 
 /** The answers of a request: patterns or types, each with the template of its result if it has one. */
 export type Answers = ReadonlyMap<string, unknown>;
+
+/** The result of an answer that means "aborted, with no effect". */
+export const noEffect: string = failureType;
 
 /** Answers as a grid file has them: a list, or an object with their results. */
 export function answersOf(

@@ -17,6 +17,7 @@ import {
   fixedHoles,
   type Holes,
   match,
+  noEffect,
 } from "./template.ts";
 
 type TerminalSizes = "clients" | "requests" | "keys";
@@ -83,6 +84,7 @@ export function terminalWorkload(
             },
             answerIn(text) {
               const result = typed && resultIn(typed, text);
+              if (result === noEffect) return { certain: true };
               return result === undefined ? undefined : { result };
             },
           });

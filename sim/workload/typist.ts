@@ -37,6 +37,22 @@ export function paceOf(random: Random, lines: number, durationMs: number): () =>
   return () => randomInteger(random, 0, random() < 0.8 ? shortUs : pauseUs) / 1000;
 }
 
+/** How many volleys of racing requests fit into the time of the faults. */
+const volleys = 4;
+
+/** The thinking times of a client that makes so many requests. In a run with races, all clients begin their volleys together. */
+export function paceIn(
+  { random, safetyMs, world, hasRaces, hasChurn }: Omit<Stage<never>, "sizes" | "violated">,
+  requests: number,
+): () => number {
+  // Churn makes the clients ask at its own moments.
+  if (!hasRaces || hasChurn) return paceOf(random, requests, safetyMs);
+  const periodMs = Math.ceil(safetyMs / volleys);
+  return () =>
+    randomInteger(random, 0, 1000) / 1000 +
+    (random() * requests < 1 ? periodMs - world.now % periodMs : 0);
+}
+
 export class Typist {
   readonly #options: TypistOptions;
   #waits = false;
@@ -153,7 +169,7 @@ export class Caller implements Client {
   #call: number | undefined;
 
   constructor(options: CallerOptions) {
-    const { world, random, safetyMs, agent, box, calls } = options;
+    const { world, agent, box, calls } = options;
     this.#options = options;
     this.box = box;
     this.#left = calls;
@@ -161,7 +177,7 @@ export class Caller implements Client {
       world,
       agent,
       box,
-      think: paceOf(random, calls, safetyMs),
+      think: paceIn(options, calls),
       next: () => this.#next(),
       awaits: () => this.#call !== undefined,
       answered: (text) => this.#answered(text),

@@ -12,9 +12,16 @@ export interface HandlerObserver {
   ended(box: BoxId, agent: AgentId): void;
 }
 
+/** It is told of the timers that handlers set, and of those that fire. The same rules apply. */
+export interface TimerObserver {
+  set?(agent: AgentId, name: string, ms: number): void;
+  fired?(agent: AgentId, name: string): void;
+}
+
 /** @internal */
 export class Handlers {
   readonly #observers: HandlerObserver[] = [];
+  readonly #timerObservers: TimerObserver[] = [];
   #isNotifying = false;
 
   /** Whether an observer is running. */
@@ -24,6 +31,10 @@ export class Handlers {
 
   observe(observer: HandlerObserver): void {
     this.#observers.push(observer);
+  }
+
+  observeTimers(observer: TimerObserver): void {
+    this.#timerObservers.push(observer);
   }
 
   /**
@@ -52,6 +63,12 @@ export class Handlers {
         this.#isNotifying = true;
         for (const observer of observers) observer.ended(box, actingAgent);
         this.#isNotifying = false;
+      },
+      onSetTimer: (agent, name, ms) => {
+        for (const observer of this.#timerObservers) observer.set?.(agent, name, ms);
+      },
+      onFireTimer: (agent, name) => {
+        for (const observer of this.#timerObservers) observer.fired?.(agent, name);
       },
       inner: () => this.actingOn(box, isWhole),
     };

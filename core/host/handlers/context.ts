@@ -302,6 +302,7 @@ export class RecordingContext implements Step {
     if (this.instance.definition.strict) refuseVolatile("setTimer");
     this.#requireWritable("set a timer");
     this.#requireDeclared("timer", timer);
+    this.acting?.onSetTimer?.(this.self, timer, typeof ms === "number" ? ms : ms[1]);
     if (this.scope === undefined) return this.armTimer(timer, ms, key);
     const own = timerKeyOf(this, key);
     this.armTimer(timer, ms, own);

@@ -203,6 +203,7 @@ export class Dispatcher {
     const context = this.#running(agent);
     const handler = context?.instance.definition.onTimer?.[name];
     if (context === undefined || (handler === undefined && !workTimers.has(name))) return;
+    if (handler !== undefined) context.acting?.onFireTimer?.(agent, name);
     const fire: Handler = (state, ctx) =>
       handler ? handler(state, ctx, key) : workTimers.get(name)?.(context, key ?? "");
     this.#run(context, agent, limitedTimer(context, fire, name, key), context);

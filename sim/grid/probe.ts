@@ -1,0 +1,103 @@
+// Learns the timers and the peers of a user's protocol from one short run. Its boxes first run
+// undisturbed, and are then cut off from each other, so that the timers for failures are set too.
+// Nothing in that run is judged, so it may have a fault that the grid rules out.
+
+import { faultNames } from "../../core/config/fault_kinds.ts";
+import { mapValues } from "../../core/data/record.ts";
+import type { Grid } from "../../core/grid/grid.ts";
+import { majorityOf } from "../../core/grid/majority.ts";
+import type { AgentId } from "../../core/id.ts";
+import type { Cluster } from "../faults/churn_steps.ts";
+import { octaveOf, type Protocol } from "../search/protocol.ts";
+import { runScenario } from "../search/run.ts";
+import type { Scenario } from "../search/scenario.ts";
+import { muted } from "../world/ambient.ts";
+import type { World } from "../world/world.ts";
+import type { Workload } from "../workload/workload.ts";
+import { peersIn } from "./quorum_advice.ts";
+import type { TimedAgents } from "./timer_marks.ts";
+
+/** Clients spread their requests over this time. */
+const clientsMs = 1000;
+
+/** The boxes are cut off after so many events, or after this time. */
+const whole = { events: 400, ms: 30 * 60_000 };
+
+/** The probe ends after so many events, or after this time. */
+const end = { events: 2000, ms: 60 * 60_000 };
+
+/** How many lengths of a timer count. Later ones may come from a backoff without end. */
+const octavesMax = 2;
+
+/**
+ * @param grid The agents of the file, without the clients.
+ */
+export function probeProtocol(
+  scenario: Scenario,
+  workload: Workload,
+  grid: Grid,
+  agents: TimedAgents,
+): Omit<Protocol, "hasOwnLiveness"> {
+  /** For each kind of timer, the longest length in each octave. */
+  const timers = new Map<string, Map<number, number>>();
+  const talking = new Set<string>();
+  let eventsPerMs: number | undefined;
+
+  function noteTimer(agent: AgentId, name: string, ms: number): void {
+    const type = agents.get(agent)?.type;
+    if (type === undefined) return;
+    const lengths = timers.getOrInsertComputed(`${type} ${name}`, () => new Map());
+    const known = lengths.get(octaveOf(ms));
+    if (known === undefined && lengths.size === octavesMax) return;
+    lengths.set(octaveOf(ms), Math.max(ms, known ?? 0));
+  }
+
+  function watch(world: World): void {
+    const cutAll = () => {
+      if (eventsPerMs !== undefined) return;
+      eventsPerMs = world.transcript.events / Math.max(world.now, 1);
+      for (const a of grid.boxes) for (const b of grid.boxes) if (a < b) world.cut(a, b);
+    };
+    world.handlers.observeTimers({ set: noteTimer });
+    world.at(whole.ms, cutAll);
+    world.observe((event) => {
+      if (world.transcript.events === whole.events) world.at(world.now, cutAll);
+      if (event.kind !== "mail" || event.from === event.to) return;
+      const [from, to] = [event.envelope.from, event.envelope.to].map((id) => grid.agents.get(id));
+      if (from !== undefined && from.type === to?.type) talking.add(from.type);
+    });
+  }
+
+  const { protocol: _, ...plain } = scenario;
+  const probe: Scenario = {
+    ...plain,
+    safetyMs: [end.ms, end.ms],
+    livenessMs: 1,
+    play: (stage) => workload.play({ ...stage, safetyMs: clientsMs }),
+  };
+  const changes = { without: faultNames, sizes: mapValues(scenario.sizes, ([, most]) => most) };
+  muted(() =>
+    runScenario(probe, 0n, { changes, world: watch, eventsMax: end.events, brief: true })
+  );
+  return {
+    timersMs: [...timers.values()].flatMap((lengths) => [...lengths.values()]),
+    eventsPerMs: eventsPerMs ?? 0,
+    peers: clusterOf(grid, talking, scenario.exposure?.(changes.sizes).victims ?? grid.boxes),
+  };
+}
+
+/** The largest set of peers that have talked votes. Churn also strikes the other boxes that may fail. */
+function clusterOf(
+  grid: Grid,
+  talking: ReadonlySet<string>,
+  victims: readonly string[],
+): Cluster | undefined {
+  const [voters] = [...peersIn(grid)].filter(([type]) => talking.has(type))
+    .map(([, ids]) => [...new Set(ids.flatMap((id) => grid.agents.get(id as AgentId)?.box ?? []))])
+    .sort((a, b) => b.length - a.length);
+  if (voters === undefined) return undefined;
+  return {
+    servers: [...new Set([...voters, ...victims])],
+    quorum: { boxes: voters, size: majorityOf(voters.length) },
+  };
+}
