@@ -5,6 +5,7 @@ import Module, {
   createRequire,
   type LoadHookSync,
   registerHooks,
+  type ResolveHookSync,
   stripTypeScriptTypes,
 } from "node:module";
 import { dirname, fromFileUrl, isAbsolute, resolve } from "@std/path";
@@ -42,6 +43,11 @@ let rewriting: LoadHookSync | undefined;
 /** The code of the modules that stand for re-exports, by their URLs. The runtime loads no `data:` URL that only a hook has named. */
 const optionalExports = new Map<string, string>();
 let isExtended = false;
+/** How many calls of `importCompiled` are under way. */
+let imports = 0;
+/** Whether a module has loaded that may import another after its own import has ended. */
+let mayImportLater = false;
+const laterImport = /\bimport\s*\(|require/i;
 
 // `require` cannot load every ES module. It runs without the hooks, which the module's imports may need. And for a
 // module outside node_modules, Deno 2.9.5 blocks until it has the lock of its module graph, which an import in progress
@@ -52,21 +58,27 @@ let missed: string | undefined;
 /** How many calls of `loadAll` wait for the runtime. */
 let loads = 0;
 
-/** Imports a user's file. From now on, what it imports comes from its project: the hooks stay, for later imports. */
+/**
+ * Imports a user's file. What it imports comes from its project, now or later. The load hook stays
+ * only if a later import may need it, since Deno's test runner reports it as a leak.
+ */
 export async function importCompiled(
   file: string,
   generation: Generation = firstGeneration,
 ): Promise<{ default?: unknown }> {
   const compiler = compilerOf(generation);
   const required = await compiler.prepare(file);
-  if (!isExtended) {
-    isExtended = true;
-    register();
-    extendRequire();
+  if (imports++ === 0 && !mayImportLater) register();
+  if (!isExtended) extendRequire();
+  isExtended = true;
+  try {
+    for (const each of generation.files.keys()) adopt(each, compiler);
+    for (const each of required) await loadForRequire(admit(each, compiler));
+    return await importAll(admit(file, compiler));
+  } finally {
+    mayImportLater ||= generation === firstGeneration;
+    if (--imports === 0 && !mayImportLater) register();
   }
-  for (const each of generation.files.keys()) adopt(each, compiler);
-  for (const each of required) await loadForRequire(admit(each, compiler));
-  return await importAll(admit(file, compiler));
 }
 
 async function importAll(url: string): Promise<{ default?: unknown }> {
@@ -133,37 +145,43 @@ function miss(file: string): void {
   if (!importedFirst.has(url)) missed ??= url;
 }
 
+/** Registers the hooks that are needed now, in place of any earlier ones. */
 function register(): void {
-  hooks = registerHooks({
-    resolve(specifier, context, next) {
-      const { parentURL = "" } = context;
-      isResolving = true;
-      try {
-        if (isKnown(parentURL)) {
-          const find = (name: string) => imported(name, parentURL, () => next(name, context).url);
-          const optional = optionalExport(specifier, find);
-          const url = optional === undefined ? find(specifier) : dataUrl(optional);
-          if (optional !== undefined) optionalExports.set(url, optional);
-          const isBinary = context.importAttributes?.type === "bytes" && isWrapped(url);
-          return { url: isBinary ? urlOf(moduleAt(url)) : url, shortCircuit: true };
-        }
-        return isKnown(specifier)
-          ? { url: specifier, shortCircuit: true }
-          : next(specifier, context);
-      } finally {
-        isResolving = false;
-      }
-    },
-    load(url, context, next) {
-      const type = context.importAttributes?.type;
-      const source = type === undefined ? sourceOf(url) : dataOf(url, type);
-      if (source === undefined) return rewriting?.(url, context, next) ?? next(url, context);
-      const loaded = { format: type === "json" ? "json" : "module", source, shortCircuit: true };
-      if (rewriting === undefined || type !== undefined || !isServedModule(url)) return loaded;
-      return rewriting(urlOf(moduleAt(url)), context, () => loaded);
-    },
-  });
+  hooks?.deregister();
+  const needsLoad = imports > 0 || mayImportLater;
+  hooks = registerHooks({ resolve: resolveHook, ...needsLoad && { load: loadHook } });
 }
+
+const resolveHook: ResolveHookSync = (specifier, context, next) => {
+  const { parentURL = "" } = context;
+  isResolving = true;
+  try {
+    if (isKnown(parentURL)) {
+      const find = (name: string) => imported(name, parentURL, () => next(name, context).url);
+      const optional = optionalExport(specifier, find);
+      const url = optional === undefined ? find(specifier) : dataUrl(optional);
+      if (optional !== undefined) optionalExports.set(url, optional);
+      const isBinary = context.importAttributes?.type === "bytes" && isWrapped(url);
+      return { url: isBinary ? urlOf(moduleAt(url)) : url, shortCircuit: true };
+    }
+    return isKnown(specifier) ? { url: specifier, shortCircuit: true } : next(specifier, context);
+  } finally {
+    isResolving = false;
+  }
+};
+
+const loadHook: LoadHookSync = (url, context, next) => {
+  const type = context.importAttributes?.type;
+  const source = type === undefined ? sourceOf(url) : dataOf(url, type);
+  // The text of a package is not read here, so any package may import later.
+  if (type === undefined) {
+    mayImportLater ||= source === undefined ? isKnown(url) : laterImport.test(source);
+  }
+  if (source === undefined) return rewriting?.(url, context, next) ?? next(url, context);
+  const loaded = { format: type === "json" ? "json" : "module", source, shortCircuit: true };
+  if (rewriting === undefined || type !== undefined || !isServedModule(url)) return loaded;
+  return rewriting(urlOf(moduleAt(url)), context, () => loaded);
+};
 
 /** Turns the hooks on or off for the time of `work`. */
 function setHooks<T>(isOn: boolean, work: () => T): T {

@@ -2,7 +2,7 @@
 // tsconfig.json. Every way of loading asks here, so a file means the same in each.
 
 import { dirname } from "@std/path";
-import { hasStandardDecorators } from "../legacy/standard_decorators.ts";
+import { hasStandardDecorators } from "./legacy/standard_decorators.ts";
 import { isScript } from "../own_files.ts";
 import type { Fields, Projects } from "../project.ts";
 import { classNameEdits, decoratorCheckEdits, type Edit } from "./edits.ts";

@@ -3,13 +3,7 @@
 // decorators, and tells whether one of them is written as a standard decorator. It is frozen: new
 // programs say their kind in their tsconfig.json.
 
-import {
-  type Decorator,
-  isClass,
-  type Outline,
-  outlineOf,
-  type SourceReader,
-} from "../compile/outline.ts";
+import { type Decorator, isClass, type Outline, outlineOf, type SourceReader } from "../outline.ts";
 import {
   childrenOf,
   dottedName,
@@ -21,10 +15,10 @@ import {
   nameOf,
   type Node,
   nodesBelow,
-} from "../compile/syntax.ts";
-import { exportsOf } from "../compile/type_exports.ts";
-import { isScript } from "../own_files.ts";
-import { isInstalled } from "../project.ts";
+} from "../syntax.ts";
+import { exportsOf } from "../type_exports.ts";
+import { isScript } from "../../own_files.ts";
+import { isInstalled } from "../../project.ts";
 
 /** What the context of a standard decorator has, and the key of an experimental one does not. */
 const contextFields = ["kind", "name", "addInitializer", "access", "static", "private", "metadata"];
