@@ -93,6 +93,13 @@ export class Typist {
     this.#type();
   }
 
+  /** Waits no longer for the answer, and goes on to the next line. */
+  giveUp(): void {
+    if (!this.#waits) return;
+    this.#lose();
+    this.#think();
+  }
+
   /** The box of this terminal will stay in its present state forever. */
   leave(): void {
     this.#gone = true;
@@ -167,6 +174,9 @@ export class Caller implements Client {
   #lives = 0;
   #text = "";
   #call: number | undefined;
+  /** The last line that was printed during the open call, if that is none of its answers. */
+  #stray: string | undefined;
+  #isHealed = false;
 
   constructor(options: CallerOptions) {
     const { world, agent, box, calls } = options;
@@ -194,7 +204,11 @@ export class Caller implements Client {
 
   get waitsFor(): string | undefined {
     if (this.done) return undefined;
-    return `${this.#options.agent} has not answered ${JSON.stringify(this.#text || "anything")}`;
+    const { agent } = this.#options;
+    const stray = this.#stray === undefined
+      ? ""
+      : `; it has printed ${JSON.stringify(this.#stray)}, which is none of the workload's answers`;
+    return `${agent} has not answered ${JSON.stringify(this.#text || "anything")}${stray}`;
   }
 
   askNow(): void {
@@ -205,7 +219,23 @@ export class Caller implements Client {
   heal(core: readonly string[]): void {
     if (!core.includes(this.box)) return this.#typist.leave();
     this.#owed = this.#options.callsAfterwards ?? 1;
+    this.#isHealed = true;
     this.#typist.wake();
+    this.#giveUpLater();
+  }
+
+  /**
+   * Faults that follow a timer make a program report timeouts that its workload may not list. Such
+   * a call has an unknown outcome. It stays open for as long again as the faults have lasted, so
+   * that a late answer is not taken for that of the next line.
+   */
+  #giveUpLater(): void {
+    const { world, safetyMs, timeScale = 1 } = this.#options;
+    if (timeScale === 1 || !this.#isHealed || this.#stray === undefined) return;
+    const call = this.#call;
+    world.at(world.now + safetyMs, () => {
+      if (call === this.#call) this.#typist.giveUp();
+    });
   }
 
   #next(): string | undefined {
@@ -213,6 +243,7 @@ export class Caller implements Client {
     const { next, name, history, world } = this.#options;
     const { text, operation } = next();
     this.#text = text;
+    this.#stray = undefined;
     this.#call = operation === undefined
       ? undefined
       : history.invoke(`${name}.${this.#lives}`, operation, world.nowUs);
@@ -223,7 +254,12 @@ export class Caller implements Client {
   #answered(text: string): boolean {
     const { answerIn, history, world, count } = this.#options;
     const answer = answerIn(text);
-    if (this.#call === undefined || answer === undefined) return false;
+    if (this.#call === undefined) return false;
+    this.#stray = answer === undefined ? text : undefined;
+    if (answer === undefined) {
+      this.#giveUpLater();
+      return false;
+    }
     if ("result" in answer) {
       history.answer(this.#call, answer.result, world.nowUs);
       this.#commit();
