@@ -44,3 +44,11 @@ export async function askStatus(
     .catch(({ kind }) => ({ box, fault: problem, ...kind === "refused" && { isRefused: true } }))
     .finally(() => link.close());
 }
+
+/** How long a peer may take during a probe. Exported probes have 5 s in all, and must pass while the peers are down. */
+export const peerMsMax = 1500;
+
+/** Whether the peer that has answered will link to `box`. One whose grid lacks that box, as before a join, will not. */
+export function willLink(answer: StatusAnswer, box: BoxId): boolean {
+  return "status" in answer && answer.status.links.some(({ peer }) => peer === box);
+}

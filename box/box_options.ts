@@ -78,8 +78,14 @@ export interface BoxOptions {
   readonly addressOf?: (box: BoxId) => string;
   /** The loopback port for masters; 0 picks a free one. Default: no such port. */
   readonly masterPort?: number;
-  /** The address at which it serves `GET /metrics` without a token, such as `127.0.0.1:9464`. Default: no such port. */
+  /** The address at which it serves `GET /metrics`, `/live` and `/ready` without a token, such as `127.0.0.1:9464`. Default: no such port. */
   readonly metrics?: string | undefined;
+  /**
+   * Asks a peer whether it runs a grid that has this box, for `GET /ready`. Default: a peer without a link is down.
+   *
+   * @internal
+   */
+  readonly expectsLink?: (peer: BoxId) => Promise<boolean>;
   /** The writer for what agents print; default standard output. */
   readonly out?: TextWriter;
   /** Whether a person reads the output, so that prompts are shown; default false. */

@@ -240,6 +240,11 @@ export async function prepareBox(
     journal,
     ...telemetry && { telemetry },
     addressOf,
+    async expectsLink(peer) {
+      const { askStatus, peerMsMax, willLink } = await import("../ask_status.ts");
+      const { transport } = mesh.entrance ?? mesh;
+      return willLink(await askStatus(transport, peer, addressOf(peer), { ms: peerMsMax }), box);
+    },
     filesFolder: join(folder, "files"),
   };
 }

@@ -71,3 +71,21 @@ export function readinessOf(
   }
   return { awaits, lacks: [...lacks] };
 }
+
+/**
+ * The peers that a box must still link to before it is ready. A box takes each peer without a link for down, and
+ * passes if its groups need those. But a peer may only be slow to link, and a rolling deploy would then stop it too
+ * early. So the peers are asked.
+ */
+export async function comingLinks(
+  { lacks = [], links }: {
+    readonly lacks?: readonly string[] | undefined;
+    readonly links: readonly { readonly peer: string; readonly up: boolean }[];
+  },
+  expectsLink: (peer: BoxId) => Promise<boolean>,
+): Promise<BoxId[]> {
+  if (lacks.length === 0) return [];
+  const unlinked = links.filter(({ up }) => !up).map(({ peer }) => peer as BoxId);
+  const answers = await Promise.all(unlinked.map((peer) => expectsLink(peer)));
+  return unlinked.filter((_, index) => answers[index]);
+}

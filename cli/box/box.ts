@@ -53,7 +53,8 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--data FOLDER": "Folder for the box's data; default: .ovid/ beside the grid file",
     ...addressFlags,
     "--gateway-host HOST": "Let gateways listen on this address, such as 0.0.0.0 in a container",
-    "--metrics PORT": "Serve /metrics at PORT or HOST:PORT; further boxes take the next ports",
+    "--metrics PORT":
+      "Serve /metrics, /live and /ready at PORT or HOST:PORT; further boxes take the next ports",
     "--watch": "Reload a plugin when one of its files changes",
     ...sandboxFlags,
     ...gridFlags,
@@ -65,6 +66,8 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--together": "",
     // Has the text of the grid, for `startGrid`.
     "--grid-text FILE": "",
+    // Runs no box, and only answers at --metrics.
+    "--idle": "",
     // Shows prompts.
     "--prompt": "",
   },
@@ -82,6 +85,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
   async run(call) {
     const sandboxed = call.integer("sandboxed", 1, 1_000_000);
     if (sandboxed !== undefined) return await runSandboxed(sandboxed);
+    if (call.has("idle")) return await (await import("./idle.ts")).runIdle(call);
     if (call.operands.length < 2) nameService("");
     const [path = await exampleGrid(), box] = call.operands;
     if (box === undefined) call = resolveNewIfEmpty(call, path);

@@ -2,6 +2,7 @@
 
 import { format as formatBytes } from "@std/fmt/bytes";
 import { z } from "zod";
+import { comingLinks } from "../../box/operator/readiness.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/text/wording.ts";
@@ -16,7 +17,9 @@ import {
   answerMsMax,
   askStatus,
   type AskStatusOptions,
+  peerMsMax,
   type StatusAnswer,
+  willLink,
 } from "../../admin/ask_status.ts";
 import { type Call, type Command, exitCodes, refuseFlags, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
@@ -59,7 +62,7 @@ A line that begins with "!" is a trouble, and makes the exit code 1. A handler i
 the last within a minute. A line that begins with "warning:" changes the exit code only with --strict. It names overload,
 stuck runs, failing work, recent handler errors, a silent replica, a nearly full disk or an overdue backup.
 
---live and --ready are for supervisors, such as Kubernetes, and judge BOX alone. A box is ready once it has linked to
+--live and --ready are for supervisors and scripts, and judge BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its
 state. It is not ready if one of its agents has failed for good, or its disk is stalled. They never wait for a quorum:
 if too few boxes are up for a group, --ready says so and exits with 0, so that the next box can be started.
@@ -324,28 +327,17 @@ function inMs(ms: number | null): string {
   return ms === null ? "-" : `${ms.toFixed(1)} ms`;
 }
 
-/** Short, since the exported probes have 5 s in all, and must pass while the peers are down. */
-const peerMs = 1500;
-
-/**
- * The status of `box`. If its groups lack boxes, it also awaits its links to those of `boxes` that run.
- *
- * Asks a box for `ovid status --ready`. A box takes each peer without a link for down, and passes if its groups need
- * those. But a peer may only be slow to link, and a rolling deploy would then stop it too early. So the peers are asked.
- */
+/** The status of `box`, for `--ready`. It also awaits the links that are about to come up, to those of `boxes`. */
 export async function askReadiness(
   box: BoxId,
   boxes: readonly BoxId[],
   ask: (box: BoxId, options?: AskStatusOptions) => Promise<StatusAnswer>,
 ): Promise<StatusAnswer> {
   const answer = await ask(box);
-  if ("fault" in answer || !answer.status.lacks?.length) return answer;
+  if ("fault" in answer) return answer;
   const { status } = answer;
-  const unlinked = boxes.filter((id) => status.links.some(({ peer, up }) => peer === id && !up));
-  const peers = await Promise.all(unlinked.map((peer) => ask(peer, { ms: peerMs })));
-  // A peer whose grid does not have this box, as before a join, will not link to it.
-  const links = peers
-    .filter((each) => "status" in each && each.status.links.some(({ peer }) => peer === box))
-    .map((each) => `its link to ${each.box}`);
+  const expectsLink = async (peer: BoxId) =>
+    boxes.includes(peer) && willLink(await ask(peer, { ms: peerMsMax }), box);
+  const links = (await comingLinks(status, expectsLink)).map((peer) => `its link to ${peer}`);
   return { box, status: { ...status, awaits: [...status.awaits, ...links] } };
 }

@@ -4,6 +4,7 @@ import type { DeviceOutput } from "../../../core/contract/devices.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { BoxOptions } from "../../box_options.ts";
 import type { Network } from "../../links/network.ts";
+import { comingLinks } from "../../operator/readiness.ts";
 import type { BoxStatus } from "../../operator/status.ts";
 import { type Reading, samplesOf } from "./catalog.ts";
 import { Meter } from "./meter.ts";
@@ -30,10 +31,17 @@ export class Metrics {
     telemetry?.metrics?.declare(definitions.values());
   }
 
-  async start({ metrics: address, telemetry }: BoxOptions): Promise<void> {
+  async start({ metrics: address, telemetry, expectsLink }: BoxOptions): Promise<void> {
     this.#stopObserving = telemetry?.metrics?.observe(() => samplesOf(this.#read()));
     if (address === undefined) return;
-    this.#port = await serveMetrics(this.#network, address, () => formatMetrics(this.#read()));
+    this.#port = await serveMetrics(this.#network, address, {
+      metrics: () => formatMetrics(this.#read()),
+      isReady: async () => {
+        const status = this.#status();
+        if (status.awaits.length > 0) return false;
+        return expectsLink === undefined || (await comingLinks(status, expectsLink)).length === 0;
+      },
+    });
   }
 
   countSync({ telemetry }: BoxOptions, ms: number): void {

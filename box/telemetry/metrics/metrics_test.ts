@@ -237,8 +237,10 @@ Deno.test("a box serves its metrics at a port, and does not start if that is tak
       return `${response.status} ${await response.text()}`;
     };
     assertStringIncludes(await read("/metrics", "GET"), "200 # HELP ovid_requests_total");
-    assertEquals(await read("/", "GET"), "404 This port serves only GET /metrics\n");
-    assertEquals(await read("/metrics", "POST"), "405 This port serves only GET /metrics\n");
+    const refusal = "This port serves only GET /metrics, /live, /ready\n";
+    assertEquals(await read("/", "GET"), `404 ${refusal}`);
+    assertEquals(await read("/metrics", "POST"), `405 ${refusal}`);
+    assertEquals(await read("/live", "GET"), "200 live\n");
     await assertRejects(
       () => Box.start({ agents: { it: note }, metrics: address }),
       Error,

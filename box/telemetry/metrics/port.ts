@@ -1,4 +1,4 @@
-// A port that serves only `GET /metrics`. It speaks plain HTTP, also in a grid with certificates.
+// A port that serves only the metrics of a box, and the probes of its supervisor. It speaks plain HTTP, also in a grid with certificates.
 
 import { httpLimits, type HttpRequest } from "../../../core/contract/devices.ts";
 import { metricsContentType, metricsPath } from "../../../core/contract/http_rules.ts";
@@ -14,11 +14,24 @@ const owner = "metrics" as AgentId;
 /** The port asks for no token, so it must not take the files and the memory that gateways need. */
 const limits = { ...httpLimits, connections: 64, bodyBytes: 1024 };
 
+/** The probes. Their answers are one word, and name no agent or box. */
+export const livePath = "/live";
+export const readyPath = "/ready";
+
+const paths: readonly string[] = [metricsPath, livePath, readyPath];
+
+/** What the port tells of its box. */
+export interface PortReadings {
+  metrics(): string;
+  /** Never rejects. */
+  isReady(): Promise<boolean>;
+}
+
 /** @throws {Error} if the address is not valid, or is taken. */
 export function serveMetrics(
   network: Network,
   address: string,
-  text: () => string,
+  box: PortReadings,
 ): Promise<HttpServers> {
   const listening = Promise.withResolvers<HttpServers>();
   const servers: HttpServers = new HttpServers({
@@ -34,18 +47,30 @@ export function serveMetrics(
     },
   });
 
-  function respond({ id, method, path }: HttpRequest): void {
-    const status = path !== metricsPath ? 404 : method === "GET" || method === "HEAD" ? 200 : 405;
+  async function respond(request: HttpRequest): Promise<void> {
+    const [status, body] = await answerTo(request, box);
     servers.takeOutput(owner, {
       type: "respond",
-      id,
+      id: request.id,
       status,
       contentType: metricsContentType,
       headers: status === 405 ? { allow: "GET" } : {},
-      body: status === 200 ? text() : `This port serves only GET ${metricsPath}\n`,
+      body,
     });
   }
 
   servers.takeOutput(owner, { type: "listen", ...parseAddress(address) });
   return listening.promise;
+}
+
+async function answerTo(
+  { method, path }: HttpRequest,
+  box: PortReadings,
+): Promise<[status: number, body: string]> {
+  const refusal = `This port serves only GET ${paths.join(", ")}\n`;
+  if (!paths.includes(path)) return [404, refusal];
+  if (method !== "GET" && method !== "HEAD") return [405, refusal];
+  if (path === metricsPath) return [200, box.metrics()];
+  if (path === livePath) return [200, "live\n"];
+  return await box.isReady() ? [200, "ready\n"] : [503, "not ready\n"];
 }

@@ -1,0 +1,21 @@
+// `ovid box --idle`: what a pod of Kubernetes runs once its box has left the grid. A StatefulSet keeps that pod, and
+// probes it like the others.
+
+import { parseAddress } from "../../transport/address.ts";
+import { type Call, UsageError } from "../shell/command.ts";
+import { print } from "../shell/output.ts";
+import { onStopSignals } from "../shell/signals.ts";
+import { readMetricsAddress } from "./metrics_flag.ts";
+
+/** Passes every probe, and has no metrics. Returns the exit code once a signal has come. */
+export async function runIdle(call: Call): Promise<number> {
+  const address = readMetricsAddress(call);
+  if (address === undefined || call.operands.length > 0) {
+    throw new UsageError("Cannot use --idle like this, expected ovid box --idle --metrics PORT");
+  }
+  const signalled = Promise.withResolvers<number>();
+  using _signals = onStopSignals(signalled.resolve);
+  const onListen = () => print("This box has left its grid, and runs nothing");
+  await using _server = Deno.serve({ ...parseAddress(address), onListen }, () => new Response(""));
+  return await signalled.promise;
+}
