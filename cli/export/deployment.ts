@@ -2,8 +2,10 @@
 // what runs.
 
 import { basename, dirname, join, relative } from "@std/path";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { isGatewayEntry } from "../../core/grid/gateway.ts";
 import type { Grid } from "../../core/grid/grid.ts";
+import { groupOf } from "../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { BadGridError } from "../shell/command.ts";
 import { containerPaths, type GridFiles } from "./files.ts";
@@ -51,6 +53,10 @@ export interface Deployment {
   readonly running?: readonly BoxId[] | undefined;
   readonly backup?: BackupPlan | undefined;
   readonly sizes?: VolumeSizes;
+  /** The boxes of each group of replicas. For a change, these are the groups after it. */
+  readonly groups?: readonly (readonly BoxId[])[];
+  /** Whether a manifest spreads the boxes strictly, drops privileges and requests resources. */
+  readonly isProduction?: boolean;
   /** Whether replicas may start with an empty disk. */
   readonly isNew: boolean;
   /** Whether boxes may have addresses that other machines can reach, without certificates. */
@@ -79,6 +85,16 @@ export function reachFlags(
   const at = boxes.map((box) => `${box}=${addressOf(box)}`).join(",");
   // Without certificates, the network of the boxes must belong to them alone.
   return [...security === undefined ? ["--insecure"] : [], `--at=${at}`];
+}
+
+/** The boxes of each group of replicas. Replicas that a grid file names by hand count as one group. */
+export function groupsIn(
+  { agents }: Grid,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): BoxId[][] {
+  const replicas = agents.values().filter(({ type }) => definitions.get(type)?.replica);
+  const groups = Map.groupBy(replicas, ({ id }) => groupOf(id)).values();
+  return Array.from(groups, (members) => [...new Set(members.map(({ box }) => box))]);
 }
 
 /** A command for people who want to use the grid: its name, what it does, and what follows its flags. */
@@ -130,7 +146,9 @@ export function metricsPortOf({ agents, boxes }: Grid): number {
 }
 
 /** The flag with which the box in a container serves its metrics. */
-export const metricsFlag = (grid: Grid): string => `--metrics=0.0.0.0:${metricsPortOf(grid)}`;
+export function metricsFlag(grid: Grid, host = "0.0.0.0"): string {
+  return `--metrics=${host}:${metricsPortOf(grid)}`;
+}
 
 /** Whether a hostname stands for all addresses of a machine. */
 export const isEveryAddress = (hostname: string): boolean =>

@@ -8,7 +8,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { composeFile } from "./compose.ts";
 import type { Deployment } from "./deployment.ts";
-import { kubernetesManifest } from "./kubernetes.ts";
+import { kubernetesManifest } from "./kubernetes/manifest.ts";
 import { systemdUnit } from "./systemd.ts";
 import { assignVolumes, type System } from "./volumes.ts";
 import { slow } from "../../tests/rigs/slow.ts";
@@ -90,15 +90,13 @@ slow.test("kubernetesManifest() passes any name through Kubernetes and the shell
       assert(Object.keys(data).every((key) => /^\w[\w.-]*$/.test(key)));
       const [container] = set.spec?.template.spec?.containers ?? [];
       assertEquals(container?.image, name);
-      for (const words of [container?.command, container?.livenessProbe?.exec?.command]) {
-        const script = (words?.[2] ?? "")
-          .replaceAll(/\$\$|\$\(POD\)/g, (found) => found === "$$" ? "$" : "a-0")
-          .replace("\nexec ovid ", "\nprintf '%s\\0' ");
-        const { stdout } = new Deno.Command("sh", { args: ["-c", script], env: { POD: "a-0" } })
-          .outputSync();
-        const passed = new TextDecoder().decode(stdout).split("\0");
-        assertEquals(passed.slice(1, 3), [`/grid/${name}`, box]);
-      }
+      const script = (container?.command?.[2] ?? "")
+        .replaceAll(/\$\$|\$\(POD\)/g, (found) => found === "$$" ? "$" : "a-0")
+        .replace("\nexec ovid ", "\nprintf '%s\\0' ");
+      const { stdout } = new Deno.Command("sh", { args: ["-c", script], env: { POD: "a-0" } })
+        .outputSync();
+      const passed = new TextDecoder().decode(stdout).split("\0");
+      assertEquals(passed.slice(1, 3), [`/grid/${name}`, box]);
     }),
     { numRuns: 50 },
   );

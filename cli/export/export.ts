@@ -20,10 +20,17 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { clientLabel, isGatewayType } from "./network_policy.ts";
+import { clientLabel, isGatewayType } from "./kubernetes/network_policy.ts";
+import { withoutProduction } from "./kubernetes/production.ts";
 import { exportAlerts } from "./alerts.ts";
 import { backupFlags, readBackupPlan } from "./backup_plan.ts";
-import { attachFlag, cannotExport, type Deployment, deploymentName } from "./deployment.ts";
+import {
+  attachFlag,
+  cannotExport,
+  type Deployment,
+  deploymentName,
+  groupsIn,
+} from "./deployment.ts";
 import { lockWarning, writeDockerFiles } from "./dockerfile.ts";
 import { envWarning } from "./env_warning.ts";
 import { excludeBackupsIn } from "./exclude_backups.ts";
@@ -32,7 +39,7 @@ import { envFileOf } from "../grid/env_file.ts";
 import { type GridFiles, isWithin, readGridFiles } from "./files.ts";
 import { writeFolder } from "./folder.ts";
 import { ownModules, placesOfPackages } from "./packages.ts";
-import { podFiles } from "./pod_files.ts";
+import { podFiles } from "./kubernetes/pod_files.ts";
 import {
   chooseSizes,
   chooseVolumes,
@@ -54,6 +61,7 @@ const systems = ["compose", "kubernetes", "systemd", "folder", "dockerfile", "al
 /** The flags that only some systems have, each with those systems. */
 const ownFlags = {
   "packages-in-image": ["kubernetes"],
+  "production": ["kubernetes"],
   "change": ["compose", "kubernetes"],
   "volume-size": ["kubernetes"],
   "backup-size": ["kubernetes"],
@@ -70,7 +78,7 @@ export const command: Command = {
 
 compose: each box is a service in a private network. Only boxes with activities or a
 gateway can reach other systems. The port of a gateway is published. To type to an agent, run docker compose attach SERVICE.
-kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, but no private keys.
+kubernetes: each box is a pod of a StatefulSet. The manifest has the grid in a Secret, but no private keys. Give --production in each export.
 systemd: each box is an instance of one unit. It expects this program and the grid where they are now, on each machine.
 folder: a copy of the grid, its plugins, activities and packages, but no keys and no "simulation". It runs without the project, and can be exported in turn.
 dockerfile: a Dockerfile and a .dockerignore for the grid's project, which uses npm, pnpm or Yarn. ovid new service writes those for npm.
@@ -100,6 +108,8 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       "Export for ovid apply: add the new boxes to those of --from, or of the file that --out replaces",
     "--packages-in-image":
       "Leave packages out of a Kubernetes manifest; its image has those of ovid export folder in /node_modules",
+    "--production":
+      "In Kubernetes, keep a majority of each group off any one node, drop privileges, and request memory and processor time",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
     "--volume-size SIZE":
       "Size of each box's volume in Kubernetes; default: as in the earlier export, or 1Gi",
@@ -109,9 +119,9 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
   examples: {
     "ovid export compose examples/kvs/grid.json --out compose.yaml":
       "Then: docker compose up --detach, docker compose attach box-5000",
-    "ovid export kubernetes examples/gobby/grid.json --new":
+    "ovid export kubernetes examples/gobby/grid.json --production --new":
       "To apply it: ... | kubectl apply -f -",
-    "ovid export kubernetes examples/gobby/grid.json --backup-every 10s --backup-keep 7d":
+    "ovid export kubernetes examples/gobby/grid.json --production --backup-every 10s --backup-keep 7d":
       "With a pod that backs the grid up",
     "ovid export folder examples/own_agent/grid.json --out release": "To copy to other machines",
     "ovid export alerts --out ovid_alerts.yml": "For rule_files in prometheus.yml",
@@ -163,6 +173,8 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       running,
       backup,
       sizes,
+      groups: groupsIn(loaded.grid, definitions),
+      isProduction: call.has("production"),
       isNew: call.has("new"),
       isInsecure: call.has("insecure"),
     };
@@ -175,6 +187,7 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
     const access = accessWarning(what, deployment);
     if (access !== undefined) warnings.push(access);
+    if (system === "kubernetes" && !deployment.isProduction) warnings.push(withoutProduction);
     const placement = loaded.written && placementWarning(loaded.written.draft);
     if (system === "kubernetes" && placement !== undefined) warnings.push(placement);
     for (const warning of [...warnings, ...fileWarnings(what, deployment, out)]) {
@@ -312,5 +325,5 @@ async function write(what: string, deployment: Deployment, home: string): Promis
     throw cannotExport(what, `several agents want the terminal of box ${crowded}, expected one`);
   }
   if (what === "systemd") return (await import("./systemd.ts")).systemdUnit(deployment);
-  return (await import("./kubernetes.ts")).kubernetesManifest(deployment);
+  return (await import("./kubernetes/manifest.ts")).kubernetesManifest(deployment);
 }

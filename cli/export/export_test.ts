@@ -1,7 +1,8 @@
-import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotEquals, assertRejects } from "@std/assert";
 import { dirname, fromFileUrl, join } from "@std/path";
 import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
+import type { Pod } from "kubernetes-types/core";
 import { parseCall } from "../shell/command.ts";
 import { command } from "./export.ts";
 import { chooseSizes } from "./volume_record.ts";
@@ -104,20 +105,90 @@ Deno.test("ovid export kubernetes: the pod of a box that has left is idle, or go
     await folder.run("kubernetes", on(2), "b"),
   );
   assertEquals(replicas, 2);
-  const script = container?.readinessProbe?.exec?.command?.[2]?.replace("exec ovid", "echo") ?? "";
-  const said = [0, 1].map((number) => {
-    const probe = new Deno.Command("sh", { args: ["-c", script], env: { POD: `g-${number}` } });
-    const { code, stdout } = probe.outputSync();
-    return [code, new TextDecoder().decode(stdout).split(" ")[2]];
+  const script = container?.command?.[2]?.replaceAll("exec ovid", "exec echo") ?? "";
+  const said = [["g-0", "10.0.0.1"], ["g-1", "fd00::1"]].map(([POD = "", POD_IP = ""]) => {
+    const shell = new Deno.Command("sh", { args: ["-c", script], env: { POD, POD_IP } });
+    return new TextDecoder().decode(shell.outputSync().stdout).replace(/ --insecure.*|\n/s, "");
   });
-  assertEquals(said, [[0, undefined], [0, "127.0.0.1:2"]]);
+  assertEquals(said, [
+    "box --idle --metrics=0.0.0.0:9464",
+    "box /grid/g.json 127.0.0.1:2 --data=/data --metrics=[::]:9464",
+  ]);
   const later = volumesIn("kubernetes", await folder.run("kubernetes", on(2, 4), "c"));
   assertEquals<unknown>(later.get("3"), "127.0.0.1:4");
 });
 
+const addresses = (...ports: number[]) => ports.map((port) => `127.0.0.1:${port}`);
+const gobbyOn = (...ports: number[]) => ({ type: "gobby", boxes: addresses(...ports) });
+const security = { ca: "ca.crt", cert: "{name}.crt", key: "{name}.key" };
+
+Deno.test("ovid export kubernetes: each version of the files has its own names, and each key its own mount", async () => {
+  using folder = project();
+  const names = async (agents: object, ...flags: string[]) => {
+    const manifest = await folder.run("kubernetes", { agents, security }, "a", ...flags);
+    const { volumes = [], containers: [box] = [] } = podOf(manifest);
+    const mounted = box?.volumeMounts?.flatMap(({ subPathExpr }) => subPathExpr ?? []) ?? [];
+    const paths = volumes[1]?.secret?.items?.map(({ path }) => path);
+    assertEquals(paths?.slice(0, 3), mounted.map((path) => path.replace("$(POD)", "g-0")));
+    return volumes[0]?.projected?.sources?.[0]?.secret?.name;
+  };
+  const first = await names(on(1, 2), "--new");
+  assertEquals(await names(on(1, 2), "--image=other"), first);
+  assertNotEquals(await names(on(2)), first);
+});
+
+Deno.test("ovid export kubernetes --production gives no node more than a minority of a group", async () => {
+  const strict = async (first: object, ...later: [grid: object, ...flags: string[]][]) => {
+    using folder = project();
+    let manifest = await folder.run("kubernetes", first, "a", "--production");
+    for (const [grid, ...flags] of later) {
+      manifest = await folder.run("kubernetes", grid, "a", ...flags);
+    }
+    const [, own] = podOf(manifest).topologySpreadConstraints ?? [];
+    const pods = own?.labelSelector?.matchExpressions?.[0]?.values;
+    return own && `${own.maxSkew} of ${pods} on ${/needs (\d+) nodes/.exec(manifest)?.[1]}`;
+  };
+  const three = { locks: gobbyOn(1, 2, 3) };
+  const moved = { locks: gobbyOn(2, 3, 4) };
+  assertEquals(await strict({ ...three, ...on(4) }), "1 of g-0,g-1,g-2 on 3");
+  assertEquals(await strict({ locks: gobbyOn(1, 2, 3, 4, 5) }), "2 of g-0,g-1,g-2,g-3,g-4 on 3");
+  assertEquals(await strict(three, [moved, "--production", "--change"]), "1 of g-1,g-2,g-3 on 3");
+  assertEquals(await strict(three, [moved, "--production"]), "1 of g-1,g-2,g-3 on 3");
+  assertEquals(await strict(on(1, 2, 3)), undefined);
+  assertEquals(await strict(three, [three]), undefined);
+});
+
+Deno.test("ovid export kubernetes restricts every container with --production, and none without", async () => {
+  using folder = project();
+  folder.write(
+    "app/own.ts",
+    `import { defineAgent } from "ovid"; import { z } from "zod";
+    const protocol = { ask: z.object({}), done: z.object({}) };
+    export default defineAgent({ type: "own", protocol, requests: { ask: "done" }, on: { ask() {} } });`,
+  );
+  const attrs = {
+    expose: ["own"],
+    hostname: "0.0.0.0",
+    public: true,
+    token: "0123456789abcdef0123",
+  };
+  const [a, b] = addresses(1, 2).map((box, index) => (
+    { type: "gateway", box, attrs: { ...attrs, port: 8080 + index } }
+  ));
+  const agents = { a, b, own: { type: "./own.ts", box: "127.0.0.1:1" } };
+  const containers = async (...flags: string[]) =>
+    (await folder.run("kubernetes", agents, "a", "--backup-every=1s", ...flags)).split("\n---\n")
+      .map((text) => parse(text) as StatefulSet & Pod)
+      .flatMap(({ spec }) => (spec?.template?.spec ?? spec)?.containers ?? [])
+      .filter((each) => each.securityContext?.seccompProfile && each.resources?.requests?.memory)
+      .map(({ name }) => name);
+  assertEquals(await containers(), []);
+  assertEquals(await containers("--production"), ["haproxy", "box", "backup"]);
+  assertEquals(await containers("--production", "--change"), ["box", "apply", "backup"]);
+});
+
 Deno.test("ovid export kubernetes: passwords are in the Secret alone, and others cannot read secrets", async () => {
   using folder = project();
-  const security = { ca: "ca.crt", cert: "{name}.crt", key: "{name}.key" };
   const links = { nats: ["nats://a.example:1", "nats://me:PASSWORD@b.example:1"] };
   const manifest = await folder.run("kubernetes", { agents: { locks }, security, links }, "a");
   const telling = manifest.split("\n---\n").filter((object) => object.includes("PASSWORD"));
@@ -268,6 +339,7 @@ Deno.test("ovid export refuses sizes and backups that would not work", async () 
     await refuses(`kubernetes --volume-size=${size}`, "such as 20Gi");
   }
   await refuses("compose --volume-size=1Gi", "only with kubernetes");
+  await refuses("systemd --production", "only with kubernetes");
   await refuses("compose --backup-every=1s --backup-folder=a", "only with systemd");
   await refuses("kubernetes --backup-size=1Gi", "without --backup-every");
   await refuses("compose --backup-every=soon", "for --backup-every");

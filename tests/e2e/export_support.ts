@@ -6,6 +6,7 @@ import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { ConfigMap, Pod, PodSpec, Secret } from "kubernetes-types/core";
 import { shellLine } from "../../cli/export/escape.ts";
+import { eventually } from "../eventually.ts";
 import { deadlineMs } from "./apply_support.ts";
 import { freePorts, ovidCommand, Running } from "./support.ts";
 
@@ -105,7 +106,7 @@ export function cluster(): (text: string) => Exported {
     return {
       boxes: new Map(hosts.map((host) => [host, {
         command: scriptOf(box?.command),
-        probe: scriptOf(box?.readinessProbe?.exec?.command),
+        probe: `curl -fsS --noproxy "*" http://0.0.0.0:9464${box?.readinessProbe?.httpGet?.path}`,
         files: filesOf(pod, host),
       }])),
       apply: client && {
@@ -125,7 +126,7 @@ export function cluster(): (text: string) => Exported {
 /** Runs containers, each with a folder and a port of its own. */
 export class Engine implements AsyncDisposable {
   readonly #root: string;
-  readonly #free = freePorts(3);
+  readonly #free = freePorts(6);
   readonly #addresses = new Map<string, string>();
   readonly #started: [host: string, Running][] = [];
   readonly #boxes = new Map<string, { container: Container; process: Running }>();
@@ -190,8 +191,8 @@ export class Engine implements AsyncDisposable {
     this.#mount(host, container);
     const process = this.#run(host, container.command);
     this.#boxes.set(host, { container, process });
-    const probe = (flags: string) => this.#run(host, `${container.probe} ${flags}`).end();
-    assertEquals((await probe(`--wait=${deadlineMs}`)).code, 0, `${host} is ready`);
+    const isReady = async () => (await this.#run(host, `${container.probe}`).end()).code === 0;
+    await eventually(`${host} is ready`, isReady, deadlineMs);
   }
 
   async #stop(host: string): Promise<void> {
@@ -213,9 +214,7 @@ export class Engine implements AsyncDisposable {
     const here = script.replaceAll(/(?<=[ =])\/(?=grid|data)/g, `${join(this.#root, host)}/`)
       .replaceAll(/(\$POD|\$\(hostname -f\)):5000/g, () => this.addressOf(host))
       .replaceAll(/(box-\d+|shop-\d)(\.shop)?:\d+/g, (_, other) => this.addressOf(other))
-      .replace("0.0.0.0:9464", "127.0.0.1:0")
-      // The process of an idle pod would outlive its shell.
-      .replace("sleep infinity & wait", "exec cat");
+      .replace("0.0.0.0:9464", () => this.addressOf(`metrics of ${host}`));
     const path = `${join(this.#root, "bin")}:${Deno.env.get("PATH")}`;
     const env = { OVID_OWN_DATA: "true", POD: host, PATH: path };
     const process = new Running([], { command: "sh", line: ["-c", here], env });

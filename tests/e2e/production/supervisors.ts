@@ -62,7 +62,10 @@ export class Site {
       word.replaceAll(/(?<=^|[ =])\/(?=app|data|home)/g, `${root}/`)
         .replaceAll(/(\$POD|\$\(hostname -f\)):5000/g, () => addressOf(host))
         .replaceAll(/(box-\d+|shop-\d)(\.shop)?:\d+/g, (_, other) => addressOf(other))
-        .replace("0.0.0.0:9464", "127.0.0.1:0").replace("=0.0.0.0", "=127.0.0.1").replace(
+        .replace("0.0.0.0:9464", () => addressOf(`metrics of ${host}`)).replace(
+          "=0.0.0.0",
+          "=127.0.0.1",
+        ).replace(
           "$PATH",
           Deno.env.get("PATH") ?? "",
         );
@@ -124,6 +127,8 @@ function keysOf(
   );
 }
 
+const curl = ["curl", "-fsS", "--noproxy", "*"];
+
 const kubernetes: Reader = async (text, site) => {
   const objects = text.split("\n---\n").map((each) => parse(each) as KubernetesObject);
   const [set, secret, pod] = ["StatefulSet", "Secret", "Pod"]
@@ -141,7 +146,7 @@ const kubernetes: Reader = async (text, site) => {
     const unit = await site.layOut(host, {
       image: own.image,
       command: exec ?? words(own.command),
-      probe: words(own.readinessProbe?.exec?.command),
+      probe: [...curl, `http://0.0.0.0:9464${own.readinessProbe?.httpGet?.path}`],
       env: { ...variablesIn(envFile), ...env },
       mounts: [
         [mountPath, secret?.stringData?.[key] ?? ""],

@@ -1,11 +1,11 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { parseGrid } from "../../core/config/parse.ts";
-import { deployment } from "../../tests/rigs/deployment.ts";
-import { BadGridError } from "../shell/command.ts";
-import { deploymentName } from "./deployment.ts";
-import { kubernetesManifest } from "./kubernetes.ts";
-import { systemdUnit } from "./systemd.ts";
-import { assignVolumes } from "./volumes.ts";
+import { parseGrid } from "../../../core/config/parse.ts";
+import { deployment } from "../../../tests/rigs/deployment.ts";
+import { BadGridError } from "../../shell/command.ts";
+import { deploymentName } from "../deployment.ts";
+import { kubernetesManifest } from "./manifest.ts";
+import { systemdUnit } from "../systemd.ts";
+import { assignVolumes } from "../volumes.ts";
 
 const { grid } = deployment;
 

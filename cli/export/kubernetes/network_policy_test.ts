@@ -3,12 +3,12 @@ import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { Pod } from "kubernetes-types/core";
 import type { NetworkPolicy } from "kubernetes-types/networking";
-import { parseGrid } from "../../core/config/parse.ts";
-import { deployment as certified } from "../../tests/rigs/deployment.ts";
-import { accessWarning } from "./export.ts";
-import type { Deployment } from "./deployment.ts";
-import { kubernetesManifest } from "./kubernetes.ts";
-import { assignVolumes } from "./volumes.ts";
+import { parseGrid } from "../../../core/config/parse.ts";
+import { deployment as certified } from "../../../tests/rigs/deployment.ts";
+import { accessWarning } from "../export.ts";
+import type { Deployment } from "../deployment.ts";
+import { kubernetesManifest } from "./manifest.ts";
+import { assignVolumes } from "../volumes.ts";
 
 type Labels = Record<string, string>;
 

@@ -1,51 +1,48 @@
 // The Services of a grid's gateways in Kubernetes. A selector can name one pod of a StatefulSet or all, but not those
 // that have a gateway. So the Service that several gateways share leads to HAProxy, which also checks their health.
 
-import type { Deployment } from "kubernetes-types/apps";
+import type { Deployment as KubernetesDeployment } from "kubernetes-types/apps";
 import type { Service } from "kubernetes-types/core";
-import { healthPath } from "../../core/grid/gateway.ts";
-import type { Grid } from "../../core/grid/grid.ts";
-import type { BoxId } from "../../core/id.ts";
-import { type GatewayPort, gatewayPorts, isEveryAddress } from "./deployment.ts";
-import { imageUser } from "./dockerfile.ts";
-
-/** The name and the labels that the objects of a grid share. */
-export interface Metadata {
-  readonly name: string;
-  readonly labels: Record<string, string>;
-}
+import { healthPath } from "../../../core/grid/gateway.ts";
+import type { Grid } from "../../../core/grid/grid.ts";
+import { type Deployment, type GatewayPort, gatewayPorts, isEveryAddress } from "../deployment.ts";
+import { imageUser } from "../dockerfile.ts";
+import { type Metadata, podName, podNameLabel } from "./objects.ts";
+import { productionFields } from "./production.ts";
 
 const balancerImage = "haproxy:3.2-alpine";
 const balancerPort = 8080;
 
 /** Services for the gateways that listen on all addresses, and for each other one the command that reaches it. */
 export function publishGateways(
-  grid: Grid,
+  deployment: Deployment,
   { name, labels }: Metadata,
-  { podOf, isChange }: { readonly podOf: (box: BoxId) => string; readonly isChange: boolean },
-): { objects: (Service | Deployment)[]; hints: string[] } {
-  const objects: (Service | Deployment)[] = [];
+): { objects: (Service | KubernetesDeployment)[]; hints: string[] } {
+  const { grid, running } = deployment;
+  const objects: (Service | KubernetesDeployment)[] = [];
   const hints: string[] = [];
-  const serviceOf = ({ box, port }: GatewayPort) => `${podOf(box)}-${port}`;
+  const serviceOf = ({ box, port }: GatewayPort) => `${podName(deployment, box)}-${port}`;
   const alike = new Map<string, GatewayPort[]>();
   for (const each of gatewayPorts(grid)) {
     const { id, box, hostname, port } = each;
     const gateway = `The gateway ${JSON.stringify(id)}`;
     if (!isEveryAddress(hostname)) {
       const other = 'With "hostname": "0.0.0.0" and "public": true it gets a Service';
-      hints.push(`${gateway}: kubectl port-forward ${podOf(box)} ${port}. ${other}.`);
+      hints.push(`${gateway}: kubectl port-forward ${podName(deployment, box)} ${port}. ${other}.`);
       continue;
     }
     const own = serviceOf(each);
     hints.push(
       `${gateway} is the Service ${own}. Its "hosts" must have the names by which it is called.`,
     );
-    const selector = { ...labels, "statefulset.kubernetes.io/pod-name": podOf(box) };
+    const selector = { ...labels, [podNameLabel]: podName(deployment, box) };
     objects.push(service({ name: own, labels }, { selector, ports: [{ name: "http", port }] }));
     alike.getOrInsert(offerOf(grid, each), []).push(each);
   }
   // Until a change has ended, the running balancer must keep the gateways that leave.
-  const groups = isChange ? [] : [...alike.values()].filter(({ length }) => length > 1);
+  const groups = running !== undefined
+    ? []
+    : [...alike.values()].filter(({ length }) => length > 1);
   for (const [index, group] of groups.entries()) {
     const shared = `${name}-gateway${index === 0 ? "" : `-${index + 1}`}`;
     const own = { "app.kubernetes.io/name": "ovid-gateway", "app.kubernetes.io/instance": shared };
@@ -54,7 +51,7 @@ export function publishGateways(
     const servers = group.map((each) => `${serviceOf(each)} ${serviceOf(each)}:${each.port}`);
     objects.push(
       service(metadata, { selector: own, ports: [{ name: "http", port, targetPort: "http" }] }),
-      balancer(metadata, balancerConfig(grid, servers)),
+      balancer(deployment, metadata, balancerConfig(grid, servers)),
     );
     const ids = group.map(({ id }) => JSON.stringify(id)).join(", ");
     hints.push(
@@ -94,7 +91,11 @@ function balancerConfig({ security }: Grid, servers: readonly string[]): string 
   ].join("\n");
 }
 
-function balancer(metadata: Metadata, config: string): Deployment {
+function balancer(
+  deployment: Deployment,
+  metadata: Metadata,
+  config: string,
+): KubernetesDeployment {
   const { labels } = metadata;
   const script = "cd `mktemp -d` && printenv CONFIG > config && exec haproxy -W -db -f config";
   const spec = {
@@ -102,6 +103,7 @@ function balancer(metadata: Metadata, config: string): Deployment {
     containers: [{
       name: "haproxy",
       image: balancerImage,
+      ...productionFields(deployment, "haproxy"),
       command: ["sh", "-c", script],
       env: [{ name: "CONFIG", value: config }],
       ports: [{ name: "http", containerPort: balancerPort }],

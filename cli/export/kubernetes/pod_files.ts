@@ -2,13 +2,13 @@
 // that are imported, without their comments and white space.
 
 import { basename } from "@std/path";
-import { withEsbuild } from "../../box/plugins/bundled_imports.ts";
-import type { ImportGraph } from "../../box/plugins/graph.ts";
-import { printable } from "../../core/text/escape.ts";
-import { printError } from "../shell/output.ts";
-import { cannotExport } from "./deployment.ts";
-import { commonFolder, type GridFiles } from "./files.ts";
-import { CarriedPackages } from "./packages.ts";
+import { withEsbuild } from "../../../box/plugins/bundled_imports.ts";
+import type { ImportGraph } from "../../../box/plugins/graph.ts";
+import { printable } from "../../../core/text/escape.ts";
+import { printError } from "../../shell/output.ts";
+import { cannotExport } from "../deployment.ts";
+import { commonFolder, type GridFiles } from "../files.ts";
+import { CarriedPackages } from "../packages.ts";
 
 /** What to do about packages that no ConfigMap can hold. */
 export const putInImage =

@@ -1,9 +1,9 @@
 // The NetworkPolicy of a grid's boxes in Kubernetes. Without certificates, any pod that reaches the port of a box controls
-// the grid. The policy limits only incoming connections, so not activities or DNS. Probes run inside their pod.
+// the grid. The policy limits only incoming connections, so not activities or DNS. Probes use the port of the metrics.
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
-import { type Deployment, metricsPortOf } from "./deployment.ts";
-import type { Metadata } from "./gateway_services.ts";
+import { type Deployment, metricsPortOf } from "../deployment.ts";
+import { boxPort, type Metadata } from "./objects.ts";
 
 /** The label, with the value "true", by which a pod of the same namespace may connect to the boxes of a grid. */
 export const clientLabel = (name: string): string => `ovid.client/${name}`;
@@ -12,7 +12,6 @@ export const clientLabel = (name: string): string => `ovid.client/${name}`;
 export function networkPolicy(
   deployment: Deployment,
   metadata: Metadata,
-  boxPort: number,
 ): NetworkPolicy {
   const { name, labels } = metadata;
   const own = ["ovid", "ovid-apply", "ovid-backup"]
@@ -29,13 +28,13 @@ export function networkPolicy(
       // A rule without `from` admits every source.
       ingress: [
         { ...deployment.grid.security === undefined && { from }, ports: [{ port: boxPort }] },
-        { ports: publicPorts(deployment, boxPort) },
+        { ports: publicPorts(deployment) },
       ],
     },
   };
 }
 
-function publicPorts(deployment: Deployment, boxPort: number): NetworkPolicyPort[] {
+function publicPorts(deployment: Deployment): NetworkPolicyPort[] {
   const { grid, running, hasOwnServers } = deployment;
   const named = grid.agents.values().flatMap(({ type, attrs: { port, hostname } }) => {
     const mayServe = isGatewayType(type) ? hostname !== undefined : hasOwnServers;

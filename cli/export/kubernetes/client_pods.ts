@@ -1,0 +1,101 @@
+// The pods that run a command for the grid: the backup, and `ovid apply`.
+
+import type { StatefulSet } from "kubernetes-types/apps";
+import type { Container, Pod, PodSpec } from "kubernetes-types/core";
+import { type Deployment, shipHint } from "../deployment.ts";
+import { kubernetesWord, shellLine } from "../escape.ts";
+import type { CarriedFiles } from "./grid_files.ts";
+import { clientKeys } from "./keys.ts";
+import { environmentOf, labelsOf, securityContext, statefulSetOf } from "./objects.ts";
+import { productionFields } from "./production.ts";
+
+/** What a pod needs to run a command for the grid. */
+export interface GridAccess {
+  readonly name: string;
+  readonly files: CarriedFiles;
+  readonly reach: readonly string[];
+}
+
+/** Does nothing until it is stopped. The first process of a container ignores a signal for which it has no handler. */
+const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
+
+/** A pod with the files of the boxes and the client's certificate, and the step that puts the latter into `secretName`. */
+function clientPodOf(
+  deployment: Deployment,
+  { files }: GridAccess,
+  secretName: string,
+  container: Container,
+): { spec: PodSpec; steps: string[] } {
+  const keys = clientKeys(deployment, secretName);
+  const volumeMounts = [files.mount, ...keys.mounts, ...container.volumeMounts ?? []];
+  const volumes = [files.volume, ...keys.volumes];
+  return {
+    spec: { securityContext, containers: [{ ...container, volumeMounts }], volumes },
+    steps: keys.commands.map((command) => `And: ${command}`),
+  };
+}
+
+/** The backup, if any, and how to use it. As a StatefulSet it never runs twice, and `kubectl delete -f` leaves its volume. */
+export function backupSetOf(
+  deployment: Deployment,
+  access: GridAccess,
+  size: string,
+): { sets: StatefulSet[]; steps: string[] } {
+  const { backup, image } = deployment;
+  if (backup === undefined) return { sets: [], steps: [] };
+  const { name, files: { gridFile: file }, reach } = access;
+  const own = `${name}-backup`;
+  const { spec, steps } = clientPodOf(deployment, access, `${own}-keys`, {
+    name: "backup",
+    image,
+    ...productionFields(deployment, "backup"),
+    command: ["ovid", "backup", file, backup.folder, ...backup.flags, ...reach].map(kubernetesWord),
+    volumeMounts: [{ name: "data", mountPath: backup.folder }],
+  });
+  const labels = labelsOf("ovid-backup", name);
+  return {
+    sets: [statefulSetOf({ name: own, labels }, { replicas: 1, partition: 0, size }, spec)],
+    steps: [
+      ...steps,
+      `The pod ${own}-0 runs ovid backup. Its points: kubectl exec ${own}-0 -c backup -- ovid points ${backup.folder}`,
+      shipHint,
+    ],
+  };
+}
+
+/** The pod in which `ovid apply` runs, and how to use it. */
+export function applyPodOf(
+  deployment: Deployment,
+  access: GridAccess,
+): { pods: Pod[]; steps: string[] } {
+  const { name, files: { gridFile: file, hash }, reach } = access;
+  const { grid, image } = deployment;
+  // The volumes of a pod cannot change, so each version of the files has a pod of its own.
+  const own = `${name}-apply-${hash}`;
+  const secretName = `${name}-client`;
+  const client = clientPodOf(deployment, access, secretName, {
+    name: "apply",
+    image,
+    ...productionFields(deployment, "apply"),
+    command: ["sh", "-c", idleScript],
+    envFrom: environmentOf(name),
+  });
+  const pod: Pod = {
+    apiVersion: "v1",
+    kind: "Pod",
+    // With the labels of the boxes, their Service and their budget would count it.
+    metadata: { name: own, labels: labelsOf("ovid-apply", name) },
+    spec: client.spec,
+  };
+  // A pod lacks the modules of a "simulation".
+  const apply = ["ovid", "apply", file, "--rehearse=0", ...reach];
+  const steps = [
+    ...client.steps,
+    "For a change alone. Apply this file, which starts the new boxes, and change the grid:",
+    `kubectl wait --for=condition=Ready --timeout=5m pod/${own}`,
+    shellLine(["kubectl", "exec", "-it", own, "--", ...apply]),
+    "When that has succeeded, export without --change, apply that file, and clean up:",
+    `kubectl delete pod/${own}${grid.security ? ` secret/${secretName}` : ""}`,
+  ];
+  return { pods: [pod], steps };
+}

@@ -1,0 +1,150 @@
+// Writes a grid as objects of Kubernetes. The types of the objects are those of its API, so that the compiler checks them.
+
+import type { Service } from "kubernetes-types/core";
+import type { PodDisruptionBudget } from "kubernetes-types/policy";
+import type { BoxId } from "../../../core/id.ts";
+import { shellLiteral } from "../../../core/text/wording.ts";
+import { envFileOf } from "../../grid/env_file.ts";
+import {
+  cannotExport,
+  changeHint,
+  type Deployment,
+  deploymentName,
+  reachFlags,
+  sizesDefault,
+  useOf,
+} from "../deployment.ts";
+import { comments, shellLine, yaml } from "../escape.ts";
+import { boxPod } from "./box_pod.ts";
+import { applyPodOf, backupSetOf, type GridAccess } from "./client_pods.ts";
+import { publishGateways } from "./gateway_services.ts";
+import { carryFiles } from "./grid_files.ts";
+import { boxKeys } from "./keys.ts";
+import { clientLabel, networkPolicy } from "./network_policy.ts";
+import {
+  boxPort,
+  labelsOf,
+  orUpdate,
+  podCount,
+  podName,
+  podNumber,
+  statefulSetOf,
+} from "./objects.ts";
+import { nodesHint, withoutProduction } from "./production.ts";
+
+/** How much `kubectl apply` takes, since it copies each object into an annotation. */
+const appliedBytesMax = 250_000;
+
+/**
+ * The text of a manifest for `kubectl apply`.
+ *
+ * @throws {BadGridError} if the grid and its plugins are too long, or if a change brings back a box that has left.
+ */
+export function kubernetesManifest(deployment: Deployment): string {
+  const { grid, isNew, isProduction, sizes = sizesDefault } = deployment;
+  const name = deploymentName(grid.file);
+  const labels = labelsOf("ovid", name);
+  const metadata = { name, labels };
+  const podOf = (box: BoxId) => podName(deployment, box);
+  const reach = reachFlags(grid, (box) => `${podOf(box)}.${name}:${boxPort}`);
+  const files = carryFiles(deployment, metadata);
+  const keys = boxKeys(deployment, name);
+  const service: Service = {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata,
+    spec: {
+      clusterIP: "None",
+      // Boxes must reach each other to become ready.
+      publishNotReadyAddresses: true,
+      selector: labels,
+      ports: [{ name: "box", port: boxPort }],
+    },
+  };
+  const budget: PodDisruptionBudget = {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata,
+    spec: { maxUnavailable: grid.boxes.length > 1 ? 1 : 0, selector: { matchLabels: labels } },
+  };
+  const access = { name, files, reach };
+  const partition = partitionOf(deployment);
+  const shape = { replicas: podCount(deployment), partition, size: sizes.box };
+  const set = statefulSetOf(metadata, shape, boxPod(deployment, access, keys));
+  const change = partition === undefined
+    ? { pods: [], steps: [changeHint] }
+    : applyPodOf(deployment, access);
+  const backup = backupSetOf(deployment, access, sizes.backup);
+  const gateways = publishGateways(deployment, metadata);
+  const { does, command, operands } = useOf(grid);
+  const pod = grid.boxes.slice(0, 1).map(podOf);
+  const use = ["kubectl", "exec", "-it", ...pod, "--", "ovid", command, files.gridFile, ...reach];
+  const policy = networkPolicy(deployment, metadata);
+  const lasting = [files.config, service, ...gateways.objects, budget, set, files.secret];
+  return comments([
+    "Made by `ovid export kubernetes`: each box of the grid in a pod.",
+    "Its Secret has the grid file in clear, with any passwords and tokens.",
+    ...isProduction ? nodesHint(deployment) : [`Note: ${withoutProduction}.`],
+    ...preparationsOf(deployment, name),
+    ...grid.security === undefined
+      ? [
+        `It has no certificates. A pod with the label ${
+          clientLabel(name)
+        }=true passes its NetworkPolicy, and has all rights.`,
+      ]
+      : keys.commands.map((command) => `First: ${command}`),
+    ...JSON.stringify(files.config).length > appliedBytesMax
+      ? ["Its ConfigMap is too long for a plain kubectl apply: add --server-side."]
+      : [],
+    ...isNew
+      ? ["For the first start of its replicas alone: export it again without --new then."]
+      : [],
+    ...backup.steps,
+    ...isNew || partition !== undefined ? [] : updateSteps(deployment, access),
+    ...change.steps,
+    ...gateways.hints,
+    `${does}:`,
+    `${shellLine(use)}${operands}`,
+  ]) + [...lasting, policy, ...change.pods, ...backup.sets].map(yaml).join("---\n");
+}
+
+/**
+ * For a change, the number of the first new pod. Those below it keep their template, so none is restarted: a box would
+ * take up a part of the edited file by itself, and one that leaves would stop too early.
+ */
+function partitionOf(deployment: Deployment): number | undefined {
+  const { grid, running } = deployment;
+  if (running === undefined) return undefined;
+  const numberOf = (box: BoxId) => podNumber(deployment, box);
+  const partition = Math.max(...running.map(numberOf)) + 1;
+  const idle = grid.boxes.find((box) => !running.includes(box) && numberOf(box) < partition);
+  if (idle === undefined) return partition;
+  const found = `box ${idle} has left the grid, and its pod stays idle during a change`;
+  throw cannotExport("kubernetes", `${found}; give the new box another address`);
+}
+
+/** What to do before and after a running grid gets this manifest. */
+function updateSteps({ grid }: Deployment, { name, files }: GridAccess): string[] {
+  // A preStop hook could delay that stop, but not call it off. It would also delay a repair, and a stop of all boxes.
+  const check = [
+    "An update stops a box even while another is down. Unless it repairs that box, apply it only if this succeeds:",
+    `kubectl rollout status statefulset/${name} --timeout=10s`,
+  ];
+  return [
+    ...grid.boxes.length > 1 ? check : [],
+    `Once you need no rollback, delete the files of earlier exports: ${files.deleteOthers}`,
+  ];
+}
+
+/** What to do before the manifest is applied: the image, and the Secret with the environment. */
+function preparationsOf({ grid, image, project }: Deployment, name: string): string[] {
+  const pull = `The cluster must be able to pull the image ${JSON.stringify(image)}`;
+  const source = shellLiteral(`--from-env-file=${envFileOf(grid.file)}`);
+  return [
+    ...project === undefined ? [`${pull}, which the Dockerfile of this version of Ovid builds.`] : [
+      `${pull}. Name your registry with --image, and:`,
+      shellLine(["docker", "build", "--push", "-t", image, project.folder]),
+    ],
+    `For secrets and settings: kubectl create secret generic ${name}-env ${source} ${orUpdate}`,
+  ];
+}

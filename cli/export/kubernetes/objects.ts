@@ -1,0 +1,98 @@
+// What the objects of a manifest have in common: their names and labels, and the set-up of a pod.
+
+import type { StatefulSet } from "kubernetes-types/apps";
+import type { EnvFromSource, PodSecurityContext, PodSpec } from "kubernetes-types/core";
+import { metricsPath } from "../../../core/contract/http_rules.ts";
+import type { BoxId } from "../../../core/id.ts";
+import { type Deployment, deploymentName } from "../deployment.ts";
+import { imageUser } from "../dockerfile.ts";
+import { namesByBox } from "../volumes.ts";
+
+/** The name and the labels that the objects of a grid share. */
+export interface Metadata {
+  readonly name: string;
+  readonly labels: Record<string, string>;
+}
+
+/** Each box has an address of its own in a cluster, so all can have the same port. */
+export const boxPort = 5000;
+
+/** The label in which Kubernetes puts the name of each pod of a StatefulSet. */
+export const podNameLabel = "statefulset.kubernetes.io/pod-name";
+
+export const securityContext: PodSecurityContext = {
+  runAsNonRoot: true,
+  runAsUser: imageUser,
+  fsGroup: imageUser,
+};
+
+/** For files with secrets. They belong to root and to the pod's `fsGroup`, so the box reads them by its group. */
+export const secretMode = 0o440;
+
+/** Makes `kubectl create` replace what is there. */
+export const orUpdate = "--dry-run=client -o yaml | kubectl apply -f -";
+
+export function labelsOf(program: string, name: string): Metadata["labels"] {
+  return { "app.kubernetes.io/name": program, "app.kubernetes.io/instance": name };
+}
+
+export function environmentOf(name: string): EnvFromSource[] {
+  return [{ secretRef: { name: `${name}-env`, optional: true } }];
+}
+
+/** The number of the pod of a box. */
+export function podNumber({ volumes }: Deployment, box: BoxId): number {
+  return Number(namesByBox(volumes).get(box));
+}
+
+export function podName(deployment: Deployment, box: BoxId): string {
+  return `${deploymentName(deployment.grid.file)}-${podNumber(deployment, box)}`;
+}
+
+/** The pods of a StatefulSet have no gaps in their numbers, so this also counts idle ones, whose boxes have left. */
+export function podCount(deployment: Deployment): number {
+  return Math.max(...deployment.grid.boxes.map((box) => podNumber(deployment, box))) + 1;
+}
+
+export function statefulSetOf(
+  metadata: Metadata,
+  { replicas, partition, size }: {
+    readonly size: string;
+    readonly replicas: number;
+    readonly partition: number | undefined;
+  },
+  pod: PodSpec,
+): StatefulSet {
+  const { name, labels } = metadata;
+  const metrics = pod.containers[0]?.ports?.find(({ name }) => name === "metrics");
+  return {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata,
+    spec: {
+      serviceName: name,
+      replicas,
+      podManagementPolicy: "Parallel",
+      // Without a value, the partition of a change might stay in the cluster.
+      updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: partition ?? 0 } },
+      selector: { matchLabels: labels },
+      template: {
+        metadata: {
+          labels,
+          ...metrics && {
+            annotations: {
+              "prometheus.io/scrape": "true",
+              "prometheus.io/port": `${metrics.containerPort}`,
+              "prometheus.io/path": metricsPath,
+            },
+          },
+        },
+        spec: pod,
+      },
+      volumeClaimTemplates: [{
+        metadata: { name: "data" },
+        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: size } } },
+      }],
+    },
+  };
+}

@@ -1,0 +1,82 @@
+// What `--production` adds to a manifest. Each part could stop a cluster that works without it: by a lack of nodes
+// or of room, or because an activity needs a privilege.
+
+import type { Container, TopologySpreadConstraint } from "kubernetes-types/core";
+import type { BoxId } from "../../../core/id.ts";
+import type { Deployment } from "../deployment.ts";
+import { podName, podNameLabel } from "./objects.ts";
+
+/** What each kind of container asks for. docs/reference/deployment.md has the measurements. */
+const requests = {
+  box: { cpu: "250m", memory: "512Mi" },
+  backup: { cpu: "50m", memory: "256Mi" },
+  apply: { cpu: "10m", memory: "128Mi" },
+  haproxy: { cpu: "50m", memory: "32Mi" },
+};
+
+export const withoutProduction =
+  "without --production, one node may get a majority of the boxes, the pods request no memory or processor time, and " +
+  'a namespace that enforces the Pod Security Standard "restricted" refuses them';
+
+/** The fields by which a container meets the Pod Security Standard "restricted", and a quota of requests. */
+export function productionFields(
+  { isProduction }: Deployment,
+  kind: keyof typeof requests,
+): Pick<Container, "securityContext" | "resources"> {
+  if (!isProduction) return {};
+  return {
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ["ALL"] },
+      seccompProfile: { type: "RuntimeDefault" },
+    },
+    resources: { requests: requests[kind] },
+  };
+}
+
+/** The boxes that are spread strictly, and how many of them a node may have. */
+interface StrictSpread {
+  readonly boxes: readonly BoxId[];
+  readonly perNode: number;
+}
+
+/** Undefined if no group could survive the loss of a box. Boxes without replicas, and those that leave, may run anywhere. */
+function strictSpread({ isProduction, groups = [] }: Deployment): StrictSpread | undefined {
+  const tolerant = groups.filter(({ length }) => length >= 3);
+  if (!isProduction || tolerant.length === 0) return undefined;
+  const minorities = tolerant.map(({ length }) => Math.floor((length - 1) / 2));
+  return { boxes: [...new Set(tolerant.flat())], perNode: Math.min(...minorities) };
+}
+
+/** The line that says how many nodes the manifest needs, if it needs any number. */
+export function nodesHint(deployment: Deployment): string[] {
+  const strict = strictSpread(deployment);
+  if (strict === undefined) return [];
+  const nodes = Math.ceil(strict.boxes.length / strict.perNode);
+  return [`It needs ${nodes} nodes that take its pods. With fewer, a pod may stay Pending.`];
+}
+
+/**
+ * Spreads the boxes over the nodes. The scheduler also counts a node that is cordoned or tainted. So under the strict
+ * constraint, the box of a drained node waits for that node, or for an empty one.
+ */
+export function spreadConstraints(deployment: Deployment): TopologySpreadConstraint[] {
+  const among = (boxes: readonly BoxId[]) => {
+    const values = boxes.map((box) => podName(deployment, box)).sort();
+    return {
+      topologyKey: "kubernetes.io/hostname",
+      labelSelector: { matchExpressions: [{ key: podNameLabel, operator: "In", values }] },
+    };
+  };
+  const even = { ...among(deployment.grid.boxes), maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway" };
+  const strict = strictSpread(deployment);
+  if (strict === undefined) return [even];
+  const { boxes, perNode } = strict;
+  return [even, {
+    ...among(boxes),
+    maxSkew: perNode,
+    whenUnsatisfiable: "DoNotSchedule",
+    // A skew of 2 alone would allow three of five boxes on one of three nodes.
+    ...perNode > 1 && { minDomains: boxes.length },
+  }];
+}
