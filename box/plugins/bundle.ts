@@ -36,10 +36,16 @@ import type { Version } from "./watch.ts";
  *
  * @internal
  */
-export interface PluginBundle extends Version {
+export interface PluginBundle extends Omit<Version, "content"> {
   readonly code: string;
   /** Its source map, as JSON; the files in it are relative to the folder of `file`. */
   readonly map: string;
+  /** Never set. Programs of earlier releases may name it. */
+  readonly packages?: readonly string[];
+}
+
+export function asVersion(bundle: PluginBundle): PluginBundle & Version {
+  return { ...bundle, content: bundle.code + bundle.map };
 }
 
 /** The exports of each module that a bundle takes from the global that {@linkcode hostModules} names. */
@@ -63,7 +69,7 @@ export async function bundlePlugin(path: string, modules: HostExports): Promise<
     const text = (end: string) => outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
     const code = text(".js");
     const map = text(".map");
-    return { file, code, map, inputs: [...inputs], content: code + map };
+    return { file, code, map, inputs: [...inputs] };
   } catch (error) {
     // Installing a missing package changes one of the project's files.
     const read = new Set([file, ...inputs, ...resolver.projects.files]);

@@ -8,8 +8,10 @@ import {
   validateDefinition,
 } from "../../core/definitions/define.ts";
 import { exists } from "../if_there.ts";
+import type { PluginBundle } from "./bundle.ts";
 import { generationFor } from "./generation.ts";
 import { importFromProject } from "./import.ts";
+import { reportedBundle } from "./legacy/reported_bundle.ts";
 import { type ModuleFiles, pinnedFiles } from "./pinned.ts";
 import { Projects } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
@@ -26,6 +28,8 @@ export interface LoadedPlugin {
   readonly source: PluginSource;
   /** The texts that were run; undefined if the runtime has read the files itself. @internal */
   readonly sources?: Sources;
+  /** The files that were read for `bundled`, and their texts; undefined if the runtime imported them. */
+  readonly bundle?: PluginBundle;
 }
 
 /** How a plugin's file is loaded. */
@@ -105,7 +109,11 @@ export async function importFile(
 ): Promise<ImportedModule> {
   if (bundled || imported?.has(file)) {
     const sources = await readSources(file);
-    return { ...await importTexts(file, what, sources.files), sources };
+    return {
+      ...await importTexts(file, what, sources.files),
+      sources,
+      bundle: reportedBundle(file, sources.files),
+    };
   }
   imported?.add(file);
   const pinned = pinnedFiles(file);

@@ -122,7 +122,9 @@ test("loadPlugin() with `bundled` reads again what has changed, and what that im
   folder.write("own.ts", `import "./lib/oops.ts";${pluginText("after")}`);
   const after = await loadPlugin(file, { bundled: true });
   assertEquals([before.definition.type, after.definition.type], ["before", "after"]);
-  assertEquals(after.sources?.inputs, [file, join(folder.path, "lib/oops.ts")]);
+  for (const read of [after.sources, after.bundle]) {
+    assertEquals(read?.inputs, [file, join(folder.path, "lib/oops.ts")]);
+  }
 });
 
 const confined = new Map([["ovid", ["defineAgent"]], ["zod", ["z", "default", "not a name"]]]);

@@ -7,11 +7,11 @@ import type { BoxLog, Replacement } from "../../box/box_options.ts";
 import type { ActivityCode } from "../../box/devices/activities.ts";
 import { importCatchingStrays } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
-import type { PluginBundle } from "../../box/plugins/bundle.ts";
+import { asVersion, type PluginBundle } from "../../box/plugins/bundle.ts";
 import { importTexts, loadSources } from "../../box/plugins/load.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 import { readSources, type Sources } from "../../box/plugins/sources.ts";
-import { watchModules } from "../../box/plugins/watch.ts";
+import { type Version, watchModules } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/isolation/sandbox/type.ts";
 import { messageOf } from "../../core/error.ts";
 import { entryOfData, partType, roleOf } from "../../core/grid/parts.ts";
@@ -30,7 +30,7 @@ export interface WatchedActivities extends ActivityModule {
 }
 
 /** A sandbox runs a bundle, and a box runs the texts of files. */
-type Code = Sources | PluginBundle;
+type Code = Sources | (PluginBundle & Version);
 
 /** What a box runs that can be reloaded. */
 export interface Reloadable extends Pick<RunnableGrid, "grid" | "types"> {
@@ -57,7 +57,7 @@ export function versionsOf(
   const byRestart = new Map<string, Code>();
   const used = new Set(grid.agents.values().map(({ type }) => type));
   for (const [type, { plugin, sandboxed }] of types) {
-    const code = plugin?.sources ?? sandboxed?.bundle;
+    const code = plugin?.sources ?? (sandboxed && asVersion(sandboxed.bundle));
     if (code === undefined || roleOf(type) !== undefined) continue;
     // Agents with "boxes", and composites, have become agents of other types.
     if (used.has(type)) inPlace.set(type, code);
@@ -148,7 +148,8 @@ export function watchPlugins(
   void taskWarnings?.check({ types }, reloaded);
   const watch = watchModules<Code>({
     modules: plugins,
-    read: (file, type) => isSandboxed(type) ? bundleConfined(file) : readSources(file),
+    read: (file, type) =>
+      isSandboxed(type) ? bundleConfined(file).then(asVersion) : readSources(file),
     dependents: (changed, all) => sharingFiles(changed, [...watched.keys()], all),
     async replace(type, code, reload) {
       const module = watched.get(type);
