@@ -144,9 +144,12 @@ Deno.test("ovid export kubernetes --production gives no node more than a minorit
     for (const [grid, ...flags] of later) {
       manifest = await folder.run("kubernetes", grid, "a", ...flags);
     }
-    const [, own] = podOf(manifest).topologySpreadConstraints ?? [];
-    const pods = own?.labelSelector?.matchExpressions?.[0]?.values;
-    return own && `${own.maxSkew} of ${pods} on ${/needs (\d+) nodes/.exec(manifest)?.[1]}`;
+    const [own, ...more] = podOf(manifest).topologySpreadConstraints ?? [];
+    // kubectl apply would merge them.
+    assertEquals(more, []);
+    if (own?.whenUnsatisfiable !== "DoNotSchedule") return undefined;
+    const pods = own.labelSelector?.matchExpressions?.[0]?.values;
+    return `${own.maxSkew} of ${pods} on ${/needs (\d+) nodes/.exec(manifest)?.[1]}`;
   };
   const three = { locks: gobbyOn(1, 2, 3) };
   const moved = { locks: gobbyOn(2, 3, 4) };

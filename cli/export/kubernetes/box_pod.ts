@@ -9,7 +9,7 @@ import { kubernetesWord, shellLine } from "../escape.ts";
 import type { GridAccess } from "./client_pods.ts";
 import type { PodKeys } from "./keys.ts";
 import { boxPort, environmentOf, podCount, securityContext } from "./objects.ts";
-import { productionFields, spreadConstraints } from "./production.ts";
+import { productionFields, spreadFields } from "./production.ts";
 
 export function boxPod(deployment: Deployment, access: GridAccess, keys: PodKeys): PodSpec {
   const { name, files } = access;
@@ -40,7 +40,7 @@ export function boxPod(deployment: Deployment, access: GridAccess, keys: PodKeys
     securityContext,
     // The pod's pause container is then process 1, and reaps the programs that a killed activity process leaves.
     shareProcessNamespace: true,
-    topologySpreadConstraints: spreadConstraints(deployment),
+    ...spreadFields(deployment),
     containers: [container],
     volumes: [files.volume, ...keys.volumes],
   };

@@ -2,7 +2,7 @@
 
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { Container, Pod, PodSpec } from "kubernetes-types/core";
-import { type Deployment, shipHint } from "../deployment.ts";
+import type { Deployment } from "../deployment.ts";
 import { kubernetesWord, shellLine } from "../escape.ts";
 import type { CarriedFiles } from "./grid_files.ts";
 import { clientKeys } from "./keys.ts";
@@ -58,7 +58,7 @@ export function backupSetOf(
     steps: [
       ...steps,
       `The pod ${own}-0 runs ovid backup. Its points: kubectl exec ${own}-0 -c backup -- ovid points ${backup.folder}`,
-      shipHint,
+      "Copy the backup to other storage. docs/operations/kubernetes.md shows that, and a restore.",
     ],
   };
 }

@@ -1,7 +1,7 @@
 // What `--production` adds to a manifest. Each part could stop a cluster that works without it: by a lack of nodes
 // or of room, or because an activity needs a privilege.
 
-import type { Container, TopologySpreadConstraint } from "kubernetes-types/core";
+import type { Container, PodSpec } from "kubernetes-types/core";
 import type { BoxId } from "../../../core/id.ts";
 import type { Deployment } from "../deployment.ts";
 import { podName, podNameLabel } from "./objects.ts";
@@ -59,8 +59,12 @@ export function nodesHint(deployment: Deployment): string[] {
 /**
  * Spreads the boxes over the nodes. The scheduler also counts a node that is cordoned or tainted. So under the strict
  * constraint, the box of a drained node waits for that node, or for an empty one.
+ *
+ * There is only one constraint, since `kubectl apply` merges all that have the same `topologyKey`.
  */
-export function spreadConstraints(deployment: Deployment): TopologySpreadConstraint[] {
+export function spreadFields(
+  deployment: Deployment,
+): Pick<PodSpec, "topologySpreadConstraints" | "affinity"> {
   const among = (boxes: readonly BoxId[]) => {
     const values = boxes.map((box) => podName(deployment, box)).sort();
     return {
@@ -68,15 +72,23 @@ export function spreadConstraints(deployment: Deployment): TopologySpreadConstra
       labelSelector: { matchExpressions: [{ key: podNameLabel, operator: "In", values }] },
     };
   };
-  const even = { ...among(deployment.grid.boxes), maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway" };
+  const all = among(deployment.grid.boxes);
   const strict = strictSpread(deployment);
-  if (strict === undefined) return [even];
+  if (strict === undefined) {
+    return {
+      topologySpreadConstraints: [{ ...all, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway" }],
+    };
+  }
   const { boxes, perNode } = strict;
-  return [even, {
-    ...among(boxes),
-    maxSkew: perNode,
-    whenUnsatisfiable: "DoNotSchedule",
-    // A skew of 2 alone would allow three of five boxes on one of three nodes.
-    ...perNode > 1 && { minDomains: boxes.length },
-  }];
+  const apart = { weight: 100, podAffinityTerm: all };
+  return {
+    affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [apart] } },
+    topologySpreadConstraints: [{
+      ...among(boxes),
+      maxSkew: perNode,
+      whenUnsatisfiable: "DoNotSchedule",
+      // A skew of 2 alone would allow three of five boxes on one of three nodes.
+      ...perNode > 1 && { minDomains: boxes.length },
+    }],
+  };
 }
