@@ -51,6 +51,8 @@ const ALONE = [
   "tests/nightly/soak_test.ts",
   // Its emulator needs a whole processor.
   "tests/guest/nightly/guest_test.ts",
+  // Its control plane and its boxes keep two processors busy.
+  "tests/kubernetes/nightly/kubernetes_test.ts",
   // It runs a whole tier, and the README's example on its fixed ports.
   "tests/laptop/nightly/laptop_test.ts",
 ];

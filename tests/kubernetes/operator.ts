@@ -1,0 +1,102 @@
+// A reader of docs/operations/kubernetes.md, who has a project and types the page's commands there.
+
+import { assert, assertStringIncludes } from "@std/assert";
+import { join, resolve } from "@std/path";
+import { dockerFiles } from "../../cli/export/dockerfile.ts";
+import { shellLine } from "../../cli/export/escape.ts";
+import { ovidCommand, projectPath } from "../e2e/support.ts";
+import { onHost } from "../guest/host.ts";
+
+const page = Deno.readTextFileSync(projectPath("docs/operations/kubernetes.md"));
+
+/** A comment by which the page refers to the manifest. It quotes how those commands begin. */
+const manifestStep = /^# Run the (".*") commands? at the top of shop\.yaml\.$/gm;
+
+/**
+ * Defines `follow START...`, which runs the commands in the manifest's first lines that begin in one of these ways.
+ * There is no terminal on which `ovid apply` could ask.
+ */
+const follow = `follow() {
+  for start; do
+    commands=$(grep '^#' shop.yaml | grep -o "$start.*")
+    eval "\${commands/ovid apply/ovid apply --yes}"
+  done
+}`;
+
+/** The code blocks of the page, by their headings. */
+const blocks = new Map(
+  page.split(/^##+ /m).map((section) => [
+    section.slice(0, section.indexOf("\n")),
+    Array.from(section.matchAll(/^```\w+\n(.*?)^```$/gms), ([, code = ""]) => code),
+  ]),
+);
+
+export class Operator {
+  readonly project = resolve("shop");
+  readonly #read = new Set<string>();
+  /** The shell functions that the page defines for all its steps. */
+  functions = this.block("Prepare");
+
+  constructor() {
+    Deno.mkdirSync(join(this.project, "vendor"), { recursive: true });
+    for (const name of ["grid.json", "ledger.ts"]) {
+      this.write(name, Deno.readTextFileSync(projectPath("tests/kubernetes/site", name)));
+    }
+    for (const [name, text] of dockerFiles("grid.json")) this.write(name, text);
+    this.write("package-lock.json", "{}\n");
+    this.write(".env", "PAYMENT_KEY=secret\n");
+    this.install();
+  }
+
+  /** The headings with a code block that no step has asked for. */
+  get unreadHeadings(): string[] {
+    return [...blocks].filter(([, codes]) => codes.some((code) => !this.#read.has(code)))
+      .map(([heading]) => heading);
+  }
+
+  /** Gives the project today's program, or that of the sources in a folder. */
+  install(sources?: string): void {
+    const { command, args } = ovidCommand([], sources);
+    const script = `#!/bin/sh\nexec ${shellLine([command, ...args])} "$@"\n`;
+    Deno.writeTextFileSync(join(this.project, "vendor/ovid"), script, { mode: 0o755 });
+  }
+
+  read(name: string): string {
+    return Deno.readTextFileSync(join(this.project, name));
+  }
+
+  write(name: string, text: string): void {
+    Deno.writeTextFileSync(join(this.project, name), text);
+  }
+
+  /** The code block with this index below a heading. */
+  block(heading: string, index = 0): string {
+    const code = blocks.get(heading)?.[index];
+    assert(code !== undefined, `the page has no block ${index} below "${heading}"`);
+    this.#read.add(code);
+    return code;
+  }
+
+  /** Runs commands until one fails, and returns what they have printed. The log "operator" has them all. */
+  run(commands: string): Promise<string> {
+    const script = commands.replace(
+      manifestStep,
+      (_, starts) => `follow ${starts.match(/".*?"/g).join(" ")}`,
+    );
+    const log = resolve("logs/operator");
+    Deno.writeTextFileSync(log, `\n${new Date().toISOString()}\n${commands}\n`, { append: true });
+    const lines = [
+      'cd "$PROJECT"',
+      follow,
+      this.functions,
+      `{\n${script}\n} 2>&1 | tee -a "$LOG"`,
+    ];
+    return onHost(lines.join("\n"), { PROJECT: this.project, LOG: log });
+  }
+}
+
+/** Replaces a part that the text must have. */
+export function edited(text: string, from: string, to: string): string {
+  assertStringIncludes(text, from);
+  return text.replaceAll(from, () => to);
+}
