@@ -41,6 +41,7 @@ export function probeProtocol(
   /** For each kind of timer, the longest length in each octave. */
   const timers = new Map<string, Map<number, number>>();
   const talking = new Set<string>();
+  const peerTypes = new Set<string>();
   let eventsPerMs: number | undefined;
 
   function noteTimer(agent: AgentId, name: string, ms: number): void {
@@ -64,7 +65,9 @@ export function probeProtocol(
       if (world.transcript.events === whole.events) world.at(world.now, cutAll);
       if (event.kind !== "mail" || event.from === event.to) return;
       const [from, to] = [event.envelope.from, event.envelope.to].map((id) => grid.agents.get(id));
-      if (from !== undefined && from.type === to?.type) talking.add(from.type);
+      if (from === undefined || from.type !== to?.type) return;
+      talking.add(from.type);
+      peerTypes.add(event.envelope.message.type);
     });
   }
 
@@ -82,6 +85,7 @@ export function probeProtocol(
   return {
     timersMs: [...timers.values()].flatMap((lengths) => [...lengths.values()]),
     eventsPerMs: eventsPerMs ?? 0,
+    peerTypes: [...peerTypes],
     peers: clusterOf(grid, talking, scenario.exposure?.(changes.sizes).victims ?? grid.boxes),
   };
 }

@@ -16,6 +16,8 @@ export interface Protocol {
   readonly eventsPerMs: number;
   /** Agents of one type that talk to each other, if it has any. */
   readonly peers: Cluster | undefined;
+  /** The types of the messages that such agents send each other. */
+  readonly peerTypes: readonly string[];
   /** Whether its grid sets `livenessMs`. */
   readonly hasOwnLiveness: boolean;
 }

@@ -27,6 +27,12 @@ export interface NetworkOptions {
 export interface Late extends Delay {
   /** The share of messages that are late, from 0 to 1. */
   readonly share: number;
+  /**
+   * The only type of message that may be late; default: any.
+   *
+   * @internal
+   */
+  readonly type?: string;
 }
 
 /** How long a message takes on a network without faults. */
@@ -263,7 +269,7 @@ export class Network {
     }
     const leftUs = this.load === undefined ? nowUs : transmit(nowUs, link, envelope, this.load);
     if (leftUs === undefined) return this.#meet(nowUs, packet, "lost");
-    packet.atUs = this.#arrival(leftUs, link);
+    packet.atUs = this.#arrival(leftUs, link, envelope.message.type);
     this.#world.timeline.schedule(packet.atUs, packet);
   }
 
@@ -272,14 +278,15 @@ export class Network {
     this.#world.timeline.schedule(packet.atUs, packet);
   }
 
-  #arrival(nowUs: number, link: Link): number {
+  #arrival(nowUs: number, link: Link, type: string): number {
     const { latency, reorder, late } = link.calm ? calmOptions : this.#options;
     const { random, intervalUs } = link;
     // On a clogged link, a message waits for the earlier ones.
     if (intervalUs > 0) link.takenUntilUs = Math.max(link.takenUntilUs, nowUs) + intervalUs;
     const arrivalUs = (intervalUs > 0 ? link.takenUntilUs : nowUs) + drawDelay(random, latency);
     const overtakes = happens(random, reorder);
-    if (!overtakes && !happens(random, late.share)) {
+    const lateShare = (late.type ?? type) === type ? late.share : 0;
+    if (!overtakes && !happens(random, lateShare)) {
       return link.lastArrivalUs = Math.max(link.lastArrivalUs, arrivalUs);
     }
     this.counters.reordered++;

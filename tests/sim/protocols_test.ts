@@ -204,6 +204,58 @@ Deno.test("peers get churn and races without a setting, and all of them are heal
   assertEquals(summaryOf(scenario, 10).failures, []);
 });
 
+Deno.test("while requests race, one type of the peers' messages is late, unless that is ruled out", () => {
+  const lateTypes = (faults) => {
+    const scenario = gossip(true, faults);
+    return new Set(
+      seeds(40).flatMap((seed) => makePlan(scenario, seed).profile.network.late?.type ?? []),
+    );
+  };
+  assertEquals(lateTypes({}), new Set(gossip(true, {}).protocol().peerTypes));
+  assert(lateTypes({}).size > 0);
+  for (const kind of ["reorder", "heavyTail"]) assertEquals(lateTypes({ spares: [kind] }).size, 0);
+});
+
+Deno.test("a typed line that times out only in a long run has an unknown outcome", () => {
+  const caller = defineAgent({
+    type: "caller",
+    protocol: { ping: z.object({}), pong: z.object({}) },
+    routes: ["peers"],
+    timers: ["resend", "timeout"],
+    devices: ["terminal"],
+    init: () => ({ isAsking: false }),
+    onDevice: {
+      terminal(state, _, ctx) {
+        state.isAsking = true;
+        ctx.setTimer("resend", 0);
+        ctx.setTimer("timeout", 20_000);
+      },
+    },
+    onTimer: {
+      resend(state, ctx) {
+        if (!state.isAsking) return;
+        ctx.send("peers", { type: "ping" });
+        ctx.setTimer("resend", 200);
+      },
+      timeout: (state, ctx) => answer(state, ctx, "timed out"),
+    },
+    on: {
+      ping: (_, __, ctx) => ctx.reply({ type: "pong" }),
+      pong: (state, _, ctx) => answer(state, ctx, "ok"),
+    },
+  });
+  function answer(state, ctx, text) {
+    if (state.isAsking) ctx.output("terminal", { type: "print", text });
+    state.isAsking = false;
+    ctx.clearTimer("timeout");
+  }
+  const workload = { type: "terminal", agents: ["a"], lines: [{ line: "go", answers: ["ok"] }] };
+  const faults = { victims: [] };
+  const { failures, tallies } = summaryOf(scenarioOf(caller, ["a", "b"], { workload, faults }), 40);
+  assertEquals(failures, []);
+  assert(tallies.has("timer.fired.caller.timeout"));
+});
+
 Deno.test("peers get no fault that their grid rules out", () => {
   const whole = gossip(true, { spares: ["partition"] });
   assert(seeds(40).every((seed) => makePlan(whole, seed).churn === undefined));
