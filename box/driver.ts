@@ -176,7 +176,6 @@ export class Driver {
               () => this.#flush(stores, store, changes).catch(refusalIn),
               (why) => this.#closed || done(why ?? undefined),
             ),
-          isAwaited: () => this.#isAwaited,
           hurry: () => stores.folder?.hurry(),
           abandoned: () => this.#reached?.resolve(false),
           after: (ms, act) => this.#after(ms, act),
@@ -550,7 +549,7 @@ export class Driver {
       const compacted = stores?.compact(new Map(parts), checkpoints) ??
         journal.compact(new Map(parts));
       others?.release();
-      this.#commit.flushAll(() => reached.resolve(true));
+      this.#commit.flushAll(() => reached.resolve(true), () => this.#isAwaited);
       if (await compacted === false) return false;
       await stores?.prune(() => this.#commit.storesInUse);
       return true;

@@ -167,10 +167,10 @@ export class CommitPath {
     );
   }
 
-  /** Flushes all changes so far to the stores, then calls `done`, possibly synchronously. */
-  flushAll(done: () => void): void {
+  /** See {@linkcode Flushes.flushAll}. */
+  flushAll(done: () => void, isUrgent?: () => boolean): void {
     if (this.#flushes === undefined) done();
-    else this.#flushes.flushAll(done);
+    else this.#flushes.flushAll(done, isUrgent);
   }
 
   /** The names of the stores that a snapshot refers to. Read this right after capturing it. */

@@ -33,8 +33,6 @@ export interface FlushDuties {
   dueLoad?(): number;
   /** A multiplier on how many rows may change before a flush is due; default 1. */
   rowsFactor?(): number;
-  /** Whether something outside the box waits for the flushes of a snapshot; default true. */
-  isAwaited?(): boolean;
   /** Asks for the transactions that are being written, and the next ones, to go at full speed. */
   hurry?(): void;
   /** Called when a flush is given up, so that a snapshot that waits for it fails. */
@@ -125,6 +123,7 @@ interface Flush {
 interface Waiter {
   readonly needs: readonly (readonly [data: KeyedData, agent: AgentId, flushes: number])[];
   readonly done: () => void;
+  readonly isUrgent: () => boolean;
 }
 
 export class Flushes {
@@ -193,13 +192,17 @@ export class Flushes {
     }
   }
 
-  /** Flushes all changes so far to the stores, then calls `done`, possibly synchronously. */
-  flushAll(done: () => void): void {
+  /**
+   * Flushes all changes so far to the stores, then calls `done`, possibly synchronously.
+   *
+   * @param isUrgent While it returns true, no flush is paced.
+   */
+  flushAll(done: () => void, isUrgent = (): boolean => true): void {
     const needs = [...this.#duties.stored()]
       .map(([data, agent]) => [data, agent, data.begun + Number(data.isChanged)] as const)
       .filter(([data, , flushes]) => data.flushed < flushes);
     if (needs.length === 0) return done();
-    this.#waiters.push({ needs, done });
+    this.#waiters.push({ needs, done, isUrgent });
     this.advance();
   }
 
@@ -265,8 +268,8 @@ export class Flushes {
   }
 
   #isPaced(data: KeyedData, { length }: Flush): boolean {
-    const isAwaited = this.#waiters.length > 0 && (this.#duties.isAwaited?.() ?? true);
-    return length >= pacing.lengthMin && data.load < pacing.loadMax && !isAwaited;
+    return length >= pacing.lengthMin && data.load < pacing.loadMax &&
+      !this.#waiters.some(({ isUrgent }) => isUrgent());
   }
 
   #rest(flush: Flush, nextSlice: () => void): void {
