@@ -6,7 +6,7 @@ import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { unlessAborted } from "../../transport/unless_aborted.ts";
-import { clientFlags, readAddresses } from "../grid/addresses.ts";
+import { clientFlags, readClientAddresses } from "../grid/addresses.ts";
 import {
   BadGridError,
   type Call,
@@ -101,7 +101,7 @@ another client has the lock, so lock or elect did not run its command.`,
     if (spoken.length > 0) findSubcommand(spoken);
     const { grid, problems } = await readRunningFile(path, call);
     if (grid === undefined) throw refused("run", path, problems);
-    const addresses = readAddresses(call, grid);
+    const addresses = readClientAddresses(call, grid);
     const { servers, replicas } = findGobby(grid, path, addresses);
     const sessionTtlMs = call.integer("session", 100, 3_600_000) ?? 10_000;
     const deadlineMs = call.integer("timeout", 1, 3_600_000) ?? 10_000;

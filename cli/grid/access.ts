@@ -7,7 +7,7 @@ import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { Call } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
-import { readAddresses, shiftedAddress, usesSecret } from "./addresses.ts";
+import { readClientAddresses, shiftedAddress, usesSecret } from "./addresses.ts";
 
 export interface GridAccess {
   /** The grid file, as it was given. */
@@ -24,7 +24,7 @@ export async function accessAs(
   call: Call,
   grid: Grid,
 ): Promise<GridAccess> {
-  const addresses = readAddresses(call, grid);
+  const addresses = readClientAddresses(call, grid);
   const plain = await openAsClient(grid, call.value("identity"), asFlag);
   return {
     path: call.operands[0] ?? "",

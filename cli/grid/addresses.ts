@@ -45,6 +45,19 @@ export function readAddresses(
   return addresses;
 }
 
+/**
+ * The same for a client. During a change, the grid that runs has other boxes than its file. So if --at names all boxes
+ * of the file, it may name more. Otherwise an unknown box is probably misspelled.
+ */
+export function readClientAddresses(
+  call: Call,
+  grid: Pick<Grid, "boxes" | "security">,
+): ReadonlyMap<BoxId, string> {
+  const named = boxesOfAt(call);
+  const namesAll = grid.boxes.every((box) => named.includes(box));
+  return readAddresses(call, namesAll ? { ...grid, boxes: named } : grid);
+}
+
 /** The address of a box that the grid file does not have, but a later version. */
 export function shiftedAddress(call: Call, box: BoxId): string {
   const offset = call.integer("port-offset", 0, 65_535) ?? 0;
@@ -63,10 +76,11 @@ export function usesSecret(call: Call): boolean {
 
 /** The flags about addresses and certificates, as options of the library. */
 export function readReach(call: Call, grid: Grid): ReachOptions & { identity: string | undefined } {
+  const addresses = readClientAddresses(call, grid);
   return {
     identity: call.value("identity"),
-    addresses: Object.fromEntries(readAddresses(call, grid)),
-    addressOfNew: (box) => shiftedAddress(call, box),
+    addresses: Object.fromEntries([...addresses].filter(([box]) => grid.boxes.includes(box))),
+    addressOfNew: (box) => addresses.get(box) ?? shiftedAddress(call, box),
     useSecret: usesSecret(call),
   };
 }
@@ -78,7 +92,10 @@ export function readOpenReach(call: Call, grid: Grid): ReachOptions {
 
 /** A grid, and also the boxes that only --at names. */
 export function withBoxesOfAt(call: Call, grid: Grid): Grid {
+  return { ...grid, boxes: [...new Set([...grid.boxes, ...boxesOfAt(call)])] };
+}
+
+function boxesOfAt(call: Call): BoxId[] {
   const parts = call.value("at")?.split(",") ?? [];
-  const named = parts.flatMap((part) => readBox(part.split("=", 1).join()).box ?? []);
-  return { ...grid, boxes: [...new Set([...grid.boxes, ...named])] };
+  return parts.flatMap((part) => readBox(part.split("=", 1).join()).box ?? []);
 }

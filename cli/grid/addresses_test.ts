@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { parseBox } from "../../core/config/address.ts";
-import { addressFlags, readAddresses } from "./addresses.ts";
+import { addressFlags, readAddresses, readClientAddresses } from "./addresses.ts";
 import { parseCall, UsageError } from "../shell/command.ts";
 import { gridFlags } from "./file.ts";
 
@@ -37,4 +37,19 @@ Deno.test("readAddresses() refuses unknown boxes, invalid addresses, and other m
       ["--port-offset=-1"],
     ]
   ) assertThrows(() => addresses(...args), UsageError, undefined, args.join(" "));
+});
+
+Deno.test("readClientAddresses() takes a further box only beside all of the file's", () => {
+  const read = (...at: string[]) => {
+    const command = {
+      name: "dial",
+      synopsis: "",
+      flags: { ...addressFlags, ...gridFlags },
+      operands: [0, 0],
+    };
+    return readClientAddresses(parseCall(command, [`--at=${at.join(",")}`]), { boxes });
+  };
+  const [first, second, further] = [...boxes, "127.0.0.1:5002"].map((box) => `${box}=localhost:1`);
+  assertEquals(read(first, second, further).get("127.0.0.1:5002"), "localhost:1");
+  assertThrows(() => read(first, further), UsageError, "one of the boxes");
 });
