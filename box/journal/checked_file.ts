@@ -1,5 +1,5 @@
-// Small files with a checksum, which is a CRC-32C. Releases read some of these files in the folders of other boxes, so the
-// checksum is where they read past it:
+// Small files with a CRC-32C checksum. Earlier releases read some of these files in the folders of
+// other boxes, so each checksum is in a place that those releases ignore:
 //
 //   in the first line    ovid grid 1 5d0f3a1c
 //   in a line of JSON    {"checksum":"5d0f3a1c",...}
@@ -18,7 +18,7 @@ export function checksumOf(text: string): string {
   return crc32c(new TextEncoder().encode(text)).toString(16).padStart(8, "0");
 }
 
-/** @param advice What to do about it. */
+/** @param advice What the operator should do about the damaged file. */
 export function damaged(path: string, advice: string): OvidError {
   return new OvidError("journal.corrupt", `Cannot read "${path}": it is damaged. ${advice}`);
 }
@@ -28,22 +28,22 @@ export function jsonIfAny(text: string): unknown {
   return unlessThrown(() => JSON.parse(text));
 }
 
-/** What a file has, and whether a checksum has confirmed that. */
+/** A file's decoded content, and whether a checksum has confirmed it. */
 export interface Content<T> {
   readonly value: T;
   readonly isChecked: boolean;
 }
 
-/** What a read does with a sound file that a release has written without a checksum. */
+/** What a read does with an intact file that an earlier release wrote without a checksum. */
 export type Unchecked = "keep" | "addChecksum";
 
-/** How to read one kind of file. Both functions return undefined for a text that is not of their form. */
+/** Decodes one kind of file. Both functions return undefined for a text that they do not accept. */
 export interface Decoder<T> {
   readonly format: FormatName;
   /** What to do if the file is damaged. */
   readonly advice: string;
   readonly checked: (text: string) => T | undefined;
-  /** Reads a text without a checksum. It must refuse a checked text that is truncated or has a wrong byte. */
+  /** Decodes a text without a checksum. Must reject a damaged or truncated checksummed text. */
   readonly unchecked?: (text: string) => T | undefined;
 }
 
@@ -59,7 +59,8 @@ export function readContent<T>(path: string, decoder: Decoder<T>): Content<T> | 
   const confirmed = checked(text);
   const value = confirmed ?? unchecked?.(text);
   if (value !== undefined) return { value, isChecked: confirmed !== undefined };
-  // The checksum covers the version. If it fits the present one, the digit is damaged, and the file is not newer.
+  // The checksum covers the version. If it matches when the current version is assumed, the version
+  // digit is damaged, and the file is not of a newer format.
   const asPresent = [" ", "\n"].map((gap) => text.replace(/^ovid \w+ ../s, markerOf(format) + gap));
   if (asPresent.every((each) => checked(each) === undefined)) afterMarker(format, text, path);
   throw damaged(path, advice);
@@ -77,15 +78,15 @@ export function checkedBody(format: FormatName, text: string): string | undefine
   return text === withHeader(format, body) ? body : undefined;
 }
 
-/** Replaces a file. After a loss of power it has the old body or the new one. */
+/** Atomically replaces a file with a checksummed header and `body`. */
 export function writeChecked(format: FormatName, path: string, body: string, options?: Mode): void {
   replaceFile(path, withHeader(format, body), options);
 }
 
 /**
- * The body of a file; undefined if there is no such file.
+ * The body of a checksummed file; undefined if there is no such file.
  *
- * @param advice What to do if it is damaged.
+ * @param advice What the operator should do if the file is damaged.
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
 export function readChecked(format: FormatName, path: string, advice: string): string | undefined {
@@ -110,7 +111,8 @@ export function writeCheckedJson(format: FormatName, path: string, fields: objec
 /**
  * Reads what {@linkcode writeCheckedJson} writes, or the same without a checksum.
  *
- * @param isReleased Whether a release could have written these fields. It must refuse unknown keys.
+ * @param isReleased Whether an earlier release could have written these fields without a checksum.
+ * Must reject unknown keys.
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
 export function readCheckedJson(
@@ -139,7 +141,7 @@ export function readCheckedJson(
   return found?.value;
 }
 
-/** The second file, which has the checksum of the one at `path`. */
+/** The path of the file that holds the checksum of the file at `path`. */
 export const sumFileOf = (path: string): string => `${path}.sum`;
 
 /** Writes the checksum of `text` beside the file at `path`. Several processes may do so at once. */
@@ -149,7 +151,7 @@ export function writeSumFile(path: string, text: string, options?: Mode): void {
   replaceFile(file, withHeader("sum", `${checksumOf(text)}\n`), { ...options, draft });
 }
 
-/** Writes a file that is missing, and its checksum beside it. A crash may leave only the checksum, which is ignored. */
+/** Creates a file and its checksum file. A crash may leave only the checksum, which is ignored. */
 export function writeWithSumFile(path: string, text: string, options?: Mode): void {
   writeSumFile(path, text, options);
   replaceFile(path, text, options);

@@ -35,9 +35,10 @@ export interface Journal {
   /** Reads an agent's data: everything appended before the call, and perhaps later appends. */
   read(agent: AgentId): Promise<DurableImage>;
   /**
-   * Replaces everything appended before the call by `snapshot`, which must hold the resulting state; agents that are
-   * missing in it are forgotten. Later records are kept. The snapshot is read and written in short stretches, so that
-   * commits continue meanwhile. One compaction at a time.
+   * Replaces everything appended before the call by `snapshot`, which must hold the resulting
+   * state; agents that are missing in it are forgotten. Later records are kept. The snapshot is
+   * read and written in short slices, so that commits continue meanwhile. Only one compaction may
+   * run at a time.
    *
    * @throws {TypeError} if a durable state is not one line of text. Nothing is replaced then.
    * @throws {OvidError} `journal.full` if the disk has no space for the snapshot. Nothing is
@@ -48,10 +49,11 @@ export interface Journal {
   readonly bytesSinceSnapshot: number;
   /** The size of the last snapshot; 0 before the first one. */
   readonly snapshotBytes: number;
-  /** What it has done since it was opened. */
+  /** The journal's counters since it was opened. */
   readonly stats: JournalStats;
   /**
-   * Default: agents with `keyedBy` keep their data in memory, and in snapshots.
+   * The journal's stores. Without them, agents with `keyedBy` keep their data in memory and in
+   * snapshots.
    *
    * @internal
    */
@@ -64,19 +66,19 @@ export interface Journal {
 export interface Repair {
   /** The path of the journal's file. */
   readonly file: string;
-  /** Where it began; the file ends here now. */
+  /** The byte offset at which the torn tail began. The file now ends there. */
   readonly offset: number;
   /** How many bytes were cut. */
   readonly bytes: number;
-  /** Why the rest could not be read, for the log. */
+  /** Why the tail could not be read, for the log. */
   readonly reason: string;
 }
 
-/** A file of a journal, and how much of it is on disk for certain. */
+/** A file of a journal, and how much of it is durable. */
 export interface SyncedFile {
-  /** Where it is. */
+  /** The file's path. */
   readonly path: string;
-  /** What follows may be incomplete. */
+  /** The durable length. Later bytes may be incomplete. */
   readonly bytes: number;
 }
 
@@ -84,13 +86,14 @@ export interface SyncedFile {
 export interface OpenedJournal {
   /** The open journal. The caller must close it, unless it passes the journal to a box, which then closes it. */
   readonly journal: Journal;
-  /** The data of each agent that has any. A box that starts with them clears the map, to free the memory. */
+  /** The stored data of each agent. A box clears this map when it starts, to free the memory. */
   readonly images: Map<AgentId, DurableImage>;
-  /** The folder, unless the journal is in memory. */
+  /** The journal's folder; absent if the journal is in memory. */
   readonly folder?: string;
   /**
-   * Runs `act`, and writes no records meanwhile. The files that `act` gets have everything that is on disk. They may be
-   * removed afterwards, so it must open and lock those that it wants to read later. Absent if the journal is in memory.
+   * Pauses the journal's writes while `act` runs. The files passed to `act` hold all durable data.
+   * They may be removed afterwards, so `act` must open and lock any that it reads later. Absent if
+   * the journal is in memory.
    */
   readonly freeze?: (act: (files: readonly SyncedFile[]) => Promise<void>) => Promise<void>;
   /**
@@ -114,16 +117,16 @@ export interface OpenedJournal {
 }
 
 /**
- * The checkpoints in a snapshot, and what else it must keep.
+ * The store checkpoints in a snapshot, and the data that compaction must carry over.
  *
  * @internal
  */
 export interface Checkpoints {
-  /** The stores that they name. */
+  /** The names of the stores that the checkpoints refer to. */
   readonly names: ReadonlySet<string>;
-  /** Resolves to true once those have reached them, and to false if they never will. */
+  /** Resolves to true once each store is flushed up to its checkpoint; false if that fails. */
   readonly reached: Promise<boolean>;
-  /** Agents that are not in the snapshot, and whose states, records and stores stay as they are. */
+  /** Agents that are not in the snapshot, and whose states, records and stores stay unchanged. */
   readonly kept?: ReadonlySet<AgentId>;
 }
 
@@ -135,21 +138,24 @@ export interface Checkpoints {
 export interface JournalStores extends Stores {
   /** Set if the stores are files, which can be damaged. */
   readonly folder?: StoreFolder;
-  /** The stores that the snapshot names. That does not change while the journal is frozen. */
+  /** The stores that the snapshot refers to. Constant while the journal is frozen. */
   readonly named: ReadonlySet<string>;
   /**
-   * Writes a transaction, while the box goes on.
+   * Writes a transaction to a store without blocking the box.
    *
-   * @throws {OvidError} `store.refused` if it may be tried again, as on a full disk.
+   * @throws {OvidError} `store.refused` if the write may be retried, as on a full disk.
    */
   write(store: Store, changes: readonly Change[]): Promise<void>;
-  /** Like `Journal.compact`. The snapshot counts only once its checkpoints are reached. Returns whether it does. */
+  /**
+   * Like `Journal.compact`, but the snapshot takes effect only once the stores have reached its
+   * checkpoints. Returns whether it took effect.
+   */
   compact(snapshot: SnapshotParts, checkpoints: Checkpoints): Promise<boolean>;
   /** Syncs the journal even if it has no new records, to test the disk. Absent without a disk. */
   probe?(): Promise<void>;
   /** Passes each write and sync of later snapshots through `watch`. Absent without a disk. */
   watchSnapshots?(watch: <T>(work: Promise<T>) => Promise<T>): void;
-  /** Deletes the stores that are neither named nor in use. */
+  /** Deletes the stores that are not in use and that the snapshot does not refer to. */
   prune(inUse: () => ReadonlySet<string>): Promise<void>;
   /** Like `Journal.read`, for an image that is needed only within `use`, and need not fit in memory. */
   stream(agent: AgentId, use: (image: DurableImage) => Promise<void>): Promise<void>;

@@ -6,7 +6,7 @@ import { ifThere, textIfThere } from "../if_there.ts";
 import { systemHas, unlock } from "../system.ts";
 
 /**
- * A folder that this process holds until it releases it or ends, however it ends.
+ * The lock on a data folder. The system releases it when the process ends, even in a crash.
  *
  * @internal
  */
@@ -47,7 +47,7 @@ export function lockData(folder: string): DataLock {
   };
 }
 
-/** Whether any process holds the folder. */
+/** Whether any process holds the folder's lock. */
 export function isLocked(folder: string): boolean {
   using file = ifThere(() => Deno.openSync(join(folder, "lock")));
   if (file === undefined) return false;

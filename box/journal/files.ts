@@ -14,12 +14,12 @@ import { systemHas } from "../system.ts";
 export interface JournalFile {
   /** Writes at `offset`, and returns how many bytes it wrote, which may be fewer than all. */
   write(bytes: Uint8Array<ArrayBuffer>, offset: number): Promise<number>;
-  /** Cuts or extends the file to this length. What is new reads as zeroes. */
+  /** Truncates the file to this length, or extends it with zeroes. */
   truncate(bytes: number): Promise<void>;
   /**
    * Resolves once the written data and the file's length would survive a loss of power.
    *
-   * @param isShort A hint that earlier releases gave. Ovid neither passes nor reads it.
+   * @param isShort Unused. Only earlier releases passed this hint.
    */
   sync(isShort?: boolean): Promise<void>;
   /** Closes the file without a sync. */
@@ -27,13 +27,13 @@ export interface JournalFile {
 }
 
 /**
- * A file that is open for reading. The journal does not cut it meanwhile, even if it removes it.
+ * A file that is open for reading. Compaction may unlink it meanwhile, but does not truncate it.
  *
  * @internal
  */
 export interface ReadableFile {
   readonly size: number;
-  /** Fewer bytes only at its end. It blocks, since a replay has no promises. */
+  /** Returns fewer bytes only at the end of the file. Blocks, since a replay is synchronous. */
   read(offset: number, length: number): Uint8Array<ArrayBuffer>;
   close(): void;
 }
@@ -41,11 +41,11 @@ export interface ReadableFile {
 /** The file operations of a journal. Names in a folder survive a loss of power only after `syncFolder`. */
 export interface JournalFiles {
   /**
-   * A journal in use has a multiple of this length, in bytes: its file grows ahead of its data, since a sync takes a
-   * third less time if it has no new length to write. Default 1.
+   * An open journal file is preallocated to a multiple of this many bytes, since a sync takes a
+   * third less time if the file's length has not changed. Default 1.
    */
   readonly roomBytes?: number;
-  /** Creates the folder and its missing parents, durably. Only its owner can enter it afterwards. */
+  /** Durably creates the folder and its missing parents, and restricts the folder to its owner. */
   makeFolder(folder: string): Promise<void>;
   /** Claims the folder for this process, until it ends or releases the lock. */
   lock(folder: string): Promise<DataLock>;
@@ -54,7 +54,7 @@ export interface JournalFiles {
   /** The whole content of a file. */
   read(path: string): Promise<Uint8Array>;
   /**
-   * Default: every file is read as a whole.
+   * Opens a file to read it in parts. Without this operation, every file is read whole.
    *
    * @internal
    */
@@ -63,7 +63,7 @@ export interface JournalFiles {
   open(path: string, how: "new" | "existing"): Promise<JournalFile>;
   /** Replaces `to`, atomically. */
   rename(from: string, to: string): Promise<void>;
-  /** Deletes a file. It may take its time while `mayRest` returns true. */
+  /** Deletes a file. The deletion may be paced while `mayRest` returns true. */
   remove(path: string, mayRest?: () => boolean): Promise<void>;
   /** Makes earlier changes of names in this folder durable. */
   syncFolder(folder: string): Promise<void>;
@@ -72,16 +72,16 @@ export interface JournalFiles {
 /** How much of a file is read at once. */
 const partBytes = 1024 * 1024;
 
-/** How much of a file is deleted at once, and the time until the next piece. */
+/** A file is deleted in steps: the bytes that each step truncates, and the pause after it. */
 const freeing = {
   paced: { bytes: 512 * 1024, pauseMs: 10 },
   hurried: { bytes: 32 * 1024 * 1024, pauseMs: 50 },
 };
 
-/** A file that would need more pieces gets larger ones. */
+/** The most steps in which a file is deleted. A larger file gets larger steps. */
 const piecesMax = 200;
 
-/** The system's own files. */
+/** The file operations of the real file system. */
 export const realFiles: JournalFiles = {
   roomBytes: 4096,
   makeFolder: (folder) =>
@@ -89,7 +89,7 @@ export const realFiles: JournalFiles = {
       makeFolderDurably(folder, { mode: ownerOnly.folder });
       restrictToOwner(folder);
     }),
-  // Not asynchronous itself; returns a promise so that a simulated lock may wait.
+  // Locking is synchronous here. The result is a promise so that a simulated lock can wait.
   lock: (folder) => Promise.resolve().then(() => lockData(folder)),
   async list(folder) {
     const names: string[] = [];
@@ -128,14 +128,14 @@ export const realFiles: JournalFiles = {
     return fileOf(await Deno.open(path, { write: true, create: made, truncate: made }));
   },
   rename: (from, to) => Deno.rename(from, to),
-  // All at once, half a gigabyte of old data would delay the syncs of new records by up to 0.4 s on some disks.
+  // Deleting half a gigabyte at once would delay the journal's syncs by up to 0.4 s on some disks.
   async remove(path, mayRest) {
-    // A snapshot may replace a file that has gone missing.
+    // The file that a snapshot replaces may be missing already.
     if (!exists(path)) return;
     if (systemHas.advisoryLocks) {
       using file = await Deno.open(path, { write: true });
       const { size } = await file.stat();
-      // A backup that still reads it has locked it, and needs all of it.
+      // A backup that still reads the file holds a lock on it. The file must not be truncated then.
       for (let left = await file.tryLock(true) ? size : 0;;) {
         const { bytes, pauseMs } = freeing[mayRest?.() ? "paced" : "hurried"];
         left -= Math.max(bytes, Math.ceil(size / piecesMax));
@@ -158,8 +158,8 @@ export const realFiles: JournalFiles = {
 };
 
 /**
- * Makes the names in a folder survive a loss of power. Returns whether that was possible: some file systems, such as
- * those of network shares, cannot sync a folder.
+ * Syncs a folder, so that its entries survive a loss of power. Returns false if the file system
+ * cannot sync folders, as on some network shares.
  */
 export async function syncNames(
   files: Pick<JournalFiles, "syncFolder">,
@@ -174,15 +174,15 @@ export async function syncNames(
   }
 }
 
-/** For how long after a sync of a file the disk is trusted to take a write without blocking. */
+/** For how long after a file's last sync its writes are assumed not to block. */
 const trustedMs = 100;
 
 function fileOf(file: Deno.FsFile): JournalFile {
   let position = 0;
   let syncedAt = -Infinity;
   return {
-    // A write usually only copies to the system's memory, and handing it to another thread costs more than the copy. But
-    // a file system that hangs blocks writes too, so only a busy journal takes that risk.
+    // A write usually only copies to the page cache, which costs less than handing it to another
+    // thread. But a hung file system blocks writes too, so only a recently synced file writes here.
     async write(bytes, offset) {
       if (offset !== position) file.seekSync(offset, Deno.SeekMode.Start);
       const isTrusted = performance.now() < syncedAt + trustedMs;
@@ -191,7 +191,7 @@ function fileOf(file: Deno.FsFile): JournalFile {
       return written;
     },
     truncate: (bytes) => file.truncate(bytes),
-    // Always on another thread: even a quick disk may hang, and the box must then still answer and stop.
+    // A sync always runs on another thread: if the disk hangs, the box must still answer and stop.
     async sync() {
       await file.syncData();
       syncedAt = performance.now();

@@ -1,7 +1,8 @@
-// Tells a group of replicas from one of the same names that was founded later, as when boxes lose their disks and still
-// start with --new. Nothing in their messages differs, and the new group would overwrite the data of the old one. So each
-// founder draws a mark, boxes pass on the marks that they know when they link, and two boxes that know different marks of
-// one founder exchange no mail.
+// Detects a replica group that was founded twice, as when boxes lose their disks and still start
+// with --new. The new group's messages look like the old one's, and would overwrite its data. So
+// each founder (a replica that the group began with) generates a random mark. Boxes exchange the
+// marks that they know when they link, and ignore each other's messages if a founder's marks
+// differ.
 
 import { join } from "@std/path";
 import type { Json } from "../../core/data/data.ts";
@@ -14,19 +15,19 @@ import { afterLossAdvice, readHeard } from "./heard.ts";
 const fileName = "founders";
 
 /**
- * When a founder began, by the time of day, and a unique name. One that has drawn no mark, because its data come from a
- * restore or an earlier release, has no name: it began at that time or before.
+ * A founder's first start: the wall-clock time, and a unique name. If its data come from a restore
+ * or an earlier release, the mark has no name, and the founder began at or before `at`.
  */
 type Mark = { readonly at: number; readonly name?: string };
 
 interface Stored {
   readonly marks: Map<AgentId, Mark>;
-  /** The founders whose marks were drawn on this disk. */
+  /** The founders whose marks were generated on this disk. */
   readonly drawn: Set<AgentId>;
 }
 
 /**
- * What the journal `folder` knows of founders.
+ * Reads the founders' marks in the journal `folder`.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -59,7 +60,7 @@ function marksIn(json: unknown): Map<AgentId, Mark> {
   return marks;
 }
 
-/** Whether two marks can be those of the same life of a founder. */
+/** Whether two marks can belong to the same incarnation of a founder. */
 function fit(a: Mark, b: Mark): boolean {
   if (a.name === undefined) return b.name === undefined || b.at <= a.at;
   return b.name === undefined ? a.at <= b.at : a.name === b.name;
@@ -70,7 +71,7 @@ export function foundersOf(replicas: readonly AgentEntry[]): Set<AgentId> {
   return new Set(replicas.flatMap(({ attrs }) => [attrs["replicas"] ?? []].flat() as AgentId[]));
 }
 
-/** Before a box starts, marks the founders that begin now, and those without a mark that are known to have taken part. */
+/** Before a box starts, marks its new founders, and unmarked ones that are known to have run. */
 export function markFounders(
   folder: string,
   { beginning, withData, now }: {
@@ -103,14 +104,14 @@ export function forgetFounders(folder: string, founders: ReadonlySet<AgentId>): 
   if (marks.size < size) write(folder, { marks, drawn });
 }
 
-/** A founder of which another box knows a different life. */
+/** A founder of which another box knows a different incarnation. */
 export interface Rival {
   readonly founder: AgentId;
-  /** Whether that life began after the one that this box knows. */
+  /** Whether the other box's incarnation began after the one that this box knows. */
   readonly isLater: boolean;
 }
 
-/** Why `box` ignores `peer`, and what to do. `isNew` is the name of that option. */
+/** Why `box` ignores `peer`, and what to do. `isNew` is the user's name for the option --new. */
 export function describeRival(
   box: BoxId,
   peer: BoxId,
@@ -130,8 +131,8 @@ export class Founders {
   readonly #founders: ReadonlySet<AgentId>;
 
   /**
-   * @param folder The journal's; undefined if that is in memory.
-   * @param replicas Those of this box.
+   * @param folder The journal's folder; undefined if the journal is in memory.
+   * @param replicas The replicas on this box.
    */
   constructor(folder: string | undefined, replicas: readonly AgentEntry[]) {
     this.#folder = folder;
@@ -144,14 +145,15 @@ export class Founders {
     return [...this.#stored.marks.keys()];
   }
 
-  /** What this box tells another when they link. */
+  /** The marks that this box sends in its hello to another box. */
   get hello(): { readonly [key: string]: Json } {
     const marks = this.#ofGrid(this.#stored.marks);
     return marks.length === 0 ? {} : { founders: Object.fromEntries(marks) };
   }
 
   /**
-   * Takes what another box tells, unless their data do not go together.
+   * Stores the new marks in a peer's hello. If a mark conflicts, stores none and returns its
+   * founder.
    *
    * @throws {Error} if the disk fails.
    */

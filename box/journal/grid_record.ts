@@ -1,47 +1,48 @@
-// Says which grid the data of a box belong to, and which version of it the box has run last. A grid file cannot tell: it
-// may have been edited, renamed or replaced since.
+// Records which grid a box's data belong to, and which version of that grid the box ran last. The
+// grid file cannot tell, since it may have been edited, renamed or replaced.
 
 import { join } from "@std/path";
 import type { GridVersion } from "../../core/grid/change.ts";
 import type { GridId } from "../../core/grid/grid_id.ts";
 import { readChecked, writeChecked } from "./checked_file.ts";
 
-/** Its name, beside the journal. */
+/** The name of the record's file in the journal's folder. */
 export const fileName = "grid";
 
 /** The addresses of some boxes, by their names. */
 export type Addresses = { readonly [box: string]: string };
 
-/** A start of a box without a journal: its first one, or one after the loss of its disk. Backups tell disks apart by it. */
+/** A box's first start, or one after a disk loss. Backups tell disks apart by its id. */
 export interface EmptyStart {
   readonly id: string;
-  /** By the time of day. */
+  /** The wall-clock time of the start. */
   readonly at: number;
-  /** The agents that began without data. Undefined for all of the box, until a change can bring others with theirs. */
+  /** The agents that began without data. Undefined (all of the box's) until a grid change. */
   readonly agents?: readonly string[];
 }
 
 export interface GridRecord extends GridId {
   /** Undefined if the data come from a restore, or from release 0.2.0 or earlier. */
   readonly emptyStart?: EmptyStart | undefined;
-  /** The agents of the grid that keep the rules of release 0.1.0 by default; undefined until data or another box tell. */
+  /** The agents that default to the rules of release 0.1.0; undefined while that is unknown. */
   readonly legacyAgents?: readonly string[] | undefined;
-  /** The boxes of the grid when this one was last linked to all of them; undefined if it never was. */
+  /** The grid's boxes when this box was last linked to all of them; undefined if it never was. */
   readonly met?: readonly string[] | undefined;
   /**
-   * Whether the box has begun again on an empty disk, and has taken part in no change since. The grid may know nothing of
-   * its data, so a change that it has missed does not delete them.
+   * Whether the box restarted on an empty disk, and has taken part in no grid change since. The
+   * grid may not know of the box's data, so a change that the box has missed does not delete them.
    */
   readonly hasOwnPast?: boolean | undefined;
-  /** What the box has run last. During a change, that is the version before it. */
+  /** The number of the grid version that the box ran last. During a change, the old version's. */
   readonly number: number;
   readonly version: GridVersion;
-  /** The addresses that the box was started with, and those that it has found out. Only those that are not the default. */
+  /** The non-default addresses of boxes: given at this box's start, or learned since. */
   readonly addresses?: { readonly given: Addresses; readonly learned: Addresses } | undefined;
 }
 
 /**
- * The record in the journal `folder`; undefined if no box has started there, or only one of a release without ids.
+ * Reads the grid record in the journal `folder`. Undefined if no box has started there, or only a
+ * box of a release without grid ids.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

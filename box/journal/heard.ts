@@ -1,5 +1,6 @@
-// Records which replicas on other boxes have written to the replicas of this box. These rely on what the others have
-// promised. So if one of the others comes back with an empty disk, it has lost its disk, even if it is started as new.
+// Records which replicas on other boxes have sent messages to this box's replicas, which then rely
+// on their promises. If such a replica returns without data, it has lost its disk, even if it is
+// started with --new.
 
 import { join } from "@std/path";
 import type { Envelope } from "../../core/messages/envelope.ts";
@@ -10,10 +11,10 @@ import { uncheckedHeard } from "./legacy/format3_files.ts";
 
 const fileName = "heard";
 
-/** What replicas pass on for clients. Those that take no part yet do so too, but send no other replica anything else. */
+/** The message types that replicas relay for clients, even before they have joined a group. */
 const forClients: ReadonlySet<string> = new Set(["request", "reply", "group"]);
 
-/** What to do about a damaged file that only guards against a second start as new. */
+/** The advice for a damaged file whose only purpose is to detect a second start with --new. */
 export const afterLossAdvice =
   "Delete it, and start no box of the grid as new; its box learns it again from the others";
 
@@ -23,8 +24,8 @@ function write(folder: string, replicas: readonly AgentId[]): void {
 }
 
 /**
- * The replicas that those with data in the journal `folder` have heard from. Releases take the checksum in the first line
- * for one more replica, which no grid has.
+ * The remote replicas that the replicas in the journal `folder` have heard from. Earlier releases
+ * read the checksum in the first line as one more replica, which no grid has.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -59,7 +60,7 @@ export class HeardReplicas {
   /** Replicas and their clients on other boxes that have sent nothing yet. */
   readonly #silent: Set<AgentId>;
 
-  /** @param folder The journal's; undefined if that is in memory. */
+  /** @param folder The journal's folder; undefined if the journal is in memory. */
   constructor({ agents }: Pick<Grid, "agents">, box: BoxId, folder: string | undefined) {
     this.#agents = agents;
     this.#folder = folder;
@@ -75,7 +76,7 @@ export class HeardReplicas {
   }
 
   /**
-   * Call this before `envelope` is delivered.
+   * Records the sender of a message between replicas. Call this before the message is delivered.
    *
    * @throws {Error} if the disk fails.
    */

@@ -1,4 +1,5 @@
-// Puts together what a snapshot and the journals after it have of each agent. Long texts stay in their files.
+// Assembles each agent's image (its state and later records) from a snapshot and the journals after
+// it. Large images stay in their files, and are streamed.
 
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import { discardRecord } from "../../core/host/records/discard.ts";
@@ -6,14 +7,14 @@ import { streamedImage, withStores } from "../../core/host/records/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 
-/** Texts that can be read again and again. */
+/** A sequence of texts that can be read repeatedly. */
 export interface Texts {
   read(): Iterable<string>;
-  /** How many bytes of a file that reads; 0 if they are in memory. */
+  /** How many bytes `read` takes from a file; 0 if the texts are in memory. */
   readonly bytes: number;
 }
 
-/** An image with no more than this in files is read at once, as long as all such images have no more than `all`. */
+/** Limits on the images that are loaded eagerly instead of streamed: per image, and in total. */
 const readAtOnceBytes = { each: 1024 * 1024, all: 16 * 1024 * 1024 };
 
 interface Found {
@@ -49,7 +50,7 @@ export class Images {
     this.#agents.delete(agent);
   }
 
-  /** @param streams Whether an image may need its files later. */
+  /** @param streams Whether large images may be streamed from their files later. */
   finish(stores: Pick<Stores, "view">, streams: boolean): Map<AgentId, DurableImage> {
     let room = readAtOnceBytes.all;
     const images = new Map<AgentId, DurableImage>();

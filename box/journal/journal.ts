@@ -1,6 +1,7 @@
-// The durable journal of a box: what its agents append is on disk once `commit` resolves. Appends that wait together
-// share one write and one sync. Compaction starts a new generation, `journal-<g>`, and then writes `snapshot-<g>`, the
-// state at its start. Until the snapshot has that name, recovery reads both journals in order.
+// The durable journal of a box: what its agents append is on disk once `commit` resolves. Appends
+// that wait together share one write and one sync (group commit). Compaction starts a new
+// generation, `journal-<g>`, and then writes `snapshot-<g>`, the state at that generation's start.
+// Until the snapshot has its final name, recovery reads the old and the new journal in order.
 
 import { join } from "@std/path";
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
@@ -40,18 +41,18 @@ import { inStretches } from "../turns.ts";
 
 export type { Journal, JournalStats, OpenedJournal, SyncedFile };
 
-/** Room for the longest step, and for others beside it. */
+/** Enough for the records of the largest step, plus those of other steps. */
 const waitingLengthDefault = 96 * 1024 * 1024;
 
 const markBytes = encodeSynced(0).length;
 
-/** How many microtasks pass between the end of a sync and the writes to sockets that have waited for it. */
+/** How many microtasks pass between the end of a sync and the socket writes that waited for it. */
 const leavingHops = 2;
 
-/** The file of a journal doubles its length until it grows by this much. */
+/** The most space preallocated at once. Below this size, a journal file doubles its length. */
 const spareBytesMax = 1024 * 1024;
 
-/** How much of a snapshot is written between two syncs: one sync for all of it would delay those of records. */
+/** How much of a snapshot is written between syncs. A large sync would delay the journal's. */
 const snapshotStretchBytes = 4 * 1024 * 1024;
 
 /** The options of {@linkcode openJournal}. */
@@ -61,7 +62,8 @@ export interface JournalOptions {
   /** How many characters of records may wait for the disk, 96 Mi by default. Beyond that the journal fails. */
   readonly waitingLengthMax?: number;
   /**
-   * Whether long images are read only when they are needed, which must be before the first compaction; default false.
+   * Whether large images are read lazily, which must happen before the first compaction; default
+   * false.
    *
    * @internal
    */
@@ -71,8 +73,8 @@ export interface JournalOptions {
 /**
  * Opens the journal in `folder`, which is created if missing, and locks the folder until the journal is closed.
  *
- * @throws {OvidError} `journal.locked` if another process has it, `journal.corrupt` if a file has damage that no crash
- * can cause: nothing is changed then.
+ * @throws {OvidError} `journal.locked` if the folder is in use; `journal.corrupt` if a file has
+ * damage that no crash can cause. Nothing is changed then.
  *
  * @example
  * ```ts
@@ -114,13 +116,13 @@ interface Group {
 
 const emptyGroup = (): Group => ({ lines: "", records: 0 });
 
-/** The end of a generation: `last` is its last group, and later appends belong to the next generation. */
+/** A pending switch to the next generation. `last` is the old generation's last group. */
 interface Cut {
   readonly last: Group;
   readonly switched: PromiseWithResolvers<void>;
 }
 
-/** A pause between two groups. */
+/** A pause in writing, between two groups, for `freeze`. */
 interface Halt {
   readonly begun: PromiseWithResolvers<void>;
   readonly over: PromiseWithResolvers<void>;
@@ -132,7 +134,7 @@ class FileJournal implements Journal {
   readonly #lock: DataLock;
   readonly #waitingLengthMax: number;
   readonly #stores: StoreFolder;
-  /** The stores that the snapshot names. */
+  /** The stores that the snapshot refers to. */
   #named: ReadonlySet<string>;
   /** The journals since the snapshot, ascending; the last one is being written. */
   readonly #chain: JournalPart[];
@@ -142,7 +144,7 @@ class FileJournal implements Journal {
   #base: number | undefined;
   #snapshotBytes: number;
   #nextSequence: number;
-  /** How long the file is, once something was written to it. */
+  /** The current file's preallocated length; 0 until the first write to it. */
   #allocated = 0;
 
   #filling: Group = emptyGroup();
@@ -154,12 +156,12 @@ class FileJournal implements Journal {
   #draining: Promise<void> | undefined;
   /** The generation that the running compaction creates. */
   #compactingTo: number | undefined;
-  /** Settles when no snapshot is being written that could still be given up. */
+  /** Settles when the running snapshot, if any, is in its temporary file or has failed. */
   #drafting: Promise<unknown> = Promise.resolve();
   #compaction: Promise<unknown> = Promise.resolve();
   /** Settles when no other task reads or replaces files. */
   #exclusive: Promise<unknown> = Promise.resolve();
-  /** How many of those tasks run or wait. */
+  /** How many exclusive tasks are running or queued. */
   #exclusiveCount = 0;
   #watch = <T>(work: Promise<T>) => work;
   #failure: Error | undefined;
@@ -223,7 +225,7 @@ class FileJournal implements Journal {
     return this.#newest;
   }
 
-  /** Undefined for an object that wraps this one, since the stores would go past that one's methods. */
+  /** The stores; undefined through a wrapper of this journal, since they would bypass it. */
   get stores(): JournalStores | undefined {
     if (!(#stores in this)) return undefined;
     const stores = this.#stores;
@@ -256,7 +258,7 @@ class FileJournal implements Journal {
     return this.#read(agent, undefined);
   }
 
-  /** @param open With it, the image may keep files open. */
+  /** @param open If given, the image is streamed from files that this stack keeps open. */
   async #read(agent: AgentId, open: DisposableStack | undefined): Promise<DurableImage> {
     await this.commit();
     return await this.#exclusively(async () => {
@@ -298,7 +300,7 @@ class FileJournal implements Journal {
     }
   }
 
-  /** Deletes a file in small pieces, for as long as nothing waits for that. */
+  /** Deletes a file in paced steps, unless other work waits for the deletion. */
   #removeGently(path: string): Promise<void> {
     const mayRest = () => this.#exclusiveCount <= 1 && !this.#closing && !this.#stores.isHurried;
     return attempt("remove", path, () => this.#files.remove(path, mayRest));
@@ -317,7 +319,7 @@ class FileJournal implements Journal {
         ? []
         : [{ path: snapshotPath(this.#folder, this.#base), bytes: this.#snapshotBytes }];
       const journals = this.#chain.map(({ path, bytes }) => ({ path, bytes }));
-      // An error of `act` is not one of the journal.
+      // An error in `act` must not fail the journal.
       const settled = await Promise.allSettled([act([...snapshots, ...journals])]);
       halt.over.resolve();
       return settled;
@@ -330,7 +332,7 @@ class FileJournal implements Journal {
     snapshot: SnapshotParts,
     checkpoints: Checkpoints | undefined,
   ): Promise<boolean> {
-    // The callers of commit() get its error there; this call notices a failure by the cut.
+    // A failed commit also rejects `cut.switched`, so its error can be ignored here.
     this.commit().catch(() => {});
     const cut: Cut = { last: this.#filling, switched: Promise.withResolvers() };
     this.#filling = emptyGroup();
@@ -343,7 +345,7 @@ class FileJournal implements Journal {
       this.#drafting = draft.catch(() => {});
       const { file, bytes } = await draft;
       if (checkpoints !== undefined && !await checkpoints.reached) {
-        // The next start removes it.
+        // The next start removes the temporary file.
         file.close();
         return false;
       }
@@ -358,7 +360,10 @@ class FileJournal implements Journal {
     }
   }
 
-  /** What these agents had at the start of a generation. Those files stay as they are until its snapshot has its name. */
+  /**
+   * Reads the data that the `kept` agents had at the start of a generation. The older files that
+   * hold them stay unchanged until that generation's snapshot is installed.
+   */
   async #readKept(generation: number, kept: ReadonlySet<AgentId> = new Set()) {
     const reader = new FolderReader(this.#files, this.#folder);
     const before = this.#chain.filter((part) => part.generation < generation);
@@ -432,7 +437,8 @@ class FileJournal implements Journal {
   }
 
   async #drain(): Promise<void> {
-    // A moment later, so that all commits of this turn share a group, and early messages leave before the write.
+    // Yield first, so that this turn's commits share a group, and ready messages leave before the
+    // write.
     await undefined;
     let isMarked = true;
     try {
@@ -453,7 +459,8 @@ class FileJournal implements Journal {
           this.#filling = emptyGroup();
           await this.#write(group);
           isMarked &&= group.records === 0;
-          // What waited for the sync leaves before the next write. A turn of the event loop would cost more.
+          // Let the messages that waited for the sync leave first. A turn of the event loop would
+          // cost more.
           for (let hop = 0; hop < leavingHops; hop++) await undefined;
         } else if (isMarked) break;
         else {
@@ -476,7 +483,8 @@ class FileJournal implements Journal {
       await this.#put(bytes);
     } catch (error) {
       if (!isDiskFull(error)) throw error;
-      // A snapshot that is being written may have taken the room. If so, it fails next, and gives it back.
+      // A snapshot in progress may have filled the disk. If so, it fails next, and frees that
+      // space.
       await this.#drafting;
       await this.#put(bytes);
     }
@@ -491,14 +499,14 @@ class FileJournal implements Journal {
     group.synced?.resolve();
   }
 
-  /** Writes the mark again, since the sync of an unchanged file may not reach the disk. */
+  /** Tests the disk. Rewrites the sync mark, since syncing an unchanged file may do no I/O. */
   async #probe(empty: Group): Promise<void> {
     if (this.#allocated > 0) await this.#markSynced();
     await attempt("sync", this.#current().path, () => this.#file.sync());
     empty.synced?.resolve();
   }
 
-  /** Writes behind the last group. */
+  /** Writes bytes after the last group. */
   #put(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
     const { path, bytes: offset } = this.#current();
     const write = () => writeAll(this.#file, path, bytes, offset);
@@ -506,14 +514,14 @@ class FileJournal implements Journal {
     return end <= this.#allocated ? write() : this.#preallocate(end).then(write);
   }
 
-  /** Lets the file grow ahead of its data. */
+  /** Extends the file to hold `bytes` bytes, plus spare space. */
   async #preallocate(bytes: number): Promise<void> {
     const { roomBytes = 1 } = this.#files;
     this.#allocated = roomBytes * Math.ceil((bytes + Math.min(bytes, spareBytesMax)) / roomBytes);
     await attempt("write", this.#current().path, () => this.#file.truncate(this.#allocated));
   }
 
-  /** Ends the file `more` bytes behind its last group. */
+  /** Truncates the file to `more` bytes after its last group. */
   async #trimPadding(more: number): Promise<void> {
     if (this.#allocated === 0) return;
     const { path, bytes } = this.#current();
@@ -526,7 +534,7 @@ class FileJournal implements Journal {
     return this.#put(encodeSynced(this.#nextSequence - 1));
   }
 
-  /** The previous journal is whole and synced by now, so the existence of a new one proves that it must be complete. */
+  /** Creates the next journal. Its existence tells recovery that the previous one is complete. */
   async #startGeneration(): Promise<void> {
     await this.#trimPadding(0);
     const header = { generation: this.#current().generation + 1, sequence: this.#nextSequence };
@@ -537,7 +545,7 @@ class FileJournal implements Journal {
     this.#chain.push({ generation: header.generation, path, bytes });
   }
 
-  /** Once the snapshot's name is on disk, the older generations are no longer needed. */
+  /** Gives the snapshot its final name, durably, and then removes the older generations. */
   async #putSnapshot(generation: number, file: JournalFile, bytes: number): Promise<void> {
     try {
       const path = snapshotPath(this.#folder, generation);

@@ -1,9 +1,10 @@
-// How a snapshot carries the data of an agent that does not run. No code is there to apply its records, so they follow
-// its state, as further pieces of its line:
+// Encodes the data of an agent that does not run, for a snapshot. No code is there to apply the
+// agent's records, so they follow its state, as further pieces of its line:
 //
 //   AGENT 999999999999999 {"ovid.kept":{"version":1,"records":2}}  STATE  records  "RECORD"  "RECORD"
 //
-// An earlier release keeps such a line, too. The high version stops it from taking the line for a state.
+// Earlier releases preserve such a line too. The high version stops them from reading it as a
+// state.
 
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import {
@@ -20,10 +21,10 @@ import type { AgentId } from "../../core/id.ts";
 const keptVersion = 999_999_999_999_999;
 const headPattern = /^\{"ovid\.kept":\{(?:"version":(\d+),)?"records":(\d+)\}\}$/;
 
-/** No piece of JSON is like this one. */
+/** Separates the state from the records. It is not valid JSON, so no other piece equals it. */
 const divider = "records";
 
-/** The lines of a snapshot for the images of `kept`, and the stores that they name. */
+/** The snapshot lines for the `kept` agents, and the stores that those lines refer to. */
 export function packKept(
   images: ReadonlyMap<AgentId, DurableImage>,
   kept: ReadonlySet<AgentId>,
@@ -48,9 +49,9 @@ function* piecesWithRecords(image: DurableImage): Generator<string, void> {
   for (const record of recordsOf(image)) yield JSON.stringify(record);
 }
 
-/** What a line of a snapshot has. */
+/** The state and the records in one line of a snapshot. */
 export interface Unpacked {
-  /** Undefined if it has no state. */
+  /** The state's version; undefined if the line has no state. */
   readonly version: number | undefined;
   readonly pieces: () => Iterable<string>;
   readonly count: number;

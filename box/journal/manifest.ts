@@ -40,7 +40,7 @@ import { newerAdvice } from "./markers.ts";
 
 export { fileName, type Manifest };
 
-/** What to check about a folder. */
+/** The inputs for checking a folder's manifest. */
 export interface ManifestOptions {
   readonly grid: Grid;
   /** The box whose folder it is. */
@@ -50,7 +50,7 @@ export interface ManifestOptions {
   readonly images: ReadonlyMap<AgentId, DurableImage>;
 }
 
-/** The agents of a box that keep data, with what the manifest says of them. */
+/** The agents of a box that keep data, each with its manifest entry. */
 function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "images">) {
   return agentsOf(grid, box).flatMap(({ id, type }) => {
     const definition = definitions.get(type);
@@ -64,12 +64,12 @@ function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "imag
   });
 }
 
-/** A writer with at least this format. */
+/** Returns `writer` with its format raised to at least `format`. */
 function withFormat(writer: Writer, format = 0): Writer {
   return format > (writer.format ?? 0) ? { ...writer, format } : writer;
 }
 
-/** The file names agents as the journal does. */
+/** The text of the manifest file, which uses the agents' on-disk names, as the journal does. */
 function textOf(manifest: Manifest, { agents }: Grid): string {
   const writers = Object.entries(manifest).map(([id, writer]) => {
     const entry = agents.get(id as AgentId);
@@ -92,11 +92,12 @@ export function readManifest(folder: string, grid: Grid, box?: BoxId): Promise<M
 }
 
 /**
- * The new manifest of a folder when these agents write to it.
+ * Checks that the box's agents may use a folder's data, and returns the folder's new manifest.
  *
- * @throws {OvidError} `journal.foreign` if the folder has data of an agent that another type wrote, or a newer version;
- * or that the grid has under another name; `journal.elsewhere` if the grid has that agent on another box;
- * `journal.corrupt` or `format.newer` if a small file of the folder is damaged or has a newer format.
+ * @throws {OvidError} `journal.foreign` if another type or a newer version wrote an agent's data,
+ * or the agent seems to have been renamed; `journal.elsewhere` if the grid has that agent on
+ * another box; `journal.corrupt` or `format.newer` if a small file is damaged or has a newer
+ * format.
  */
 export async function requireOwn(
   folder: string,
@@ -111,7 +112,7 @@ export async function requireOwn(
     const writer = before[id];
     if (writer === undefined) continue;
     const { box: home = box } = grid.agents.get(id) ?? {};
-    // Its new box may be on another machine, and would begin without these data.
+    // The agent's new box may be on another machine, and would start without these data.
     if (home !== box) {
       throw new OvidError(
         "journal.elsewhere",
@@ -121,10 +122,10 @@ export async function requireOwn(
           `Let it live here again, ${removal(dirname(dirname(folder)))}, or ${dismissal(folder)}`,
       );
     }
-    // An agent that has left may come back to its data.
+    // Keep the entry of an agent that has left the grid, since it may return to its data.
     manifest[id] = grid.agents.has(id) ? writer : { ...writer, left: true };
   }
-  // If the box has run without an agent, a new one of the same type is not the old one under another name.
+  // Only an agent that has left since the last start may have been renamed.
   const renamed = Object.keys(manifest).filter((id) => manifest[id]?.left && !before[id]?.left);
   for (const { id, writer: present } of durableAgentsOf(options)) {
     requireSameWriter(id, manifest[id], present, { folder, grid });
@@ -186,15 +187,15 @@ function laterVersionAdvice(id: AgentId, version: number, { agents }: Grid): str
   return `These are the data that "${groupOf(id)}" had before it moved to several boxes. ${advice}`;
 }
 
-/** One of the agents `left` that may have got another name, since it is of this type. */
+/** The name of an agent in `left` that has this type, and so may have been renamed. */
 function namesake({ type, of }: Writer, left: readonly string[], manifest: Manifest) {
-  // A client of a group keeps nothing that another one could miss.
+  // A group's client stores nothing that a renamed one would need.
   if (type === "vr_client") return undefined;
   const id = left.find((id) => manifest[id]?.type === type && manifest[id]?.of === of);
   return id && entryOfData(id);
 }
 
-/** Whether the grid has the agent that this data belongs to, if only with other parts than before. */
+/** Whether the grid has the agent that owns the data of `id`, even if divided differently now. */
 export function isNamed(id: AgentId, { agents, boxes }: Grid): boolean {
   const name = entryOfData(id) as AgentId;
   return isConfigAgent(id) || agents.has(id) || agents.has(name) ||
@@ -206,12 +207,12 @@ export function unnamedIn({ images, grid }: Pick<ManifestOptions, "images" | "gr
   return [...new Set([...images.keys()].filter((id) => !isNamed(id, grid)).map(entryOfData))];
 }
 
-/** How to say that data are no longer needed. */
+/** The advice for data that are no longer needed. */
 function dismissal(folder: string): string {
   return `delete "${join(folder, fileName)}" if those data are no longer needed`;
 }
 
-/** How to say that agents get their data on other boxes, too. */
+/** The advice for moving an agent's data to another box. */
 function removal(grid: string): string {
   return `take its data along (stop all boxes, move "${grid}" away, and run ovid restore with the moved folder)`;
 }
@@ -219,7 +220,8 @@ function removal(grid: string): string {
 /** Records which agent types write to a folder from now on; throws what {@linkcode requireOwn} throws. */
 export async function enrol(folder: string, options: ManifestOptions): Promise<void> {
   const text = textOf(await requireOwn(folder, options), options.grid);
-  // First, since a manifest with a checksum says that no release has written to the other files since.
+  // Add these checksums first: a checksummed manifest implies that no earlier release has written
+  // since.
   verifySmallFiles(folder, "addChecksum");
   const path = join(folder, fileName);
   if (text !== (textIfThere(path) ?? textOf({}, options.grid))) {
@@ -228,20 +230,21 @@ export async function enrol(folder: string, options: ManifestOptions): Promise<v
 }
 
 /**
- * Checks a folder now, and returns what enrols its agents once they have read their data. Code that refuses the data must
- * not record its version, or the earlier code could not start again.
+ * Checks a folder now, and returns a function that enrols its agents once they have read their
+ * data. Code that rejects the data must not record its version, or the earlier code could not start
+ * again.
  */
 export async function prepareEnrolment(
   folder: string,
   options: ManifestOptions,
 ): Promise<() => Promise<void>> {
   await requireOwn(folder, options);
-  // A start drops each image that it has read, and a manifest needs only their names.
+  // A start drops each image after reading it, and the manifest needs only the agents' ids.
   const images = new Map(options.images.keys().map((agent) => [agent, { records: [] }]));
   return () => enrol(folder, { ...options, images });
 }
 
-/** Like {@linkcode enrol}, for a box that runs, and is about to start the agents of another grid. */
+/** Like {@linkcode enrol}, for a running box that is about to start a changed grid's agents. */
 export async function enrolMore(
   folder: string,
   options: Omit<ManifestOptions, "images">,
@@ -255,7 +258,7 @@ export async function enrolMore(
   replaceFile(join(folder, fileName), textOf({ ...before, ...writers }, options.grid));
 }
 
-/** Takes the agents whose data are deleted out of the manifest, and marks the others that have ended. */
+/** Removes the `discarded` agents from the manifest, and marks the `ended` ones as having left. */
 export async function dismiss(
   folder: string,
   { grid, box }: Pick<ManifestOptions, "grid" | "box">,
@@ -270,13 +273,15 @@ export async function dismiss(
 }
 
 /**
- * Refuses to start an agent if another box of its grid has data for it, or if the grid file has got another name. Returns
- * a warning for each agent without data that another box may have under its former name, by its present one, and for
- * each manifest of another box that cannot be read, by its journal.
+ * Refuses to start an agent if another box of its grid has its data, or if the grid file was
+ * renamed. Returns warnings: by agent, if it has no data and another box may have them under a
+ * former name; and by journal folder, if another box's manifest cannot be read.
  *
  * @param folder The journal of this box; other boxes' journals are at `../../BOX/journal`.
- * @param counts Whether the folder of another box counts. That of a lost box which a change has removed does not.
- * @throws {OvidError} `journal.elsewhere`; what {@linkcode readManifest} throws if that box has data of these agents.
+ * @param counts Whether to check another box's folder. False for a lost box that a change has
+ * removed.
+ * @throws {OvidError} `journal.elsewhere`; or the error of an unreadable manifest, if its box has
+ * data of these agents.
  */
 export async function requireAtHome(
   folder: string,
@@ -290,7 +295,7 @@ export async function requireAtHome(
   const fresh = durableAgents.filter(({ id }) => !images.has(id));
   const warnings = new Map<string, string>();
   const homes = await foldersIn(grid);
-  // A restore replaces the data that were moved away for it, also for a replica that has none now.
+  // A restore supersedes the old data that were moved aside, even for a replica that has none now.
   const mayBeRenamed = fresh.length > 0 && !homes.some((each) => isRestored(join(each, "journal")));
   for (const other of [...homes, ...mayBeRenamed ? await renamedGrids(grid) : []]) {
     const isBox = dirname(other) === grid;
@@ -298,7 +303,7 @@ export async function requireAtHome(
     const journal = isBox ? join(other, "journal") : join(other, basename(home), "journal");
     const manifest = await readManifest(journal, options.grid).catch(
       async (error): Promise<Manifest> => {
-        // The folder may be that of another user.
+        // The folder may belong to another user.
         if (!(error instanceof OvidError)) return {};
         if (await hasDataOf(journal, isBox ? durableAgents : fresh)) throw error;
         warnings.set(journal, error.message);
@@ -337,7 +342,7 @@ export async function requireAtHome(
           ? `Let it live there again, ${images.has(id) ? "" : `${removal(grid)}, `}or ${
             dismissal(journal)
           }`
-          // This start has made the new folder, and `mv` would put the old one into it.
+          // This start has created the new folder, so a plain `mv` would put the old one inside it.
           : `If the grid file was renamed, move "${grid}" away, and rename "${other}" to it. ` +
             `If those data are outdated, as after a restore, or belong to another grid, move "${other}" out of .ovid`),
     );
@@ -348,7 +353,7 @@ export async function requireAtHome(
 /** Whether a journal has data of one of these agents, however that agent was divided then. */
 async function hasDataOf(journal: string, agents: readonly { id: AgentId }[]): Promise<boolean> {
   const owners = new Set(agents.map(({ id }) => ownerOf(id)));
-  // Its own box reports what is wrong with a journal.
+  // A damaged journal is reported by its own box.
   const data = await readData(realFiles, journal).catch(() => new Map<AgentId, DurableImage>());
   return data.keys().some((id) => owners.has(ownerOf(id)));
 }
@@ -358,7 +363,7 @@ async function foldersIn(path: string): Promise<string[]> {
   return entries.filter(({ isDirectory }) => isDirectory).map(({ name }) => join(path, name));
 }
 
-/** The data of grid files beside this one that no longer exist. */
+/** The data folders beside `grid` whose grid files no longer exist. */
 async function renamedGrids(grid: string): Promise<string[]> {
   const place = dirname(grid);
   if (basename(place) !== ".ovid") return [];
@@ -372,13 +377,13 @@ async function renamedGrids(grid: string): Promise<string[]> {
   return (await foldersIn(place)).filter((path) => isRenamed(basename(path)));
 }
 
-/** The agent whose journal a replica keeps; any other agent itself. */
+/** For a replica, the agent whose data it replicates; otherwise `id` itself. */
 function ownerOf(id: string): string {
   const part = replicaPartOf(id);
   return part === undefined ? id : agentOfGroup(part.group);
 }
 
-/** What to do about data of `former`, now that the agent `name` has `id` in its place. */
+/** The advice when the agent `name` has data under the id `former`, but now runs as `id`. */
 function remedyFor(former: string, name: string, id: string): string {
   const [before, now] = [former, id].map(replicaPartOf);
   if (former === name && groupOf(id) === name) {
@@ -401,11 +406,11 @@ function remedyFor(former: string, name: string, id: string): string {
 }
 
 /**
- * Refuses to start an agent whose data there are from before it moved to several boxes, or back, or was divided in
- * another way. It would begin anew, or miss what now belongs to another shard.
+ * Refuses to start an agent whose data in `folder` date from before a change of its replication or
+ * sharding. The agent would start empty, or miss entities that now belong to another shard.
  *
  * @param folder A journal of the grid.
- * @param known The agents that have data there.
+ * @param known The agents that have data in `folder`.
  * @throws {OvidError} `journal.elsewhere`
  */
 export function requireUndivided(

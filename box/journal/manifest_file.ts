@@ -1,5 +1,5 @@
-// The text of agents.json. Releases take every key but the version for an agent, so the checksum has the form of an agent
-// that has left, which they ignore.
+// Encodes and decodes agents.json. Earlier releases read every key but the version as an agent, so
+// the checksum is stored in the form of an agent that has left, which they ignore.
 
 import { join } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -8,7 +8,7 @@ import { checksumOf, damaged, jsonIfAny } from "./checked_file.ts";
 import { uncheckedWriters } from "./legacy/format3_files.ts";
 import { formatVersions, requireVersion } from "./markers.ts";
 
-/** Its name, beside the journal. */
+/** The name of the manifest's file in the journal's folder. */
 export const fileName = "agents.json";
 
 /** The type and version that wrote the data of each agent. */
@@ -17,17 +17,17 @@ export type Manifest = { readonly [agent: string]: Writer };
 export interface Writer {
   readonly type: string;
   readonly version: number;
-  /** The type of the agent whose records these are, if it lives on several boxes. Older versions did not write it. */
+  /** For a replica, the type of the agent that it replicates. Older releases did not write this. */
   readonly of?: string;
-  /** Whether the box has run without this agent since. */
+  /** Whether the box has run without this agent since the data were written. */
   readonly left?: boolean;
-  /** The stored format of its data, from 5 on. */
+  /** The stored format of the agent's data, if that is 5 or later. */
   readonly format?: number;
 }
 
 /**
- * The file has the format within the type, so release 0.1.0 refuses that agent. A higher version of the file would also
- * stop the boxes of that release that read it as their neighbour's.
+ * Puts the format into the type's name, so that release 0.1.0 refuses that agent. Raising the
+ * file's version instead would also stop the 0.1.0 boxes that only read it in a neighbour's folder.
  */
 export function encodeWriter({ format, ...writer }: Writer): Writer {
   if (format === undefined) return writer;
@@ -41,7 +41,7 @@ export function decodeWriter(writer: Writer): Writer {
   return type === undefined ? writer : { ...writer, type, format: Number(format) };
 }
 
-/** The key of the file's version. Its value is a number, which that of an agent never is. */
+/** The key of the file's version, a number. An agent of this name would have an object there. */
 const versionKey = "$version";
 
 const checksumKey = "$checksum";
@@ -55,14 +55,14 @@ const withVersion = (writers: object): object => ({
 
 const sumOf = (writers: object): string => checksumOf(indented(withVersion(writers)));
 
-/** The text of the file with these agents, by the names that they have in the journal. */
+/** The text of the manifest file for these agents, which are keyed by their on-disk names. */
 export function encodeManifest(writers: object): string {
   const checksum = { crc32c: sumOf(writers), left: true };
   return indented({ ...withVersion(writers), [checksumKey]: checksum });
 }
 
 /**
- * The agents of the journal `folder`, by the names that they have there; empty if it has no such file.
+ * The manifest in the journal `folder`, keyed by on-disk names; empty if the file is missing.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -75,7 +75,8 @@ export function readWriters(folder: string): Manifest {
   if (text === encodeManifest(writers)) return writers as Manifest;
   const unchecked = uncheckedWriters(text);
   if (unchecked !== undefined) return unchecked as Manifest;
-  // The checksum covers the version. If it fits the present one, the digit is damaged, and the file is not newer.
+  // The checksum covers the version. If it matches when the current version is assumed, the version
+  // digit is damaged, and the file is not of a newer format.
   if (typeof version === "number" && fieldsOf(checksum).crc32c !== sumOf(writers)) {
     requireVersion("agents", version, path);
   }

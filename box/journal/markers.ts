@@ -1,5 +1,6 @@
-// The version markers of the small files that Ovid stores. A file without one is of a release that wrote none, and counts
-// as version 1. Each marker is written in a way that those releases read past.
+// The version markers of the small files that Ovid stores. A file without a marker is from an
+// earlier release, and counts as version 1. Each marker is written so that those releases ignore
+// it.
 
 import { OvidError } from "../../core/error.ts";
 

@@ -23,7 +23,7 @@ import type {
   OpenedJournal,
 } from "./contract.ts";
 
-/** The data that in-memory journals pass on to the next one. */
+/** The data of an in-memory journal. They outlive the journal, as files outlive a process. */
 export class MemoryStore {
   /** The latest snapshot: the durable state of each agent that has one. */
   agents: SnapshotContent["agents"] = new Map();
@@ -34,7 +34,7 @@ export class MemoryStore {
   /** The size of `agents` as a file, in bytes. */
   snapshotBytes = 0;
   /**
-   * The stores of its agents with `keyedBy`, and those of them that the snapshot names.
+   * The stores of the agents with `keyedBy`, and the names of those that the snapshot refers to.
    *
    * @internal
    */
@@ -99,7 +99,7 @@ class InMemory implements Journal {
     if (this.#closing !== undefined) return Promise.reject(closedError("commit"));
     if (this.#waiting.length > 0 && !this.#asked) {
       this.#asked = true;
-      // One turn later, as on a disk: the commits of a turn share a group.
+      // Commit a microtask later, as a disk journal does, so that a turn's commits share a group.
       this.#newest = Promise.resolve().then(() => this.#keep());
     }
     return this.#newest;
@@ -129,7 +129,7 @@ class InMemory implements Journal {
     return withStores(image, this.#store.entities.stores);
   }
 
-  /** Undefined for an object that wraps this one, since the stores would go past that one's methods. */
+  /** The stores; undefined through a wrapper of this journal, since they would bypass it. */
   get stores(): JournalStores | undefined {
     if (!(#store in this)) return undefined;
     const { entities } = this.#store;

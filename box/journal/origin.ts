@@ -1,6 +1,6 @@
-// Tells from which restore the data of a box come. A machine that was away while its grid was restored from a backup
-// comes back with other data. Its replicas contradict the restored ones, and acknowledged changes could be lost. So the
-// boxes ignore the mail of a box whose data come from elsewhere.
+// Records which restore a box's data come from. A machine that was offline while its grid was
+// restored from a backup returns with other data. Its replicas contradict the restored ones, and
+// acknowledged changes could be lost. So boxes ignore a peer whose data have another origin.
 
 import { join } from "@std/path";
 import type { Json } from "../../core/data/data.ts";
@@ -19,19 +19,20 @@ import { afterMarker, markerOf } from "./markers.ts";
 const fileName = "restored";
 
 /**
- * A unique name for a restore. The marker is a part of it: boxes compare the whole text of the file, and so do those of
- * releases that know no marker.
+ * Generates a unique name for a restore. The name includes the version marker, because all boxes,
+ * even of releases without markers, compare the file's whole text.
  */
 export function drawRestoreName(): string {
   return `${markerOf("restored")} ${crypto.randomUUID()}`;
 }
 
-/** The names that releases have drawn. */
+/** Matches the restore names that earlier releases generated. */
 const releasedName = /^(ovid restored 1 )?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /**
- * The name of the restore that the data in the journal `folder` come from, if any. Releases take the whole text for the
- * name, also in the folder of another box, so the checksum is in a second file.
+ * The name of the restore that the data in the journal `folder` come from, if any. Earlier releases
+ * read the whole file as the name, even in another box's folder, so the checksum is in a second
+ * file.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -47,12 +48,12 @@ export function readRestored(folder: string, unchecked?: Unchecked): string | un
   return found.value;
 }
 
-/** Whether the data in the journal `folder` come from a restore; false if this user cannot tell. */
+/** Whether the data in the journal `folder` come from a restore; false if that is unreadable. */
 export function isRestored(folder: string): boolean {
   return unlessThrown(() => readRestored(folder)) !== undefined;
 }
 
-/** Marks the data in the journal `folder`, which have no such mark, as those of a restore with this unique name. */
+/** Records that the data in the journal `folder`, so far unmarked, come from the restore `name`. */
 export function markRestored(folder: string, name: string): void {
   writeWithSumFile(join(folder, fileName), name);
 }
@@ -63,20 +64,20 @@ export class Origin {
   /** The name of the restore, empty for none; undefined while the replicas of this box have no data. */
   #name: string | undefined;
 
-  /** @param folder The journal's; undefined if that is in memory. */
+  /** @param folder The journal's folder; undefined if the journal is in memory. */
   constructor(folder: string | undefined, hasReplicas: boolean) {
     this.#folder = folder;
     const name = folder && readRestored(folder);
     this.#name = name ?? (hasReplicas ? "" : undefined);
   }
 
-  /** What this box tells the others. */
+  /** The origin that this box sends in its hello to another box. */
   get hello(): { readonly restored?: string } {
     return this.#name === undefined ? {} : { restored: this.#name };
   }
 
   /**
-   * Takes what another box tells. Returns whether their data go together.
+   * Returns whether the origin in a peer's hello is compatible. A box without an origin adopts it.
    *
    * @throws {Error} if the disk fails.
    */
@@ -92,7 +93,7 @@ export class Origin {
   }
 }
 
-/** Why a box ignores one whose data come from elsewhere, and what to do. `isNew` is the name of that option. */
+/** Why a box ignores a peer of another origin, and what to do. `isNew` names the option --new. */
 export const describeOrigin = (peer: BoxId, isNew: string): string =>
   `ignores all mail from ${peer}: the data of one of the two boxes are older than the last ovid restore. ` +
   `Stop that box, move its data folder away, and start it without ${isNew}`;

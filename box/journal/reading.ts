@@ -35,14 +35,14 @@ export function snapshotPath(folder: string, generation: number): string {
   return join(folder, `snapshot-${generation}`);
 }
 
-/** @param bytes The file, if its first line may be the damage. */
+/** @param bytes The file's content. If its first line claims another version, the error says so. */
 export function corrupt(path: string, { offset, reason }: Damage, bytes?: Uint8Array): OvidError {
   const advice = bytes !== undefined && claimedVersion(bytes) !== "1" ? `. ${newerAdvice}` : "";
   const message = `Cannot read "${path}": at byte ${offset} ${reason}${advice}`;
   return new OvidError("journal.corrupt", message);
 }
 
-/** A journal as it was read. */
+/** The result of reading one journal file. */
 export interface Reading extends Omit<JournalContent, "records"> {
   readonly header: JournalHeader;
   /** The last group in the file; empty if the file has no groups. */
@@ -53,13 +53,13 @@ export interface Reading extends Omit<JournalContent, "records"> {
 export interface ReadOptions {
   /** Reads the data of this agent alone. */
   readonly agent?: AgentId;
-  /** Closes the files that images read later. Default: they open them each time, so the files must stay. */
+  /** Keeps the files of streamed images open. Without it, each read reopens its file by path. */
   readonly open?: DisposableStack | undefined;
 }
 
 /** Reads a snapshot, and then the journals after it in order. */
 export class FolderReader {
-  /** The stores that the snapshot names. */
+  /** The stores that the snapshot refers to. */
   readonly named = new Set<string>();
   readonly #files: JournalFiles;
   readonly #folder: string;
@@ -127,7 +127,7 @@ export class FolderReader {
     return { ...rest, torn, header, lastBytes, fileBytes: bytes.length };
   }
 
-  /** Undefined if the journal is damaged. The decoder then says where. */
+  /** Reads a large journal in parts. Undefined if it is damaged; `#decodeJournal` says where. */
   async #scanJournal(
     file: ReadableFile,
     later: Later,
@@ -141,7 +141,7 @@ export class FolderReader {
     const { header, validBytes: from } = first;
     const to = Math.min(file.size, bytesMax);
     const groups = await inTurns(scanGroups(file, { from, to, sequence: header.sequence }));
-    // The rest is decoded as a journal of its own.
+    // Decode whatever follows the scanned groups as a journal of its own.
     const line = encodeJournalHeader({ ...header, sequence: groups.nextSequence });
     const bytes = concat([line, this.#withoutPadding(file.read(groups.end, to - groups.end), to)]);
     const rest = await inTurns(decodingJournal(bytes, this.#options.agent));
@@ -173,7 +173,7 @@ export class FolderReader {
     };
   }
 
-  /** The end of a journal of this length, without the zeroes that follow its data while it is in use. */
+  /** Strips the preallocated zeroes from `bytes`, the end of a journal file of `length` bytes. */
   #withoutPadding(bytes: Uint8Array, length: number): Uint8Array {
     if (length % (this.#files.roomBytes ?? 1) !== 0) return bytes;
     return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
@@ -216,7 +216,7 @@ export class FolderReader {
   }
 }
 
-/** Reads from the same file when it is needed. */
+/** Runs a deferred read on the scanned file, reopening it if necessary. */
 type Later = (read: (file: ReadableFile) => Iterable<string>) => Iterable<string>;
 
 function requireGeneration(path: string, found: number, expected: number): void {

@@ -20,10 +20,10 @@ export interface JournalPart {
 
 /** What {@linkcode recover} found, ready for appending. */
 export interface Recovered {
-  /** What the caller of `openJournal` is told. */
+  /** The findings that `openJournal` returns to its caller. */
   readonly findings: Omit<OpenedJournal, "journal">;
   readonly stores: StoreFolder;
-  /** The stores that the snapshot names. */
+  /** The stores that the snapshot refers to. */
   readonly named: ReadonlySet<string>;
   /** The last journal of `chain`, open for writing. */
   readonly file: JournalFile;
@@ -68,7 +68,7 @@ export async function giveName(
   await attempt("sync", folder, () => syncNames(files, folder));
 }
 
-/** Creates the journal of a new generation, atomically and durably, open for writing behind its header. */
+/** Creates a new generation's journal, atomically and durably, and leaves it open for writing. */
 export async function createJournal(
   files: JournalFiles,
   folder: string,
@@ -88,7 +88,7 @@ export async function createJournal(
   }
 }
 
-/** What a journal that is in use has of an agent. Only the synced parts are read, and they must be whole. */
+/** Reads an open journal into `reader`. Only the synced parts are read, and they must be intact. */
 export async function readSynced(
   reader: FolderReader,
   base: number | undefined,
@@ -177,29 +177,33 @@ async function readAll(reader: FolderReader, folder: string, found: Listing) {
   return { base, snapshotBytes: snapshot?.bytes ?? 0, chain, last, mended };
 }
 
-/** Truncates the last journal of a chain behind its data, and makes its last group durable. */
+/** Cuts the torn tail or the padding off the last journal, and makes its last group durable. */
 async function repair(file: JournalFile, path: string, last: Reading): Promise<Repair | undefined> {
   const { torn, validBytes, lastGroup, lastBytes, fileBytes } = last;
   await attempt("truncate", path, () => file.truncate(torn === undefined ? fileBytes : validBytes));
-  // What we read may be in memory only: a killed process may not have synced it, and the system reports a failed sync
-  // once and then forgets it. Writing it again makes the next sync cover it or report the error again.
+  // The last group may be only in the page cache: a killed process may not have synced it, and the
+  // system reports a failed sync only once. Rewriting the group makes the next sync cover it.
   await writeAll(file, path, lastBytes, lastGroup);
   await attempt("sync", path, () => file.sync());
   return torn &&
     { file: path, offset: torn.offset, bytes: fileBytes - torn.offset, reason: torn.reason };
 }
 
-/** A killed process may not have synced a store's last transaction, whose records the next snapshot drops. */
+/**
+ * Syncs a store's write-ahead log. A killed process may not have synced the last transaction, whose
+ * records the next snapshot drops.
+ */
 async function syncStoreLog(files: JournalFiles, path: string): Promise<void> {
-  // A closed store has no log, and one that cannot be opened is the trouble of its agent alone.
+  // A closed store has no log. A log that cannot be opened fails only its agent, not the box.
   const log = await files.open(path, "existing").catch(() => undefined);
   if (log !== undefined) await attempt("sync", path, () => log.sync()).finally(() => log.close());
 }
 
 /**
- * What a folder holds for each agent. Changes nothing and takes no lock.
+ * Reads each agent's data in a folder. Changes nothing, and does not lock the folder.
  *
- * @param open Long images are read when they are needed. With this, that works also if their box goes on meanwhile.
+ * @param open Keeps the files open, so that large images can still be streamed while their box
+ * runs.
  * @throws {OvidError} `journal.corrupt`
  */
 export async function readData(
@@ -240,7 +244,7 @@ export async function recover(
   try {
     const repaired = await repair(file, path, last);
     for (const store of named) await syncStoreLog(files, join(folder, `${store}-wal`));
-    // Before anything is removed, the names of the files that replace it must be durable.
+    // Old files may be removed only once the names of their replacements are durable.
     const syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
     for (const path of useless(folder, found, base, named)) {
       await attempt("remove", path, () => files.remove(path));
@@ -254,7 +258,7 @@ export async function recover(
   }
 }
 
-/** What a crash left of a compaction: temporary files, generations older than the snapshot, and stores that it does not name. */
+/** What a crash leaves: temporary files, superseded generations, and unreferenced stores. */
 function useless(
   folder: string,
   found: Listing,

@@ -6,7 +6,7 @@ import { exists, isFolder } from "../if_there.ts";
 import { ifPermitted } from "../owner_only.ts";
 import { systemHas } from "../system.ts";
 
-/** Where the new text of a file is until it is on disk. */
+/** The temporary path of a file's new text, until that is durable. */
 export const draftOf = (path: string) => `${path}.new`;
 
 export interface ReplaceOptions extends Pick<Deno.WriteFileOptions, "createNew" | "mode"> {
@@ -33,7 +33,7 @@ export function syncFolderOf(path: string): void {
   ifPermitted(() => sync(dirname(path), { read: true }));
 }
 
-/** Makes a folder and its missing parents. A synced file is lost all the same if the name of a folder above it is. */
+/** Creates a folder and its missing parents durably. A synced file is lost if its folder is. */
 export function makeFolderDurably(folder: string, options: Deno.MkdirOptions = {}): void {
   if (isFolder(folder)) return;
   if (!exists(dirname(folder))) makeFolderDurably(dirname(folder));

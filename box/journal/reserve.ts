@@ -1,6 +1,5 @@
-// What a box does when another program takes the last byte of its disk. It deletes a file that it keeps for this case, which
-// leaves space to finish its writes and to start again. If that is not enough, its journal waits
-// for free space.
+// Handles a disk that another program has filled. The box deletes a reserve file, which frees space
+// to finish its writes and to restart. If that is not enough, its journal waits for free space.
 
 import { basename, join } from "@std/path";
 import { exhaustedBytes } from "../../core/host/disk/free_space.ts";
@@ -11,7 +10,7 @@ import { type JournalFiles, realFiles } from "./files.ts";
 /** The reserve is a share of the box's data, in whole units. */
 const size = { share: 1 / 16, unitBytes: 1 << 20, unitsMax: 32 } as const;
 
-/** The name of the file, beside the folder of the journal. */
+/** The name of the reserve file, which is beside the journal's folder. */
 export const reserveName = "reserve";
 
 const retryMs = 100;
@@ -21,7 +20,7 @@ const retryMs = 100;
  */
 export async function freeBytesOf(folder: string): Promise<number> {
   try {
-    // Deno would stop an embedded box to ask for the permission.
+    // Without this check, Deno would block an embedded box with a permission prompt.
     if (Deno.permissions.querySync({ name: "sys", kind: "statfs" }).state !== "granted") {
       return Infinity;
     }
@@ -68,7 +67,7 @@ export class Reserve {
     }
   }
 
-  /** Lets the file grow to its size for this much data. A failure leaves it smaller until the next call. */
+  /** Grows the reserve to suit this much data. A failure is ignored; the next call retries. */
   async fill(dataBytes: number): Promise<void> {
     const { share, unitBytes, unitsMax } = size;
     const bytes = unitBytes * Math.min(unitsMax, Math.ceil(dataBytes * share / unitBytes));
@@ -76,7 +75,7 @@ export class Reserve {
     try {
       using file = await Deno.open(this.#path, { append: true, create: true });
       this.#bytes = (await file.stat()).size;
-      // A file system that compresses would keep no space for zeroes.
+      // Random bytes, since a compressing file system would allocate no space for zeroes.
       const block = new Uint8Array(65_536);
       while (this.#bytes < bytes) this.#bytes += await file.write(crypto.getRandomValues(block));
     } catch {
@@ -84,7 +83,7 @@ export class Reserve {
     }
   }
 
-  /** Gives the space of the file to the disk. */
+  /** Deletes the reserve file to free its space. */
   async release(): Promise<void> {
     this.#bytes = 0;
     await Deno.remove(this.#path).catch(() => {});
@@ -96,8 +95,8 @@ export class Reserve {
   }
 
   /**
-   * File operations whose writes to a journal wait for free space. A snapshot still fails, and
-   * gives back what it has taken.
+   * Wraps `files` so that writes to a journal wait for free space. A snapshot still fails on a full
+   * disk, and frees the space that it has used.
    */
   protect(files: JournalFiles = realFiles): JournalFiles {
     const open: JournalFiles["open"] = async (path, how) => {

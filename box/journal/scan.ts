@@ -1,5 +1,5 @@
-// Checks a long journal or snapshot without holding it in memory, and notes where the texts of each agent are. They are
-// read from there when they are needed. Whatever is not plainly whole is left to the decoders of journal_format.ts.
+// Checks a large journal or snapshot without loading it, and notes where each agent's texts are, so
+// that they can be read later. Torn or damaged data are left to the decoders of journal_format.ts.
 
 import { pieceEnd } from "../../core/data/capture.ts";
 import { crc32c } from "../../core/data/crc.ts";
@@ -25,17 +25,17 @@ const space = 0x20;
 
 /** Where the records of an agent are in one journal. */
 export interface RecordPlaces {
-  /** The beginning and the end of each stretch of lines, some of which may be of other agents. */
+  /** The start and end offset of each range of lines. A range may include other agents' lines. */
   readonly stretches: number[];
   count: number;
-  /** Whether all that the agent had before these records is discarded. */
+  /** Whether the agent's data from before these records are discarded. */
   readonly discards: boolean;
 }
 
-/** The whole groups with which a journal goes on after its first line. */
+/** The intact groups that follow a journal's header line. */
 export interface ScannedGroups {
   readonly agents: Map<AgentId, RecordPlaces>;
-  /** Where the last of them begins and ends, and the number of the next one. */
+  /** The start and end offsets of the last intact group, and the next group's sequence number. */
   lastGroup: number;
   end: number;
   nextSequence: number;
@@ -88,7 +88,7 @@ interface Lines {
   readonly isDiscard: boolean;
 }
 
-/** Undefined if a line has no agent. */
+/** Splits a group into runs of one agent's lines. Undefined if a line is malformed. */
 function linesIn(group: Uint8Array): Lines[] | undefined {
   const all: Lines[] = [];
   let name: Uint8Array = new Uint8Array();
@@ -131,7 +131,7 @@ function note(agents: ScannedGroups["agents"], lines: Lines, offset: number): vo
   const from = offset + lines.from;
   const to = offset + lines.to;
   const [begin = -Infinity, end = -Infinity] = stretches.slice(-2);
-  // The header of a group looks like a record of an agent with that name.
+  // A group's header line looks like a record of an agent named "group", so its ranges never merge.
   const isNear = from - end <= gapBytesMax && to - begin <= partBytes && agent !== "group";
   if (isNear) stretches[stretches.length - 1] = to;
   else stretches.push(from, to);

@@ -1,4 +1,4 @@
-// All small files beside a journal, taken together.
+// Verifies all the small files in a journal's folder.
 
 import type { Unchecked } from "./checked_file.ts";
 import { readFounders } from "./founders.ts";

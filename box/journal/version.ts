@@ -1,6 +1,6 @@
-// Says which stage of which change a box has entered. The config agent's records in the journal decide what the box
-// runs. This copy is for those who cannot open that journal: the other boxes of the machine, and the program that
-// starts them all.
+// Records which stage of which grid change a box has entered. The config agent's records in the
+// journal are authoritative. This copy is for readers that cannot open that journal: the machine's
+// other boxes, and the program that starts them.
 
 import { join } from "@std/path";
 import type { Progress } from "../../core/grid/change.ts";
@@ -12,7 +12,7 @@ import { syncFolderOf } from "./replace_file.ts";
 
 const fileName = "version";
 
-/** A stage that a box has entered. The data that it no longer needs are gone. */
+/** A stage of a grid change that a box has entered. Data that it no longer needs are deleted. */
 export interface Entered {
   readonly box: string;
   readonly progress: Progress;
@@ -21,7 +21,8 @@ export interface Entered {
 }
 
 /**
- * What the box with the journal `folder` has entered last; undefined if its grid was never changed.
+ * The stage that the box with the journal `folder` entered last; undefined if its grid never
+ * changed.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

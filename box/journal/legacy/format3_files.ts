@@ -14,7 +14,7 @@ function isWriter(value: unknown): boolean {
     left === true && Object.keys(rest).length === 0;
 }
 
-/** The agents of a text that has no checksum; undefined if no release could have written it. */
+/** Parses an `agents.json` without a checksum; undefined if no release could have written it. */
 export function uncheckedWriters(text: string): object | undefined {
   const whole = fieldsOf(jsonIfAny(text));
   const entries = Object.entries(whole).filter(([key, value]) => key !== "$version" || value !== 1);
@@ -23,22 +23,24 @@ export function uncheckedWriters(text: string): object | undefined {
   return isReleased ? Object.fromEntries(entries) : undefined;
 }
 
-/** Whether the last box in the journal `folder` was of a release without checksums. Every start rewrites this file. */
+/** Whether a release without checksums ran last in `folder`. Each start updates agents.json. */
 function isLastRunByRelease(folder: string): boolean {
   const text = textIfThere(join(folder, "agents.json"));
   return text !== undefined && uncheckedWriters(text) !== undefined;
 }
 
 /**
- * The lines of a file `heard` without a valid checksum; undefined if no release could have written it.
+ * The lines of a `heard` file without a valid checksum; undefined if no earlier release could have
+ * written it.
  *
- * Those releases append without a sync, so a crash may have left an empty file or half a line. After a
- * downgrade they append to a file with a checksum. If no release has run since, all of these are damage.
+ * Those releases append without a sync, so a crash may leave an empty file or half a line. After a
+ * downgrade they also append to a checksummed file. Unless such a release ran last, these are
+ * damage.
  */
 export function uncheckedHeard(text: string, folder: string): string | undefined {
   const isAfterRelease = isLastRunByRelease(folder);
   const marker = markerOf("heard");
-  // A checked text whose only fault is a line break before its checksum.
+  // Reject a checksummed text in which the space before the checksum has turned into a line feed.
   if (checkedBody("heard", text.replace(`${marker}\n`, `${marker} `)) !== undefined) {
     return undefined;
   }
