@@ -2,7 +2,7 @@
 
 import { hashText } from "../../core/data/digest.ts";
 
-/** A full filter then takes about one absent text in 70 for present. */
+/** At this density, a full filter has about one false positive in 70 lookups. */
 const textsPerWord = 2;
 
 export class BloomFilter {
@@ -12,7 +12,7 @@ export class BloomFilter {
   /** How many texts have set a new bit. */
   #count = 0;
 
-  /** @param earlier A full filter, whose texts this one has too. */
+  /** @param earlier A full filter that this one extends. Lookups check both. */
   constructor(capacity: number, earlier?: BloomFilter) {
     this.#earlier = earlier;
     this.#capacity = capacity;
@@ -40,7 +40,7 @@ export class BloomFilter {
 
 const hashOf = (text: string): number => hashText(0, text) >>> 0;
 
-/** Up to four bits. A shift uses only the low five bits of its count. */
+/** A mask of up to four bits for a hash. A shift uses only the low five bits of its count. */
 function bitsOf(hash: number): number {
   const mixed = Math.imul(hash, 0x9e3779b1);
   return 1 << (mixed >>> 27) | 1 << (mixed >>> 22) | 1 << (mixed >>> 17) | 1 << (mixed >>> 12);

@@ -1,12 +1,13 @@
-// The latest transactions of the stores that backups copy. They are only in memory, and within one limit for the whole box,
-// so a backup that has stopped costs little. A reader that falls behind that limit must scan its store again.
+// Keeps the latest transactions of each store that a backup copies. The logs are in memory and
+// share one size limit, so a stopped backup costs little. A reader that falls too far behind must
+// rescan.
 
 import { assert } from "../../core/error.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import type { Change } from "../../core/store.ts";
 import { lineOf } from "./row_lines.ts";
 
-/** A place in the log of a store, in bytes. A log that begins again has another id. */
+/** A byte position in a store's change log. A log that is recreated has a new id. */
 export interface LogPosition {
   readonly log: string;
   readonly at: number;
@@ -35,7 +36,7 @@ export class ChangeLogs {
     this.#bytesMax = bytesMax;
   }
 
-  /** Keeps the later transactions of a store for a reader. Returns where they begin. */
+  /** Starts to keep a store's transactions for a reader. Returns the position of the next one. */
   subscribe(store: string, reader: string): LogPosition {
     const log = this.#logs.getOrInsertComputed(
       store,
@@ -45,7 +46,7 @@ export class ChangeLogs {
     return { log: log.id, at: log.end };
   }
 
-  /** Undefined if the store has no reader. */
+  /** The end of a store's change log; undefined if the store has no reader. */
   endOf(store: string): LogPosition | undefined {
     const log = this.#logs.get(store);
     return log && { log: log.id, at: log.end };
@@ -66,13 +67,13 @@ export class ChangeLogs {
     this.prepare(store, changes, changes.length);
     const lines = concat(this.#prepared.get(changes)?.parts ?? []);
     this.#prepared.delete(changes);
-    // Older transactions make room first, so that even the longest one can be read.
+    // Evict older transactions first, so that even one larger than the limit can be read.
     this.#shrinkTo(Math.max(0, this.#bytesMax - lines.length));
     log.transactions.push(lines);
     log.end += lines.length;
   }
 
-  /** Up to `length` bytes; undefined if the log no longer has them. */
+  /** Reads up to `length` bytes of a store's change log; undefined if they are gone. */
   read(store: string, reader: string, from: LogPosition, length: number): Uint8Array | undefined {
     const log = this.#logs.get(store);
     if (log?.id !== from.log || from.at < log.base || from.at > log.end) return undefined;
@@ -90,7 +91,7 @@ export class ChangeLogs {
     return concat(parts);
   }
 
-  /** A reader has made these positions durable, and needs no other store any more. */
+  /** Records the positions that a reader has made durable, and unsubscribes it elsewhere. */
   acknowledge(reader: string, positions: readonly LogPosition[]): void {
     for (const [store, log] of this.#logs) {
       const at = positions.find((position) => position.log === log.id)?.at;

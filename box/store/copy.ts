@@ -1,4 +1,4 @@
-// Copies a store row by row. That checks each row, and leaves the free pages out.
+// Writes a copy of a store row by row. Unlike a copy of the file, it has no free pages.
 
 import { finish } from "../../core/data/capture.ts";
 import { digestOfRow, formatLostEntity } from "../../core/host/records/entity_row.ts";
@@ -25,7 +25,7 @@ export class StoreCopy implements Disposable {
   readonly #store: FileStore;
   #changes: Change[] = [];
   #length = 0;
-  /** The beginning of the next line. */
+  /** The incomplete last line of the text so far. */
   #rest = "";
   /** The rows whose latest lines say that they are lost. */
   readonly #lost = new Map<string, LostRow>();
@@ -34,7 +34,7 @@ export class StoreCopy implements Disposable {
     this.#store = new FileStore(folder, name);
   }
 
-  /** Takes more of the text, which may end anywhere. */
+  /** Appends a chunk of the text, which may end inside a line. */
   write(text: string): void {
     const lines = text.split("\n");
     lines[0] = this.#rest + lines[0];
@@ -50,11 +50,12 @@ export class StoreCopy implements Disposable {
     if (this.#length >= batchLength) this.#commit();
   }
 
-  /** Makes all of it durable, in one file. */
+  /** Commits the remaining rows and closes the copy, which leaves one durable file. */
   finish(): void {
     if (this.#rest !== "") throw new Error("Cannot copy a store: its last row is not whole");
     this.#commit();
-    // The metadata of a replica also tell of entities that the copy has taken from another one.
+    // A replica's metadata may record damage even if another replica has supplied the lost
+    // entities.
     if (this.#lost.size > 0 || this.#store.get("meta", metaKey)?.includes('"damage":"')) {
       settleLosses(this.#store, [...this.#lost.values()]);
     }
@@ -72,11 +73,12 @@ export class StoreCopy implements Disposable {
 }
 
 /**
- * Makes the copy of a damaged store usable. The store of a single box ends up as after a salvage. That of a replica must
- * not look damaged, or its group would wait for ever for a sound copy. So its lost entities get rows that no code can load,
- * and its other lost rows are deleted. In both, `meta` lists what is lost.
+ * Makes the copy of a damaged store usable. An unreplicated store ends up as after a salvage. A
+ * replica's store must not look damaged, or its group would wait forever for an intact copy. So its
+ * lost entities get placeholder rows, and its other lost rows are deleted. In both cases, `meta`
+ * lists the losses.
  *
- * @param marked The rows of the copy that have only the mark of a lost row as their value.
+ * @param marked The rows of the copy whose value is only a marker for a lost row.
  */
 function settleLosses(store: FileStore, marked: readonly LostRow[]): void {
   const { damage: _, ...meta } = readMeta(store, store.name);

@@ -1,5 +1,5 @@
-// The draft of a store is the new file that a rewrite or a salvage makes. It has the name of a store that no snapshot
-// names, so a start after a crash deletes it.
+// A store's draft is the new file that a rewrite or a salvage builds. No snapshot refers to the
+// draft's name, so a start after a crash deletes it.
 
 import { assert } from "../../core/error.ts";
 import { exists, ifThere } from "../if_there.ts";
@@ -9,14 +9,15 @@ import { systemHas } from "../system.ts";
 /** The name or path of the draft of a store. */
 export const draftOf = (store: string): string => store.replace(/\.sqlite$/, "-draft.sqlite");
 
-/** The last connection that closes moves SQLite's log into the file, and removes it, unless the disk fails. */
+/** Throws if a closed draft still has a write-ahead log, because its last checkpoint failed. */
 export function requireWholeDraft(path: string): void {
   if (exists(`${draftOf(path)}-wal`)) throw new Error("the disk has not taken all of the new file");
 }
 
 /**
- * Gives a store's closed draft the store's name. SQLite would apply the write-ahead log of either file to the other. So
- * the old log's removal is durable before the rename, and the rename before the new log begins.
+ * Renames a closed draft over its store. SQLite would apply either file's write-ahead log to the
+ * other, so the old log's removal is synced before the rename, and the rename before a new log
+ * begins.
  */
 export function installDraft(path: string): void {
   const draft = draftOf(path);

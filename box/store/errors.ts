@@ -1,12 +1,12 @@
-// Tells damage to a store from trouble of its machine, which no salvage would mend. `node:sqlite` of Deno gives only the
-// text of an error.
+// Tells damage to a store from problems of the machine, which no salvage would fix. Errors are
+// matched by their messages, since Deno's `node:sqlite` gives nothing else.
 
 import { dirname } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { fullCause, storeError, unavailableError } from "../../core/store.ts";
 import { exists, ifThere } from "../if_there.ts";
 
-/** How the errors begin that say nothing about the content of a file, and what to do about each. */
+/** The message prefixes of errors that do not imply a damaged file, each with its remedy. */
 const remedies = Object.entries({
   "unable to open": "Check its permissions, and the limit of open files",
   "database is locked": "End the other process that has it open",
@@ -28,7 +28,7 @@ export function writeError(path: string, why: string): OvidError {
   return new OvidError("store.refused", `Cannot write to the store "${path}": ${why}`, options);
 }
 
-/** The error for a file that has been deleted or emptied; undefined for any other. */
+/** The error for a store file that has been deleted or emptied; otherwise undefined. */
 export function vanishedError(path: string): OvidError | undefined {
   try {
     return Deno.statSync(path).size === 0 ? storeError(path, "it is empty") : undefined;
@@ -38,7 +38,7 @@ export function vanishedError(path: string): OvidError | undefined {
   }
 }
 
-/** Whether a write has failed because the file is damaged or read-only, so that its connection need not try again. */
+/** Whether a write failed because the file is damaged or read-only, so a retry is pointless. */
 export const isFileFault = (why: string): boolean =>
   remedyOf(why) === undefined && (/malformed|not a database|no such (table|column)/.test(why) ||
     // A wrong bit in the file's header or schema gives these.
@@ -47,7 +47,7 @@ export const isFileFault = (why: string): boolean =>
 const remedyOf = (why: string): string | undefined =>
   remedies.find(([start]) => why.startsWith(start))?.[1];
 
-/** SQLite also calls a writable file read-only, if its header has a wrong bit. */
+/** The remedy if the store really is read-only. A damaged header causes the same error. */
 function readOnlyRemedyOf(path: string, why: string): string | undefined {
   if (!why.startsWith("attempt to write a readonly")) return undefined;
   try {

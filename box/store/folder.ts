@@ -42,7 +42,7 @@ import { systemHas } from "../system.ts";
 /** The name of the file of a store. */
 export const storePattern = /^store-[\w-]+\.sqlite$/;
 
-/** How often a failed salvage looks whether the views of its store have closed. */
+/** How often a failed salvage checks whether the views of its store have closed. */
 const viewPollMs = 20;
 
 /** How the names of an agent's stores begin. */
@@ -81,7 +81,7 @@ export function viewStore(folder: string, name: string): SqliteReader {
   return new SqliteReader(pathOf(folder, name), "view");
 }
 
-/** False if the store cannot be read. */
+/** Whether a store lacks its checksum tables; false if the store cannot be read. */
 function lacksChecksumTables(folder: string, name: string): boolean {
   const reader = unlessThrown(() => new SqliteReader(pathOf(folder, name), "live"));
   reader?.close();
@@ -100,17 +100,17 @@ export class FileStore implements Store {
   onPart: ((changes: readonly Change[], count: number) => void) | undefined;
   /** Called after each transaction. */
   onWritten: ((changes: readonly Change[]) => void) | undefined;
-  /** The latest transaction in the writer's thread. `onWritten` has had it before anything else that awaits this. */
+  /** The latest transaction in the writer's thread. `onWritten` runs before other awaiters. */
   writing: Promise<unknown> | undefined;
   awaitsSalvage = false;
-  /** Whether an attempt at the awaited salvage has failed. */
+  /** Whether an attempt to salvage the store has failed. */
   hasFailedSalvage = false;
   #meta: string | undefined;
   #hasFile = false;
   readonly #filters = new KeyFilters();
   #reader: SqliteReader | undefined;
   #file: Deno.FsFile | undefined;
-  /** For {@linkcode commit}. */
+  /** The connection that {@linkcode commit} writes through. */
   #database: Database | undefined;
 
   /** @throws {OvidError} `store.corrupt` unless the name is that of a store. */
@@ -143,12 +143,12 @@ export class FileStore implements Store {
     return this.#meta;
   }
 
-  /** The connection that {@linkcode get} reads by. Its errors are not reported. */
+  /** The connection that {@linkcode get} uses. Direct reads bypass {@linkcode onDamage}. */
   get reader(): SqliteReader | undefined {
     return this.#hasFile ? this.#reader ??= new SqliteReader(this.path, "live") : undefined;
   }
 
-  /** The file, to read its pages. It stays open with the store, since closing it drops SQLite's locks in this process. */
+  /** A handle for reading raw pages. It stays open, since closing it drops SQLite's locks. */
   get file(): Deno.FsFile {
     return this.#file ??= Deno.openSync(this.path);
   }
@@ -157,14 +157,15 @@ export class FileStore implements Store {
     return this.#hasFile;
   }
 
-  /** Returns the error, after {@linkcode onDamage} has had it. */
+  /** Returns `error`, after passing it to {@linkcode onDamage} if it is a new store error. */
   reported(error: unknown): unknown {
     if (isStoreError(error) && !isLostRow(error)) this.onDamage?.(error);
     return error;
   }
 
   /**
-   * SQLite would write on into a deleted file, or make a new one that passes for the store without its earlier rows.
+   * Checks that the file still exists. SQLite would keep writing to a deleted file, or create a new
+   * one without the earlier rows.
    *
    * @throws {OvidError} `store.corrupt` if the file has been deleted or emptied.
    */
@@ -231,7 +232,7 @@ export class FileStore implements Store {
     }
   }
 
-  /** Closes its connections until the next read. {@linkcode file} stays open, since a view may hold locks. */
+  /** Closes the connections until the next read. {@linkcode file} stays open for views' locks. */
   release(): void {
     this.#endCommits();
     this.#filters.clear();
@@ -240,7 +241,7 @@ export class FileStore implements Store {
     this.#hasFile = true;
   }
 
-  /** Closes the file for the time of `act`. If it cannot be opened again, each read tries that. */
+  /** Closes the file while `act` runs. If reopening fails, each later read retries it. */
   whileClosed<T>(act: () => T): T {
     this.close();
     try {
@@ -250,13 +251,13 @@ export class FileStore implements Store {
     }
   }
 
-  /** Frees what {@linkcode commit} has used. */
+  /** Closes the connection that {@linkcode commit} has opened. */
   #endCommits(): void {
     this.#database?.close();
     this.#database = undefined;
   }
 
-  /** No other connection of this process may go on using the file. */
+  /** Closes the store. No other connection in this process may use the file afterwards. */
   close(): void {
     this.release();
     this.#file?.close();
@@ -265,24 +266,24 @@ export class FileStore implements Store {
   }
 }
 
-/** The stores of a box that runs. */
+/** The stores of a running box. */
 export class StoreFolder implements Stores, WriterListener {
   /** Called for each read or write that finds new damage. */
   onDamage: ((store: string, error: unknown) => void) | undefined;
   onFailure: WriterListener["onFailure"];
   onProgress: WriterListener["onProgress"];
   readonly changeLogs: ChangeLogs = new ChangeLogs();
-  /** The stores that take no transaction, since their drafts would lack it. */
+  /** The stores being salvaged. They refuse transactions, which their drafts would miss. */
   readonly #salvaging = new Set<string>();
   readonly #folder: string;
   readonly #open = new Map<string, FileStore>();
-  /** The names of the stores that views read, once for each. */
+  /** The name of the store of each open view, so a name may repeat. */
   readonly #viewed: string[] = [];
-  /** The running rewrites, by the names of their stores. */
+  /** The running rewrites and salvages, by store name. */
   readonly #rewrites = new Map<string, { stop: AbortController; ended: Promise<unknown> }>();
   /** The stores whose transactions wait, since their files are being replaced. */
   readonly #paused = new Map<string, Promise<unknown>>();
-  /** The latest {@linkcode buildChecksumTables}. */
+  /** Settles when the latest {@linkcode buildChecksumTables} has finished. */
   #building: Promise<unknown> | undefined;
   readonly #writer: Writer = new Writer(this);
   #isClosed = false;
@@ -298,11 +299,12 @@ export class StoreFolder implements Stores, WriterListener {
   open(name: string): FileStore {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
-    // The caller trusts the position of the store, so that must be durable: see pacing.ts.
+    // The caller trusts the position that it reads from the store, so make that durable: see
+    // pacing.ts.
     requireSynced(pathOf(this.#folder, name));
     const store = this.#add(name);
     store.written();
-    // The box has ended before the store had shrunk. An empty transaction resumes that, and the next flush reports any error.
+    // Resume unfinished shrinking with an empty transaction. The next flush reports any error.
     if (store.reader?.mayShrink) this.write(store, []).catch(() => {});
     return store;
   }
@@ -332,7 +334,8 @@ export class StoreFolder implements Stores, WriterListener {
   /**
    * Writes a transaction in another thread.
    *
-   * @throws {OvidError} `store.refused` if it may be tried again, as on a full disk; else `store.corrupt` or `store.unavailable`.
+   * @throws {OvidError} `store.refused` if the write may be retried, as on a full disk; otherwise
+   * `store.corrupt` or `store.unavailable`.
    */
   async write({ name }: Store, changes: readonly Change[]): Promise<void> {
     while (this.#paused.has(name)) await this.#paused.get(name);
@@ -344,7 +347,7 @@ export class StoreFolder implements Stores, WriterListener {
     await store.commitBy(this.#writer, changes);
   }
 
-  /** Lets the writer work at full speed for a while, since something waits for it. */
+  /** Suspends the writer's pacing for a while, because other work waits for the writer. */
   hurry(): void {
     this.#writer.hurry();
   }
@@ -354,8 +357,9 @@ export class StoreFolder implements Stores, WriterListener {
   }
 
   /**
-   * Gives a store of release 0.1.0 its checksum tables, before its agent opens it. In a flush, that would make requests
-   * wait, and count as a stalled disk. If it fails, the first read or flush meets the same error, and reports it.
+   * Builds the checksum tables of a store from release 0.1.0, before its agent opens it. During a
+   * flush, that would delay requests and count as a stalled disk. Errors are left to the first read
+   * or flush.
    */
   async buildChecksumTables(name: string, onBegin: () => void): Promise<void> {
     if (this.#isClosed || !lacksChecksumTables(this.#folder, name)) return;
@@ -369,7 +373,7 @@ export class StoreFolder implements Stores, WriterListener {
   /**
    * Replaces the file of a store by one without deleted text and free pages, as rewrite.ts describes.
    *
-   * @throws {Error} if the store keeps its old file; with the code `store.corrupt` if that is damaged.
+   * @throws {Error} if the file was not replaced; with the code `store.corrupt` if it is damaged.
    */
   async rewrite(name: string, options: RewriteOptions = {}): Promise<DraftProgress> {
     while (this.#rewrites.has(name)) await this.#rewrites.get(name)?.ended;
@@ -401,15 +405,16 @@ export class StoreFolder implements Stores, WriterListener {
     const answer = await this.#writer.ask({ path: store.path, scrub });
     if (answer.why === undefined) return answer.result;
     const error = readError(store.path, answer.why);
-    // Trouble of the machine says nothing about the file, and the next pass tries again.
+    // An unavailable store is not known to be damaged, so leave it to the next scrub.
     if (isUnavailable(error)) return null;
     throw error;
   }
 
   /**
-   * Copies what is sound of a store into its draft. It can be read, but not written, until {@linkcode endSalvage}.
+   * Copies a store's intact rows into its draft. The store is read-only until
+   * {@linkcode endSalvage}.
    *
-   * @throws {Error} that says why that is not possible.
+   * @throws {Error} with the reason, if the store cannot be salvaged.
    */
   async salvage(name: string, options: SalvageOptions): Promise<void> {
     for (let running; (running = this.#rewrites.get(name)); await running.ended) {
@@ -439,7 +444,8 @@ export class StoreFolder implements Stores, WriterListener {
   }
 
   /**
-   * Closes a store that was unavailable, and tries a transaction: a connection to a read-only file stays read-only.
+   * Reopens an unavailable store, and tests it with a transaction. Its old connections would stay
+   * read-only even after the file has become writable.
    *
    * @throws {OvidError} as {@linkcode write} does.
    */
@@ -474,7 +480,10 @@ export class StoreFolder implements Stores, WriterListener {
     return done;
   }
 
-  /** Closes the stores that no view reads, except for these. The result says whether a store is needed, also a later one. */
+  /**
+   * Closes all stores except `names` and those with a view. Returns a test of whether a store's
+   * files must be kept, which also holds for stores that are opened later.
+   */
   async closeAllBut(names: ReadonlySet<string>): Promise<(name: string) => boolean> {
     const kept = new Set([...names, ...this.#viewed]);
     for (const store of [...this.#open.values()]) {

@@ -1,5 +1,6 @@
-// Spares a store the reads of rows that do not exist, such as those of new idempotency keys and new entities. A table with
-// many such misses gets a Bloom filter of its keys. Each miss pays for a part of the scan that fills it.
+// Saves a store from reading rows that do not exist, as for new idempotency keys and new entities.
+// A table with many misses gets a Bloom filter of its keys, filled by a scan that the misses
+// advance.
 //
 // A complete filter has every key of its table:
 //
@@ -18,12 +19,12 @@ import {
 import { BloomFilter } from "./bloom_filter.ts";
 
 export interface FilterLimits {
-  /** After so many misses, a table gets a filter. */
+  /** How many misses a table needs before it gets a filter. */
   readonly missesMin: number;
-  /** After every so many misses, the scan reads `keysPerScan` keys. */
+  /** The scan reads `keysPerScan` keys once in this many misses. */
   readonly missesPerScan: number;
   readonly keysPerScan: number;
-  /** The keys that a filter holds, at two bytes each. A larger table has no filter. */
+  /** The range of a filter's capacity, in keys of two bytes each. A larger table has no filter. */
   readonly capacityMin: number;
   readonly capacityMax: number;
 }
@@ -66,7 +67,7 @@ export class KeyFilters {
     return value;
   }
 
-  /** A transaction begins. It must {@linkcode add} all of its changes before it commits. */
+  /** Call before a transaction, which must {@linkcode add} all its changes before it commits. */
   beginWrite(): void {
     this.#writes++;
   }
@@ -81,7 +82,7 @@ export class KeyFilters {
     }
   }
 
-  /** A transaction has committed or failed. Readers must see its outcome from now on. */
+  /** Call when a transaction has committed or failed, and readers can see its outcome. */
   endWrite(): void {
     assert(this.#writes-- > 0, "a transaction has begun");
   }
@@ -109,7 +110,10 @@ export class KeyFilters {
     }
   }
 
-  /** A filter also fills up with deleted keys, so only a scan shows that a table is too large. */
+  /**
+   * Grows an overfull filter. At the size limit, a complete filter is rebuilt, since it may be full
+   * of deleted keys. If the scan itself overfills the filter, the table gets none.
+   */
   #growIfOverfull(table: Table, filter: TableFilter): void {
     if (!filter.keys?.isOverfull) return;
     const { capacityMax } = this.#limits;

@@ -1,6 +1,6 @@
 // Spreads a large transaction over time. Otherwise SQLite hands the disk megabytes in one sync, for
 // its write-ahead log and again for the checkpoint, and the journal's syncs wait behind them. So the
-// writer rests between statements, commits without a sync, and asks the kernel to write the pages
+// writer pauses between statements, commits without a sync, and asks the kernel to write the pages
 // in small pieces. A second transaction of one page then makes SQLite sync, with little left to do.
 //
 // Safety: no journal is deleted before the rows that replace it are synced.
@@ -15,25 +15,25 @@
 //    SQLite's log. The journal still has its records.
 // 5. The request to the kernel is only a hint. It waits for nothing, and so leaves any error of a
 //    write for SQLite's sync to report (sync_file_range(2)).
-// 6. Linux reports such an error once, and then takes the pages for written (Rebello et al., "Can
+// 6. Linux reports such an error once, and then marks the pages as clean (Rebello et al., "Can
 //    Applications Recover from fsync Failures?", 2020). SQLite would not write them again either. So
 //    the error ends the box. A read-only connection keeps the log, and the next start copies all of it.
 // 7. The same holds for a checkpoint that a backup's reader has held back. SQLite counts its pages as
 //    copied, and leaves their sync to the next checkpoint (`requireCopies`).
 //
-// These functions run in the writer's thread, as text, and so use nothing outside of themselves.
+// These functions run in the writer's thread, as text, and so must be self-contained.
 
 import type { Database, Modules } from "./sqlite.ts";
 
 export interface Pace {
-  /** About how long the transaction and its checkpoint may rest in all. */
+  /** About how long the transaction and its checkpoint may pause in total. */
   readonly restMs: number;
-  /** They rest no more once the shared cell `hurried` has reached their `number`. */
+  /** The transaction's number. Its pauses end once the shared counter `hurried` reaches this. */
   readonly number: number;
   readonly hurried: Int32Array;
 }
 
-/** Rests for `ms`, unless the box waits for this transaction. Returns whether it has rested. */
+/** Pauses for `ms`, unless the box hurries this transaction. Returns false if cut short. */
 export function restIn({ number, hurried }: Pace, ms: number): boolean {
   const seen = Atomics.load(hurried, 0);
   return seen < number && Atomics.wait(hurried, 0, seen, ms) === "timed-out";
@@ -59,8 +59,8 @@ export function syncLog(path: string): boolean {
 }
 
 /**
- * Asks the kernel to write a file's changed pages, a piece at a time, with a `rest` after each. It
- * does nothing on other systems than Linux, or without the permissions to read all files and to use FFI.
+ * Asks the kernel to write a file's dirty pages, a piece at a time, with a `rest` after each. Does
+ * nothing except on Linux, with the permissions to read all files and to use FFI.
  */
 export function writeAhead(path: string, restMs: number, rest: (ms: number) => boolean): void {
   const pieceBytesMin = 128 * 1024;
@@ -71,7 +71,7 @@ export function writeAhead(path: string, restMs: number, rest: (ms: number) => b
   let libc;
   try {
     const { ino, dev, size } = Deno.statSync(path);
-    // The descriptor is SQLite's, since closing another one would drop SQLite's locks on the file.
+    // Borrow SQLite's descriptor, since closing another one would drop SQLite's locks on the file.
     const own = [...Deno.readDirSync("/proc/self/fd")].find(({ name }) => {
       try {
         const file = Deno.statSync(`/proc/self/fd/${name}`);
@@ -99,8 +99,9 @@ export function writeAhead(path: string, restMs: number, rest: (ms: number) => b
 }
 
 /**
- * Closes the writer's connection, and throws an error with the cause `fatal`, which must end the box.
- * The last connection to close would delete the log, unless it is read-only. So such a one stays open.
+ * Closes the writer's connection, and throws an error with the cause `fatal`, which must end the
+ * box. A read-only connection stays open, since the last writable one to close would delete the
+ * log.
  */
 export function stopWriting(
   modules: Modules,
@@ -113,7 +114,7 @@ export function stopWriting(
     Reflect.set(globalThis, `reader of ${path}`, reader);
     reader.exec("pragma busy_timeout = 1000; begin; select 1 from sqlite_schema");
   } catch {
-    // A disk that cannot be read will not take the checkpoint before that deletion either.
+    // If the disk cannot be read, the checkpoint on close fails too, so the log is not deleted.
   }
   database.close();
   throw new Error(`a sync of "${path}" has failed (${error}). Check the disk`, { cause: "fatal" });
@@ -141,18 +142,18 @@ interface PacerParts extends Modules {
 }
 
 export interface Pacer {
-  /** Runs a transaction, which calls `rest` often, and makes it durable. It may stop writing. */
+  /** Runs a transaction, which calls `rest` often, and makes it durable. A failed sync is fatal. */
   commit(transact: (rest: () => void) => void): void;
   /** Copies most of the transaction into the main file. The next checkpoint completes that, and syncs it. */
   copyAhead(): void;
 }
 
-/** Paces one transaction and its checkpoint. Half of the rests are between statements. */
+/** Paces one transaction and its checkpoint. Half of the pause time is spent between statements. */
 export function pacerOf(parts: PacerParts, database: Database, path: string, pace: Pace): Pacer {
   const workMs = 0.5;
   const pauseMs = 2;
   const rest = (ms: number) => parts.restIn(pace, ms);
-  /** A reader that has seen the paced transaction, and not the one that syncs it. */
+  /** Holds the checkpoint back: it sees the paced transaction, but not the one that syncs it. */
   let reader: Database | undefined;
 
   function beginReading(): void {
@@ -166,10 +167,10 @@ export function pacerOf(parts: PacerParts, database: Database, path: string, pac
 
   function sync(): void {
     try {
-      // This changes nothing, but writes a page.
+      // This pragma changes no data, but writes a page, which makes SQLite sync its log.
       database.exec("pragma user_version = 0");
     } catch (error) {
-      // Readers see the first transaction already, so it must not fail for want of that page.
+      // Readers already see the paced transaction, so on a full disk, sync the log directly.
       if (!String(error).endsWith("disk is full") || !parts.syncLog(path)) throw error;
     }
   }
@@ -178,12 +179,12 @@ export function pacerOf(parts: PacerParts, database: Database, path: string, pac
   function copyWithoutSync(): boolean {
     if (reader === undefined) return false;
     try {
-      // The box's own reads, which would hold the checkpoint back, end within a step.
+      // Wait for the box's own reads, which would hold the checkpoint back. They end within a step.
       rest(Math.min(50, pace.restMs / 10));
       database.exec("pragma wal_checkpoint(passive)");
       return true;
     } catch {
-      // The log keeps all of it.
+      // Nothing is lost: the write-ahead log still has every page.
       return false;
     } finally {
       reader.close();

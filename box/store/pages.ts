@@ -6,21 +6,21 @@
 /** The columns of a row, or null where some rows could not be read. */
 export type RecoveredRow = (string | number | null)[] | null;
 
-/** The cells of a page of a B-tree, in order. A number is that of a child page. */
+/** The cells of a B-tree page, in order. A number refers to a child page. */
 type Cells = (RecoveredRow | number)[];
 
-/** The pages of an open file. The first one has the number 1. A bad sector counts as a page of zeros. */
+/** The pages of an open file, numbered from 1. An unreadable page counts as a page of zeros. */
 export interface Pages {
   readonly count: number;
-  /** The rows of one page, also if no tree leads to it. */
+  /** The rows on one page, even if no B-tree leads to it. */
   rowsOn(number: number): NonNullable<RecoveredRow>[];
   /** The rows of a B-tree, in order. */
   readTree(root: number): Generator<RecoveredRow, void>;
-  /** Returns false if a page that has failed can be read now. Its rows must not count as lost. */
+  /** Rereads the unreadable pages. False if one is readable now, so its rows are not lost. */
   confirmBadPages(): boolean;
 }
 
-/** @param onRead Is told the size of each page before that is read, and may throw. */
+/** @param onRead Called with the page size before each page is read. May throw to abort. */
 export function pagesOf(file: Deno.FsFile, onRead?: (bytes: number) => void): Pages {
   const size = 4096;
   const pageKind = { indexInterior: 2, tableInterior: 5, indexLeaf: 10, tableLeaf: 13 };
@@ -44,7 +44,7 @@ export function pagesOf(file: Deno.FsFile, onRead?: (bytes: number) => void): Pa
     return (number >= 1 && number <= count ? tryRead(number) : undefined) ?? new Uint8Array(size);
   }
 
-  /** The variable-length integer at an offset, and the offset behind it. */
+  /** The variable-length integer at an offset, and the offset after it. */
   function readVarint(bytes: Uint8Array, at: number): [value: number, next: number] {
     for (let value = 0;;) {
       const byte = bytes[at++] ?? 0;
@@ -53,7 +53,7 @@ export function pagesOf(file: Deno.FsFile, onRead?: (bytes: number) => void): Pa
     }
   }
 
-  /** Decodes a record of texts, nulls and integers from 0. Stores have no others. */
+  /** Decodes a record of texts, nulls and non-negative integers, the only types in a store. */
   function readRecord(bytes: Uint8Array): RecoveredRow {
     const [headerEnd, first] = readVarint(bytes, 0);
     const columns: RecoveredRow = [];
@@ -123,7 +123,8 @@ export function pagesOf(file: Deno.FsFile, onRead?: (bytes: number) => void): Pa
     for (let free = short(head + 1), last = 0; free > last; [last, free] = [free, short(free)]) {
       counted += short(free + 2);
     }
-    // Cells and free space fill a sound page exactly. Nothing else shows that its count of cells is too low.
+    // Cells and free space fill an intact page exactly. Only this check detects too low a cell
+    // count.
     if (counted !== size) cells.push(null);
     if (isInterior) cells.push(long(head + 8));
     return cells;

@@ -3,8 +3,8 @@
 //
 //   copy slices, and again the rows that change -> pause the flushes -> close both files -> rename -> open
 //
-// A thread reads the store through a connection of its own, so flushes go on meanwhile. Rows keep their stored checksums:
-// a new one would hide damage.
+// A thread reads the store through its own connection, so flushes continue meanwhile. Rows keep
+// their stored checksums, since recomputing them would hide damage.
 
 import { type Change, type Table, tables } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
@@ -29,14 +29,14 @@ export interface DraftProgress {
   /** How many rows the slices have copied, and how many the store had at first. */
   rows: number;
   total: number;
-  /** How many of them have a wrong checksum, in both files. */
+  /** How many of the copied rows have a wrong checksum. The draft keeps them unchanged. */
   damaged: number;
   isComplete: boolean;
 }
 
 export interface RewriteOptions {
   readonly signal?: AbortSignal;
-  /** Called after each slice, and while a reader delays the end. If it throws, the store keeps its file. */
+  /** Called after each slice, and while a reader delays the swap. Throwing cancels the rewrite. */
   readonly onProgress?: (progress: Readonly<DraftProgress>) => void | Promise<void>;
 }
 
@@ -55,7 +55,7 @@ interface StoreUsers {
   withoutWriter<T>(act: () => Promise<T>): Promise<T>;
 }
 
-/** The pause between two attempts to replace a file that is being read, and how often another process may prevent that. */
+/** The pause between attempts to replace a file that is being read, and the most attempts. */
 const retries = { ms: 250, countMax: 40 };
 
 /** How much of the old file is freed at once. Freeing all of it would delay the journal's syncs. */
@@ -135,7 +135,7 @@ function serve(
   return { answer };
 }
 
-/** @throws {Error} if the store keeps its old file; with the code `store.corrupt` if that is damaged. */
+/** @throws {Error} if the file was not replaced; with the code `store.corrupt` if it is damaged. */
 export async function rewrite(
   store: RewrittenStore,
   { isViewed, withoutWriter }: StoreUsers,
@@ -163,13 +163,13 @@ export async function rewrite(
   };
   const swap = async () => {
     await ask({ kind: "close" });
-    // An agent that restarts writes from this thread, also while flushes wait.
+    // A restarting agent writes from the main thread, even while flushes are paused.
     if (unanswered > 0 || failure !== undefined || isViewed()) return undefined;
     const old = store.whileClosed(() => replaceFileOf(path));
     if (old !== undefined) store.observer = undefined;
     return old;
   };
-  // The next slice reports an error, which must not fail the flush.
+  // An error here must not fail the flush. The next slice reports it.
   store.observer = (changes) =>
     ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) }).catch(() => {});
   try {
@@ -194,7 +194,10 @@ export async function rewrite(
   }
 }
 
-/** Returns the old file, null if it is freed already, or undefined if a connection has it open. */
+/**
+ * Replaces a store's file by its draft. Returns the old file's handle, null if the system has
+ * already freed that file, or undefined if a connection has it open and nothing was replaced.
+ */
 function replaceFileOf(path: string): Deno.FsFile | null | undefined {
   requireWholeDraft(path);
   if (exists(`${path}-wal`)) return undefined;
@@ -207,7 +210,7 @@ function replaceFileOf(path: string): Deno.FsFile | null | undefined {
 
 async function free(file: Deno.FsFile): Promise<void> {
   const { size, nlink } = await file.stat();
-  // A hard link may be somebody's copy.
+  // Another hard link to the old file may be somebody's copy, which must not be truncated.
   if (nlink !== 0) return;
   for (let left = size - freedBytes; left > 0; left -= freedBytes) await file.truncate(left);
 }

@@ -4,7 +4,7 @@
 import { type Change, type Table, tables } from "../../core/store.ts";
 import { isLostEntity, missedRow } from "../../core/host/records/entity_row.ts";
 
-/** The value of a row that cannot be read. A space and the checksum that the row has had may follow. */
+/** The value of an unreadable row. A space and the row's original checksum may follow. */
 export const lostValue = "!lost";
 
 export const isMarkedLost = ([table, , value]: Change): boolean =>

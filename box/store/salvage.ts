@@ -1,5 +1,5 @@
-// Copies what is sound of a damaged store into its draft, in a thread of its own. The store's file is only read, and
-// nothing may write to it meanwhile. A start after a crash salvages again.
+// Copies the intact rows of a damaged store into its draft, in a separate thread. Nothing may write
+// to the store's file meanwhile. After a crash, the salvage starts over.
 
 import { basename, dirname } from "@std/path";
 import { fitToLoss, lostPrefix } from "../../core/host/store/lost_rows.ts";
@@ -21,7 +21,7 @@ interface SalvageRequest {
   readonly draft: string;
   /** The metadata as the box last read or wrote them. */
   readonly meta: string | undefined;
-  /** Has 1 once the box ends. */
+  /** A shared flag that is set to 1 to abort the salvage. */
   readonly stop: Int32Array;
 }
 
@@ -30,10 +30,10 @@ export interface SalvageOptions {
   onProgress(text: string): void;
 }
 
-/** What the thread has found, beside the lost rows that the draft lists. */
+/** The result of a salvage, apart from the lost rows, which the draft itself lists. */
 interface Salvaged {
   readonly entities: number;
-  /** The tables that are empty now, and must be made again from other rows. */
+  /** The derived tables that were emptied, and must be rebuilt from other rows. */
   readonly emptied: Table[];
 }
 
@@ -58,7 +58,8 @@ function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
   const { checksumOf } = parts.loadModules();
   const schema = [...pages.readTree(1)];
   const roots = new Map(schema.map((row) => [row?.[1], Number(row?.[3])]));
-  // Without its schema, the file may still have the layout of a new one. That counts only if all rows then agree.
+  // If the schema is lost, assume a new file's root pages. The guess holds only if all rows then
+  // agree.
   const isGuess = schema.includes(null) || parts.tables.some((table) => !roots.has(table));
   const layout = draft.prepare("select name, rootpage from sqlite_schema").all();
   for (const { name, rootpage } of layout as { name: string; rootpage: number }[]) {
@@ -139,7 +140,7 @@ function serve(parts: typeof threadParts): Service<SalvageRequest, Salvaged> {
       draft.exec("pragma journal_mode = delete; begin");
       const salvaged = parts.copyTables({ ...parts, ...request }, pages, draft);
       draft.exec("commit; pragma journal_mode = wal");
-      // The disk has just taken the draft, so it works now.
+      // The draft was just written, so the disk works now: retry the unreadable pages.
       if (!pages.confirmBadPages()) throw new Error("some reads have failed for a while");
       return salvaged;
     } finally {
@@ -168,12 +169,11 @@ async function copyInThread(
 }
 
 /**
- * The damaged file is kept only while the disk has this much space, beside that for another copy of
- * it.
+ * The free space needed to keep the damaged file, on top of room for the draft and another copy.
  */
 const spareBytes = 256 * 1024 * 1024;
 
-/** @throws {Error} that says why the store cannot be salvaged. No draft is left then. */
+/** @throws {Error} with the reason, if the store cannot be salvaged. No draft is left then. */
 export async function draftSalvaged(
   path: string,
   meta: string | undefined,
@@ -211,7 +211,8 @@ export async function draftSalvaged(
 
 /** Gives the draft the name of its closed store. Returns the path of the damaged file, if that is kept. */
 export function installSalvaged(path: string): string | undefined {
-  // The salvage has emptied SQLite's log. A backup that still reads the old file must not share it with the new one.
+  // The log is empty by now. Remove it, so that a backup of the old file does not share it with the
+  // new.
   for (const suffix of ["-wal", "-shm"]) ifThere(() => Deno.removeSync(path + suffix));
   installDraft(path);
   return exists(damagedFileOf(path)) ? damagedFileOf(path) : undefined;

@@ -1,5 +1,6 @@
-// Copies one table of a damaged store into a draft. A row is kept only if a checksum proves it, and no other B-tree has
-// sound evidence against it. Any other key that may exist is marked as lost, so that it never reads as missing.
+// Copies one table of a damaged store into a draft. A row is kept only if its checksum matches, and
+// no intact B-tree contradicts it. Any other key that may exist is marked as lost, so that it never
+// reads as missing.
 //
 // These functions run in a thread, as text, and so use nothing outside of themselves.
 
@@ -9,13 +10,13 @@ import type { Database } from "./sqlite.ts";
 
 /** What {@linkcode judgeRows} needs beside a comparison. */
 interface Evidence {
-  /** Rows that may be of any table and of any age. Only those with these checksums are needed. */
+  /** Candidate rows, possibly stale or of another table. Only these checksums are needed. */
   candidates(checksums: readonly number[]): Iterable<RecoveredRow>;
   readonly lostChecksum: number;
   checksumOf(key: string, value: string): number;
 }
 
-/** What the damaged file has of a table. Each iterable is read at most once. */
+/** A table's B-trees in the damaged file. Each iterable is read at most once. */
 interface TableSource extends Evidence {
   readonly table: Table;
   readonly rows: Iterable<RecoveredRow>;
@@ -24,25 +25,25 @@ interface TableSource extends Evidence {
   readonly keys: Iterable<RecoveredRow>;
 }
 
-/** A B-tree may have had more keys between these two. */
+/** A key range in which a damaged B-tree may have lost keys. */
 type Gap = [after: string, before: string];
 
 export interface Comparison {
   readonly gaps: { readonly rows: Gap[]; readonly checksums: Gap[] };
-  /** The entries of the checksum table that no sound row agrees with. */
+  /** The entries of the checksum table that match no intact row. */
   readonly unmatched: [key: string, checksum: number][];
-  /** The checksums of the sound rows that no entry agrees with, by their keys. */
+  /** The checksums of the intact rows that match no entry of the checksum table, by key. */
   readonly unlisted: Map<string, number>;
 }
 
 type Verdict =
-  /** The table's own row is right, or belongs to another table. */
+  /** The row read from this table is correct (`sound`), or belongs to another table (`foreign`). */
   | { readonly kind: "sound" | "foreign"; readonly checksum: number }
   | { readonly kind: "found"; readonly checksum: number; readonly value: string }
-  /** The checksum that the row has had may be known. */
+  /** The row is lost. `checksum` is its original checksum, if that is known. */
   | { readonly kind: "lost"; readonly checksum?: number };
 
-/** Copies the sound rows, and the checksums that agree with them. */
+/** Copies the intact rows and their matching checksum entries, and returns the discrepancies. */
 export function copySound(draft: Database, source: TableSource): Comparison {
   const { table, checksumOf, lostChecksum } = source;
   const gapsIn = (
@@ -59,7 +60,7 @@ export function copySound(draft: Database, source: TableSource): Comparison {
       if (typeof key !== "string" || typeof checksum !== "number" || !take(key, checksum, value)) {
         if (open === undefined) gaps.push(open = [last, end]);
       } else if (isSorted) {
-        // A wrong pointer has led to another page.
+        // Keys out of order mean that a damaged pointer has led to the wrong page.
         if (key < last) gaps.push(["", end]);
         if (open !== undefined) open[1] = key;
         [last, open] = [key, undefined];
@@ -90,7 +91,10 @@ export function copySound(draft: Database, source: TableSource): Comparison {
   return { gaps: { rows, checksums }, unmatched, unlisted };
 }
 
-/** Decides each key on which the two B-trees disagree, for a salvage or a backup. A key that is itself the damage gets no verdict. */
+/**
+ * Gives a verdict on each key on which a table and its checksum table disagree, for a salvage or a
+ * backup. A key that exists only through damage gets no verdict.
+ */
 export function judgeRows(
   { gaps, unmatched, unlisted }: Comparison,
   { candidates, checksumOf, lostChecksum }: Evidence,
@@ -103,7 +107,7 @@ export function judgeRows(
     const own = unlisted.get(key);
     const twin = checksum === lostChecksum ? undefined : byChecksum.get(checksum);
     const bits = BigInt(own ?? 0) ^ BigInt(checksum);
-    // The entry has a wrong key, or one wrong bit. Another checksum altogether means that the row is out of date.
+    // Keep the row if the entry has only a wrong key or one wrong bit. Otherwise the row is stale.
     if (twin !== undefined) verdicts.set(twin, { kind: "sound", checksum });
     else if (own !== undefined && (bits & bits - 1n) === 0n) {
       verdicts.set(key, { kind: "sound", checksum: own });

@@ -1,11 +1,12 @@
-// Checks a slice of a store, so that damage is found before a request needs the row, and before a second replica has it too.
-// Each slice has a connection of its own: its cache is empty, and no transaction lasts longer than the slice.
+// Scrubs a store in slices, to find damage before a request needs the row, and before a second
+// replica is damaged too. Each slice opens its own connection, so its cache is empty and its
+// transaction is short.
 //
 // These functions run in threads, as text, and so use nothing outside of themselves.
 
 import type { Database, Modules } from "./sqlite.ts";
 
-/** Where a scrub goes on: the tables that are left, and the next key of the first. */
+/** Where a scrub resumes: the remaining tables, and the next key in the first of them. */
 export interface ScrubCursor {
   readonly tables: readonly string[];
   readonly from: string;
@@ -43,8 +44,8 @@ export function scannerOf(database: Database, table: string, hasChecksumTable = 
 }
 
 /**
- * Returns the next cursor, or throws what is damaged. The slice after the last table checks SQLite's own structures, and
- * returns null.
+ * Checks one slice, and returns the next cursor. Throws if it finds damage. The slice after the
+ * last table checks SQLite's own structures, and returns null.
  */
 export function scrubSlice(
   parts: Modules & { readonly scannerOf: typeof scannerOf; readonly lostChecksum: number },
@@ -52,7 +53,8 @@ export function scrubSlice(
   { tables, from }: ScrubCursor,
 ): ScrubCursor | null {
   const left = { rows: 128, length: 500_000 };
-  // SQLite checks a file only as a whole. In a larger one, a write finds damage to the list of free pages.
+  // SQLite can only check a whole file, so larger ones are skipped. Writes find free-list damage
+  // there.
   const wholePagesMax = 2048;
   const database = new parts.DatabaseSync(path, { readOnly: true });
   const first = (sql: string) => Object.values(database.prepare(sql).get() ?? {})[0];

@@ -4,11 +4,12 @@
 import type { Database } from "./sqlite.ts";
 
 /**
- * Cuts some free pages off the file of a store, and empties SQLite's log. Returns whether to go on `now`, to try again
- * `later`, or that it is `done`.
+ * Truncates some free pages off a store's file, and empties SQLite's log. Returns whether to
+ * continue `now`, to retry `later`, or that shrinking is `done`.
  *
- * @param isIdle A store in use keeps its log and a few free pages, since it would soon need them again.
- * @param onError Gets an error of the disk, after which it tries again later.
+ * @param isIdle If false, the store keeps its log and a few free pages, which it will soon need
+ * again.
+ * @param onError Called with any error. The result is then `later`.
  */
 export function shrinkStore(
   database: Database,
@@ -48,7 +49,8 @@ export function shrinkingBy(
   shrink: (path: string, isIdle: boolean) => ReturnType<typeof shrinkStore>,
 ): (path: string, rows: number, wasPaced: boolean) => void {
   const laterMs = 1000;
-  // A large flush is seconds away from the next one. A log that has to grow again then delays the journal's syncs.
+  // After a large flush, keep the log for longer: regrowing it for the next would delay the
+  // journal's syncs.
   const busyMsPerRow = { hurried: 0.1, paced: 1 };
   const busyMsMax = 30_000;
   const idleAt = new Map<string, number>();

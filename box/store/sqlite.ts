@@ -1,4 +1,5 @@
-// A store in a file of SQLite. SQLite notices little damage, so each read is checked as core/store_check.ts describes.
+// Reads and writes a store's SQLite file. SQLite detects little damage, so each read is checked as
+// core/store_check.ts describes.
 //
 // Release 0.1.0 can use the same file, but keeps no checksum tables. Each of its flushes updates `meta`, which makes a trigger
 // empty the table `checked`. Then the checksum tables are not read, and the next writer builds them again.
@@ -17,7 +18,7 @@ import { checkedKeys, checkedValue } from "../../core/store_check.ts";
 import { exists } from "../if_there.ts";
 import { readError } from "./errors.ts";
 
-/** What is used of `node:sqlite`. */
+/** The part of `node:sqlite` that stores use. */
 export interface Database {
   exec(sql: string): void;
   prepare(sql: string): Statement;
@@ -31,7 +32,7 @@ interface Statement {
   setReturnArrays(isOn: boolean): void;
 }
 
-/** The modules that a store needs. They are loaded with the first one, since most boxes have none. */
+/** The modules that a store needs. They are loaded lazily, since most boxes have no store. */
 export interface Modules {
   /** The checksum of a row. */
   readonly checksumOf: (key: string, value: string) => number;
@@ -39,7 +40,7 @@ export interface Modules {
   crc32(data: string | Uint8Array, before?: number): number;
 }
 
-/** It runs in the writer's thread too, as text, and so uses nothing outside of itself. */
+/** Loads the modules. This function also runs in threads, as text, so it must be self-contained. */
 export function loadModules(): Modules {
   const load = (name: string) =>
     Reflect.get(globalThis, "process").getBuiltinModule(name) as Modules;
@@ -48,7 +49,7 @@ export function loadModules(): Modules {
   return { DatabaseSync, crc32, checksumOf: (key, value) => crc32(value, crc32(key)) };
 }
 
-/** Opens a store to write to it, and creates it if it is missing. Like {@linkcode loadModules}, it stands alone. */
+/** Opens or creates a store for writing. Self-contained, like {@linkcode loadModules}. */
 export function openToWrite(modules: Modules, path: string, names: readonly string[]): Database {
   const database = new modules.DatabaseSync(path);
   try {
@@ -71,7 +72,7 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
       create trigger if not exists uncheck after update on meta begin delete from checked; end`);
     if (database.prepare("select 1 from checked").get() === undefined) {
       for (const name of names) {
-        // SQLite's own index of the keys may be damaged already.
+        // "not indexed", because SQLite's own index of the keys may already be damaged.
         database.exec(`drop table if exists ${name}_checksums;
           create table ${name}_checksums (key text primary key, checksum integer) without rowid;
           insert or ignore into ${name}_checksums select key, checksum from ${name} not indexed order by key`);
@@ -87,7 +88,7 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
       try {
         database.exec(sql);
       } catch {
-        // The first error says what is wrong.
+        // Ignore errors of the cleanup: the original error is thrown below.
       }
     }
     database.close();
@@ -95,14 +96,14 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
   }
 }
 
-/** Writes one transaction, and calls `rest` between its pieces. Like {@linkcode loadModules}, it stands alone. */
+/** Writes one transaction, and calls `rest` between pieces. Runs in a thread too, as text. */
 export function commitTo(
   modules: Modules,
   database: Database,
   changes: readonly Change[],
   rest = () => {},
 ): void {
-  /** Runs a statement for some rows, of which each has `width` parameters. One call for many rows is faster. */
+  /** Runs a statement for rows of `width` parameters each, in batches, which is faster. */
   const runFor = (parameters: unknown[], width: number, sqlOf: (rows: string) => string) => {
     const row = `(${Array(width).fill("?")})`;
     let at = 0;
@@ -124,7 +125,7 @@ export function commitTo(
       const deleted: string[] = [];
       const rows: unknown[] = [];
       const checksums: unknown[] = [];
-      // In the order of the keys, each page is read and written once, also if the cache cannot hold them all.
+      // In key order, each page is read and written once, even if the cache cannot hold them all.
       for (const key of [...values.keys()].sort()) {
         const value = values.get(key) ?? null;
         if (value === null) {
@@ -149,22 +150,22 @@ export function commitTo(
     try {
       database.exec("rollback");
     } catch {
-      // After some errors SQLite has done that itself.
+      // After some errors, SQLite has already rolled back.
     }
     throw error;
   }
 }
 
 /**
- * Moves the write-ahead log of SQLite into the main file, so that the next transaction can begin it again. While a backup
- * reads, that has to wait. Returns the error, if any. Like {@linkcode loadModules}, it stands alone.
+ * Checkpoints the write-ahead log, so that the next transaction can reuse it. A backup's reader
+ * prevents that. Returns the error, if any. Self-contained, like {@linkcode loadModules}.
  */
 export function restartLog(database: Database): unknown {
   try {
-    // The box's own reads end within a step.
+    // A short timeout is enough, since the box's own reads end within a step.
     database.exec("pragma busy_timeout = 100; pragma wal_checkpoint(restart)");
   } catch (error) {
-    // The log keeps all of it, and the next transaction says what is wrong with the disk.
+    // The log still has every page, and the next transaction reports the disk's problem.
     return error;
   } finally {
     database.exec("pragma busy_timeout = 60000");
@@ -175,7 +176,8 @@ function openToView({ DatabaseSync }: Modules, path: string, mayChange: boolean)
   const options = { readOnly: true };
   if (mayChange || exists(`${path}-wal`)) return new DatabaseSync(path, options);
   try {
-    // Without a write-ahead log no process has it open. SQLite would make one, and leave it behind.
+    // Without a write-ahead log, no process has the store open. A plain open would leave a new log
+    // behind.
     return new DatabaseSync(`${toFileUrl(resolve(path)).href}?immutable=1`, options);
   } catch {
     // Deno takes a URL only from a program that has all permissions.
@@ -191,12 +193,13 @@ export class SqliteReader implements StoreView {
   readonly #statements = new Map<string, Statement>();
   readonly #isView: boolean;
   #isReading = false;
-  /** Whether the checksum tables are complete. Until they are, each transaction looks again. */
+  /** Whether the checksum tables are complete. Until they are, each transaction checks again. */
   #isChecked = false;
 
   /**
-   * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all see the same, and no file is changed.
-   * `ownView`: a view by the store's own box, which may write to it even if it has closed the file for now.
+   * @param how `live`: reads see all transactions before the last {@linkcode refresh}. `view`: all
+   * reads see one fixed state, and no file is changed. `ownView`: a view in the store's own box,
+   * which may write to the store meanwhile, even if the file is closed now.
    * @throws {OvidError} `store.corrupt` or `store.unavailable`
    */
   constructor(path: string, how: "live" | "view" | "ownView") {
@@ -213,7 +216,7 @@ export class SqliteReader implements StoreView {
         // A live reader writes a checkpoint if it is the last connection to close.
         this.#database.exec("pragma fullfsync = on");
         this.#database.exec("pragma busy_timeout = 5000; pragma cache_size = -4000");
-        // The first read fixes the moment of a view.
+        // A view's first read fixes the state that it sees.
         this.#begin();
         for (const table of tables) {
           this.#database.prepare(`select key, checksum, value from ${table}`);
@@ -276,21 +279,21 @@ export class SqliteReader implements StoreView {
     return this.#isChecked;
   }
 
-  /** Whether the file has more than a mebibyte that it could give back. */
+  /** Whether the file can shrink, and has more than 1 MiB of free pages. */
   get mayShrink(): boolean {
     const sql =
       "select 1 from pragma_auto_vacuum, pragma_freelist_count where auto_vacuum = 2 and freelist_count > 256";
     return this.#reading(() => this.#database.prepare(sql).get()) !== undefined;
   }
 
-  /** Later reads see the latest transaction. */
+  /** Ends the read transaction, so that later reads see the latest commit. */
   refresh(): void {
     if (!this.#isReading) return;
     this.#isReading = false;
     try {
       this.#statement("commit").run();
     } catch {
-      // An error of a read has ended the transaction already.
+      // A failed read has already ended the transaction.
     }
   }
 

@@ -1,9 +1,9 @@
-// A thread that works on stores. Its code is passed as text, since the bundle that a user makes of a program would lack
-// a worker's module.
+// A worker thread for stores. Its code is passed as text, since a user's bundle would not include a
+// worker's module.
 
-/** What a thread does with its requests. After an error with the cause `fatal`, it takes no more. */
+/** A thread's request handlers. After an error with the cause `fatal`, no more are called. */
 export interface Service<Request, Result> {
-  /** Returns undefined for a message that gets no answer. An error with the cause `damage` blames the store's file. */
+  /** Returns undefined to send no answer. An error with the cause `damage` blames the store. */
   answer(request: Request, report: (progress: number) => void): Result | undefined;
   /** Does the work that the caller need not wait for. */
   afterAnswer?(request: Request, answer: Answer<Result>): void;
@@ -46,7 +46,7 @@ export class Thread<Parts extends object, Request, Result> {
   onProgress: ((progress: number) => void) | undefined;
   onFailure: ((error: Error) => void) | undefined;
   readonly #worker: Worker;
-  /** For the requests without an answer, oldest first. */
+  /** The promises of the unanswered requests, oldest first. */
   readonly #waiting: PromiseWithResolvers<Answer<Result>>[] = [];
   #failure: Error | undefined;
 
@@ -81,7 +81,7 @@ export class Thread<Parts extends object, Request, Result> {
     this.#worker.postMessage(request);
   }
 
-  /** The first answer that no earlier call waits for. It rejects only if the thread itself has failed. */
+  /** The next answer that no earlier call waits for. Rejects only if the thread has failed. */
   nextAnswer(): Promise<Answer<Result>> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const answer = Promise.withResolvers<Answer<Result>>();

@@ -1,4 +1,4 @@
-// Scrubs the stores of a box, and repairs those that have no replicas. A replica only has to learn of its damage.
+// Scrubs a box's stores, and repairs the unreplicated ones. A replica is only told of its damage.
 //
 //   damage -> flushes wait, and the agent goes on -> salvage into a draft -> the agent restarts from the draft and the journal
 //
@@ -24,19 +24,19 @@ import { inTurns } from "../turns.ts";
 import type { StoreFolder } from "./folder.ts";
 import type { ScrubCursor } from "./scrub.ts";
 
-/** The time before the first scrub, and the least between two. */
+/** The delay before the first scrub, and the minimum between two scrubs. */
 const scrubMs = { first: 1000, between: 10_000 };
 
-/** After a slice, and after a whole scrub, the box waits so many times as long as that has taken. */
+/** The pause after a slice, and after a whole scrub, as a multiple of the time that it took. */
 const restFactors = { slice: 30, scrub: 3 };
 
-/** The time after a salvage that has failed, which doubles. A store is reopened after `least` each time. */
+/** The exponential backoff after a failed salvage. Reopening a store always waits `least`. */
 const retryMs = { least: 2000, most: 300_000 };
 
-/** How often one start reads an agent's data. */
+/** The most attempts to read an agent's data in one start. */
 const readingsMax = 4;
 
-/** How many lost rows the status names, and one line of the log. */
+/** The most lost rows that are named in the box's status, and in one log line. */
 const namedMax = { status: 5, line: 50 };
 
 export interface UpkeepOptions {
@@ -46,7 +46,7 @@ export interface UpkeepOptions {
   readonly dropLost?: readonly string[] | undefined;
   readonly nameOption?: OptionNamer | undefined;
   note(note: Note): void;
-  /** Has an agent rebuilt from the disk. */
+  /** Requests that an agent be rebuilt from the disk. */
   restart(agent: AgentId, why: Error): void;
   failed(error: unknown): void;
 }
@@ -64,7 +64,7 @@ export class StoreUpkeep {
   readonly #folder: StoreFolder;
   readonly #options: UpkeepOptions;
   readonly #repairs = new Map<AgentId, Repair>();
-  /** The agents without replicas that are reading their data, by the names of their stores. */
+  /** The unreplicated agents that are reading their data, by store name. */
   readonly #reading = new Map<string, AgentId>();
   readonly #troubles = new Map<AgentId, string>();
   readonly #stop = new AbortController();
@@ -77,7 +77,7 @@ export class StoreUpkeep {
     folder.onFailure = options.failed;
   }
 
-  /** For the status of the box. */
+  /** The known problems of the running agents' stores, for the box's status. */
   get objections(): string[] {
     return [...this.#troubles].filter(([agent]) => this.#options.host.instanceOf(agent))
       .map(([agent, why]) => `has trouble with the store of agent ${agent}. ${why}`);
@@ -90,7 +90,7 @@ export class StoreUpkeep {
     return this.#troubles.get(agent) ?? replicaData?.damage;
   }
 
-  /** The box has built its agents. */
+  /** Starts scrubbing. Call this once the box has built its agents. */
   start(): void {
     this.#isStarted = true;
     this.#inBackground(this.#scrubForEver());
@@ -100,14 +100,14 @@ export class StoreUpkeep {
     this.#stop.abort(new Error("the box has ended"));
   }
 
-  /** Builds an agent from its image by `read`, and again if that has met damage. */
+  /** Builds an agent by calling `read`. If that finds damage, retries after the repair. */
   async build(
     agent: AgentId,
     image: DurableImage | undefined,
     read: () => Promise<void>,
   ): Promise<void> {
     const instance = this.#options.host.instanceOf(agent);
-    // After a throw, an agent without `keyedBy` still has its ledger.
+    // An agent without `keyedBy` keeps its ledger, and so its `data`, after its handler has thrown.
     if (!instance || instance.definition.replica || instance.data) return await read();
     const store = checkpointOf(image)?.name;
     using reading = new DisposableStack();
@@ -188,7 +188,7 @@ export class StoreUpkeep {
     this.#inBackground(this.#restartAfter(agent, repair));
   }
 
-  /** Resolves once the store works again, or to the damage that has shown meanwhile. */
+  /** Retries an unavailable store until it works. Resolves to the damage, if any is found. */
   async #reopen(agent: AgentId, store: string, why: string): Promise<string | undefined> {
     while (true) {
       // The wait comes first, so that a read that keeps failing does not restart the agent without a pause.
@@ -258,13 +258,13 @@ export class StoreUpkeep {
     this.#troubles.delete(agent);
   }
 
-  /** Names the lost rows, or drops them if the operator has said so. Returns whether the store has changed. */
+  /** Reports the lost rows, or drops them on request. Returns whether the store has changed. */
   async #reportLost(agent: AgentId, data: KeyedData): Promise<boolean> {
     const { note, clock, dropLost: ids = [], nameOption = asInCode } = this.#options;
     const { store } = data;
     const lost = this.#repairs.has(agent) ? [] : lostRowsIn(store);
     if (lost.length === 0) return false;
-    // An option that stays in a script must not drop later losses.
+    // The id covers exactly these rows, so an option left in a script cannot drop later losses.
     const id = digestOf([store.name, lost.flat()]).toString(16);
     const isDropped = !this.#isStarted && ids.includes(id);
     for (let at = 0; at < lost.length; at += namedMax.line) {
@@ -290,7 +290,7 @@ export class StoreUpkeep {
     return false;
   }
 
-  /** Rejects once the box ends. */
+  /** Waits for `ms`. Rejects if the box ends. */
   async #wait(ms: number): Promise<void> {
     await pause(ms, this.#stop.signal, this.#options.clock);
     this.#stop.signal.throwIfAborted();

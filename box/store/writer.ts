@@ -18,7 +18,7 @@ import { lostChecksum } from "../../core/store_check.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "./scrub.ts";
 import { type Answer, type Service, Thread } from "./thread.ts";
 
-/** With only a path, the store is closed. */
+/** A request to the writer's thread. A request with only a path closes that store. */
 interface Request {
   readonly path: string;
   /** Asks for the result of {@linkcode scrubSlice}. */
@@ -27,20 +27,23 @@ interface Request {
   readonly pace?: Pace | undefined;
 }
 
-/** The first changes of the next request. They get no answer. One flat array is copied three times as fast as one for each. */
+/**
+ * A leading part of the next request's changes, which gets no answer. The array is flat, since that
+ * is copied three times as fast as an array for each change.
+ */
 interface FirstChanges {
   readonly part: readonly Change[number][];
 }
 
 type OnPart = (part: readonly Change[]) => void;
 
-/** How many changes one message has. Copying 1,024 to the thread holds up the box for about a millisecond. */
+/** The changes per message to the thread. Copying 1,024 blocks the box for about a millisecond. */
 export const partSizes = { hurried: 1024, paced: 128 };
 
 /**
- * How long a transaction may rest for each row, or for each `rowLength` characters. One that would
- * rest for less than `msMin` is not paced. All that wait rest for at most `msMax` together. After a call
- * of `hurry`, none is paced for `hurriedMs`.
+ * A transaction may pause `msPerRow` for each row, and for each `rowLength` characters. It is not
+ * paced if that totals less than `msMin`. All pending transactions together pause at most `msMax`.
+ * A call of `hurry` suspends pacing for `hurriedMs`.
  */
 const pacing = { msPerRow: 0.3, rowLength: 2048, msMin: 20, msMax: 12_000, hurriedMs: 4000 };
 
@@ -106,7 +109,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       } else {
         open.set(path, database ??= parts.openToWrite(modules, path, parts.tables));
         const transact = parts.commitTo.bind(null, modules, database, received.concat(changes));
-        // A writer that rests is not stuck on its disk, and says so twice a second.
+        // Report progress twice a second, so that a pause is not mistaken for a stalled disk.
         const restIn = (pace: Pace, ms: number): boolean => {
           if (performance.now() > reportedAt + 500) report(reportedAt = performance.now());
           return parts.restIn(pace, ms);
@@ -126,7 +129,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       // A transaction that did not fit has left its pages in the log.
       if (why?.endsWith("disk is full")) shrink(path, true);
       shrinkLater(path, earlier.length + changes.length, pacer !== undefined);
-      // Each has a cache of its own.
+      // Each open connection has its own page cache, so free it if there are many.
       if (open.size > 2 && failure === undefined) database.exec("pragma shrink_memory");
     },
   };
@@ -141,16 +144,16 @@ export interface WriterListener {
 
 export class Writer {
   readonly #listener: WriterListener;
-  /** Made for the first request, since most boxes have no store. */
+  /** The thread, started by the first request, since most boxes have no store. */
   #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
-  /** Each step of these posts one message. While there are any, `#timer` is set. */
+  /** The requests to post, one message per generator step. `#timer` is set while any remain. */
   readonly #outbox: Generator<void, void>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** The number of the latest transaction. The thread rests in none up to the number in `#hurried`. */
+  /** The latest transaction's number. Transactions up to the number in `#hurried` are not paced. */
   #transactions = 0;
   readonly #hurried = new Int32Array(new SharedArrayBuffer(4));
   #hurriedAt = -Infinity;
-  /** How long the transactions that have no answer yet may rest. */
+  /** The total pause time allowed to the unanswered transactions. */
   #restMs = 0;
 
   constructor(listener: WriterListener) {
@@ -164,12 +167,12 @@ export class Writer {
     return this.#started;
   }
 
-  /** Whether something has lately waited for the writer. */
+  /** Whether pacing is suspended by a recent call of `hurry`. */
   get isHurried(): boolean {
     return performance.now() < this.#hurriedAt + pacing.hurriedMs;
   }
 
-  /** Ends the rests of all transactions so far, and of those that follow soon. */
+  /** Ends the pacing of all transactions so far, and of those that follow soon. */
   hurry(): void {
     this.#hurriedAt = performance.now();
     if (Atomics.exchange(this.#hurried, 0, this.#transactions) < this.#transactions) {
