@@ -5,7 +5,7 @@ import { formatTraceparent, type SpanIds } from "../core/messages/traceparent.ts
 
 export const apiKey: symbol = Symbol.for("opentelemetry.js.api.1");
 
-/** Where a context of OpenTelemetry has its span. */
+/** The key under which an OpenTelemetry context stores its span. */
 export const spanKey: symbol = Symbol.for("OpenTelemetry Context Key SPAN");
 
 interface Registered {

@@ -37,7 +37,7 @@ export function isRefused(error: unknown): boolean {
   return error instanceof Error && codeOf(error.cause) === "ECONNREFUSED";
 }
 
-/** Whether an {@linkcode addressError} of a dial says nothing about who listens, as this machine could not even try. */
+/** Whether a dial failed for lack of a local port or address, so it says nothing about the peer. */
 export function isUntried(error: unknown): boolean {
   return error instanceof Error && codeOf(error.cause) === "EADDRNOTAVAIL";
 }
@@ -53,7 +53,7 @@ export function addressError(act: string, address: string, error: unknown): Erro
   return new Error(`Cannot ${act} ${address}: ${why}`, { cause: error });
 }
 
-/** The error of a dial if no program listens there, even if the system connected the socket to itself. */
+/** A "connection refused" error, also used when the system has connected a socket to itself. */
 export function refusedError(): Error {
   return Object.assign(new Error(reasons.ECONNREFUSED), { code: "ECONNREFUSED" });
 }
@@ -64,7 +64,7 @@ const reasons = {
   ECONNREFUSED: "connection refused",
 } as const;
 
-/** Deno tells these errors by their names, Node by their codes. */
+/** The code of a known socket error. Deno identifies these errors by name, Node by code. */
 function codeOf(error: unknown): keyof typeof reasons | undefined {
   const { name, code } = fieldsOf(error);
   if (name === "AddrInUse" || code === "EADDRINUSE") return "EADDRINUSE";

@@ -1,5 +1,4 @@
-// The time as links, boxes and clients see it. It is passed to them, so that a test can give them one that moves only
-// when the test says so.
+// The clock of links, boxes and clients. It is injected, so that tests can control the time.
 
 import { startTimer, stopTimer } from "./timer.ts";
 
@@ -13,7 +12,7 @@ export interface ClockTimer {
 export interface Clock {
   /** Monotonic time in milliseconds, as `performance.now()`. It is never negative. */
   now(): number;
-  /** Milliseconds since 1970, as `Date.now()`. It may jump. */
+  /** Milliseconds since 1970, as `Date.now()`. This time may jump. */
   wallNow(): number;
   /** Calls `act` once, after `ms` milliseconds or a little later, and never before this call returns. */
   startTimer(ms: number, act: () => void): ClockTimer;

@@ -1,5 +1,5 @@
-// A time limit that is cheap to move. A busy connection moves its own with every request, so the timer behind it is left
-// running, and looks at the limit when it goes off.
+// A deadline that is cheap to move. A busy connection moves its deadline with every request, so the
+// timer is left running, and checks the deadline when it fires.
 
 import { type Clock, type ClockTimer, systemClock } from "./clock.ts";
 
@@ -15,18 +15,18 @@ export class Deadline {
     this.#passed = passed;
   }
 
-  /** Moves the limit to `ms` from now. */
+  /** Moves the deadline to `ms` from now. */
   set(ms: number): void {
     this.#at = this.#clock.now() + ms;
     if (this.#at < this.#timerAt) this.#wind();
   }
 
-  /** Lifts the limit. */
+  /** Clears the deadline. */
   clear(): void {
     this.#at = Infinity;
   }
 
-  /** Lifts the limit, and leaves no timer behind. */
+  /** Clears the deadline, and stops the timer. */
   close(): void {
     this.clear();
     this.#wind();

@@ -19,13 +19,13 @@ export interface DialOptions {
   readonly dialMs: number;
   /** The longest pause between two attempts. */
   readonly redialMsMax: number;
-  /** Shared with those who dial other addresses. Default: nothing is shared. */
+  /** A limit on concurrent dials, shared with other dialling loops. Default: no limit. */
   readonly turns?: DialTurns;
 }
 
 /**
- * Lets only some dials be under way at once. If hundreds of boxes start together, each of them dials all others, and all
- * dials become so slow that they are given up, and begin anew.
+ * A semaphore that limits concurrent dials. If hundreds of boxes start together and each dials all
+ * the others, the dials become so slow that they time out and start over.
  */
 export class DialTurns {
   readonly #most: number;
@@ -42,7 +42,7 @@ export class DialTurns {
     else await new Promise<void>((begin) => this.#waiting.push(begin));
   }
 
-  /** A dial has ended. */
+  /** Returns a turn when its dial has ended. */
   give(): void {
     assert(this.#free < this.#most, "only a turn that was taken is given back");
     const next = this.#waiting.shift();
@@ -102,7 +102,7 @@ export async function dialInTime(
 export interface FreePortOptions {
   /** Whether a box is meant to listen at this address, even if it does not do so now. */
   readonly isTaken: (address: string) => boolean;
-  /** Closes an unused connection, but after its other end: the end that closes first keeps its port longer. */
+  /** Closes an unused connection after the peer: the end that closes first holds its port. */
   readonly release: (connection: Connection) => void;
 }
 

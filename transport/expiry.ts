@@ -1,5 +1,6 @@
-// Finds out whether a certificate is out of date. Deno reports that as it reports a foreign authority: "unable to verify
-// the first certificate". Nothing here decides who is accepted; it only explains a refusal.
+// Finds out whether a certificate has expired. Deno reports expiry and an unknown authority alike:
+// "unable to verify the first certificate". Nothing here decides who is accepted; it only explains
+// a refusal.
 
 import type { Duplex } from "node:stream";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
@@ -15,14 +16,14 @@ export function validateDates(validFrom: string, validTo: string): string | unde
     : undefined;
 }
 
-/** Says so if a certificate has expired. One from the future may be valid by the clock of the other end. */
+/** Reports if this end's certificate has expired. Its start is left to the peer's clock. */
 export async function validateOwnDates(cert: string): Promise<string | undefined> {
   const { X509Certificate } = await import("node:crypto");
-  // The handshake reports what is not a certificate.
+  // An unparsable certificate is reported by the handshake.
   return unlessThrown(() => validateDates("", new X509Certificate(cert).validTo));
 }
 
-/** Whether the code of an error is the one that Deno has for most problems of a certificate. */
+/** Whether `code` is the error code that Deno gives for most certificate problems. */
 export function isUnverified(code: unknown): boolean {
   return code === "UNABLE_TO_VERIFY_LEAF_SIGNATURE";
 }

@@ -1,5 +1,5 @@
-// Who is at the other end of a connection, by its certificate, and what that allows. This is the only place where a
-// proven identity is held against what a peer claims or asks for.
+// The identity of a peer, by its certificate, and its rights. This is the only place where a proven
+// identity is checked against what a peer claims or asks for.
 
 /**
  * What a client may do: `read` is to watch a grid, `write` to send messages to its agents, `control` to command its
@@ -12,7 +12,7 @@ export const rights: readonly Right[] = ["read", "write", "control"];
 
 /** What a certificate says of its owner, in a URI: `ovid:box/10.0.0.1:5000`, or `ovid:write/billing`. */
 export interface Identity {
-  /** What it is: a box, or a client with this right. */
+  /** The owner's role: a box, or a client with this right. */
   readonly role: "box" | Right;
   /** The box, or the name of the client. */
   readonly name: string;
@@ -22,7 +22,7 @@ export interface Identity {
 export interface Proof {
   /** False if boxes of this grid must know a secret, and the other end has not proved that it does. */
   readonly trusted?: boolean | undefined;
-  /** Who it is, by its certificate. Undefined without certificates: then it may be anyone. */
+  /** The peer's identity, by its certificate. Undefined without TLS: the peer may be anyone. */
   readonly identity?: Identity | undefined;
 }
 
@@ -45,14 +45,14 @@ export function formatIdentity({ role, name }: Identity): string {
 }
 
 /**
- * The line that revokes all certificates which an owner got before a moment. It stands in the file with the certificate of
- * the authority, since every machine has that, and text outside of certificates does not count there (RFC 7468).
+ * The line that revokes all of an owner's certificates from before a time. The line goes into the
+ * authority's certificate file: every machine has that, and PEM ignores extra text (RFC 7468).
  */
 export function formatRevocation(owner: Identity, before: Date): string {
   return `Revoked: ${describe(owner)} before ${before.toISOString()}`;
 }
 
-/** The moment before which the certificates of an owner are revoked, in ms; 0 for none, and NaN if it cannot be read. */
+/** The time before which an owner's certificates are revoked, in ms; 0 for none, NaN if invalid. */
 export function revokedBefore(ca: string, owner: Identity): number {
   const revocations = ca.matchAll(/^Revoked: (\S+ \S+) before (.+)$/gm);
   const name = describe(owner);
@@ -82,10 +82,10 @@ export function validateRight({ identity }: Proof, right: Right): string | undef
     : `the certificate of ${describe(identity)} allows it to ${held}, not to ${right}`;
 }
 
-/** A refused hello has no kind on the wire, so this text is a part of the protocol. */
+/** The refusal of a peer without the secret. Peers match this text, so it must not change. */
 export const lacksSecret = "it does not know the secret of this grid";
 
-/** Why the other end of a connection is no operator, who needs the secret as well as the right; undefined if it is one. */
+/** Why a peer is not an operator, who needs the secret and the right `control`; else undefined. */
 export function validateOperator(proof: Proof): string | undefined {
   if (proof.trusted === false) return lacksSecret;
   return validateRight(proof, "control");

@@ -6,7 +6,7 @@ import { decodeUtf8 } from "../core/contract/text.ts";
 
 /** The lines that a piece of input completed. After a problem, which may follow good lines, nothing more is decoded. */
 export interface Lines {
-  /** Each without its line feed, nor one carriage return before that. */
+  /** The lines, each without its line feed or CRLF. */
   readonly lines: readonly string[];
   readonly problem: string | undefined;
 }
@@ -35,7 +35,7 @@ export class LineDecoder {
   #kept = nothing;
   #keptBytes = 0;
   #problem: string | undefined;
-  /** The last short input that ended with a line, and its result. */
+  /** The last short input that ended with a line feed, and its result. */
   #lastBytes = nothing;
   #last: Lines = { lines: [], problem: undefined };
 
@@ -83,7 +83,7 @@ export class LineDecoder {
       this.#release();
       rest = bytes.subarray(end + 1);
     }
-    // Most pieces end with a line.
+    // Fast path: most pieces end with a line feed.
     const last = rest.at(-1) === lineFeed ? rest.length - 1 : rest.lastIndexOf(lineFeed);
     if (last >= 0) this.#decode(rest.subarray(0, last), lines);
     if (last < rest.length - 1) this.#keep(rest.subarray(last + 1));

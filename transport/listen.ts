@@ -1,5 +1,5 @@
-// Listens at an address that the system may still hold for an old connection: one that ended within the last minute, or
-// one that happened to get this port as its local port.
+// Listens at an address that the system may still hold for an old connection: one that ended within
+// the last minute, or one that was assigned this port as its local port.
 
 import { isInUse, isRefused, isUntried } from "./address.ts";
 import { type Clock, systemClock } from "./clock.ts";
@@ -7,18 +7,18 @@ import { pause } from "./pause.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
 import { dialInTime } from "./dial.ts";
 
-/** How long the system holds a port; Linux holds it for 60 s. */
+/** How long to wait for the system to free a port; Linux holds one for 60 s. */
 const heldMsMax = 65_000;
 const retryMs = 100;
 /** How long to wait when the system cannot accept a connection. */
 const acceptAgainMs = 50;
-/** How long this machine takes at most to refuse a connection to itself. */
+/** The longest that this machine takes to refuse a connection from itself. */
 const refusedMsMax = 1000;
 
 /**
  * Listens at `address`. If the address is in use but no program listens there, waits until it is free.
  *
- * @param waits Called once if it must wait.
+ * @param waits Called once if the address is not free yet.
  * @throws {Error} if another program listens there, the address belongs to another machine, or `signal` aborts.
  */
 export async function listenWhenFree(
@@ -43,7 +43,8 @@ export async function listenWhenFree(
 }
 
 /**
- * Dials first, and so never opens a vacant port. A script that polls the port would think that the box is up.
+ * Checks that no program listens at `address`. Dials first, so that a vacant port is never opened:
+ * a script that polls the port would think that the box is up.
  *
  * @throws {Error} if another program listens at `address`.
  */
@@ -61,8 +62,8 @@ export async function requireVacant(
 }
 
 /**
- * The connections that arrive, until the listener is closed or `signal` aborts. The system may lack file descriptors: then
- * those that wait arrive once others have been closed.
+ * Yields accepted connections until the listener is closed or `signal` aborts. A failed accept, as
+ * for lack of file descriptors, is retried.
  *
  * @param failed Called for the first of several failures in a row.
  */
@@ -86,7 +87,7 @@ export async function* arrivals(
   }
 }
 
-/** Whether a program listens there. If it is stuck, the connection is neither accepted nor refused. */
+/** Whether a program listens at `address`. A timeout counts as yes: the program may be stuck. */
 async function isServed(
   transport: Transport,
   address: string,
@@ -98,7 +99,7 @@ async function isServed(
     (await dialInTime({ dial, dialMs: refusedMsMax, clock }, signal)).close();
     return true;
   } catch (error) {
-    // A program that speaks another protocol is one, too.
+    // Any other error, such as a failed handshake, means that some program listens.
     return !isRefused(error) && !isUntried(error);
   }
 }

@@ -79,7 +79,8 @@ function connectionOver(remote: string, incoming: Pipe, outgoing: Pipe): Connect
   };
 }
 
-// One direction. The reader still gets what was written before the end, as with TCP after an orderly close.
+// One direction of a connection. As with TCP, the reader still gets what was written before a
+// close.
 class Pipe {
   readonly #limits: Required<MemoryNetworkOptions>;
   readonly #chunks: Uint8Array[] = [];

@@ -1,10 +1,10 @@
 // The links of a grid whose boxes are too many for a connection between any two: each box has a single connection, to a
 // NATS server. A link is a stream of bytes, as with TCP, and each of its ends has a subject of its own.
 //
-// NATS delivers a message at most once, in the order of its sender, and holds no sender back. So messages have numbers,
-// and a link breaks where one is missing. A reader grants its peer room. The server answers a message without a
-// receiver, which tells an end that its peer has died. A subscriber with a wildcard is a receiver, too: while there is
-// one, only silence tells of a death.
+// NATS delivers a message at most once, in its sender's order, and has no backpressure. So messages
+// are numbered, a gap breaks the link, and a reader grants its peer credit in bytes. The server
+// answers a message that has no subscriber, which tells an end that its peer has died. While a
+// wildcard subscriber exists, only silence shows a death.
 
 import { connect, createInbox, type Msg, type NatsConnection } from "@nats-io/transport-node";
 import { natsServers } from "../core/grid/nats_servers.ts";
@@ -26,33 +26,33 @@ export interface NatsOptions {
 
 /** How much one end may send before the other reads. */
 const roomBytes = 1 << 18;
-/** A piece is smaller if the server's `max_payload` demands it. */
+/** The most data in one NATS message, unless the server's `max_payload` is smaller. */
 const pieceBytesMax = 1 << 16;
 /** How many connections may wait to be accepted. */
 const backlogMax = 128;
 /** How long the server may take to greet a busy machine. */
 const connectMs = 10_000;
-/** How long a box has to answer for its address, if the server cannot tell whether there is one. */
+/** How long a box has to answer at its address, if the server cannot tell whether one listens. */
 const claimMs = 1000;
-/** How long a closing connection may take to send the rest. */
+/** How long closing waits for the remaining data to be sent. */
 const closeMs = 1000;
-/** How long it may take to notice that the server is gone without a word, in two rounds. */
+/** The interval of pings to the server. Two unanswered pings mean that the server is lost. */
 const pingMs = 2000;
 
 const beatSubject = "ovid-beat";
-/** Of how many programs the last beat is kept. */
+/** The most programs whose last beat is remembered. */
 const beatsMax = 10_000;
 
 const data = 0;
 const room = 1;
 const end = 2;
 const headerBytes = 5;
-/** A grant of room cannot be cut into pieces. */
+/** The smallest usable `max_payload`: a grant of credit cannot be split. */
 const payloadBytesMin = headerBytes + 4;
 
-/** Makes connections through a NATS server, by which it is reached anew whenever its connection was lost. */
+/** Makes connections through a NATS server, and reconnects on demand after losing the server. */
 export class NatsTransport implements Transport {
-  /** In the order in which they are tried. */
+  /** The servers' URLs, in the order in which they are tried. */
   #servers: readonly string[];
   #hub: Promise<Hub> | undefined;
 
@@ -113,7 +113,7 @@ export class NatsTransport implements Transport {
     for (const url of this.#servers) {
       try {
         const hub = await Hub.connect(url);
-        // The next attempt follows the loss of this server, which may then take long to fail.
+        // Try this server last next time: it will just have been lost, and may be slow to fail.
         this.#servers = [...this.#servers.filter((other) => other !== url), url];
         return hub;
       } catch (error) {
@@ -133,7 +133,8 @@ function subjectOf(address: string): string {
 /** The connection to the server, with the streams that use it. */
 class Hub {
   readonly client: NatsConnection;
-  // Begins with the name of this connection, so that nothing meant for an earlier one arrives.
+  // The subject prefix of this connection. It is unique, so nothing meant for an earlier one
+  // arrives.
   readonly #inbox = createInbox("ovid");
   readonly streams = new Map<string, Stream>();
   /** When each other connection to the server last had a beat. */
@@ -175,7 +176,7 @@ class Hub {
     await Promise.all([
       hub.hear(`${hub.#inbox}.*`, (message) => hub.#takeMessage(message)).ready,
       hub.hear(beatSubject, ({ reply = "" }) => {
-        // The latest come last.
+        // Reinsert the entry, so that the map stays ordered by time.
         hub.beats.delete(reply);
         hub.beats.set(reply, performance.now());
         const [oldest = ""] = hub.beats.keys();
@@ -193,7 +194,7 @@ class Hub {
     return this.client.info?.max_payload ?? Infinity;
   }
 
-  /** Takes the messages of a subject. `ready` rejects if the server does not allow that. */
+  /** Subscribes to a subject. `ready` rejects if the server refuses the subscription. */
   hear(subject: string, take: (message: Msg) => void): { stop(): void; ready: Promise<void> } {
     const refused = Promise.withResolvers<void>();
     const subscription = this.client.subscribe(subject, {
@@ -219,7 +220,7 @@ class Hub {
     await Promise.race([this.client.flush(), this.client.closed()]);
   }
 
-  /** Whether a box listens at `subject`. One that is too busy to answer counts, unless a wildcard hides it. */
+  /** Whether a box listens at `subject`. With a wildcard subscriber, only an answer counts. */
   async hasListener(subject: string): Promise<boolean> {
     const stream = this.open(subject, subject);
     // No box has this subject, so only a wildcard can match it.
@@ -256,7 +257,7 @@ class Hub {
   }
 }
 
-/** Resolves when the server knows of the listener. That subscribes again after each loss of the server. */
+/** Resolves when the server knows of the listener, which resubscribes after each reconnect. */
 async function listenAt(address: string, connected: () => Promise<Hub>): Promise<Listener> {
   const closed = Promise.withResolvers<void>();
   const queue = new QueueListener(address, closed.resolve);
@@ -290,7 +291,7 @@ async function listenAt(address: string, connected: () => Promise<Hub>): Promise
   return {
     address,
     async accept() {
-      // Once the caller tries again, the server may be back, and may be lost again meanwhile.
+      // Resubscribe in a loop, since the server may be lost again during the attempt.
       while (!isClosed && !isSubscribed) await Promise.race([subscribe(), closed.promise]);
       return await queue.accept();
     },
@@ -307,9 +308,9 @@ class Stream implements Connection {
   readonly #hub: Hub;
   readonly #subject: string;
   readonly #opened = Promise.withResolvers<void>();
-  /** The subject of the other end, which its first message tells. */
+  /** The other end's subject, learned from its first message. */
   #to: string;
-  /** What the subjects of the other program begin with. */
+  /** The subject prefix of the other program, which identifies its beats. */
   #inbox = "";
   readonly #chunks: Uint8Array[] = [];
   /** How many messages were sent and received, as unsigned 32-bit numbers. */
@@ -423,7 +424,7 @@ class Stream implements Connection {
     this.#wake();
   }
 
-  /** Nothing more will come from the other end. */
+  /** Marks the end of the input, with the error that reads will throw, if any. */
   finish(error?: Error): void {
     if (this.#over) return;
     this.#over = true;
@@ -443,7 +444,7 @@ class Stream implements Connection {
   }
 }
 
-/** A message copies its bytes, which the writer may change afterwards. */
+/** Builds a message. The body is copied, since the writer may overwrite it afterwards. */
 function frameOf(kind: number, number: number, body: Uint8Array = new Uint8Array()): Uint8Array {
   const message = new Uint8Array(headerBytes + body.length);
   message[0] = kind;

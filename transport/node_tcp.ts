@@ -29,7 +29,8 @@ export const nodeTcp: Transport = {
 export async function listenWith(server: Server, address: string): Promise<QueueListener> {
   const { hostname, port } = parseAddress(address);
   await new Promise<void>((done, fail) => {
-    // The listener stays: later errors, such as too few descriptors for one accept, would otherwise end the program.
+    // This handler stays attached, or a later error, such as a failed accept, would end the
+    // program.
     server.on("error", (error) => fail(addressError("listen on", address, error)));
     server.listen(port, hostname, () => done());
   });
@@ -52,12 +53,12 @@ export async function dialSocket(address: string, signal: AbortSignal): Promise<
   }
   const { localAddress, localPort, remoteAddress, remotePort } = socket;
   if (localPort !== remotePort || localAddress !== remoteAddress) return socket;
-  // It is connected to itself. A normal close would block the port for a minute, although a box is meant to listen there.
+  // The socket is connected to itself. A normal close would block a box's port for a minute.
   socket.resetAndDestroy();
   throw addressError("dial", address, refusedError());
 }
 
-/** A socket that is read piece by piece. It is paused while much waits to be read, so that the system holds the rest back. */
+/** A connection over a Node socket, which is paused while too much input is unread. */
 export class NodeConnection implements Connection {
   readonly remote: string;
   readonly local: string;
@@ -130,7 +131,7 @@ export class NodeConnection implements Connection {
 }
 
 /**
- * A connection as a socket of Node's.
+ * Wraps a connection as a Node stream.
  *
  * @param failed Called if a write fails. Reads go on, since what came before the end must still arrive.
  */
@@ -150,7 +151,7 @@ export function socketOver(connection: Connection, failed: (error: unknown) => v
       done(error);
     },
   });
-  // `failed` has been told, or reads end.
+  // Errors reach the caller through `failed` or the end of the reads.
   socket.on("error", () => {});
   return socket;
 }

@@ -1,11 +1,11 @@
-// Lets a listener or a dialler look at the beginning of a connection before its user does.
+// Lets a listener or a dialler read the start of a connection (its opening) before its user does.
 
 import type { Identity, Proof } from "./identity.ts";
 import type { Connection, Listener } from "./transport.ts";
 
 /** What the opening of a connection has found. */
 interface Opened extends Pick<Proof, "trusted"> {
-  /** The bytes that it has read, and that the connection's user must still get. */
+  /** The bytes that the opening has read, and that the connection's user must still get. */
   readonly rest: Uint8Array | undefined;
 }
 
@@ -32,7 +32,7 @@ export class OpeningConnection implements Connection {
     this.#opening.catch(() => {});
   }
 
-  /** Known only after the handshake of the other transport, which may still go on. */
+  /** The peer's identity. Undefined while the wrapped transport's handshake is still running. */
   get identity(): Identity | undefined {
     return this.#connection.identity;
   }

@@ -1,7 +1,7 @@
 // A wait that can be cut short, so that closing leaves no timer behind.
 //
-// `pause(0)` lets sockets be read and timers go off during long work, and takes about 2 ms. A turn of the event loop does
-// not suffice: while there is work to do, Deno asks the system for both only in each 61st turn.
+// `pause(0)` lets sockets be read and timers fire during long work, and takes about 2 ms. One turn
+// of the event loop is not enough: while Deno is busy, it polls the system only every 61st turn.
 
 import { type Clock, systemClock } from "./clock.ts";
 

@@ -1,4 +1,4 @@
-// The listener of a transport that is told of its connections, and cannot ask for the next one.
+// A listener for transports that deliver connections by callback. It queues them for `accept`.
 
 import type { Connection, Listener } from "./transport.ts";
 
@@ -24,7 +24,7 @@ export class QueueListener implements Listener {
     return this.#accepting.promise;
   }
 
-  /** Rejects the accept that waits, if one does. */
+  /** Rejects the pending accept, if any. */
   interrupt(error: Error): void {
     this.#accepting?.reject(error);
     this.#accepting = undefined;

@@ -1,11 +1,12 @@
-// Redacts by the environment of this process, for boxes, activity processes, commands and `checkActivities`.
+// Redacts the secrets in this process's environment, for boxes, activity processes, commands and
+// `checkActivities`.
 
 import { type Redactor, redactorOf, withoutCredentials } from "../core/text/redact.ts";
 import { secretsVariable, secretValues } from "../core/text/secret_values.ts";
 
 let latest: { readonly environment: string; readonly redactor: Redactor } | undefined;
 
-/** A program that embeds a box must not be prompted for a permission. */
+/** Checks the permission first, so that a program that embeds a box is never prompted. */
 const mayUseEnvironment = () => Deno.permissions.querySync({ name: "env" }).state === "granted";
 
 function readEnvironment(): Readonly<Record<string, string | undefined>> {
@@ -13,7 +14,7 @@ function readEnvironment(): Readonly<Record<string, string | undefined>> {
   return mayUseEnvironment() ? Deno.env.toObject() : {};
 }
 
-/** Hides the secrets of the environment. It is read each time, since activity code may load further variables. */
+/** Hides the environment's secrets. Rereads it each time, since activities may set variables. */
 export function withoutSecrets(text: string): string {
   const variables = readEnvironment();
   const environment = JSON.stringify(Object.entries(variables).sort());

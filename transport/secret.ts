@@ -19,7 +19,7 @@ export function drawSecret(): string {
  * Wraps `transport` for boxes that know `secret`. Dialling reaches only such boxes. Listening also accepts others, as
  * untrusted connections: programs outside the grid may join, but not as boxes.
  *
- * @param secret A function is asked for each connection.
+ * @param secret The secret, or a function that returns it for each new connection.
  */
 export function withSecret(
   transport: Transport,
@@ -61,12 +61,12 @@ function proverOf(secret: string): Prove {
 
 type Prove = (role: "dials" | "listens", address: string, ...numbers: string[]) => Promise<string>;
 
-/** The dialling end. Throws unless the other end knows the secret. */
+/** The dialling end's handshake. Throws unless the other end knows the secret. */
 async function askBox(opening: Opening, address: string, prove: Prove): Promise<boolean> {
   const ours = drawSecret();
   await opening.say(ours);
   const [theirs = "", proof] = await opening.words() ?? [];
-  // The next read reports the end.
+  // If the connection has ended, the next read reports that.
   if (opening.ended) return false;
   if (proof !== await prove("listens", address, ours, theirs)) {
     throw new Error("the peer does not know the secret of this grid");
@@ -76,8 +76,8 @@ async function askBox(opening: Opening, address: string, prove: Prove): Promise<
 }
 
 /**
- * The listening end. Returns whether the dialling end knows the secret; one that begins with anything else is
- * untrusted.
+ * The listening end's handshake. Returns whether the dialling end has proved that it knows the
+ * secret.
  */
 async function answerBox(opening: Opening, address: string, prove: Prove): Promise<boolean> {
   const [theirs] = await opening.words() ?? [];

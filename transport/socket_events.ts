@@ -1,6 +1,6 @@
-// Lets the sockets of a busy thread catch up. While Deno has work, it polls the system only in each 61st turn of its event
-// loop, and an overdue timer goes off without that. Each poll completes 128 operations at most, and not the oldest first.
-// So while more are ready, a link or a sync can be passed over for seconds.
+// Lets a busy thread catch up with its sockets. While Deno has work, it polls the system only every
+// 61st turn of its event loop, and overdue timers fire without a poll. Each poll completes at most
+// 128 operations, not the oldest first, so a link or a sync can be starved for seconds.
 
 const turnsPerPoll = 61;
 
@@ -12,12 +12,12 @@ const pollsMax = 8;
 
 let completed = 0;
 
-/** A read or an accept has completed. */
+/** Counts a completed read or accept. */
 export function countSocketEvent(): void {
   completed++;
 }
 
-/** Resolves once the system was polled, and few sockets were ready. The thread does not sleep for that. */
+/** Resolves after a poll that found few sockets ready, without letting the thread sleep. */
 export async function socketsCaughtUp(): Promise<void> {
   for (let polls = 0; polls < pollsMax; polls++) {
     const before = completed;

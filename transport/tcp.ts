@@ -6,7 +6,7 @@ import { countSocketEvent } from "./socket_events.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
 import { unlessThrown } from "../core/error.ts";
 
-// A buffer grows when a read fills it. Thousands of unidentified peers may connect, and most send nothing.
+// A connection's read buffer starts small, since thousands of peers may connect and send nothing.
 const readBytesMin = 1 << 10;
 const readBytesMax = 1 << 16;
 /** How long the system may take to fill the buffers of one connection. */
@@ -65,7 +65,10 @@ async function dial(address: string, signal: AbortSignal): Promise<Connection> {
   throw addressError("dial", address, refusedError());
 }
 
-/** `Deno.connect` checks its signal once more when it has connected, and would then lose the socket without closing it. */
+/**
+ * Connects with a wrapped signal. `Deno.connect` rechecks its signal after connecting, and would
+ * leak the socket if that check threw.
+ */
 async function connect(hostname: string, port: number, signal: AbortSignal): Promise<Deno.TcpConn> {
   signal.throwIfAborted();
   const own = new AbortController();

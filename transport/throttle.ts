@@ -3,7 +3,7 @@
 import type { Json } from "../core/data/data.ts";
 import { type Clock, systemClock } from "./clock.ts";
 
-/** How many keys are told apart. Some contain names that peers choose. */
+/** The most keys that are throttled separately. Keys may contain names that peers choose. */
 const keysMax = 1000;
 
 /** Passes on one note per period for each key. The next note says how many were dropped. */
@@ -37,7 +37,7 @@ export class NoteThrottle {
     this.#note(event, leftOut > 0 ? { ...detail, leftOut } : detail);
   }
 
-  /** While there is no room for another key, all further ones count as one. */
+  /** The key to throttle `name` by. While the table is full, all new names share one key. */
   #keyFor(name: string, now: number): string {
     if (this.#last.size < keysMax || this.#last.has(name)) return name;
     for (const [key, { at }] of this.#last) {

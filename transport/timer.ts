@@ -1,7 +1,8 @@
-// Timers for code that runs in every box. Deno's `setTimeout` is Node's, and its first call loads a part of Node's
-// library: 5 to 8 ms of processor time and 2 MB, a tenth of a box's start. Here all timers of a process share one
-// wake-up, a timer of Deno's own. `AbortSignal.timeout` is the public way to one, but builds an exception each time it
-// rings, and cannot be cancelled. Where Deno's timers are not to be had, as in other runtimes, this uses `setTimeout`.
+// Timers for code that runs in every box. Deno's `setTimeout` is Node's, and its first call loads a
+// part of Node's library: 5 to 8 ms of processor time and 2 MB, a tenth of a box's start. So all
+// timers of a process share one wake-up, an internal timer of Deno. The public way to such a timer,
+// `AbortSignal.timeout`, builds an exception each time and cannot be cancelled. Other runtimes get
+// `setTimeout`.
 
 import { fieldsOf } from "../core/data/record.ts";
 import { assert } from "../core/error.ts";
@@ -11,15 +12,15 @@ import { popHeap, pushHeap } from "../core/heap.ts";
 export type Timer = Wait | { readonly native: ReturnType<typeof setTimeout> };
 
 interface Wait {
-  /** When it is due, by `performance.now()`. */
+  /** When the timer is due, by `performance.now()`. */
   readonly at: number;
-  /** Of two that are due at once, the one started first goes off first. */
+  /** Breaks ties: of two timers that are due together, the one started first fires first. */
   readonly order: number;
-  /** Undefined once it has gone off or was stopped. */
+  /** The callback; undefined once the timer has fired or was stopped. */
   act: (() => void) | undefined;
 }
 
-/** A wake-up that would ring more than this too early is moved: that costs less than waking for nothing. */
+/** The wake-up is moved if it would fire more than this too early, to avoid waking in vain. */
 export const earlyMsMax = 30;
 
 // No runtime supports a delay of more than a 32-bit number of milliseconds.
@@ -74,14 +75,16 @@ export function stopTimer(timer: Timer | undefined): void {
   running--;
   assert(running >= 0 && running < waits.length, "every running timer is in the heap");
   if (waits.length <= 2 * running) return;
-  // What is left of a heap, in its order, is nearly one.
+  // Rebuild the heap without the stopped timers. That is cheap, since the rest are nearly in heap
+  // order.
   const left = waits.filter(({ act }) => act !== undefined);
   waits = [];
   for (const wait of left) pushHeap(waits, wait, isBefore);
   if (running === 0) silence();
 }
 
-// The wake-up may go off a little early, if its timer was stopped. That costs less than a wake-up for each timer.
+// Sets the wake-up for the earliest timer. A slightly early one is kept, which is cheaper than
+// moving it.
 function wind(): void {
   while (waits[0] !== undefined && waits[0].act === undefined) popHeap(waits, isBefore);
   const [next] = waits;
@@ -99,10 +102,10 @@ function silence(): void {
   wakeUpAt = Infinity;
 }
 
-// Runs them one by one, as each may stop the next.
+// Runs the due timers one by one, since each may stop the next.
 function ring(): void {
   silence();
-  // Timers that they start do not set the wake-up yet: it is set once, at the end.
+  // Timers that the callbacks start do not set the wake-up: it is set once, at the end.
   wakeUpAt = -Infinity;
   const now = performance.now();
   try {

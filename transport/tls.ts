@@ -33,7 +33,7 @@ export interface TlsOptions {
 
 const revoked = "its certificate is revoked";
 
-/** How many accepted connections may be without a finished handshake; a further one replaces the oldest. */
+/** The most accepted connections with an unfinished handshake. A further one evicts the oldest. */
 const strangersMax = 256;
 
 /**
@@ -58,7 +58,8 @@ export function tls(options: TlsOptions): Transport {
 }
 
 /**
- * The certificates of a transport, and its connections: they end when the certificate of the other end is revoked.
+ * A transport's certificates and open connections. A connection is closed when its peer's
+ * certificate is revoked.
  *
  * @internal
  */
@@ -72,10 +73,10 @@ export class Keyring {
     this.#keys = keys;
   }
 
-  /** What to show and accept from now on. */
+  /** Reads the current certificates, and closes the connections of newly revoked peers. */
   read(): TlsKeys {
     const keys = this.#keys();
-    // Without an authority, the library would trust those of browsers instead.
+    // Without an authority's certificate, node:tls would trust the public authorities instead.
     if (!/-----BEGIN [\w ]*CERTIFICATE-----/.test(keys.ca)) {
       throw new Error("Cannot use certificates: that of the authority is missing");
     }
@@ -90,7 +91,7 @@ export class Keyring {
   /**
    * Who is at the other end, by its certificate.
    *
-   * @throws {Error} if that names no box or client, or is revoked.
+   * @throws {Error} if the certificate names no box or client, or is revoked.
    */
   identify(socket: TLSSocket): Identity {
     const { subjectaltname, valid_from } = socket.getPeerCertificate();
@@ -103,13 +104,13 @@ export class Keyring {
     return owner;
   }
 
-  /** Also if one of the moments cannot be read. */
+  /** Whether a certificate valid from `since` is revoked. An unparsable time counts as revoked. */
   #isRevoked(owner: Identity, since: number): boolean {
     return !(since >= revokedBefore(this.#ca, owner));
   }
 }
 
-/** Loaded late: it takes 20 ms, and most programs do not need it. */
+/** Loads node:tls lazily, since that takes 20 ms and most programs do not need it. */
 const loadTls = () => import("node:tls");
 
 async function listen(
@@ -127,7 +128,8 @@ async function listen(
   });
   const server = createServer({ pauseOnConnect: true });
   const listener = await listenWith(server, address);
-  // Oldest first, by where they come from: the greeter hands out other objects than it was given.
+  // Sockets in their handshake, oldest first. Keyed by address, since the TLS server wraps each
+  // socket.
   const strangers = new Map<string, Socket>();
   const greet = inTurns((socket) => {
     try {
@@ -170,7 +172,8 @@ async function listen(
 }
 
 /**
- * Why the handshake of an accepted connection has failed. Deno does not hand out a certificate that it refuses.
+ * Why an accepted connection's handshake failed. Deno does not expose a certificate that it
+ * refuses.
  *
  * @internal
  */
@@ -186,7 +189,7 @@ export function whyRefused({ message }: Error, { authorizationError }: TLSSocket
 
 const remoteOf = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`;
 
-/** Calls `act` once in each turn of the event loop, so that a flood of connections does not silence the others. */
+/** Calls `act` for one socket per event loop turn, so that a flood cannot starve other work. */
 function inTurns(act: (socket: Socket) => void): (socket: Socket) => void {
   const waiting: Socket[] = [];
   const next = () => {
@@ -220,7 +223,7 @@ function dial(address: string, signal: AbortSignal, keyring: Keyring): Promise<C
 }
 
 /**
- * Dials by `attempt`, and says so if the certificate of either end is out of date.
+ * Dials by calling `attempt`, and throws a clear error if either end's certificate has expired.
  *
  * @param again Opens another connection to the same box.
  * @internal
@@ -242,7 +245,7 @@ export async function explained<T extends Connection>(
     throw addressError("dial", address, new Error(`its certificate ${problem}`, { cause: error }));
   });
   if (own === undefined) return connection;
-  // With TLS 1.3 this end is done first. The other one then hangs up without saying why.
+  // In TLS 1.3 the dialling end finishes first. The peer then hangs up without saying why.
   connection.close();
   throw addressError("dial", address, `this program's own certificate ${own}`);
 }

@@ -9,7 +9,7 @@ import { NodeConnection, socketOver } from "./node_tcp.ts";
 import { explained, greet, Keyring, type TlsOptions, whyRefused } from "./tls.ts";
 import type { Connection, Transport } from "./transport.ts";
 
-/** Wraps `transport`, which has its own `beat` and `close`. */
+/** Wraps `transport` in TLS. The caller must still use that transport's `beat` and `close`. */
 export function tlsOver(transport: Transport, { keys, refused = () => {} }: TlsOptions): Transport {
   const keyring = new Keyring(keys);
   return {
@@ -36,7 +36,7 @@ export function tlsOver(transport: Transport, { keys, refused = () => {} }: TlsO
           secure.secured.catch((error) => refused(messageOf(error)));
           return secure;
         });
-      // The other end waits for the handshake, which begins before the accept.
+      // Accept ahead of the caller, since the dialling end waits for the handshake.
       let next = arrive();
       // The next accept reports the failure.
       next.catch(() => {});
@@ -57,7 +57,7 @@ export function tlsOver(transport: Transport, { keys, refused = () => {} }: TlsO
   };
 }
 
-/** The handshake of the end that was dialled. */
+/** Runs the listening end's TLS handshake. */
 function answer(socket: Duplex, keyring: Keyring): Promise<NodeConnection> {
   return new Promise((done, fail) => {
     const asks = { requestCert: true, rejectUnauthorized: true, minVersion: "TLSv1.3" } as const;
@@ -106,7 +106,7 @@ class SecureConnection implements Connection {
 
   async write(bytes: Uint8Array): Promise<void> {
     await (await this.secured).write(bytes);
-    // A socket that is destroyed forgets what it has not written.
+    // A destroyed socket silently drops what it has not written, so report that here.
     if (this.#socket.destroyed || this.#error !== undefined) {
       throw this.#error ?? new Error("Cannot write: the connection is closed");
     }

@@ -8,7 +8,7 @@ export interface Connection extends Proof {
   readonly remote: string;
   /** Where this end is, if the transport has such addresses. */
   readonly local?: string;
-  /** When the other end last showed by a beat that it lives, by the monotonic time of the clock. */
+  /** When the other end's last beat (`Transport.beat`) arrived, in monotonic time. */
   readonly aliveAt?: number | undefined;
   /**
    * The next bytes, valid until the next call; `undefined` at the end, and once this end has closed. Rejects if the
@@ -26,7 +26,7 @@ export interface Connection extends Proof {
 
 /** A place where connections arrive. */
 export interface Listener {
-  /** The address it listens on, with the chosen port if port 0 was asked for. */
+  /** The listening address, with the assigned port if port 0 was requested. */
   readonly address: string;
   /** The next connection; `undefined` once closed. Rejects if the system lacks a resource; the caller may try again. */
   accept(): Promise<Connection | undefined>;
@@ -43,12 +43,13 @@ export interface Transport {
    */
   listen(address: string): Promise<Listener>;
   /**
-   * Rejects if no program listens there, even if the system then connects the socket to itself, as it may on a port
-   * that it hands out. Also rejects if `signal` aborts first; aborting later changes nothing.
+   * Connects to an address. Rejects if no program listens there, even if the system connects the
+   * socket to itself, as it may on an ephemeral port. Also rejects if `signal` aborts first;
+   * aborting later changes nothing.
    */
   dial(address: string, signal: AbortSignal): Promise<Connection>;
-  /** Shows the other ends of all connections at once that this program lives. Without it, each needs a write. */
+  /** Sends one heartbeat to the other ends of all connections. Otherwise each needs a write. */
   beat?(): void;
-  /** Ends what its connections share, if they share anything, once all they wrote has been sent. */
+  /** Closes any resource that the connections share, once all their data has been sent. */
   close?(): Promise<void>;
 }

@@ -20,10 +20,10 @@ export type Frame =
   | { readonly kind: "hello"; readonly hello: { readonly [key: string]: Json | undefined } }
   | { readonly kind: "mail"; readonly envelope: Envelope }
   | { readonly kind: "broadcast"; readonly box: string; readonly text: string }
-  /** The span that the next mail of the link follows from. */
+  /** The `traceparent` of the link's next message. */
   | { readonly kind: "trace"; readonly trace: string };
 
-/** A line without a meaning for us: unknown, malformed, or from a web browser. */
+/** A line that is not a valid frame: unknown, malformed, or an HTTP request. */
 export type NoFrame =
   | { readonly kind: "unknown"; readonly verb: string }
   | { readonly kind: "malformed"; readonly reason: string }
@@ -32,7 +32,7 @@ export type NoFrame =
 /** The largest agent id and port that GoOvid can read: it parses them as signed numbers of 16 bits. */
 export const foreignNumberMax = 32767;
 
-/** The line by which a box warns a client that it works on large values. */
+/** The line by which a box warns a client that large values keep the box busy. */
 export const bulkLine = "bulk on";
 
 /** How a broadcast begins on the wire of a grid. GoOvid and Ovid also read `msg chatroom`. */
@@ -44,8 +44,8 @@ const decimal = /^\d{1,5}$/;
 const foreignBlank = /^[\s\u0085]*$/;
 
 /**
- * The version of the wire, which each hello says as `ovid`. It rises with every change that a box of the version before
- * could not ignore, as it ignores unknown lines and unknown fields.
+ * The wire protocol's version, which each hello carries in its field `ovid`. It rises with every
+ * change that the previous version could not ignore, as it ignores unknown lines and fields.
  */
 export const wireVersion = 1;
 
@@ -59,7 +59,7 @@ export function validateWireVersion(theirs: unknown, ours = wireVersion): string
   return `peer speaks version ${theirs} of the wire, and this box version ${ours}: upgrade by version ${between} first`;
 }
 
-/** The message that a proxy or an executor has wrapped in this one, or else this one. */
+/** The inner message, if a proxy or an executor has wrapped one; otherwise `message` itself. */
 export function payloadOf(message: AnyMessage): AnyMessage {
   const isWrapper = message.type === "ovid.mail" || message.type === "ovid.hand";
   return isWrapper ? fieldsOf(message.message) as AnyMessage : message;
@@ -110,7 +110,7 @@ export function parseFrame(line: string, dialect: Dialect): Frame | NoFrame {
   }
 }
 
-/** Parses the lines of one link, as {@linkcode parseFrame} does. Faster, since most mail has the names of the mail before. */
+/** Parses one link's lines like {@linkcode parseFrame}, but faster when the agents repeat. */
 export class FrameReader {
   readonly #dialect: Dialect;
   #last: Head | undefined;
@@ -133,10 +133,10 @@ export class FrameReader {
   }
 }
 
-/** A line of mail up to its message or its text, and what that part says. */
+/** The prefix of a `mail` or `msg` line, up to its message or text, with its parsed fields. */
 interface Head extends Pick<Envelope, "from" | "to"> {
   readonly text: string;
-  /** Only a `msg` has one. */
+  /** The port of a `msg` line; undefined for a `mail` line. */
   readonly port: number | undefined;
 }
 
@@ -150,15 +150,15 @@ function textHead(from: AgentId, to: AgentId, port: number): string {
   return `msg ${from} ${to} ${port} `;
 }
 
-/** A line of mail is this, followed by its message as JSON. */
+/** The prefix of a `mail` line. The message follows as JSON. */
 export function mailHead(from: AgentId, to: AgentId): string {
   return `mail ${from} ${to} `;
 }
 
-/** The line of mail to a client. The packed items of a page go into it as they are, so the client parses them once. */
+/** Formats a message to a client. A page's packed items go in verbatim, to be parsed only once. */
 export function formatClientMail(envelope: Envelope, dialect: Dialect): string {
   const { from, to, message, message: { type, packed } } = envelope;
-  // A sandboxed agent makes its own pages, and must not be able to begin another line.
+  // A sandboxed agent builds its own pages, and must not be able to inject another line.
   if (type !== resultType || typeof packed !== "string" || packed.includes("\n")) {
     return formatFrame({ kind: "mail", envelope }, dialect);
   }

@@ -24,7 +24,7 @@ export class Backlog {
   /**
    * Adds a queue. It keeps its share until {@linkcode Backlog.leave}.
    *
-   * @param giveUp Must release some of the share.
+   * @param giveUp Called when another queue needs room. Must release some of this queue's share.
    */
   join(giveUp: () => void): Share {
     const share = { size: 0, giveUp };
@@ -41,7 +41,7 @@ export class Backlog {
   reserve(share: Share, amount: number): boolean {
     while (this.#total + amount > this.#max) {
       const longest = this.#longestBut(share, amount);
-      // An answer that is longer than the limit may wait if nothing else does.
+      // A single entry larger than the limit is accepted if all queues are empty.
       if (longest === undefined && this.#total > 0) return false;
       if (longest === undefined) break;
       const { size } = longest;

@@ -1,5 +1,5 @@
-// A box that is full of an application's clients keeps room for Ovid's own commands. This room
-// grants no rights, and needs none, since a probe may have no secret.
+// Reserves links for Ovid's own commands on a box that has reached its client limit. The reserve
+// grants no rights, and requires none, since a health probe may have no secret.
 
 import { fieldsOf } from "../../core/data/record.ts";
 
@@ -13,7 +13,7 @@ const reserve = 64;
 
 /**
  * By how many links a client with this hello may exceed the limit. Scripts may run many commands
- * that talk to agents, so these leave room for probes and backups in turn.
+ * that talk to agents, so those get only half, which leaves room for probes and backups.
  */
 export function reserveFor(hello: unknown): number {
   const fields = fieldsOf(hello);

@@ -1,12 +1,13 @@
-// A port that is open before its box has started. The box hears the hellos of those who dial it, and may so learn which
-// grid it belongs to. Their connections wait, and the mesh accepts them later, with nothing missing.
+// A port that is open before its box has started. The box reads the hellos of peers that dial it,
+// and may so learn which grid it belongs to. The mesh later accepts those connections with no bytes
+// lost.
 
 import type { Json } from "../../core/data/data.ts";
 import type { Connection, Listener } from "../transport.ts";
 import { parseFrame } from "../wire.ts";
 import { OpeningConnection } from "../opening.ts";
 
-/** How many connections wait here. Further ones wait in the system. */
+/** How many connections are accepted early. Further ones wait in the system's backlog. */
 const waitingMax = 64;
 
 export type Hello = { readonly [key: string]: Json | undefined };
@@ -15,11 +16,11 @@ export class EarlyListener implements Listener {
   readonly address: string;
   readonly #listener: Listener;
   readonly #waiting = new Set<Connection>();
-  /** Until the last connection that it accepts by itself has come. */
+  /** Settles when the loop that accepts connections early has ended. */
   #accepting: Promise<void> | undefined;
   #isEarly = true;
 
-  /** @param hear Gets each hello that begins a connection. Returns whether that connection should wait, or be closed. */
+  /** @param hear Called with each connection's first hello. Returns true to keep the connection. */
   constructor(listener: Listener, hear: (hello: Hello, from: Connection) => boolean) {
     this.address = listener.address;
     this.#listener = listener;
@@ -47,7 +48,7 @@ export class EarlyListener implements Listener {
 
   async #acceptEarly(hear: (hello: Hello, from: Connection) => boolean): Promise<void> {
     while (this.#isEarly && this.#waiting.size < waitingMax) {
-      // The mesh meets the same error, and reports it.
+      // The mesh will get the same error, and report it.
       const connection = await this.#listener.accept().catch(() => undefined);
       if (connection === undefined) return;
       if (!this.#isEarly) return void this.#waiting.add(connection);

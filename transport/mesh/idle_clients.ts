@@ -1,17 +1,17 @@
-// Heartbeats for idle clients. To wake up for each ping of each client costs a box far more than to
-// write to all of them at once. So a client that has nothing to send says `idle` and stops its
-// pings, and the box sends it heartbeats until it sends any other line. The client's timeout stays
-// the same, so it notices a silent box just as soon. A box offers this by `beats` in its hello.
+// Heartbeats for idle clients. Waking for each client's ping costs a box far more than writing to
+// all clients at once. So an idle client sends `idle` and stops its pings, and the box sends it
+// heartbeats until it sends any other line. The client's timeout stays the same, so it notices a
+// silent box just as soon. A box offers this with the field `beats` in its hello.
 
 import type { Clock, ClockTimer } from "../clock.ts";
 import type { Link } from "./link.ts";
 
 export const idleLine = "idle";
 
-/** How often an idle client repeats {@linkcode idleLine}, to show that it lives. */
+/** How often an idle client repeats {@linkcode idleLine}, to show that it is alive. */
 export const idleRepeatMs = 14_000;
 
-/** Half of the silence after which a client closes its link. */
+/** The heartbeat interval: half of the silence after which a client closes its link. */
 const beatMs = 700;
 
 /** The links of a box's idle clients, which share one timer. */

@@ -1,6 +1,6 @@
-// Lines that wait to be written, joined into blocks, which take one byte per character.
+// A queue of lines to write. The lines are joined into blocks, which take less memory.
 
-/** The length at which a block is closed. A heartbeat waits for the current one, and larger ones are hardly faster. */
+/** The length at which a block is closed. Larger blocks delay heartbeats, and are hardly faster. */
 export const blockCharacters = 1 << 16;
 
 export class LineQueue {
@@ -53,7 +53,8 @@ export class LineQueue {
 
   #closeBlock(): void {
     if (this.#lines.length === 0) return;
-    // One join makes a flat text. A line feed appended to it would make a pair of texts, which is slower to encode.
+    // One join makes a flat string. Appending the line feed would make a rope, which is slower to
+    // encode.
     this.#lines.push("");
     this.#blocks.push(this.#lines.join("\n"));
     this.#lines = [];

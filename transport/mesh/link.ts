@@ -1,8 +1,9 @@
 // One connection between two boxes: lines go out through a bounded queue, and come in through a bounded decoder. It
 // knows neither frames nor boxes.
 //
-// Lines leave in order until the link is congested. Ordinary lines then wait, and urgent ones overtake them. The system's
-// buffers hold megabytes, where nothing can overtake, so two boxes also tell each other how much they have read.
+// Lines leave in order until the link is congested. Ordinary lines then wait, and urgent ones
+// overtake them. Nothing can overtake in the system's buffers, which hold megabytes, so boxes also
+// acknowledge what they have read (flow control).
 //
 // A link begins with the line limit of 0.3.0 in both directions. The peer's hello raises it.
 
@@ -26,7 +27,7 @@ export interface LinkLimits {
    * stay in order, and a protocol that resends loses nothing. Ordinary lines that wait take no room from urgent ones.
    */
   readonly queueCharactersMax: number;
-  /** A limit shared with other queues. Default: only the limit above. */
+  /** A limit shared with other queues. Default: a limit for this link alone. */
   readonly backlog?: Backlog;
 }
 
@@ -51,9 +52,10 @@ const acknowledgedEveryBytes = windowBytes / 4;
 /** How often a link that waits to read a long line checks for its turn. */
 const turnMs = 10;
 
-// Three records of TLS. Each write costs Deno's TLS much, and a larger one takes several slow steps; TCP does not care.
+// The size of a write: three TLS records. In Deno's TLS, each write is costly, and a larger one
+// takes several slow steps. For plain TCP, the size does not matter.
 const writeBytes = 3 << 14;
-// Up to this length, a text is encoded here; the encoder is faster for longer ones.
+// The longest text that `putShort` handles. TextEncoder is faster for longer ones.
 const shortMax = 64;
 const encoder = new TextEncoder();
 const nothing = new Uint8Array(0);
@@ -65,9 +67,9 @@ const nothing = new Uint8Array(0);
 export class Link {
   /** Where the other end is, for logs only. */
   readonly remote: string;
-  /** Set if the reader takes turns with others. */
+  /** Set if this link's reads are paced together with those of other links. */
   pace: Pace | undefined;
-  /** Set if the reader shares a limit on long lines with others. */
+  /** Set if this link shares a limit on incomplete long lines with other links. */
   longReads: LongReads | undefined;
   readonly #connection: Connection;
   readonly #limits: LinkLimits;
@@ -85,12 +87,12 @@ export class Link {
   #reassembly: Reassembly | undefined;
   /** When a long line was last under way, in either direction. */
   #bulkAt = -Infinity;
-  /** The long lines in the queue that need no second copy, each with the value of `#written` at its end. */
+  /** The queued lines of `sendOnce`, each with the value that `#written` will have at its end. */
   #repeatable: { readonly line: string; readonly end: number }[] = [];
   /** How many characters have left the queue. */
   #written = 0;
 
-  /** The lines whose order is settled. */
+  /** The lines that are next to be written. No urgent line can overtake them. */
   readonly #ready = new LineQueue();
   /** The ordinary lines that came while the link was congested. They are newer than all ordinary ones in `#ready`. */
   readonly #waiting = new LineQueue();
@@ -101,14 +103,14 @@ export class Link {
   /** How many bytes this end has acknowledged, and how many the peer has. */
   #acknowledgedIn = 0;
   #acknowledgedOut = Infinity;
-  /** About where in the output the last block ends that had to wait. */
+  /** The approximate output offset at which the last block taken from `#waiting` ends. */
   #admittedUntil = 0;
   #beat: string | undefined;
   #buffer = nothing;
   #writing = false;
   #writer: Promise<void> = Promise.resolve();
   readonly #backlog: Backlog;
-  /** What is queued, and what is being written. */
+  /** This link's share of the backlog: the characters that are queued or being written. */
   readonly #share: Share;
 
   constructor(connection: Connection, limits: LinkLimits, events: LinkEvents, clock: Clock) {
@@ -169,7 +171,7 @@ export class Link {
     await this.#writer;
   }
 
-  /** The peer has identified itself, with this `lineBytes` in its hello. It may send long lines now. */
+  /** Raises the line limits once the peer has identified itself. `lineBytes` is from its hello. */
   identified(lineBytes: unknown): void {
     const { lineBytesMax } = this.#limits;
     this.#decoder.lineBytesMax = lineBytesMax;
@@ -177,7 +179,7 @@ export class Link {
     this.#peerBytesMax = Math.min(lineBytesMax, Math.max(lineBytes, oldLineBytesMax));
   }
 
-  /** Large values may hold up the peer for a while, though this link carries none. */
+  /** Allows the peer a longer silence, since large values on other links may keep it busy. */
   expectBulk(): void {
     this.#bulkAt = this.#clock.now();
   }
@@ -187,7 +189,7 @@ export class Link {
     this.#reassembly = new Reassembly();
   }
 
-  /** Why `line` is too long for the peer, as in "the answer is ...". */
+  /** Why `line` is too long for the peer, as a phrase that completes "the answer is ...". */
   describeExcess(line: string, peer: string): string {
     const remedy = this.#peerBytesMax < this.#limits.lineBytesMax
       ? `upgrade ${peer} to Ovid 0.4.0 or later`
@@ -196,13 +198,13 @@ export class Link {
     return `too large for ${peer}: it has ${bytes} bytes, expected at most ${this.#peerBytesMax}; ${remedy}`;
   }
 
-  /** Turns on flow control. The peer must do the same, and pass the number in each such line to `acknowledged`. */
+  /** Turns on flow control. The peer must too. Pass its acknowledgements to `acknowledged`. */
   controlFlow(formatAcknowledgement: (bytesIn: number) => string): void {
     this.#formatAcknowledgement = formatAcknowledgement;
     this.#acknowledgedOut = 0;
   }
 
-  /** The peer has read this many bytes. */
+  /** Records that the peer has read this many bytes in total. */
   acknowledged(bytes: number): void {
     this.#acknowledgedOut = Math.max(this.#acknowledgedOut, bytes);
     if (this.#waiting.characters > 0) this.#wake();
@@ -296,7 +298,8 @@ export class Link {
       if (problem !== undefined) return this.close(problem);
       if (arrivedBytes >= bulkGrace.length) await this.#admitBulk(lines.length > 0);
       if (this.#bytesIn - this.#acknowledgedIn >= acknowledgedEveryBytes) this.#acknowledgeSoon();
-      // What these lines have caused is written in the second microtask from now. The next read would hold it up.
+      // Let the replies to these lines be written, two microtasks from now, before the next read
+      // delays them.
       await undefined;
       await undefined;
     }
@@ -309,7 +312,8 @@ export class Link {
     if (length > lineBytesMax) this.close(`a line is longer than ${lineBytesMax} bytes`);
   }
 
-  // Resolves when the link may read on. `isComplete` says that the long line has ended.
+  // Resolves when the link may continue to read a long line. `isComplete` says that the line has
+  // ended.
   async #admitBulk(isComplete: boolean): Promise<void> {
     if (isComplete) this.longReads?.leave(this);
     else this.#events.bulk?.();
@@ -317,7 +321,7 @@ export class Link {
     if (this.#decoder.keptBytes <= oldLineBytesMax) return;
     while (!this.#closed && this.longReads?.enter(this) === false) {
       await new Promise<void>((resume) => this.#clock.startTimer(turnMs, resume));
-      // The peer is not silent: this end does not read.
+      // This end has paused its reads, so the wait must not count as the peer's silence.
       this.#heardAt = this.#bulkAt = this.#clock.now();
     }
   }
@@ -327,7 +331,7 @@ export class Link {
       this.#bytesOut - this.#acknowledgedOut < windowBytes;
   }
 
-  // After a timer, so that a quick sender cannot keep this process from its other timers and sockets.
+  // Acknowledges after a timer, so that a fast sender cannot starve other timers and sockets.
   #acknowledgeSoon(): void {
     if (this.#formatAcknowledgement === undefined || this.#closed) return;
     this.#acknowledgementTimer ??= this.#clock.startTimer(0, () => {
@@ -396,7 +400,8 @@ export class Link {
     return beat;
   }
 
-  // Takes the next block to write. One block of ordinary lines may always be under way, so urgent ones cannot starve them.
+  // Takes the next block to write. One ordinary block may always be in flight, so urgent lines
+  // cannot starve the rest.
   #takeBlock(): string | undefined {
     const isOwed = this.#admittedUntil <= Math.min(this.#acknowledgedOut, this.#bytesOut);
     const admitted = isOwed || this.#hasRoom ? this.#waiting.shift() : undefined;

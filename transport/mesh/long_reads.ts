@@ -17,7 +17,7 @@ export class LongReads {
   /** In the order of arrival. The first `longReadsMax` may read. */
   readonly #readers = new Set<Reader>();
 
-  /** Returns whether the reader may go on. If not, it keeps its place in the queue. */
+  /** Returns whether the reader may continue its long line. If not, it stays in the queue. */
   enter(reader: Reader): boolean {
     const reading = this.#readers.add(reader).values().take(longReadsMax).toArray();
     if (reading.includes(reader)) return true;

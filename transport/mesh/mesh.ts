@@ -38,9 +38,9 @@ import {
 const noteEveryMs = 1000;
 const warnEveryMs = 1000;
 const leftRedialMsMax = 1000;
-/** A beat shows that a peer lives, but only a ping shows that each link to it does. */
+/** A transport's beat shows that a peer is alive, but only a ping tests the link to it. */
 const beatsPerPing = 20;
-/** Mail this recent replaces a ping. The link is then silent hardly longer than that of an idle box. */
+/** A message sent this recently replaces a ping, which hardly lengthens the link's silence. */
 const mailCountsMs = 300;
 
 /**
@@ -65,7 +65,7 @@ export class Mesh {
   // Sessions whose peer has not identified itself, oldest first.
   readonly #strangers = new Set<Session>();
   readonly #clients = new Map<string, Session>();
-  // Sessions that came by the entrance, which is for clients alone.
+  // Sessions that came through `entrance`, the listener for clients only.
   readonly #entered = new WeakSet<Session>();
   readonly #tasks = new Set<Promise<void>>();
   readonly #end = new AbortController();
@@ -124,7 +124,7 @@ export class Mesh {
     };
   }
 
-  /** The address it listens on; empty before the start. */
+  /** The address that the mesh listens on; empty before the start. */
   get address(): string {
     return this.#listeners[0]?.address ?? "";
   }
@@ -185,7 +185,8 @@ export class Mesh {
     if (peer.session?.up !== true) return "down";
     const { trace } = envelope;
     const isTraced = trace !== undefined && fieldsOf(peer.session.hello).spans === true;
-    // In one piece, so that no other mail gets the trace if this one is refused.
+    // Queue the trace and its message together, so that a refused message leaves no trace line
+    // behind.
     const before = isTraced
       ? `${formatFrame({ kind: "trace", trace }, this.#options.dialect)}\n`
       : "";
@@ -249,7 +250,7 @@ export class Mesh {
       if (peer?.session === undefined) continue;
       const hasMail = peer.counts.mailOut > peer.mailOutAtPing;
       peer.mailOutAtPing = peer.counts.mailOut;
-      // An Ovid box takes any line for a sign of life.
+      // An Ovid box counts any line as a sign of life.
       if (hasMail && isRecent && peer.session.kind === "ovid") continue;
       for (const { link, pingable } of [peer.session, ...peer.spares]) {
         link.beat(pingable ? this.#pingLine : this.#helloLine ?? this.#pingLine);
@@ -257,7 +258,7 @@ export class Mesh {
     }
   }
 
-  /** Tells each linked box the time of day. */
+  /** Sends this box's wall-clock time to each linked Ovid box. */
   tellTime(): void {
     for (const { link } of this.#ovidSessions()) link.send(this.#hello(this.#time()), true);
   }
@@ -293,7 +294,7 @@ export class Mesh {
     return this.#peers.get(box)?.session?.up === true;
   }
 
-  /** Tells its clients, and boxes before 0.5.0, that this box works on large values. See `bulkGrace`. */
+  /** Warns clients, and boxes before 0.5.0, that large values keep this box busy (`bulkGrace`). */
   warnOfBulk(): void {
     const now = this.#clock.now();
     if (now - this.#warnedAt < warnEveryMs) return;
@@ -315,7 +316,7 @@ export class Mesh {
     this.#clients.get(client)?.link.close(reason);
   }
 
-  /** Whether `box` takes typed mail: every other box of the grid does, unless it has turned out to be foreign. */
+  /** Whether `box` accepts typed messages. A peer does, unless it is known to run GoOvid. */
   takesTyped(box: BoxId): boolean {
     const peer = this.#peers.get(box);
     return peer !== undefined && peer.session?.kind !== "foreign" && this.#helloLine !== undefined;
@@ -344,7 +345,7 @@ export class Mesh {
     return formatFrame({ kind: "hello", hello: { ...hello, box: self, ...more } }, dialect);
   }
 
-  /** A mesh tells its time only if it wants to know that of the others. */
+  /** The `time` field of a hello. A mesh sends its time only if it wants its peers' times. */
   #time(): { readonly time?: number } {
     return this.#options.events.time ? { time: Math.floor(this.#clock.wallNow()) } : {};
   }
@@ -387,7 +388,7 @@ export class Mesh {
           isTaken: (address) =>
             addressOf(self) === address ||
             this.#peers.values().some(({ box }) => addressOf(box) === address),
-          // The peer closes it after `identifyMs` of silence.
+          // The peer closes the connection after `identifyMs` of silence.
           release: (connection) =>
             this.#run(
               pause(2 * identifyMs, this.#end.signal, this.#clock).then(() => connection.close()),
@@ -458,9 +459,10 @@ export class Mesh {
       by === "ping" && incumbent.kind === "foreign" && this.#options.dialect === "grid" &&
       peer.spares.size < this.#limits.sparesMax
     ) {
-      // A GoOvid box dials again when it has lost track of its link, as it does when we were restarted within a second.
-      // It still reads the first link but writes to the last, and forgets both if either is closed. So the first stays
-      // the one that counts, and mail on the others is accepted too.
+      // A GoOvid box dials again when it has lost track of its link, as when this box restarts
+      // within a second. It still reads the first link but writes to the last, and forgets both if
+      // either closes. So the first stays the primary link, and messages on the spare links are
+      // accepted too.
       peer.spares.add(session);
     } else {
       return `${claim}, whose link is alive`;
@@ -509,7 +511,7 @@ export class Mesh {
     this.#options.events.up(peer.box);
   }
 
-  // Traffic on spare links is no sign of life: if the link that counts is dead, all must be closed.
+  // Traffic on spare links is no sign of life: if the primary link is dead, all must be closed.
   #heard(session: Session): void {
     if (this.#end.signal.aborted) return;
     const peer = this.#peerOf(session);

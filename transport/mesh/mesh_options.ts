@@ -1,4 +1,4 @@
-// The options and events of a mesh: the types around mesh.ts.
+// The options, limits and events of a mesh (mesh.ts).
 
 import type { Json } from "../../core/data/data.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
@@ -17,7 +17,7 @@ export interface MeshLimits extends SessionLimits {
   readonly strangersMax: number;
   /** How long a link must have been silent before a peer without a hello may replace it. */
   readonly incumbentMs: number;
-  /** The longest that an Ovid box is silent. After a longer silence, it may replace its link at once. */
+  /** The longest silence of a live Ovid box. After that, a new link replaces the old at once. */
   readonly heartbeatMsMax: number;
   /** How many clients outside the grid may be linked. Commands have a reserve beyond it. */
   readonly clientsMax: number;
@@ -27,7 +27,7 @@ export interface MeshLimits extends SessionLimits {
   readonly dialsMax: number;
   /** How long one attempt to dial may take. */
   readonly dialMs: number;
-  /** The longest pause between two attempts. */
+  /** The longest pause between two attempts to dial. */
   readonly redialMsMax: number;
   /** How long a closing mesh waits for queued lines to be written. */
   readonly closeMs: number;
@@ -55,9 +55,9 @@ export const meshLimitsDefault: MeshLimits = {
 
 /** A client that asks to join. */
 export interface ClientCaller extends Proof {
-  /** What its hello said. */
+  /** The contents of the client's hello. */
   readonly hello: Json | undefined;
-  /** The address it connected from. */
+  /** The address that the client connected from. */
   readonly remote: string;
 }
 
@@ -68,9 +68,9 @@ export interface MeshEvents {
   /** Something arrived from the peer, if only part of a line; called once for all lines that arrived together. */
   heard(peer: BoxId): void;
   down(peer: BoxId, reason: string): void;
-  /** The peer says what time of day its clock shows. Boxes of earlier releases never do. */
+  /** Called with the peer's wall-clock time. Boxes of earlier releases never send it. */
   time?(peer: BoxId, wallNow: number): void;
-  /** The box must check that the sender lives on the peer: it knows the grid. */
+  /** A message has arrived. The box must check in its grid that the sender is on `peer`. */
   mail(peer: BoxId, envelope: Envelope): void;
   broadcast(peer: BoxId, text: string): void;
   /**
@@ -80,7 +80,7 @@ export interface MeshEvents {
   clientCame(client: AgentId, caller: ClientCaller): string | undefined;
   clientMail(client: AgentId, envelope: Envelope): void;
   clientLeft(client: AgentId): void;
-  /** Mail was refused as too long for its box or client. `why` continues "the answer is ...". */
+  /** A message was refused as too long for its receiver. `why` completes "the answer is ...". */
   tooLong?(envelope: Envelope, why: string): void;
   /** A large value was refused because the queue of its link is full. */
   noRoom?(envelope: Envelope): void;
@@ -93,23 +93,23 @@ export interface MeshOptions {
   /** All boxes of the grid, with or without `self`. */
   readonly boxes: readonly BoxId[];
   readonly dialect: Dialect;
-  /** Called before every dial, and for `self` at the start. */
+  /** The address of a box. Called before every dial, and for `self` at the start. */
   addressOf(box: BoxId): string;
   readonly transport: Transport;
-  /** Listens at the address of `self` already. Default: the mesh opens that port. */
+  /** An open listener at the address of `self`. Default: the mesh opens that port. */
   readonly listener?: Listener | undefined;
   /** The `beat` of the transport, if it has one. */
   readonly beat?: (() => void) | undefined;
-  /** Where clients connect, and boxes cannot, if programs outside the grid cannot use `transport`. */
+  /** A second listener, for clients only, if programs outside the grid cannot use `transport`. */
   readonly entrance?: { readonly transport: Transport; readonly address: string };
   readonly random: Random;
   /** Default: real time. A transport with `beat` must have the same clock. */
   readonly clock?: Clock | undefined;
   /** The contents of our hello; `box` is added to it. */
   readonly hello: { readonly [key: string]: Json };
-  /** What only the first hello on a link to another box says besides. */
+  /** Extra fields for the first hello on a link to another box. */
   readonly greeting?: () => { readonly [key: string]: Json };
-  /** What the hello to a client says besides, given the client's own. */
+  /** Extra fields for the hello to a client, given the client's own hello. */
   readonly welcome?: (hello: Json | undefined) => { readonly [key: string]: Json };
   /** Whether a peer is no longer expected. It is dialled less often then. */
   readonly hasLeft?: (peer: BoxId) => boolean;
@@ -136,10 +136,10 @@ export interface LinkStatus extends LinkCounts {
   /** The contents of the peer's hello. */
   readonly hello: Json | undefined;
   readonly remote: string | undefined;
-  /** As `Mesh.measure` has found it. */
+  /** The round-trip time that `Mesh.measure` found last. */
   readonly roundTripMs: number | undefined;
   readonly queuedCharacters: number;
-  /** Since the link came up. */
+  /** The bytes received and sent on the current link. */
   readonly bytesIn: number;
   readonly bytesOut: number;
 }

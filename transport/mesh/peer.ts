@@ -1,4 +1,4 @@
-// What a mesh knows of another box: which side dials, the link that counts, and the traffic.
+// What a mesh knows of another box: which side dials, the primary link, and the traffic.
 
 import { type BoxId, compareBytes } from "../../core/id.ts";
 import type { LinkCounts, LinkStatus } from "./mesh_options.ts";
@@ -8,9 +8,9 @@ import type { Dialect } from "../wire.ts";
 /** Another box of the grid. */
 export interface Peer {
   readonly box: BoxId;
-  /** Whether we dial it; else it dials us. */
+  /** True if this box dials the peer, false if the peer dials this box. */
   readonly dialled: boolean;
-  /** The one link that counts, from the moment that its owner is known. */
+  /** The primary link to the peer, from the moment that its other end is known. */
   session: Session | undefined;
   /** A newer link that claims to be this peer, while the current link may still be alive. */
   contender?: Session;
@@ -19,7 +19,7 @@ export interface Peer {
   readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
   /** `counts.mailOut` when a ping was last due. */
   mailOutAtPing: number;
-  /** Aborted when it is no longer a peer, or the mesh closes. */
+  /** Aborted when the box stops being a peer, or the mesh closes. */
   readonly end: AbortController;
 }
 

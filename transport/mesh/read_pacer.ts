@@ -1,5 +1,6 @@
-// Limits how much a box parses of what clients send before it serves its timers and its other sockets again. A read from
-// a full socket resolves at once, so large requests would otherwise keep the thread until the last one is parsed.
+// Limits how much client input a box parses before it serves its timers and other sockets again. A
+// read from a full socket resolves at once, so large requests would otherwise monopolize the
+// thread.
 
 import { type Clock, type ClockTimer, systemClock } from "../clock.ts";
 
@@ -14,7 +15,7 @@ export type Pace = (bytes: number) => Promise<void> | undefined;
 
 export class ReadPacer {
   readonly #clock: Clock;
-  /** Oldest first; at most one for each reader. */
+  /** The paused reads, oldest first; at most one for each reader. */
   readonly #waiting: { readonly cost: number; readonly resume: () => void }[] = [];
   #leftBytes = roundBytes;
   #timer: ClockTimer | undefined;
@@ -24,7 +25,7 @@ export class ReadPacer {
     this.#clock = clock;
   }
 
-  /** Adds a reader. It needs no removal. */
+  /** Adds a reader, which need not be removed later. */
   join(): Pace {
     let lastBytes = 0;
     return (bytes) => {
@@ -37,13 +38,13 @@ export class ReadPacer {
     };
   }
 
-  /** Lets all readers go on, now and later. */
+  /** Ends the pacing, and resumes all paused readers. */
   close(): void {
     this.#timer?.stop();
     this.#beginRound(Infinity);
   }
 
-  // The timer runs while the second half is used, so readers at a moderate rate never wait for it.
+  // The next round's timer starts at half of the budget, so readers at a moderate rate never wait.
   #spend(cost: number): void {
     this.#leftBytes -= cost;
     if (this.#leftBytes > roundBytes / 2) return;

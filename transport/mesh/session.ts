@@ -1,5 +1,6 @@
-// A link and the peer at its far end: who the peer is, whether it speaks Ovid or only GoOvid, and what it says. The
-// session judges each line. The mesh decides which boxes exist, and which link belongs to which.
+// A link and its peer: who the peer is, whether it speaks Ovid or only GoOvid, and what it sends.
+// The session validates each line. The mesh decides which boxes exist, and which link belongs to
+// which.
 
 import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
@@ -28,14 +29,15 @@ export type Content = Extract<Frame, { kind: "mail" | "broadcast" }>;
 export interface SessionLimits extends LinkLimits {
   /** How long a connection may take to send its first line, and to identify itself. */
   readonly identifyMs: number;
-  /** How long after that a peer may take to say hello, before it counts as foreign. */
+  /** How long an identified peer may take to say hello, before it counts as foreign (GoOvid). */
   readonly helloMs: number;
   /** The longest that a client may be silent once it has sent a ping; the shortest is three quarters of it. */
   readonly clientSilenceMs: number;
   /**
-   * How long we send `hello` instead of `ping` as the heartbeat to a dialled peer that may be foreign. A GoOvid box
-   * that has lost a link marks its peer as down once more, up to a second later. If it learnt before then who dialled
-   * it, as after a quick restart of ours, it would never see us again.
+   * How long the heartbeat to a dialled peer that may be foreign is `hello` instead of `ping`. A
+   * GoOvid box that has lost a link marks its peer as down once more, up to a second later. If a
+   * ping identified this box before then, as after a quick restart, the GoOvid box would never see
+   * it as up again.
    */
   readonly foreignPingMs: number;
   /** How many bytes a peer may send before it identifies itself. */
@@ -57,8 +59,8 @@ export interface SessionOwner {
   readonly limits: SessionLimits;
   readonly clock: Clock;
   /**
-   * The peer claims to be `box`, by a hello or only by a ping. Either sets `session.box` and greets, or returns why
-   * not, or after how many milliseconds to ask again.
+   * Called when the peer claims to be `box`. Either sets `session.box` and greets the peer, or
+   * returns the reason for a refusal, or the milliseconds after which to ask again.
    */
   admit(session: Session, box: string, by: Claim): string | number | undefined;
   /** Whether the grid has this box. */
@@ -67,9 +69,9 @@ export interface SessionOwner {
   admitClient(session: Session, client: string): string | undefined;
   /** A box has said its first hello. */
   greeted(session: Session): void;
-  /** The peer measures the round trip: answer with this time. */
+  /** The peer is measuring the round trip. The owner must send `sentAt` back. */
   echo(session: Session, sentAt: number): void;
-  /** The peer says what time of day its clock shows. */
+  /** The peer has sent its wall-clock time. */
   time(session: Session, wallNow: number): void;
   /** A client outside the grid has sent a ping and expects an answer. */
   pingedByClient(session: Session): void;
@@ -103,11 +105,11 @@ export class Session {
   roundTripMs: number | undefined;
   // Frames that GoOvid may send before it identifies itself.
   #early: Content[] = [];
-  /** The span that the next mail follows from. */
+  /** The `traceparent` of the next message, from the trace line before it. */
   #trace: string | undefined;
   #spoke = false;
   #isRefused = false;
-  /** Lines that were a single ping. When they come again, they need no parsing. */
+  /** The last input that was a single ping. The same array needs no parsing next time. */
   #heartbeat: readonly string[] | undefined;
   #timer: ClockTimer | undefined;
   /** Whether the last line of a client said that it is idle. */
@@ -164,7 +166,7 @@ export class Session {
     this.#timer = this.#owner.clock.startTimer(ms, otherwise);
   }
 
-  /** Like `#within`, in several waits: a process that was held up reads what has arrived between two of them. */
+  /** Like `#within`, in several waits, so that a stalled process reads before it times out. */
   #inLooks(ms: number, otherwise: () => void, looks = silentLooks): void {
     this.#within(
       ms / silentLooks,
@@ -243,7 +245,8 @@ export class Session {
     this.#watchSilence(this.link.bytesIn, 1);
   }
 
-  // Counts checks, not time: a process that was held up reads what has arrived between two checks.
+  // Closes a silent client's link. Counts checks, not time, so that a stalled box reads its input
+  // first.
   #watchSilence(bytesIn: number, look: number): void {
     const silenceMs = this.#isIdle ? 2 * idleRepeatMs : this.#owner.limits.clientSilenceMs;
     this.#within(silenceMs / (silentLooks + 1), () => {
@@ -350,15 +353,15 @@ export class Session {
         : `peer claims to be ${JSON.stringify(box)}`);
     if (typeof problem === "number") this.#within(problem, retry);
     else if (problem === undefined) return true;
-    // Only a box of another grid file learns what is wrong.
+    // Only a box that is not in this grid is told why it is refused.
     else if (claim === "ping" || impostor !== undefined || this.#owner.knows(box)) {
       this.link.close(problem);
     } else this.#refuse(problem);
     return false;
   }
 
-  // Ovid says hello with its first lines, so a peer that begins with anything else is foreign. If a hello comes late
-  // all the same, it counts from then on.
+  // Settles the peer's kind. Ovid says hello in its first lines, so a peer that begins otherwise is
+  // foreign. A late hello still makes it an Ovid peer from then on.
   #decide(kind: PeerKind): void {
     if (this.#kind === kind || (this.#kind === "ovid" && kind === "foreign")) return;
     const first = this.#kind === undefined;
