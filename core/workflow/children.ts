@@ -1,4 +1,4 @@
-// How a parent stops a child: it asks the child to cancel, and hears how the child has ended.
+// Child workflows. To stop a child, its parent asks it to cancel, and waits for its outcome.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { digestOf } from "../data/digest.ts";
@@ -12,7 +12,7 @@ import type { Notice, RunStep } from "./run.ts";
 type ChildStep = Pick<RunStep, "name" | "detail">;
 type Steps = Generator<Instruction, unknown, unknown>;
 
-/** What a child's task needs of its execution. */
+/** The parts of the parent's execution that {@linkcode runChild} uses. */
 interface Parent {
   readonly isFormat4: boolean;
   notice(notice: Notice): void;
@@ -31,12 +31,12 @@ export function* runChild(
     isStopped = error instanceof CancelledError;
     throw error;
   } finally {
-    // The cancel of a child that was never started would use up its key, or end the run of another caller.
+    // Cancelling a child that never started would use up its key, or end another caller's run.
     if (isStopped && (start.isBegun || parent.isFormat4)) yield* awaitCancelled(start, parent);
   }
 }
 
-/** Cancels a child, and waits for its end. Each further cancel of the parent goes to the child too. */
+/** Cancels a child and waits for its end. Repeats the cancel if the parent is cancelled again. */
 function* awaitCancelled({ name: route, detail: key = "" }: ChildStep, parent: Parent): Steps {
   const body = { type: childTypes.cancel, key };
   const digest = digestOf([route, body]);
@@ -64,7 +64,7 @@ function* awaitCancelled({ name: route, detail: key = "" }: ChildStep, parent: P
   noticesOfEnd(key, answer).forEach((each) => parent.notice(each));
 }
 
-/** Reports a child that was cancelled, and has ended otherwise. */
+/** A notice if a child that was asked to cancel has ended with another status; otherwise none. */
 export function noticesOfEnd(key: string, { status, error }: AnyMessage): Notice[] {
   return status === "cancelled" ? [] : [notices.childEnded(key, String(status), error)];
 }
@@ -77,7 +77,10 @@ export function cancelChildren(steps: readonly RunStep[], ctx: RunContext): void
   }
 }
 
-/** The question that starts a child. A parent in format 4 would take a refusal for a failure of the child. */
+/**
+ * The question that starts a child. Under format 4's rules it does not ask the child to refuse
+ * another input, because the parent would mistake that refusal for the child's failure.
+ */
 export function startOfChild(ctx: RunContext, body: AnyMessage): AnyMessage {
   return hasFormat4Rules(ctx) ? body : { ...body, refusesOtherInput: true };
 }

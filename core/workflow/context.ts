@@ -9,7 +9,10 @@ import type { Retries } from "../contract/timeline.ts";
 import { waitAlarms } from "../contract/run_statuses.ts";
 import type { Rules } from "../contract/compatibility.ts";
 
-/** `step`: a sleep or a timeout. `resume`: a run is stuck, or had too much to do for one handler. */
+/**
+ * A run's alarms. `step` ends a sleep or a signal's timeout. `resume` retries a stuck run, or
+ * continues work that was too much for one handler. `delete` ends the retention period.
+ */
 export const runAlarms = [...waitAlarms, "delete"] as const;
 
 export const requiredAlarms = {
@@ -18,7 +21,7 @@ export const requiredAlarms = {
   resume: 'its run would never go on; mend the code, or send the run "cancel" with "force": true',
 } as const;
 
-/** The context of a workflow's handlers, whose messages only its definition knows. */
+/** The context of a workflow's handlers. Message types are erased: they vary by workflow. */
 export interface RunContext extends
   Pick<
     ContextOf<{
@@ -57,12 +60,12 @@ export interface RunContext extends
 
 export const nowOf = (ctx: RunContext): number => Math.floor(ctx.wallNow);
 
-/** Whether a box of release 0.1.0 may still take over the agent's runs, so that they must keep to its records and rules. */
+/** Whether runs must keep to format 4, because a box of release 0.1.0 may take them over. */
 export const isFormat4 = (ctx: RunContext): boolean => ctx.format < 5;
 
-/** Whether runs restart and are cancelled as in release 0.1.0. They may have the other records of format 5 all the same. */
+/** Whether runs restart and cancel as in release 0.1.0, even if their records have format 5. */
 export const hasFormat4Rules = (ctx: RunContext): boolean =>
   isFormat4(ctx) || ctx.instance.rules.keepsFormat4Runs;
 
-/** What one handler does at most, so that other runs have their turn. */
+/** Limits on the work of one handler call, so that one run does not starve the others. */
 export const atOnce = { steps: 256, restarts: 8, length: 1_000_000 };

@@ -1,5 +1,5 @@
-// Turns a workflow into an agent with one entity for each run. It uses only the public contract, so hosts run it
-// as they run any other.
+// Turns a workflow into an agent with one entity for each run. That agent uses only the public
+// contract, so hosts need no special code for workflows.
 
 import type { CompactionPass } from "../contract/compaction.ts";
 import type { ActivityDeclarations } from "../contract/activity.ts";
@@ -34,7 +34,7 @@ import { strictParts } from "../definitions/strict.ts";
 type RunState<O> = { status: RunStatus; output?: Returned<O>; error?: string };
 
 /**
- * Makes a type of agent from a process that is written from top to bottom. A run goes on where it was after a crash.
+ * Defines an agent type from sequential code. After a crash, each run resumes where it was.
  *
  * @example An expense that waits three days for a decision.
  * ```ts
@@ -81,7 +81,7 @@ export function defineWorkflow<
     throw new TypeError(`Cannot define workflow ${JSON.stringify(workflow.type)}: ${problem}`);
   }
   const resolved = workflow.strict ? { ...workflow, ...strictParts(workflow) } : workflow;
-  // Its messages are known only now, so the handlers have no types of their own.
+  // The message types are known only at run time, so the handlers are untyped.
   return defineAgent(agentOf(resolved) as never) as never;
 }
 
@@ -91,7 +91,7 @@ function reportRuns(_state: object, { self }: { self: string }, pass: Compaction
   );
 }
 
-/** The definition of the agent, whose handlers get the state of one run. */
+/** The agent definition for a workflow. Each handler call gets the state of one run. */
 export function agentOf(workflow: Workflow): object {
   const { type, version = 1, doc = "", input, output, activities, children = {} } = workflow;
   const runner = new Runner(workflow);
@@ -102,7 +102,9 @@ export function agentOf(workflow: Workflow): object {
   const on = mapValues(
     clientHandlers(workflow, runner),
     (handler, name) =>
-      ownValue(workflow.protocol, name) === undefined ? handler : checking(own[name], handler),
+      ownValue(workflow.protocol, name) === undefined
+        ? handler
+        : withValidation(own[name], handler),
   );
   const { status, ...requests } = mapValues(on, () => "run");
   const routes = workflow.routes ?? (workflow.asks === undefined ? [] : undefined);
@@ -137,8 +139,9 @@ export function agentOf(workflow: Workflow): object {
     durable: newRun,
     apply: applyToRun,
     upgrade: asRun,
-    // A run of format 4 has no `startedAt`, and takes the earliest time that it has kept. If this called a function,
-    // ordered lists would wait after each new version of the workflow (../definitions/index_code.ts).
+    // A run in format 4 has no `startedAt`, so its earliest stored time is used. This code must
+    // call no function, or sorted lists would wait for reindexing after each new version of the
+    // workflow (../definitions/index_code.ts).
     index: ({ status, startedAt, history, steps, since }: Run) => ({
       status,
       startedAt: startedAt ?? history[0]?.[1] ?? steps[0]?.since ?? since,
@@ -153,17 +156,23 @@ export function agentOf(workflow: Workflow): object {
   };
 }
 
-/** Its questions, answers and events. One may have the name of a message of its own, as `cancel` for a booking has. */
+/**
+ * The schemas of a workflow's questions, answers and events. If one is named like a message that
+ * the workflow receives, such as `cancel`, the result accepts both forms.
+ */
 function otherProtocolOf({ protocol = {}, asks = {} }: Workflow, own: Protocol): Protocol {
   return mapValues(protocol, (schema, name) => {
-    const namesake = ownValue(own, name);
-    if (namesake !== undefined) return asSent(namesake, messageAsSent(schema));
+    const sameName = ownValue(own, name);
+    if (sameName !== undefined) return asSent(sameName, messageAsSent(schema));
     return Object.values(asks).includes(name) ? messageAsSent(schema) : schema;
   });
 }
 
-/** The host lets both kinds of such a message pass. */
-function checking(schema: Schema<unknown> | undefined, handler: RequestHandler): RequestHandler {
+/** Validates a request named like a message in `protocol`, since the host accepts both forms. */
+function withValidation(
+  schema: Schema<unknown> | undefined,
+  handler: RequestHandler,
+): RequestHandler {
   return (state, message, ctx) => {
     const problem = schema && describeMismatch(schema, message);
     if (problem !== undefined) throw new TypeError(`Cannot take ${message.type}: ${problem}`);

@@ -1,4 +1,4 @@
-// How a run ends, by what its code has returned or thrown.
+// Turns the value or the error of a run's code into the run's stored ending.
 
 import { copyJson, type Json } from "../data/data.ts";
 import { isWithinBytes, oldLineBytesMax, validateValueBytes } from "../data/lengths.ts";
@@ -9,10 +9,10 @@ import { trimResult } from "../schema/trim_result.ts";
 import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
 import type { Ending } from "./run.ts";
 
-/** A larger output loses the fields that its schema drops, so that older clients may still get it. */
+/** Above this size, an output loses the fields that its schema strips, to fit older clients. */
 const untrimmedBytesMax = oldLineBytesMax - 2048;
 
-/** The end of a run that has returned a value. The fields that its schema drops need not be storable. */
+/** The ending for a returned value. Fields that the output schema strips need not be JSON. */
 export function endingWith({ output: schema, unknownFields }: Workflow, returned: unknown): Ending {
   const store = (output: unknown) => {
     const ending = copyJson({ status: "done" as const, output: output as Json });

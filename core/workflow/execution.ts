@@ -1,5 +1,6 @@
-// A run's code, brought to where its history says that it is. This has no effects: it finds what the code wants next, or
-// that the code no longer fits the steps that are recorded. A box keeps it, so that a step need not replay the earlier ones.
+// Replays a run's code against its history, without side effects. The replay finds the next steps,
+// or that the code has diverged from the recorded ones. The runner caches executions, so that a new
+// event need not replay the earlier ones.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import type { CodeLines } from "../contract/timeline.ts";
@@ -31,23 +32,23 @@ import { divergenceWords, isBug, lineOf, stuckAt, StuckError } from "./stuck.ts"
 import { type Command, type FlowState, newFlow, restartInstruction, usedTwice } from "./tasks.ts";
 import { inputSource, readStored, type Source } from "./values.ts";
 
-/** How often tasks may go on after one event. A loop over `all([])` takes no step, and would never end. */
+/** How often tasks may resume after one event. Stops loops without steps, as over `all([])`. */
 const turnsMax = 50 * runLimits.steps;
 
 export const cannotBegin = (step: number, command: Command, problem: string): StuckError =>
   stuckAt(step, `Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`);
 
-/** What a replay collects on its way, at some cost. */
+/** Extra information for a replay to collect. Each option slows the replay. */
 export interface ReplayOptions {
   readonly isTraced?: boolean;
-  /** The number of the replayed call of `flow.progress` to evaluate, from 1. */
+  /** Which call of `flow.progress` to evaluate, counted from 1. */
   readonly wantedProgress?: number;
   /** Called for each recorded step that the code repeats. */
   readonly onStep?: (step: number, command: Command) => void;
 }
 
 export class Execution implements Steps, GeneratorObserver {
-  /** What is not recorded yet: steps, each with the time at which the code asked for it, and ends of steps. */
+  /** The new steps that are not recorded yet, each with the time when the code requested it. */
   readonly commands: (readonly [Command, at: number])[] = [];
   readonly closings: Closing[] = [];
   readonly notices: Notice[] = [];
@@ -58,20 +59,20 @@ export class Execution implements Steps, GeneratorObserver {
   readonly #onStep: ReplayOptions["onStep"];
   readonly #history: readonly RunEvent[];
   readonly #state: FlowState;
-  /** The stack of the call of each step, if the execution is traced. */
+  /** For each step, the stack trace of the call that made it. Empty unless `isTraced`. */
   readonly #traces: Error[] = [];
   readonly #flow: { wallNow: number };
   readonly #scheduler: Scheduler;
   /** The steps that the code waits for. */
   readonly #open = new Map<number, Command>();
-  /** How many events of the history it has had, and how many steps it has begun. */
+  /** How many events of the history the code has received. */
   #position = 0;
-  #count = 0;
+  #stepCount = 0;
   #turns = 0;
-  /** The step that has ended last. */
-  #latest: number | undefined;
-  /** Whether a new event has made a task throw an error that `#isAccident`. */
-  #hasAccident = false;
+  /** The number of the step that ended most recently. */
+  #lastEndedStep: number | undefined;
+  /** Whether a new event has made a task throw an unintended error; see `#isUnintended`. */
+  #hasUnintendedError = false;
 
   constructor(workflow: Workflow, run: Readonly<Run>, key: string, options: ReplayOptions = {}) {
     const { isTraced = false, wantedProgress, onStep } = options;
@@ -98,7 +99,7 @@ export class Execution implements Steps, GeneratorObserver {
     this.#scheduler = new Scheduler(this.#main(flow, beginning), this);
   }
 
-  /** The line of the user's code at which a run is stuck. It takes a further replay to find the line of a step. */
+  /** The line of user code at which a run is stuck. Finding a step's line takes another replay. */
   static lineOf(
     { step, cause }: StuckError,
     workflow: Workflow,
@@ -129,7 +130,7 @@ export class Execution implements Steps, GeneratorObserver {
     return this.#state.isFormat4;
   }
 
-  /** The events that it has published, and that are not sent yet. */
+  /** The events that the code has published, and that are not sent yet. */
   get events(): AnyMessage[] {
     return this.#state.events;
   }
@@ -151,14 +152,17 @@ export class Execution implements Steps, GeneratorObserver {
     return this.commands.length + this.closings.length === 0;
   }
 
-  /** False if another box has run the workflow meanwhile, and this one has applied its records to the same state. */
+  /**
+   * Whether this execution still matches the run. It does not after another box has advanced the
+   * run, and this box has applied the resulting records to the same state object.
+   */
   follows({ history, handled, steps }: Readonly<Run>): boolean {
     return history === this.#history &&
       (this.isRecorded ? handled <= this.#position : handled < this.#position) &&
-      steps.length === this.#count - this.commands.length;
+      steps.length === this.#stepCount - this.commands.length;
   }
 
-  /** The run's latest progress value. It takes a further replay if that call was only counted. */
+  /** The run's latest progress value. Replays again if this replay skipped the latest call. */
   findProgress(): Json | undefined {
     const state = this.#state;
     const wantedProgress = state.skippedProgress;
@@ -174,19 +178,19 @@ export class Execution implements Steps, GeneratorObserver {
   }
 
   /**
-   * Gives the code the events that it has not had. Returns how the run ends, if it does.
+   * Delivers the history's remaining events to the code. Returns the run's ending, if it has ended.
    *
-   * @throws {StuckError} after which this execution is of no use.
+   * @throws {StuckError} if the run is stuck. The execution must then be discarded.
    */
   catchUp(): Ending | undefined {
     const isFirst = this.#position === 0;
     try {
       this.#takeEvents();
       if (isFirst) this.#requireRecordedSteps();
-      if (this.#hasAccident) this.#requireCaught();
+      if (this.#hasUnintendedError) this.#requireCaught();
       return this.#ending();
     } catch (cause) {
-      throw cause instanceof StuckError ? cause : this.#stuckBy(cause);
+      throw cause instanceof StuckError ? cause : this.#stuckErrorFor(cause);
     }
   }
 
@@ -208,28 +212,28 @@ export class Execution implements Steps, GeneratorObserver {
     }
   }
 
-  /** Whether an error would make the run stuck by the rule of `recover`, if it escaped. */
-  #isAccident(error: unknown): boolean {
+  /** Whether `recover` would make the run stuck if this error escaped from its code. */
+  #isUnintended(error: unknown): boolean {
     return this.#workflow.recover === true && !isDeliberate(error, this.#run.isCancelled === true);
   }
 
   /**
-   * An error in a task of `all` or `race` cancels the other tasks, and goes on only after their undo.
-   * No fix of the code could take that back. So a trial replay looks ahead, and if nothing would
-   * catch the error, the run is stuck before any of this is recorded.
+   * An error in a task of `all` or `race` cancels the sibling tasks, and propagates only after they
+   * have undone their work. No later fix could reverse that undo. So a trial replay looks ahead: if
+   * nothing would catch the error, the run becomes stuck before any cancellation is recorded.
    */
   #requireCaught(): void {
-    this.#hasAccident = false;
+    this.#hasUnintendedError = false;
     if (!this.#scheduler.awaitsUndo) return;
     const trial = new Execution(this.#workflow, this.#run, this.#key);
     trial.#takeEvents();
     const scheduler = trial.#scheduler;
-    const skip = () => scheduler.skipUndo((error) => this.#isAccident(error));
+    const skip = () => scheduler.skipUndo((error) => this.#isUnintended(error));
     // A `catch` may rely on what the skipped undo sets, so a bug in the trial proves nothing.
     unlessThrown(() => watchGenerators(trial, skip));
     const { outcome } = scheduler;
-    if (outcome?.ok === false && this.#isAccident(outcome.error)) {
-      throw this.#stuckBy(outcome.error);
+    if (outcome?.ok === false && this.#isUnintended(outcome.error)) {
+      throw this.#stuckErrorFor(outcome.error);
     }
   }
 
@@ -249,8 +253,8 @@ export class Execution implements Steps, GeneratorObserver {
     throw stuckAt(step, `The schema refuses the stored ${what}: ${describeIssues(verdict.issues)}`);
   }
 
-  #stuckBy(cause: unknown): StuckError {
-    const latest = this.#latest;
+  #stuckErrorFor(cause: unknown): StuckError {
+    const latest = this.#lastEndedStep;
     const place = latest === undefined
       ? "before any step has ended"
       : `after ${this.#describe(latest)}`;
@@ -266,7 +270,8 @@ export class Execution implements Steps, GeneratorObserver {
     else if (event[0] === "upgraded") this.#state.isFormat4 = false;
     else if (isStepEnd(event)) this.#endStep(event);
     scheduler.run();
-    // Only once all tasks wait, so that the signal that came first wins a race, and none is taken by a loser.
+    // Signals are delivered only once all tasks wait. So the oldest signal wins a race, and a
+    // losing task consumes none.
     for (let match; !this.isOver && (match = this.inbox.take()) !== undefined; scheduler.run()) {
       this.#close([match.step, "done"]);
       const [, , , ...value] = match.signal;
@@ -276,11 +281,11 @@ export class Execution implements Steps, GeneratorObserver {
 
   #endStep(event: StepEnd): void {
     const [, , step] = event;
-    if (step >= this.#count) throw this.#lacksStep();
+    if (step >= this.#stepCount) throw this.#missingStepError();
     const command = this.#forget(step);
-    // Its end was recorded while the run was stuck, and the code has cancelled it since.
+    // The step's end was recorded while the run was stuck, and the code has cancelled it since.
     if (command === undefined) return;
-    this.#latest = step;
+    this.#lastEndedStep = step;
     const signal = command.kind === "signal" && event[0] === "done" ? command.name : undefined;
     this.#scheduler.resume(step, this.#outcomeOf(command, event), signal);
   }
@@ -302,7 +307,7 @@ export class Execution implements Steps, GeneratorObserver {
       }
       case "done": {
         const value = this.#read(command, event[3], event[4], step);
-        // Undefined would look like the timeout.
+        // A signal without a value becomes `{}`, because `undefined` means that the wait timed out.
         return { ok: true, value: value === undefined && command.isTimed ? {} : value };
       }
     }
@@ -317,16 +322,16 @@ export class Execution implements Steps, GeneratorObserver {
 
   begin(instruction: Instruction): number {
     const command = instruction as Command;
-    const step = this.#count;
+    const step = this.#stepCount;
     if (command.trace !== undefined) this.#traces[step] = command.trace;
     const recorded = this.#run.steps[step];
     if (recorded === undefined) this.#addCommand(step, command);
     else if (recorded.kind !== command.kind || recorded.name !== command.name) {
-      throw this.#otherPath(step, `has "${nameOfStep(command)}" in its place`);
+      throw this.#divergenceAt(step, `has "${nameOfStep(command)}" in its place`);
     } else if (recorded.digest !== command.digest) {
-      throw this.#otherPath(step, "gives it other arguments");
+      throw this.#divergenceAt(step, "gives it other arguments");
     } else this.#onStep?.(step, command);
-    this.#count++;
+    this.#stepCount++;
     if (command.kind === "child") command.isBegun = true;
     this.#open.set(step, command);
     if (command.kind === "signal") this.inbox.wait(command.name, step);
@@ -336,10 +341,10 @@ export class Execution implements Steps, GeneratorObserver {
   #addCommand(step: number, command: Command): void {
     const problem = this.#state.isReplaying
       ? `the code ${divergenceWords}, since the run had no such step at this point`
-      : validateRoom(step, this.#run) ?? command.validate?.();
+      : validateLimits(step, this.#run) ?? command.validate?.();
     if (problem === undefined) return void this.commands.push([command, this.#flow.wallNow]);
     const error = cannotBegin(step, command, problem);
-    throw this.#state.isReplaying ? this.#diverged(error) : error;
+    throw this.#state.isReplaying ? this.#markDivergence(error) : error;
   }
 
   abandon(step: number): void {
@@ -349,7 +354,7 @@ export class Execution implements Steps, GeneratorObserver {
 
   #close(closing: Closing): void {
     if (this.#run.steps[closing[0]]?.end?.[0] === closing[1]) return;
-    if (this.#state.isReplaying) throw this.#otherPath(closing[0], "no longer waits for it");
+    if (this.#state.isReplaying) throw this.#divergenceAt(closing[0], "no longer waits for it");
     this.closings.push(closing);
   }
 
@@ -377,9 +382,9 @@ export class Execution implements Steps, GeneratorObserver {
   mayGoOn(thrown?: unknown): boolean {
     if (this.#state.mistake !== undefined) throw this.#state.mistake;
     if (thrown instanceof StuckError) throw thrown;
-    if (thrown !== undefined && isBug(thrown)) throw this.#stuckBy(thrown);
+    if (thrown !== undefined && isBug(thrown)) throw this.#stuckErrorFor(thrown);
     if (thrown !== undefined && !this.#state.isReplaying) {
-      this.#hasAccident ||= this.#isAccident(thrown);
+      this.#hasUnintendedError ||= this.#isUnintended(thrown);
     }
     if (++this.#turns > turnsMax) {
       throw new RangeError("The workflow loops without waiting for a step");
@@ -389,12 +394,12 @@ export class Execution implements Steps, GeneratorObserver {
 
   #requireRecordedSteps(): void {
     const { steps } = this.#run;
-    if (this.#count < steps.length) throw this.#lacksStep();
+    if (this.#stepCount < steps.length) throw this.#missingStepError();
     const ended = this.#open.keys().find((step) =>
       this.awaits(step) && steps[step]?.end !== undefined
     );
     if (ended !== undefined) {
-      throw this.#otherPath(ended, "still waits for it, though it has ended");
+      throw this.#divergenceAt(ended, "still waits for it, though it has ended");
     }
   }
 
@@ -402,10 +407,11 @@ export class Execution implements Steps, GeneratorObserver {
     const { outcome } = this.#scheduler;
     if (!this.isOver) return undefined;
     if (outcome?.ok === false) {
-      if (this.#isAccident(outcome.error)) throw this.#stuckBy(outcome.error);
+      if (this.#isUnintended(outcome.error)) throw this.#stuckErrorFor(outcome.error);
       return failureOf(outcome.error, outcome.isUndo && this.#run.isCancelled);
     }
-    // Only now, since a task may be kept for later. After a restart, a task that waits may still hold some.
+    // Unused tasks are reported only at the end, since code may keep a task for later. The check is
+    // skipped if a restart has left steps open, since their tasks may still hold unused ones.
     const [unused] = this.#open.size === 0 ? this.#state.unused.values() : [];
     if (unused !== undefined) {
       throw new TypeError(
@@ -428,22 +434,25 @@ export class Execution implements Steps, GeneratorObserver {
     return `step ${step + 1}${recorded === undefined ? "" : ` (${nameOfStep(recorded)})`}`;
   }
 
-  #lacksStep(): StuckError {
-    return this.#otherPath(this.#count, this.isOver ? "ends before it" : "does not reach it");
+  #missingStepError(): StuckError {
+    return this.#divergenceAt(
+      this.#stepCount,
+      this.isOver ? "ends before it" : "does not reach it",
+    );
   }
 
-  #otherPath(step: number, how: string): StuckError {
-    return this.#diverged(
+  #divergenceAt(step: number, how: string): StuckError {
+    return this.#markDivergence(
       stuckAt(step, `The code ${divergenceWords} at ${this.#describe(step)}: it ${how}`),
     );
   }
 
-  #diverged(error: StuckError): StuckError {
-    return Object.assign(error, { divergence: { events: this.#position, steps: this.#count } });
+  #markDivergence(error: StuckError): StuckError {
+    return Object.assign(error, { divergence: { events: this.#position, steps: this.#stepCount } });
   }
 }
 
-function validateRoom(step: number, { size }: Readonly<Run>): string | undefined {
+function validateLimits(step: number, { size }: Readonly<Run>): string | undefined {
   const { steps, historyLength } = runLimits;
   const advice = "Call flow.restart before that, or give parts of the work to children";
   if (step >= steps) return `a run has at most ${steps} steps. ${advice}`;

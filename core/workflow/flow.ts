@@ -1,5 +1,5 @@
-// The contract of a workflow: a generator that waits only through its `flow`, so that a replay of what it has waited for
-// brings it back to the same line.
+// The contract of a workflow: a generator that waits only through its `flow`. So replaying the
+// results of its waits brings it back to the same line.
 
 import type { ActivityDeclarations, TypedQueues } from "../contract/activity.ts";
 import type {
@@ -14,7 +14,7 @@ import type { DeepReadonly } from "../data/data.ts";
 import type { Infer, InferInput, Schema } from "../schema/schema.ts";
 
 /**
- * What a task yields. Only a flow makes one.
+ * What a task yields to the scheduler. Only the methods of a flow create instructions.
  *
  * @internal
  */
@@ -24,11 +24,11 @@ export interface Instruction {
 }
 
 /**
- * Something to wait for: a step, or the call of a generator function that takes steps. It begins only at `yield*`, or when
- * `all` or `race` does, and runs once.
+ * Something to wait for: a step, or a call of a generator function that takes steps. A task starts
+ * only at `yield*`, or when the `all` or `race` that contains it starts. It runs once.
  */
 export interface Task<T> {
-  /** Begins the task. */
+  /** Starts the task. */
   [Symbol.iterator](): Iterator<Instruction, T, unknown>;
 }
 
@@ -36,7 +36,7 @@ export interface Task<T> {
 export type ResultOf<T> = T extends Task<infer Result> ? Result : never;
 
 /**
- * Callers get an output as it was returned, so no field with a default may be left out.
+ * The type of a returned value. Callers get it unparsed, so fields with a default are required.
  *
  * @internal
  */
@@ -50,7 +50,7 @@ export type Returned<S> = [Infer<S>] extends [InferInput<S>] ? Infer<S> : InferI
 export type RunResult<O> = DeepReadonly<Returned<O>> | Task<never>;
 
 /**
- * The workflows that another one runs, by their routes.
+ * The child workflows of a workflow, by route.
  *
  * @internal
  */
@@ -65,7 +65,7 @@ export type Children = {
  */
 type Present<T> = T extends void ? Record<string, undefined> : T;
 
-/** All that the code of a workflow can do and know. */
+/** The only interface between a workflow's code and the outside world. */
 export interface Flow<
   Act extends ActivityDeclarations = Nothing,
   Sig extends Protocol = Nothing,
@@ -77,16 +77,19 @@ export interface Flow<
 > {
   /** The key of this run. */
   readonly key: string;
-  /** The `version` under which this run began, or last restarted. Changed code takes its old path by it. */
+  /**
+   * The workflow's `version` when this run started or last restarted. Changed code branches on it,
+   * so that older runs keep their old path.
+   */
   readonly version: number;
-  /** The time of day, in milliseconds, at which the latest wait ended. A replay gets the same. */
+  /** The wall-clock time, in milliseconds, at which the latest wait ended. Stable on replay. */
   readonly wallNow: number;
-  /** Uniform in [0, 1). A replay gets the same. */
+  /** Returns a uniform random number in [0, 1). A replay gets the same numbers. */
   random(): number;
   /**
    * Runs an activity, and returns its output.
    *
-   * @throws {StepFailedError} if it fails for good.
+   * @throws {StepFailedError} if the activity fails and will not be retried.
    */
   run<K extends keyof Act & string>(
     activity: K,
@@ -94,16 +97,16 @@ export interface Flow<
   ): Task<Infer<Act[K]["output"]>>;
   /** Waits until `wallNow + ms`. */
   sleep(ms: number): Task<void>;
-  /** Waits for a signal, and returns its fields. Those that came earlier are taken first, in order. */
+  /** Waits for a signal, and returns its fields. Signals are buffered, and taken oldest first. */
   signal<K extends keyof Sig & string>(signal: K): Task<Infer<Sig[K]>>;
-  /** The same, and returns undefined if none has come after `timeoutMs`. A signal without a value then gives `{}`. */
+  /** Waits for a signal; returns undefined after `timeoutMs`. A signal with no value gives `{}`. */
   signal<K extends keyof Sig & string>(
     signal: K,
     options: { readonly timeoutMs?: number },
   ): Task<Present<Infer<Sig[K]>> | undefined>;
   /**
-   * Asks an agent a durable question, by its name or a route, and returns its answer. If its handler throws, the question is
-   * repeated, and shows as failing work.
+   * Sends a durable question to an agent, by name or route, and returns the answer. If the agent's
+   * handler throws, the question is retried, and is listed as failing work.
    *
    * @throws {StepFailedError} after `timeoutMs`, or if an operator cancels the question.
    */
@@ -113,25 +116,31 @@ export interface Flow<
     options?: { readonly timeoutMs?: number },
   ): Task<Received<P, Q[K] & keyof P>>;
   /**
-   * Runs a workflow, by its name or a route, and returns its output. Its key is a new one that begins with this run's, unless
-   * `key` is given. Cancelling this step cancels the child, and waits for its end.
+   * Runs a child workflow, by name or route, and returns its output. The child's key is `key`, or a
+   * new key prefixed with this run's. Cancelling this step cancels the child, and waits for it.
    *
-   * @throws {StepFailedError} if the child fails, or somebody else cancels it.
+   * @throws {StepFailedError} if the child fails, or another caller cancels it.
    */
   child<K extends keyof C & string>(
     route: K,
     input: DeepReadonly<InferInput<C[K]["input"]>>,
     options?: { readonly key?: string },
   ): Task<Infer<C[K]["output"]>>;
-  /** Runs tasks side by side, and returns all results. If one throws, it cancels the others, and throws once they have ended. */
+  /**
+   * Runs tasks concurrently, and returns all results. If one throws, the others are cancelled, and
+   * the error is rethrown once they have ended.
+   */
   all<const T extends readonly Task<unknown>[]>(
     tasks: T,
   ): Task<{ -readonly [K in keyof T]: ResultOf<T[K]> }>;
-  /** Runs tasks side by side, and returns or throws as the first to end does, once the others are cancelled and have ended. */
+  /**
+   * Runs tasks concurrently. When one ends, cancels the others and waits for them. Then returns or
+   * throws as that first task did.
+   */
   race<const T extends readonly Task<unknown>[]>(tasks: T): Task<ResultOf<T[number]>>;
-  /** Runs a task to its end. A cancellation that comes meanwhile throws at the next step that is not shielded. */
+  /** Protects a task from cancellation. A cancellation throws at the next unshielded step. */
   shield<T>(task: Task<T>): Task<T>;
-  /** Sends a message of `protocol` to the run's subscribers; a replay does not. It needs no `yield*`. */
+  /** Sends an event of `protocol` to the run's subscribers, except on replay. Needs no `yield*`. */
   publish(event: DirectMessage<P>): Task<void>;
   /**
    * Sets the value that `status` returns as `progress`, until the next call. It needs no `yield*`.
@@ -161,11 +170,14 @@ export interface Flow<
    * ```
    */
   progress(value: DeepReadonly<Returned<G>>): Task<void>;
-  /** Begins anew under the same key, once shielded tasks and `finally` blocks have ended. Kept signals and waiting callers stay. */
+  /**
+   * Restarts the run under the same key, once shielded tasks and `finally` blocks have ended.
+   * Buffered signals and waiting callers carry over.
+   */
   restart(input: DeepReadonly<InferInput<I>>): Task<never>;
 }
 
-/** The flow of a definition with these parts, for the generator functions that `run` calls. */
+/** The `flow` type for a definition's schemas. Use it in helper generators that `run` calls. */
 export type FlowOf<S> = Omit<
   Flow<
     S extends { readonly activities: infer Act extends ActivityDeclarations } ? Act : Nothing,
@@ -216,11 +228,11 @@ export interface Workflow<
 > {
   /** The name that grid files use for this type. */
   readonly type: string;
-  /** From 1, which is the default. Raise it when `run` changes; see {@linkcode Flow.version}. */
+  /** The code's version; default 1. Raise it when `run` changes; see {@linkcode Flow.version}. */
   readonly version?: number;
-  /** What it is for, in a sentence or two; default: empty. */
+  /** What the workflow is for, in a sentence or two; default: empty. */
   readonly doc?: string;
-  /** The schema of what a run begins with, which must be JSON. */
+  /** The schema of a run's input, which must be JSON. */
   readonly input: I;
   /** The schema of what `run` returns, which must be JSON. */
   readonly output: O;
@@ -230,31 +242,38 @@ export interface Workflow<
   readonly activities?: Act | TypedQueues<Act>;
   /** For each signal the schema of its fields, without `key`. */
   readonly signals?: Sig;
-  /** The messages and signals that clients and gateways may send; default: all but `workflow.delete`. An operator can send any. */
+  /**
+   * The requests and signals that clients and gateways may send; default: all but
+   * `workflow.delete`. An operator can send any.
+   */
   readonly fromClients?: readonly (OwnRequest | NoInfer<keyof Sig & string>)[];
-  /** The schemas of its questions, their answers, and its events. */
+  /** The schemas of the workflow's questions, their answers, and its events. */
   readonly protocol?: P;
   /** The questions that `flow.ask` can ask, each with the type of its answer. */
   readonly asks?: Q;
-  /** The agents or routes that it asks, so that a check of the grid can know them. */
+  /** The agents or routes that `flow.ask` uses, so that the grid check can verify them. */
   readonly routes?: readonly string[];
   /** The workflows that `flow.child` can run, by their names or routes: their definitions, or just `input` and `output`. */
   readonly children?: C;
-  /** Selects the rules for a service, which drop unknown fields; default false. */
+  /** Turns on the strict rules for services, which drop unknown fields; default false. */
   readonly strict?: boolean;
   /**
-   * Lets a run fail only on purpose; default false. The `attempts` of its activities default to `Infinity`. An error that
-   * escapes from `run` makes it stuck until the code is fixed, unless that is a `NonRetryableError`, a `StepFailedError`
-   * or a cancellation. An ended run keeps the values of its steps until `retentionMs`.
+   * Lets a run fail only on purpose; default false. Activities default to unlimited `attempts`. An
+   * error that escapes from `run` makes the run stuck until the code is fixed, unless it is a
+   * `NonRetryableError`, a `StepFailedError` or a cancellation. An ended run keeps its steps'
+   * values for `retentionMs`.
    */
   readonly recover?: boolean;
   /**
-   * What becomes of fields that a schema does not name. `"drop"` drops them at every depth: from the input, signals,
-   * results, questions, answers, events, the progress and the output. Default: `"drop"` with `strict`; otherwise
-   * as `"keep"`, with a warning.
+   * How to treat fields that a schema does not name. `"drop"` removes them at every depth from the
+   * input, signals, results, questions, answers, events, the progress and the output. Default:
+   * `"drop"` with `strict`; otherwise they are kept, with a warning.
    */
   readonly unknownFields?: "drop" | "keep";
-  /** For how many milliseconds an ended run is kept; default a week. Then its key can run again. `Infinity` keeps all. */
+  /**
+   * How long an ended run is kept, in milliseconds; default a week. After that, its key can start a
+   * new run. `Infinity` keeps runs for ever.
+   */
   readonly retentionMs?: number;
   /** The code of a run. It must depend on nothing but `flow` and its input. */
   run(
@@ -263,9 +282,9 @@ export interface Workflow<
   ): Generator<Instruction, R, unknown>;
 }
 
-/** Thrown where a workflow waits for an activity, a question or a child that has failed. It may have acted all the same. */
+/** Thrown by a failed activity, question or child. The step may still have had an effect. */
 export class StepFailedError extends Error {
-  /** Tells it from other errors where `instanceof` cannot. */
+  /** Identifies the class where `instanceof` cannot. */
   override readonly name = "StepFailedError";
   /** The `code` of the error that the activity or the child has thrown, if it had one. */
   declare readonly code?: string | number;
@@ -274,7 +293,7 @@ export class StepFailedError extends Error {
   /** The unique field, if a question was refused with the code `taken`. */
   declare readonly field?: string;
 
-  /** Makes one with the message of the failure, and the name and code of the original error. */
+  /** Takes the failure's message, and the name and code of the original error. */
   constructor(
     /** The name of the activity, the type of the question, or the route of the child. */
     readonly step: string,
@@ -288,10 +307,10 @@ export class StepFailedError extends Error {
   }
 }
 
-/** Thrown where a task waits, each time its run is cancelled, or once `all` or `race` no longer needs it. */
+/** Thrown at a task's wait each time its run is cancelled, or when `all` or `race` cancels it. */
 export class CancelledError extends Error {
-  /** Tells it from other errors where `instanceof` cannot. */
+  /** Identifies the class where `instanceof` cannot. */
   override readonly name = "CancelledError";
-  /** Always the same. */
+  /** The fixed message of every cancellation. */
   override readonly message = "it was cancelled";
 }

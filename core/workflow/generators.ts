@@ -1,4 +1,4 @@
-// Watches each `yield*` of a generator in a workflow's code. JavaScript alone gets two cases wrong for a task:
+// Intercepts each `yield*` of a generator in workflow code. Plain JavaScript gets two cases wrong:
 //
 //   - A second `yield*` of a generator that has ended returns undefined, as if it had succeeded.
 //   - If a `finally` block yields during `return()`, the calling generator then goes on as after an ordinary return.
@@ -11,7 +11,7 @@ import { weakField } from "../data/weak_field.ts";
 import type { Instruction } from "./flow.ts";
 
 export interface GeneratorObserver {
-  /** Is called when a generator that has begun as a task is begun again. */
+  /** Called when a generator that has already run as a task is started again. */
   reused(): void;
   /** The instruction that restarts the run, if a generator has returned the task of `flow.restart`. */
   restartIn(returned: unknown): Instruction | undefined;
@@ -19,7 +19,7 @@ export interface GeneratorObserver {
 
 type Result = IteratorResult<unknown, unknown>;
 
-/** Asks the scheduler to go on with a `return()` that a `finally` block has interrupted. */
+/** Asks the scheduler to resume a `return()` that was suspended by a yield in `finally`. */
 const unwind: Instruction = { waitsFor: "restart" };
 
 // deno-lint-ignore ovid/pure -- It is set only during a synchronous call, so no step sees that of another.
@@ -38,10 +38,13 @@ function hook(): void {
   isHooked = true;
 }
 
-/** The observer under which a generator has waited, thrown or returned a value. Any other one may only list values, and be read in several loops. */
+/**
+ * For each generator that has acted as a task (waited, thrown or returned a value), its observer.
+ * Other generators may be plain iterators, which several loops may legitimately read.
+ */
 const begunIn = weakField<GeneratorObserver>();
 
-/** Runs some code of the workflow. */
+/** Runs workflow code, and reports its uses of generators to `observer`. */
 export function watchGenerators(observer: GeneratorObserver, code: () => void): void {
   if (!isHooked) hook();
   const outer = running;
@@ -53,7 +56,7 @@ export function watchGenerators(observer: GeneratorObserver, code: () => void): 
   }
 }
 
-/** Stands between a generator and the one that delegates to it. */
+/** The iterator that `yield*` gets in place of a generator. Forwards and observes each call. */
 class Delegation {
   readonly #generator: Generator;
   readonly #observer: GeneratorObserver;
@@ -104,7 +107,7 @@ class Delegation {
 
 const isInstruction = (yielded: unknown): boolean => fieldsOf(yielded).waitsFor !== undefined;
 
-/** Ends the watch over code that was interrupted, since no `finally` has run. */
+/** Clears the observer after the time limit has interrupted code, which skips `finally` blocks. */
 export function endGeneratorWatch(): void {
   running = undefined;
 }

@@ -1,4 +1,4 @@
-// The handlers of the agent that a workflow is. Each turns a message, a result or an alarm into an event of the run.
+// The handlers of a workflow's agent. They turn messages, results and alarms into run events.
 
 import type { ActivityResult } from "../contract/activity.ts";
 import type { AnyMessage } from "../contract/agent.ts";
@@ -21,7 +21,7 @@ type State = { readonly durable: Run };
 
 export type RequestHandler = (state: State, message: AnyMessage, ctx: RunContext) => void;
 
-/** The handlers for what clients send. */
+/** The handlers for messages from clients. */
 export function clientHandlers(
   workflow: Workflow,
   runner: Runner,
@@ -35,7 +35,7 @@ export function clientHandlers(
     },
     result: ({ durable: run }, _, ctx) => answerAtEnd(run, ctx, "clients"),
     status({ durable: run }, _, ctx) {
-      // Only this query has the progress, because the answers to requests are stored.
+      // Only `status` returns the progress: it is a query, whereas answers to requests are stored.
       const progress = runner.progressOf(run, ctx.key);
       ctx.answer({ ...answerOf(run), ...progress !== undefined && { progress } });
     },
@@ -64,7 +64,7 @@ export function clientHandlers(
       workflow.signals ?? {},
       (_, name): RequestHandler => ({ durable: run }, message, ctx) => {
         if (isOpen(run) || run.status === "unknown") {
-          requireRoom(run, name);
+          requireSignalFits(run, name);
           const sent = signalFieldsOf(message) as Json;
           const fields = toStore(workflow, ctx, { kind: "signal", name }, sent);
           runner.add(run, ctx, ["signal", nowOf(ctx), name, ...fields]);
@@ -75,7 +75,7 @@ export function clientHandlers(
   };
 }
 
-/** The handlers for what a parent sends. */
+/** The handlers for messages from a parent workflow. */
 export function parentHandlers(workflow: Workflow, runner: Runner): Record<string, RequestHandler> {
   return {
     [childTypes.start]({ durable: run }, { input, refusesOtherInput }, ctx) {
@@ -84,14 +84,14 @@ export function parentHandlers(workflow: Workflow, runner: Runner): Record<strin
       }
       if (run.status === "unknown") {
         const problem = describeMismatch(workflow.input, input, "input");
-        // The parent asks again, until the code of both fits.
+        // Throwing makes the parent retry, until a deploy makes the input and the schema agree.
         if (problem !== undefined) throw new TypeError(`Cannot start ${workflow.type}: ${problem}`);
         runner.start(run, ctx, input);
       }
       answerAtEnd(run, ctx, "parents");
     },
     [childTypes.cancel]({ durable: run }, _, ctx) {
-      // It may have overtaken the start, which must then find the run ended.
+      // A cancel may overtake the start. It then ends the run, so that the start does nothing.
       if (isOpen(run) || run.status === "unknown") cancel(runner, run, ctx, !isOpen(run));
       answerAtEnd(run, ctx, "parents");
     },
@@ -116,7 +116,7 @@ function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): v
   runner.add(run, ctx, ["cancel", nowOf(ctx)]);
 }
 
-/** A value that the run has got, and what its schema makes of it. */
+/** The stored form of a signal or a result: the value as sent, and as its schema parses it. */
 function toStore(
   workflow: Workflow,
   ctx: RunContext,
@@ -127,7 +127,7 @@ function toStore(
   return parsed === undefined ? [sent] : [sent, parsed];
 }
 
-function requireRoom({ size }: Run, signal: string): void {
+function requireSignalFits({ size }: Run, signal: string): void {
   const { signals, historyLength } = runLimits;
   if (size.signals < signals && size.length <= historyLength) return;
   throw new RangeError(
@@ -143,7 +143,7 @@ function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter, otherInput = fal
   }
   ctx.append(otherInput ? ["waits", waiter, ctx.request, true] : ["waits", waiter, ctx.request]);
   if (clients.length <= runLimits.waitingClients) return;
-  // Nothing tells that a client has given up, and the oldest most likely has.
+  // Too many clients wait, so answer the oldest now: it is the most likely to have given up.
   const [oldest = ""] = clients;
   ctx.answer(answerOf(run, "clients", run.otherInputs?.includes(oldest)), oldest);
   ctx.append(["answered", "clients", 1]);
@@ -155,7 +155,7 @@ type Result = ActivityResult<Json | undefined> & { readonly cause?: Cause };
 const completedStep = (run: Run, ctx: RunContext): number =>
   run.pending?.get(ctx.completed ?? "") ?? -1;
 
-/** The parts of the definition that end steps. `asks` has the questions to children too. */
+/** The handlers for results, answers and alarms. `asks` includes the questions to children. */
 export function stepHandlers(
   workflow: Workflow,
   asks: Readonly<Record<string, unknown>>,
@@ -190,7 +190,8 @@ export function stepHandlers(
   // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
   // A final failure, such as `taken` or `tooLarge`, comes here with a cause.
   const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string, cause?: Cause) => {
-    // The wait for a child has no timeout, so an operator has cancelled it.
+    // A child step has no timeout. If it fails here, as when an operator cancels the question, the
+    // child must be cancelled too.
     const step = state.durable.steps[completedStep(state.durable, ctx)];
     if (step !== undefined) cancelChildren([step], ctx);
     end(state, { ok: false, error: why ?? "it got no answer in time", ...cause && { cause } }, ctx);

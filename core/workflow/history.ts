@@ -35,7 +35,7 @@ export function recordAttempts({ steps }: Run, ctx: RunContext, step: number): v
   if (retries) ctx.append(["retried", step, retries]);
 }
 
-/** An ended run with its kept history in place for a replay. Any other run is returned as it is. */
+/** For an ended run that kept its history, a copy that can be replayed; otherwise the run. */
 export function withKeptHistory(run: Run): Run {
   const { keptHistory: history } = run;
   return history === undefined ? run : { ...run, history, handled: history.length };

@@ -1,11 +1,12 @@
-// The signals of a run, and the steps that wait for them. Each signal goes to one step: the oldest to the oldest.
+// A run's buffered signals, and the steps that wait for them. Each signal goes to one step: the
+// oldest signal of a name goes to the oldest step that waits for that name.
 
 import type { RunEvent } from "./run.ts";
 
 type Signal = Extract<RunEvent, { 0: "signal" }>;
 
 interface Channel {
-  /** All that have come, each with its place among those of all names. */
+  /** All signals of this name, each with its arrival order among the signals of all names. */
   readonly signals: (readonly [order: number, signal: Signal])[];
   taken: number;
   readonly steps: Set<number>;
@@ -17,7 +18,7 @@ export class Inbox {
   readonly #channels = new Map<string, Channel>();
   #count = 0;
 
-  /** How many signals of each name steps have got. */
+  /** For each name, how many signals have been consumed. */
   get taken(): (readonly [string, number])[] {
     return Array.from(this.#channels, ([name, { taken }]) => [name, taken]);
   }
@@ -34,7 +35,7 @@ export class Inbox {
     this.#channelOf(name).steps.delete(step);
   }
 
-  /** The oldest signal that a step waits for. */
+  /** Consumes the oldest signal that a step waits for, and returns it with that step. */
   take(): { readonly step: number; readonly signal: Signal } | undefined {
     let first: Channel | undefined;
     for (const channel of this.#channels.values()) {

@@ -1,11 +1,11 @@
-// What a run reports because its code does not get it: an error, a signal, a cancel or a step that would otherwise vanish.
-// A notice stays in the run's timeline, and is logged the first time.
+// A notice reports something that would otherwise vanish unseen, such as a dropped error, signal or
+// cancel, or a skipped step. Notices stay in the run's timeline; each is logged the first time.
 
 import { errorLengthMax, messageOf } from "../error.ts";
 import { isFormat4, nowOf, type RunContext } from "./context.ts";
 import { findNotice, type Notice, type Run } from "./run.ts";
 
-/** The note of a notice. It has `key` and `notice`. */
+/** The log event for a notice, with the fields `key` and `notice`. */
 export const noticeNote = "workflow.notice";
 
 const signalNotice = (name: string, detail: string): Notice => ({

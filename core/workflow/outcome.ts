@@ -7,12 +7,12 @@ import { CancelledError, StepFailedError } from "./flow.ts";
 
 export type Outcome =
   | { readonly ok: true; readonly value: unknown }
-  /** `isUndo`: a stopped task has thrown the error after further steps, so its work may not be undone. */
+  /** `isUndo`: a stopped task threw this after further steps, so its undo may be incomplete. */
   | { readonly ok: false; readonly error: unknown; readonly isUndo?: boolean };
 
 export const nothing: Outcome = { ok: true, value: undefined };
 
-/** The outcome of a task that a restart has ended. It is known by its identity. */
+/** The outcome of a task that a restart has ended. Compared by identity. */
 export const restarting: Outcome = { ok: true, value: undefined };
 
 export const cancelled = (): Outcome => ({ ok: false, error: new CancelledError() });
@@ -22,23 +22,23 @@ export const isCancelled = (outcome: Outcome): boolean =>
 
 const isFailedUndo = (outcome: Outcome): boolean => !outcome.ok && outcome.isUndo === true;
 
-/** Whether an error only passes a cancellation on, as those of a `catch` that adds some words to each error do. */
+/** Whether an error is a cancellation or wraps one, as when a `catch` adds context to errors. */
 export function wrapsCancellation(error: unknown): boolean {
   if (error instanceof StepFailedError) return false;
   return error instanceof CancelledError || fieldsOf(error).cause instanceof CancelledError ||
     messageOf(error).includes(new CancelledError().message);
 }
 
-/** Whether an error may end a run with `recover`. Any other makes the run stuck. */
+/** Whether an error may end a run that has `recover`. Any other error makes the run stuck. */
 export const isDeliberate = (error: unknown, isRunCancelled: boolean): boolean =>
   isNonRetryable(error) || error instanceof StepFailedError || error instanceof CancelledError ||
   (isRunCancelled && wrapsCancellation(error));
 
 /**
- * Chooses between the outcome of a join so far, and that of a task which the join has stopped. A failed undo prevails over
- * a restart, and a restart over all else.
+ * Chooses between a join's outcome so far and the outcome of a task that the join has stopped. A
+ * failed undo takes precedence over a restart, and a restart over everything else.
  *
- * @param wasInterrupted Whether the stop has reached the task. It has not if the task took only shielded steps.
+ * @param wasInterrupted Whether the task has seen the stop; false if it took only shielded steps.
  */
 export function prevailing(first: Outcome, later: Outcome, wasInterrupted: boolean): Outcome {
   if (isFailedUndo(first)) return first;
@@ -46,7 +46,7 @@ export function prevailing(first: Outcome, later: Outcome, wasInterrupted: boole
   return prevailingInFormat4(first, later, wasInterrupted);
 }
 
-/** In format 4, a later error takes the place of a cancellation only. */
+/** Format 4's rule for {@linkcode prevailing}: a later error replaces only a cancellation. */
 export function prevailingInFormat4(
   first: Outcome,
   later: Outcome,

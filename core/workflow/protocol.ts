@@ -1,5 +1,5 @@
-// The messages of a workflow. Their schemas are made of the definition's own, whichever library those are from, and pass
-// values on as they were sent: a run stores them so, and reads them at each replay.
+// The messages of a workflow. Their schemas wrap the definition's schemas, from any library. They
+// validate values without converting them, since a run stores each value as it was sent.
 
 import type { Answering, AnyMessage, Nothing, Protocol } from "../contract/agent.ts";
 import type { DeepReadonly, Fields } from "../data/data.ts";
@@ -28,14 +28,14 @@ import { isAbsentSignal, nullAsAbsent } from "../schema/absent.ts";
 import { answerBodyFor, dropFromMessage } from "../schema/fields/message.ts";
 import { objectOf } from "../schema/node.ts";
 
-/** The messages between a parent and its child. They are the same for all workflows, and no client may send them. */
+/** The messages between parent and child runs: the same in all workflows, and not for clients. */
 export const childTypes = {
   start: "workflow.start",
   cancel: "workflow.cancel",
   answer: "workflow.run",
 } as const;
 
-/** The request of rewind.ts. Its prefix keeps it apart from the signals of users. */
+/** The request that rewinds a run (rewind.ts). The prefix avoids clashes with users' signals. */
 export const rewindType = "workflow.rewind";
 
 /** The request that deletes an ended run. Clients may send it only if `fromClients` names it. */
@@ -48,7 +48,7 @@ type Keyed<Fields = unknown> = Schema<
 >;
 
 /**
- * The protocol of a workflow with these schemas of its input, its output, its signals and its progress.
+ * The protocol of a workflow, from the schemas of its input, output, signals and progress.
  *
  * @internal
  */
@@ -76,7 +76,7 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol, G> 
   { readonly [K in OwnRequest | keyof Sig]: "run" }
 >;
 
-/** What clients can send to any workflow, beside its signals. */
+/** The requests that every workflow accepts, besides its signals. */
 export const ownRequests: readonly string[] = [
   "start",
   "result",
@@ -106,7 +106,7 @@ export function answerOf(
     : { type: childTypes.answer, ...fields, cause, isUndoFailed }) as AnyMessage;
 }
 
-/** The fields of a signal, without those of its message. */
+/** A signal's payload: its message without `type`, `key` and tags. */
 export function signalFieldsOf(message: unknown): Fields {
   const { type: _, key: _key, ...fields } = withoutTags(message as AnyMessage);
   return fields;
@@ -115,7 +115,7 @@ export function signalFieldsOf(message: unknown): Fields {
 type Drop = (value: unknown) => unknown;
 type Issues = readonly SchemaIssue[] | undefined;
 
-/** The JSON Schema is made only when somebody wants it. */
+/** Builds a schema from a validator. `input` creates its JSON Schema, on demand. */
 function schemaOf(
   issuesOf: (value: unknown) => Issues,
   input: () => Fields,
@@ -131,8 +131,8 @@ function schemaOf(
   };
 }
 
-/** Drops all fields of a message but its type, its key and these, each of which is read by its schema. */
-function keeping(schemas: Protocol): Drop {
+/** Keeps only a message's `type`, `key` and the fields in `schemas`, each trimmed by its schema. */
+function dropAllBut(schemas: Protocol): Drop {
   const node = objectOf(schemas, (schema) => ({ schema, ifMissing: "accept" }), "drop");
   return (message) => dropFromObject(node, fieldsOf(message), ["type", "key"]);
 }
@@ -177,8 +177,8 @@ function flagIssues(message: unknown, flag: string): Issues {
     : [{ path: [flag], message: "expected true or false" }];
 }
 
-/** An object with fields that have the user's schemas, whose references keep their targets. */
-function objectWith(
+/** The JSON Schema of an object that embeds users' schemas, with their `$ref`s rewritten. */
+function objectJsonSchema(
   fixed: Fields,
   required: string[],
   fields: Readonly<Record<string, Fields | undefined>>,
@@ -186,7 +186,7 @@ function objectWith(
   const properties = { ...fixed };
   const parts: Record<string, unknown> = {};
   for (const [field, own = {}] of Object.entries(fields)) {
-    // Two schemas may use one name for different parts.
+    // Two schemas may use the same name in `$defs`, so later ones get a prefix.
     const prefix = Object.keys(parts).length === 0 ? "" : `${field}.`;
     const text = JSON.stringify(own).replace(
       /"\$ref":"#(\/\$defs\/)?/g,
@@ -203,9 +203,9 @@ function objectWith(
 
 const key = { type: "string", description: "Names the run" };
 
-/** The host checks the key, as for any agent with `keyedBy`. */
+/** A schema that accepts any message: the host checks the key, as for any agent with `keyedBy`. */
 const keyed = (drop?: Drop): Schema<unknown> =>
-  schemaOf(() => undefined, () => objectWith({ key }, ["key"], {}), drop);
+  schemaOf(() => undefined, () => objectJsonSchema({ key }, ["key"], {}), drop);
 
 function startSchema(input: Schema<unknown>): Schema<unknown> {
   const wait = { type: "boolean", description: "Whether to answer only when the run has ended" };
@@ -218,12 +218,12 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
           path: ["input", ...issue.path ?? []],
         })),
     () =>
-      objectWith(
+      objectJsonSchema(
         { key, wait },
         validate(input, undefined).ok ? ["key"] : ["key", "input"],
         { input: toJsonSchema(input) },
       ),
-    keeping({ input, wait: anything }),
+    dropAllBut({ input, wait: anything }),
   );
   return withQuickCheck(schema, () => {
     const fits = quickCheck(input);
@@ -261,7 +261,7 @@ function withKey(own: Fields): Fields {
   };
 }
 
-/** The run checks its output and progress. They must stay readable if their schemas change later. */
+/** An answer's schema. Validates only `status`, so stored values outlive changes of schema. */
 function answerSchema(output?: Schema<unknown>, progress?: Schema<unknown>): Schema<unknown> {
   const schemas = { output, ...progress && { progress } };
   const properties = {
@@ -276,7 +276,11 @@ function answerSchema(output?: Schema<unknown>, progress?: Schema<unknown>): Sch
   return schemaOf(
     (message) => statuses.some((each) => each === fieldsOf(message).status) ? undefined : issues,
     () =>
-      objectWith(properties, ["status"], mapValues(schemas, (each) => each && toJsonSchema(each))),
+      objectJsonSchema(
+        properties,
+        ["status"],
+        mapValues(schemas, (each) => each && toJsonSchema(each)),
+      ),
     (message) => dropWithin(dropWithin(message, "output", output), "progress", progress),
   );
 }
@@ -285,12 +289,12 @@ function dropWithin(message: unknown, field: string, schema?: Schema<unknown>): 
   if (schema === undefined) return message;
   const stored = fieldsOf(message)[field];
   const known = dropUnknown(schema, stored);
-  // A value that an earlier schema has accepted must not lose a field that this one has renamed.
+  // Drop fields only if the rest is valid. An old value may have a field that was since renamed.
   const isChanged = known !== stored && validate(schema, known).ok;
   return isChanged ? { ...fieldsOf(message), [field]: known } : message;
 }
 
-/** The messages that every workflow has, and its signals. */
+/** The schemas of the messages that every workflow has, and of this workflow's signals. */
 export function ownProtocolOf(
   { input, output, progress, signals = {} }: Pick<
     Workflow,
@@ -303,18 +307,18 @@ export function ownProtocolOf(
   };
   return {
     start: startSchema(input),
-    result: keyed(keeping({})),
-    status: keyed(keeping({})),
+    result: keyed(dropAllBut({})),
+    status: keyed(dropAllBut({})),
     cancel: schemaOf(
       (message) => flagIssues(message, "force"),
-      () => objectWith({ key }, ["key"], { force }),
-      keeping({ force: anything }),
+      () => objectJsonSchema({ key }, ["key"], { force }),
+      dropAllBut({ force: anything }),
     ),
-    [rewindType]: keyed(keeping({})),
-    [deleteType]: keyed(keeping({})),
+    [rewindType]: keyed(dropAllBut({})),
+    [deleteType]: keyed(dropAllBut({})),
     ...mapValues(signals, signalSchema),
     run: answerSchema(output, progress),
-    // Its input may be that of a child, so only the run that reads it drops fields.
+    // No fields are dropped here: a parent sends this with its child's input, whose schema differs.
     [childTypes.start]: keyed(),
     [childTypes.cancel]: keyed(),
     [childTypes.answer]: answerSchema(),

@@ -1,6 +1,6 @@
-// The way on for a run whose steps the mended code does not repeat, as after a bug that ran a `finally` block. A rewind sets
-// aside the steps from the first one that differs. They have happened, so the code gets the stored result if it later asks
-// for one of them, and none runs twice.
+// A rewind frees a run whose fixed code does not repeat its recorded steps, as after a bug that ran
+// a `finally` block. It sets aside all steps from the first that differs. If the code later
+// requests one of those, it gets the stored result, so that no step runs twice.
 
 import { nowOf, type RunContext } from "./context.ts";
 import { nameOfStep, type Run } from "./run.ts";
@@ -20,7 +20,7 @@ export function rewind(run: Run, ctx: RunContext, divergence: Divergence): void 
   ctx.append(["rewound", nowOf(ctx), divergence]);
 }
 
-/** Whether the first step that differs is a child which was refused. That had no effect, so no operator need decide. */
+/** Whether the divergence is at a refused child, which never ran, so a rewind needs no operator. */
 export function isAtRefusedChild(run: Run, divergence: Divergence): boolean {
   return validateRewind(run, divergence) === undefined &&
     run.history.some((event) => event[0] === "refused" && event[2] === divergence.steps);

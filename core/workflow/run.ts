@@ -9,28 +9,28 @@ import { withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import type { Divergence } from "./stuck.ts";
 
-/** Where a run stands. A `stuck` one has met a bug or changed code, and goes on once that is mended. */
+/** A run's status. A `stuck` run has hit a bug or changed code, and resumes once that is fixed. */
 export type RunStatus = "unknown" | "running" | "done" | "failed" | "cancelled" | "stuck";
 
-/** What a run may have at most, since its start or restart. */
+/** The limits of a run. Those on its history count from its start or latest restart. */
 export const runLimits = {
   steps: 20_000,
   signals: 20_000,
-  /** The characters of all outputs, answers and signals. */
+  /** The total characters of all step results and signals. */
   historyLength: 16 * valueBytesMax,
   waitingClients: 1000,
   waitingParents: 20_000,
   cancels: 1000,
-  /** Beyond so many different notices, the oldest is only in the log. */
+  /** How many distinct notices a run stores. Older ones remain only in the log. */
   notices: 50,
 } as const;
 
-/** What a schema has made of a value: 0 for the value as it was sent, or else the result, encoded as a state is. */
+/** A value after parsing: 0 if it equals the sent value, or else the result in state encoding. */
 export type Parsed = 0 | readonly [Json];
 
-/** What a run has heard of, at a time of day. */
+/** An event in a run's history. `at` is its wall-clock time. */
 export type RunEvent =
-  /** A run that began in format 4 follows today's rules from its event `upgraded` on. */
+  /** From its `upgraded` event on, a run that began in format 4 follows format 5's rules. */
   | readonly [kind: "start" | "cancel" | "upgraded", at: number]
   | readonly [kind: "signal", at: number, name: string, fields: Json, parsed?: Parsed]
   | StepEnd;
@@ -43,50 +43,50 @@ export type StepEnd =
 
 export const isStepEnd = (event: RunEvent): event is StepEnd => typeof event[2] === "number";
 
-/** A line of the timeline for something that the run's code does not get; see notices.ts. */
+/** A timeline entry for something that the run's code never sees; see notices.ts. */
 export type Notice = { readonly name: string; readonly status: string; readonly detail: string };
 
 /** A step that a rewind has set aside, with the event that had ended it. */
 export type SetAside = { readonly step: RunStep; readonly event?: StepEnd; isReused?: true };
 
-/** Something that a run has waited for, or waits for. */
+/** A step: an activity, sleep, signal, question or child that a run waits or has waited for. */
 export type RunStep = {
   readonly kind: "run" | "sleep" | "signal" | "ask" | "child";
   readonly name: string;
-  /** Of its arguments. Otherwise changed code could take the result for a flight as that for a hotel. */
+  /** A digest of the step's arguments, so that changed code cannot get another call's result. */
   readonly digest: number;
   readonly since: number;
-  /** When its alarm fires, if it has one. */
+  /** When the step's alarm fires, if it has one. */
   readonly dueAt?: number;
-  /** The id of its activity or the number of its question; null once it has ended. */
+  /** The id of the step's activity or the number of its question; null once the step has ended. */
   work?: string | number | null;
-  /** The key of its child, or its error. */
+  /** The child's key, or the error if the step has failed. */
   detail?: string;
-  /** The index of the step in `setAside` that it stands for. */
+  /** The index in `setAside` of the earlier step that this step reuses. */
   readonly reuses?: number;
   /** The step's input, if history.ts has stored it. */
   input?: Json;
   /** The step's attempts, if history.ts has stored them. */
   retries?: Retries;
-  /** Missing while it waits. */
+  /** How and when the step ended; missing while it is open. */
   end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
 };
 
 export const nameOfStep = ({ kind, name }: Pick<RunStep, "kind" | "name">): string =>
   `${kind} ${name}`.trim();
 
-/** A step that the run's code has ended: a signal that it has taken, or what it no longer waits for. */
+/** The end of a step that the code itself caused: it consumed a signal, or cancelled the step. */
 export type Closing = readonly [step: number, how: "done" | "cancelled"];
 
-/** What a run begins with. */
+/** The values that are fixed at a run's start or restart. */
 export type Beginning = {
   readonly version: number;
   readonly seed: number;
   readonly input?: Json;
-  /** Missing in format 4. */
+  /** Missing if the run began under format 4's rules. */
   readonly format?: 5;
   readonly parsed?: Parsed;
-  /** The digests of the input of the first start, as it was sent and as it was parsed. A restart keeps them. */
+  /** The digests of the first start's input, as sent and as parsed. A restart keeps them. */
   readonly digests?: readonly number[];
   /** The progress value from before a restart. */
   readonly progress?: Json;
@@ -105,25 +105,25 @@ export type Ending =
 /** The durable state of one run. */
 export interface Run {
   status: RunStatus;
-  /** When it got that status. */
+  /** When the run got its current status. */
   since: number;
-  /** When it first began. Missing in format 4, whose replicas would not set it. */
+  /** When the run first started. Missing in format 4, since older replicas would not set it. */
   startedAt?: number;
   beginning?: Beginning;
-  /** In the order of their arrival, but the start is first. An ended run has none. */
+  /** The run's events: `start`, then the others in arrival order. Empty once the run has ended. */
   history: RunEvent[];
   /** The history of a run that has ended with `recover`. Only operators read it. */
   keptHistory?: RunEvent[];
-  /** For how many events all that follows from them is recorded. */
+  /** How many events of `history` have had all their consequences recorded. */
   handled: number;
-  /** In the order in which they began. */
+  /** The run's steps, in the order in which they began. */
   steps: RunStep[];
-  /** The step of each pending activity and question. Null without any, so that the row of a run at rest is plain JSON. */
+  /** Each pending activity's or question's step. Null if none, so idle runs are plain JSON. */
   pending: Map<string | number, number> | null;
-  /** The parts of `history` that have limits. */
+  /** The signal count and the characters of `history`, for {@linkcode runLimits}. */
   size: { signals: number; length: number };
   isCancelled?: true;
-  /** The requests that wait for its end, oldest first. */
+  /** The requests that wait for the run's end, oldest first. */
   readonly waiting: Record<Waiter, string[]>;
   output?: Json;
   /** The last progress value of an ended run; see progress.ts. */
@@ -131,16 +131,16 @@ export interface Run {
   error?: string;
   cause?: Cause;
   isUndoFailed?: true;
-  /** Where in its code it is stuck. */
+  /** The source position at which the run is stuck, such as `trip.ts:12:5`. */
   line?: string;
   /** Set once a run that began in format 4 has had its event `upgraded`. */
   isUpgraded?: true;
-  /** The requests among `waiting` that came with another input. */
+  /** The start requests in `waiting` whose input differs from the run's. */
   otherInputs?: string[];
-  /** Oldest first. Each has when it last happened, and how often. */
+  /** The run's notices, oldest first, each with its latest time and its count. */
   notices?: (Notice & { at: number; count: number })[];
   setAside?: SetAside[];
-  /** The `retentionMs` by which its deletion is timed. */
+  /** The `retentionMs` with which the run's `delete` alarm was set. */
   keptMs?: number;
 }
 
@@ -148,7 +148,7 @@ export type Waiter = "clients" | "parents";
 
 export type RunRecord =
   | RunEvent
-  /** After a restart, `taken` says how many signals of each name are used up. */
+  /** After a restart, `taken` says how many signals of each name the code has consumed. */
   | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
   | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
   | readonly [kind: "stuck", at: number, error: string, line?: string]

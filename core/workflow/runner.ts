@@ -1,4 +1,4 @@
-// Carries out what the code of a run wants, through the context that any agent has.
+// Advances runs: executes their code, and performs its effects through the ordinary agent context.
 
 import { failedRunNote } from "../contract/is_workflow.ts";
 import type { Json } from "../data/data.ts";
@@ -20,28 +20,28 @@ import { stopStep, takeSteps } from "./steps.ts";
 import { StuckError } from "./stuck.ts";
 import { inputSource, parseOnce } from "./values.ts";
 
-/** The note of a run that has become stuck. It has `key` and `error`. */
+/** The log event for a run that has become stuck, with the fields `key` and `error`. */
 export const stuckNote = "workflow.stuck";
 
 export const retentionMsDefault: number = 7 * 24 * 3_600_000;
 
-/** For how long a child that was cancelled before its start is kept at least, so that this start does not run it. */
+/** The minimum retention of a child cancelled before its start, so a late start does nothing. */
 const lateStartMs = 3_600_000;
 
-/** A stuck run tries again after this share of the time for which it has been stuck. */
+/** Backoff for a stuck run: it retries after this share of the time that it has been stuck. */
 const retry = { share: 1 / 8, msMin: 1000, msMax: 60_000 };
 
-/** A history up to this length is replayed after a sleep, rather than kept in memory. */
+/** Up to this many events and steps, a run with no pending work is replayed, not cached. */
 const shortHistory = 16;
 
 export class Runner {
   readonly #workflow: Workflow;
   /**
-   * Only a cache: each entry goes with its run's state, as when that leaves memory, or a handler's records are taken back.
-   * `"stuck"` saves a replay for each event that a stuck run gets.
+   * The cached execution of each run. An entry is lost with the run's state object, as on eviction
+   * or the rollback of a handler. `"stuck"` saves a replay for each event that a stuck run gets.
    */
   readonly #executions = weakField<Execution | "stuck">();
-  /** Caches the progress after so many events of a history, so that polling replays nothing. */
+  /** Caches each run's progress with its history's length, so that polling causes no replay. */
   readonly #progress = weakField<
     { history: RunEvent[]; events: number; value: Json | undefined }
   >();
@@ -57,7 +57,7 @@ export class Runner {
     this.#advance(run, ctx);
   }
 
-  /** Whether a run has begun with another input. That is unknown for one that began in format 4. */
+  /** Whether a run started with a different input. False if unknown, as in format 4. */
   hasOtherInput({ beginning }: Run, input: Json | undefined): boolean {
     const { digests } = beginning ?? {};
     return digests !== undefined &&
@@ -87,12 +87,12 @@ export class Runner {
     return value;
   }
 
-  /** Records an event, and lets an open run go on. */
+  /** Records an event, and advances the run if it is open. */
   add(run: Run, ctx: RunContext, event: RunEvent): void {
     const isOld = isOpen(run) && run.beginning?.format === undefined && !run.isUpgraded;
     if (isOld && !hasFormat4Rules(ctx)) ctx.append(["upgraded", event[1]]);
     ctx.append(event);
-    if (!isOpen(run)) this.#keep(run, ctx, nowOf(ctx));
+    if (!isOpen(run)) this.#scheduleDeletion(run, ctx, nowOf(ctx));
     else if (run.status !== "stuck" || this.#executions.get(run) !== "stuck") {
       this.#advance(run, ctx);
     }
@@ -103,7 +103,7 @@ export class Runner {
     else this.#answerWaiting(run, ctx);
   }
 
-  /** Lets a stuck run go on from where its code takes another path. Returns why it cannot, if so. */
+  /** Rewinds a run to where its code diverges, and resumes it. Returns the reason if it cannot. */
   rewind(run: Run, ctx: RunContext): string | undefined {
     if (!isOpen(run)) return undefined;
     const { divergence } = new Execution(this.#workflow, run, ctx.key).findTrouble() ?? {};
@@ -117,11 +117,13 @@ export class Runner {
     if (divergence !== undefined || run.status === "stuck") this.#advance(run, ctx);
   }
 
-  /** Deletes a run whose alarm has fired, unless `retentionMs` was raised since that was set. */
+  /** Handles the `delete` alarm: deletes the run, unless `retentionMs` has been raised since. */
   expire(run: Run, ctx: RunContext): void {
     const since = run.history.at(-1)?.[1] ?? run.since;
     const ms = this.#retentionOf(run);
-    if (ms > (run.keptMs ?? 0) && since + ms > ctx.wallNow) return this.#keep(run, ctx, since);
+    if (ms > (run.keptMs ?? 0) && since + ms > ctx.wallNow) {
+      return this.#scheduleDeletion(run, ctx, since);
+    }
     report(run, ctx, untakenSignals(run));
     ctx.delete();
   }
@@ -179,7 +181,7 @@ export class Runner {
   }
 
   #advance(run: Run, ctx: RunContext, restarts = 0): void {
-    // All steps of a run stay in the trace of its start, whichever signal or alarm lets it go on.
+    // All steps of a run belong to the trace of its start, whichever signal or alarm resumes it.
     const { tracing, self } = ctx;
     const trace = tracing.spans && tracing.ofWork(self, traceIdOf(run, ctx), "workflow run");
     const previous = tracing.enter(trace);
@@ -201,12 +203,12 @@ export class Runner {
       if (!(error instanceof StuckError)) throw error;
       const { divergence } = error;
       if (divergence === undefined || !isAtRefusedChild(run, divergence)) {
-        return this.#stick(run, ctx, error);
+        return this.#markStuck(run, ctx, error);
       }
       rewind(run, ctx, divergence);
       return this.#advance(run, ctx);
     }
-    // A step that stands for one which was set aside has its result at once.
+    // A step that reuses a set-aside step gets its result at once, as a new event.
     const hasNewEvents = !execution.isOver && run.handled < run.history.length;
     if (!execution.isRecorded || hasNewEvents) ctx.setAlarm("resume", ctx.wallNow);
     else if (ending !== undefined) return this.end(run, ctx, ending, execution.findProgress());
@@ -216,20 +218,20 @@ export class Runner {
       if (ctx.tracing.spans) ctx.tracing.endWork(ctx.self, traceIdOf(run, ctx));
       const { restart, inbox } = execution;
       this.#begin(run, ctx, restart.input, inbox.taken, execution.findProgress());
-      // Each restart goes through all kept signals.
+      // A restart copies all buffered signals, so yield to other runs if there are many.
       if (restarts < atOnce.restarts && run.history.length <= atOnce.steps) {
         return this.#advance(run, ctx, restarts + 1);
       }
       return ctx.setAlarm("resume", ctx.wallNow);
     }
-    const isCheap = Math.max(run.history.length, run.steps.length) <= shortHistory;
-    if (run.pending !== null || !isCheap) this.#executions.set(run, execution);
+    const isCheapToReplay = Math.max(run.history.length, run.steps.length) <= shortHistory;
+    if (run.pending !== null || !isCheapToReplay) this.#executions.set(run, execution);
     else if (this.#workflow.progress && execution.knowsProgress && !hasNewEvents) {
       this.#cacheProgress(run, execution);
     }
   }
 
-  #stick(run: Run, ctx: RunContext, stuck: StuckError): void {
+  #markStuck(run: Run, ctx: RunContext, stuck: StuckError): void {
     const error = stuck.message.slice(0, errorLengthMax);
     const advice = stuck.divergence ? `. Keep the old path, or send the run "${rewindType}"` : "";
     const line = Execution.lineOf(stuck, this.#workflow, run, ctx.key);
@@ -256,11 +258,11 @@ export class Runner {
       if (requests.length > 0) ctx.append(["answered", waiter, requests.length]);
     }
     if (clients.length + parents.length > 0) ctx.setAlarm("resume", ctx.wallNow);
-    else this.#keep(run, ctx, nowOf(ctx));
+    else this.#scheduleDeletion(run, ctx, nowOf(ctx));
   }
 
   /** Sets the alarm that deletes a run which has ended, or has only signals. */
-  #keep(run: Run, ctx: RunContext, since: number): void {
+  #scheduleDeletion(run: Run, ctx: RunContext, since: number): void {
     const ms = this.#retentionOf(run);
     if (ms === Infinity) return;
     if (ms !== run.keptMs && !isFormat4(ctx)) ctx.append(["kept", ms]);
@@ -268,7 +270,7 @@ export class Runner {
   }
 }
 
-/** The digests by which two inputs count as the same: as they were sent, or as they were parsed. */
+/** An input's digests, as sent and as parsed. Two inputs count as equal if they share one. */
 function digestsOf(input: Json | undefined, parsed: Parsed | undefined): number[] {
   return [input ?? null, ...parsed || []].map(digestOf);
 }

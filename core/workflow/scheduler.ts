@@ -1,8 +1,9 @@
-// Runs the generators of one run, in an order that depends only on the order in which their steps end. It is structured
-// concurrency: a task ends only after all that it has begun, so no `finally` block is skipped or runs unnoticed.
+// Runs the generators of one run, in an order that depends only on the order in which their steps
+// end. Concurrency is structured: a task ends only after all tasks that it has started, so no
+// `finally` block is skipped or runs unnoticed.
 //
-// A task is *stopped* in one of two ways. A cancellation throws into it. A restart makes it return, which runs its
-// `finally` blocks but no `catch`, and goes up through its parents as an error would.
+// A task is *stopped* in one of two ways. A cancellation throws into it. A restart makes it return,
+// which runs its `finally` blocks but no `catch`, and propagates to its parents like an error.
 
 import { notices } from "./notices.ts";
 import type { Instruction, Task } from "./flow.ts";
@@ -26,72 +27,72 @@ export interface Fork extends Instruction {
 
 type Wait = Instruction & Partial<Pick<RunStep, "kind" | "name">>;
 
-/** A task that runs. */
+/** A running task. */
 interface Fiber {
   readonly iterator: Iterator<Instruction, unknown, unknown>;
   readonly onEnd: (outcome: Outcome) => void;
-  /** The number of a step, or its children; undefined while it is ready, and after its end. */
+  /** The step number or the join that the task waits for; undefined while it is ready or ended. */
   awaited: number | Join | undefined;
-  /** What it waits for, or has waited for last. */
+  /** The instruction of the task's current or latest wait. */
   wait: Wait | undefined;
-  /** Set once it is stopped. Only a further cancel of the run interrupts what it does about that. */
+  /** Set once the task is stopped. Only another cancel of the run interrupts its cleanup. */
   stop: Stop | undefined;
-  /** The stop after which one of its parents has begun it, without a shield. */
+  /** The stop of an ancestor that was already stopped when it started this task, unshielded. */
   readonly inherited: Stop | undefined;
-  /** How many waits it has begun after its own stop or the inherited one. */
+  /** How many waits the task has begun since its own stop or the inherited one. */
   lateWaits: number;
-  /** Whether one of its children has failed to undo its work. */
+  /** Whether a child of the task has failed to undo its work. */
   hasFailedUndo: boolean;
-  /** Whether a restart has made it return. */
+  /** Whether a restart has called the generator's `return()`. */
   isUnwinding: boolean;
-  /** The names of the signals that it has taken, and those of its children whose results it has got. */
+  /** The names of the signals consumed by this task, and by children whose outcome it received. */
   readonly signals: string[];
 }
 
 interface Stop {
-  /** What the task gets at its next wait without a shield; undefined once it has got it. */
+  /** The outcome to deliver at the task's next unshielded wait; undefined once delivered. */
   due: Outcome | undefined;
-  /** The wait that the stop has ended. */
+  /** The wait that the stop has interrupted. */
   interrupted: Wait | undefined;
   isReported: boolean;
-  /** The errors that the task has got while the stop was due. A `finally` block may be passing them on. */
+  /** The errors thrown into the task while `due` was set. A `finally` may be propagating them. */
   readonly errors: unknown[];
 }
 
 interface Join {
   readonly kind: Fork["waitsFor"];
   readonly children: Set<Fiber>;
-  /** Once it is set, the remaining children are stopped. */
+  /** The join's outcome so far. When it is first set, the remaining children are stopped. */
   outcome?: Outcome;
 }
 
 /** What a scheduler needs of its execution. */
 export interface Steps {
-  /** Whether the present event was recorded in format 4, and must be replayed by its rules. */
+  /** Whether the current event was recorded in format 4, and must be replayed by its rules. */
   readonly isFormat4: boolean;
-  /** Returns the number of the step. */
+  /** Starts a step, and returns its number. */
   begin(instruction: Instruction): number;
   abandon(step: number): void;
-  /** A task is stopped, or gets an error. So the tasks that are made by now may never begin. */
+  /** Called when a task is stopped or gets an error, so tasks created so far may never start. */
   interrupt(): void;
-  /** Whether the run's code may go on. It is asked each time that code has returned, yielded or thrown. */
+  /** Whether the run's code may continue. Called after each return, yield or throw of that code. */
   mayGoOn(thrown?: unknown): boolean;
-  /** Reports what the run's code does not get. */
+  /** Reports something that the run's code never sees, such as a dropped error. */
   notice(notice: Notice): void;
 }
 
-/** A stopped task that begins so many waits is reported, whatever they are. */
+/** A stopped task that begins this many more waits is reported as ignoring its stop. */
 const lateWaitsMax = 20;
 
 export class Scheduler {
-  /** The outcome of the first task, once it has ended. */
+  /** The outcome of the root task, once it has ended. */
   outcome: Outcome | undefined;
   readonly #steps: Steps;
   readonly #root: Fiber;
   readonly #waiting = new Map<number, Fiber>();
   /** The joins that have failed and still wait for children, each with its parent. */
   readonly #failing = new Map<Join, Fiber>();
-  /** A queue in place of calls, so that no depth of tasks overflows the stack. */
+  /** The tasks to resume. A queue replaces recursion, so deep nesting cannot overflow the stack. */
   #ready: (readonly [Fiber, Outcome])[] = [];
   #isCancelled = false;
 
@@ -100,7 +101,7 @@ export class Scheduler {
     this.#root = this.#spawn(task, undefined, (outcome) => void (this.outcome = outcome));
   }
 
-  /** Makes the task ready that waits for a step. `signal` names the signal that has ended the step, if one has. */
+  /** Wakes the task that waits for `step`. `signal` names the signal that ended it, if any. */
   resume(step: number, outcome: Outcome, signal?: string): void {
     const fiber = this.#waiting.get(step);
     this.#waiting.delete(step);
@@ -124,9 +125,9 @@ export class Scheduler {
   }
 
   /**
-   * Gives each error that `isUrgent` to the parent of its task at once, although the siblings that
-   * it has stopped have not ended. This shows where the error would go, and leaves the scheduler
-   * unfit for anything else.
+   * Delivers each error for which `isUrgent` holds to the parent task at once, without waiting for
+   * the stopped siblings to end. This shows where the error would go, but leaves the scheduler
+   * unusable.
    */
   skipUndo(isUrgent: (error: unknown) => boolean): void {
     for (const [{ outcome }, parent] of this.#failing) {
@@ -136,7 +137,7 @@ export class Scheduler {
     }
   }
 
-  /** Whether an error waits for the end of the siblings of the task that has thrown it. */
+  /** Whether a failed join still waits for its remaining children to end. */
   get awaitsUndo(): boolean {
     return this.#failing.size > 0;
   }
@@ -163,7 +164,7 @@ export class Scheduler {
     this.#ready.push([fiber, outcome]);
   }
 
-  /** Returns whether others may go on. */
+  /** Resumes a task with an outcome. Returns whether other tasks may continue. */
   #continue(fiber: Fiber, outcome: Outcome): boolean {
     const { iterator } = fiber;
     let next: IteratorResult<Instruction, unknown>;
@@ -210,28 +211,31 @@ export class Scheduler {
       return;
     }
     fiber.wait = instruction;
-    this.#watchLateWait(fiber, instruction);
+    this.#reportIgnoredStop(fiber, instruction);
     if (instruction.waitsFor === "step") {
       this.#waiting.set(fiber.awaited = this.#steps.begin(instruction), fiber);
     } else this.#fork(fiber, instruction as Fork);
   }
 
-  /** A restart takes the place of a wait, which may be that of a `finally` block. No `catch` sees this. */
+  /** Reports a wait that a restart skipped, unseen by any `catch`. The wait may be an undo. */
   #reportSkipped({ waitsFor, kind, name = "" }: Wait): void {
     if (kind === "sleep" || kind === "signal") return;
     const skipped = kind === undefined ? `flow.${waitsFor}` : nameOfStep({ kind, name });
     this.#steps.notice(notices.waitSkipped(skipped));
   }
 
-  /** An undo seldom sleeps, waits for a signal, or repeats the step that was interrupted. A loop with a catch-all does. */
-  #watchLateWait(fiber: Fiber, { kind, name }: Wait): void {
+  /**
+   * Reports a stopped task that seems to ignore its stop, like a loop with a catch-all. An undo
+   * seldom sleeps, waits for a signal, or repeats the interrupted step.
+   */
+  #reportIgnoredStop(fiber: Fiber, { kind, name }: Wait): void {
     const stop = fiber.stop ?? fiber.inherited;
     if (stop === undefined) return;
     const isRepeated = kind !== undefined && kind === stop.interrupted?.kind &&
       name === stop.interrupted.name;
-    const goesOn = ++fiber.lateWaits >= lateWaitsMax || isRepeated || kind === "sleep" ||
+    const ignoresStop = ++fiber.lateWaits >= lateWaitsMax || isRepeated || kind === "sleep" ||
       kind === "signal";
-    if (!goesOn || stop.isReported || this.#steps.isFormat4) return;
+    if (!ignoresStop || stop.isReported || this.#steps.isFormat4) return;
     stop.isReported = true;
     this.#steps.notice(notices.stopIgnored());
   }
@@ -245,7 +249,7 @@ export class Scheduler {
       if (join.children.size > 0) return;
       this.#failing.delete(join);
       for (const [child, outcome] of ended) {
-        this.#account(parent, child, outcome, join.outcome ?? outcome);
+        this.#reportDropped(parent, child, outcome, join.outcome ?? outcome);
       }
       this.#wake(parent, join.outcome ?? { ok: true, value: values });
     };
@@ -263,7 +267,7 @@ export class Scheduler {
     wakeAtEnd();
   }
 
-  /** The first outcome of a join stops its other children. Theirs may take its place. */
+  /** Sets a join's outcome and stops its other children. Their outcomes may then replace it. */
   #settle(join: Join, child: Fiber, outcome: Outcome): void {
     if (join.outcome !== undefined) {
       const choose = this.#steps.isFormat4 ? prevailingInFormat4 : prevailing;
@@ -275,8 +279,8 @@ export class Scheduler {
     for (const each of join.children) this.#stop(each, how, false);
   }
 
-  /** Reports the error and the signals of a child, unless its parent gets its outcome. */
-  #account(parent: Fiber, child: Fiber, outcome: Outcome, delivered: Outcome): void {
+  /** Reports a child's error and signals as dropped, unless the parent receives its outcome. */
+  #reportDropped(parent: Fiber, child: Fiber, outcome: Outcome, delivered: Outcome): void {
     if (outcome === delivered && !(outcome === restarting && child.stop?.interrupted)) {
       for (const name of child.signals) parent.signals.push(name);
       return;
@@ -287,7 +291,7 @@ export class Scheduler {
     }
   }
 
-  /** @param isRepeated Whether to interrupt tasks that are stopped already, too. */
+  /** Stops a task and its unshielded descendants; with `isRepeated`, even those already stopped. */
   #stop(fiber: Fiber, how: () => Outcome, isRepeated: boolean): void {
     if (fiber.stop !== undefined && !isRepeated) return;
     const { awaited } = fiber;

@@ -1,4 +1,4 @@
-// Begins and ends the steps that an execution wants, and records them.
+// Starts and stops the steps that an execution has requested, and records them.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { jsonLength } from "../data/lengths.ts";
@@ -13,7 +13,7 @@ import type { Command } from "./tasks.ts";
 
 export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void {
   const { commands, closings } = execution;
-  // No step begins before these have ended, since it may undo them.
+  // All recorded steps that the code has closed must end first, since a new step may undo them.
   const due = closings.filter(([step]) => step < run.steps.length);
   if (due.length > atOnce.steps) return recordSteps(run, ctx, execution, []);
   const begun: RunStep[] = [];
@@ -68,7 +68,7 @@ function recordSteps(run: Run, ctx: RunContext, execution: Execution, begun: Run
   }
 }
 
-/** @param at When the code began to wait for it; undefined if it no longer does, so that the step is only recorded. */
+/** @param at When the code requested the step; undefined to only record an abandoned step. */
 function beginStep(
   ctx: RunContext,
   number: number,
@@ -94,7 +94,7 @@ function beginStep(
   return step;
 }
 
-/** Stops the work of a step that still waits. A question cannot be taken back, and its answer is ignored. */
+/** Cancels an open step's activity or alarm. A question stays sent, and its answer is ignored. */
 export function stopStep(run: Run, ctx: RunContext, number: number): void {
   const step = run.steps[number];
   if (step === undefined || step.end !== undefined) return;

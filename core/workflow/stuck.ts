@@ -1,11 +1,11 @@
-// Why a run cannot go on with its code, and where in that code.
+// The error that makes a run stuck, and how to find its line in the user's code.
 
 import { stackOf } from "../error.ts";
 
 export class StuckError extends Error {
-  /** The step that the code was about to take, if that is the trouble. */
+  /** The number of the step at which the run is stuck, if a step is the cause. */
   step: number | undefined;
-  /** Set if the code no longer fits the recorded steps. */
+  /** Set if the code has diverged from the recorded steps. */
   divergence: Divergence | undefined;
 }
 
@@ -13,13 +13,13 @@ export function stuckAt(step: number | undefined, message: string): StuckError {
   return Object.assign(new StuckError(message), { step });
 }
 
-/** How many events and steps of a run the code has repeated before it took another path. */
+/** How many events and steps the code had replayed when it diverged from the record. */
 export type Divergence = { readonly events: number; readonly steps: number };
 
-/** In the stored error of a run, these words are all that marks a divergence. */
+/** This phrase is the only mark of a divergence in a run's stored error. */
 export const divergenceWords = "takes another path";
 
-/** Code throws these by mistake, and any other error on purpose. */
+/** The error classes that indicate a bug. Throwing one makes a run stuck instead of failed. */
 const bugClasses = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
 const bugNames = [
   "AssertionError",
@@ -34,23 +34,23 @@ export const isBug = (thrown: unknown): boolean =>
   bugClasses.some((kind) => thrown instanceof kind) ||
   (thrown instanceof Error && bugNames.includes(thrown.name));
 
-const placesIn = (error: unknown): string[] =>
+const framesIn = (error: unknown): string[] =>
   Array.from(
     stackOf(error).matchAll(/^ +at (?:.*? \()?(.*\/.*:\d+:\d+)\)?$/gm),
     ([, place = ""]) => place,
   );
 
-/** The first place of an error's stack that is in the user's own code, as `trip.ts:12:5`. */
+/** The first frame of an error's stack that is in the user's code, such as `trip.ts:12:5`. */
 export function lineOf(error: unknown): string | undefined {
-  // Ovid is in a folder of bundles, or in its sources.
-  const [own = ""] = placesIn(new Error());
+  // Ovid's frames are in this file if it is a bundle, and otherwise under core/ and sim/.
+  const [own = ""] = framesIn(new Error());
   const root = /^(.*\/)core\/workflow\/stuck\.ts:/.exec(own)?.[1];
   const prefixes = root === undefined
     ? [own.replace(/:\d+:\d+$/, "")]
     : [`${root}core/`, `${root}sim/`];
   const isOwn = (place: string) =>
     prefixes.some((prefix) => place.startsWith(prefix)) && !place.includes("_test.");
-  const found = placesIn(error).find((place) =>
+  const found = framesIn(error).find((place) =>
     !isOwn(place) && !/^(node|ext):|\/(node_modules|npm)\//.test(place)
   );
   return found?.replace(/^.*\//, "").replace(/\?[^:]*/, "");

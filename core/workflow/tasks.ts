@@ -1,6 +1,7 @@
 // The `flow` that a workflow's code gets. Its methods only describe steps; execution.ts begins them.
 //
-// A wrong call does not throw, since the `catch` of a saga would take that for a failed step, and undo a good run.
+// An invalid call does not throw, since a saga's `catch` would mistake that for a failed step, and
+// undo a healthy run. The error goes to `FlowState.mistake`, which makes the run stuck.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { copyJson, type Json } from "../data/data.ts";
@@ -25,23 +26,23 @@ export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "d
   /** The input of an activity, or a question. */
   readonly body?: Json;
   readonly route?: string;
-  /** How long it waits at most. */
+  /** The duration of a sleep, or the timeout of a signal or a question; undefined for no limit. */
   readonly ms?: number | undefined;
-  /** Whether a wait for a signal has options, so that the code takes `undefined` for its timeout. */
+  /** Whether `flow.signal` got options, in which case a result of `undefined` means a timeout. */
   readonly isTimed?: boolean;
   /** An error with the stack of the call, if the execution is traced. */
   readonly trace?: Error;
-  /** Set once a child has got its step. A stop that is due comes before that. */
+  /** Set once a child's step has begun. Stays unset if a pending stop was delivered instead. */
   isBegun?: true;
-  /** Why it cannot begin. A step that is replayed is not asked, so schemas may get stricter. */
+  /** Why the step cannot begin, if so. Not called on replay, so schemas may become stricter. */
   validate?(): string | undefined;
 }
 
-/** What a flow reads and changes of its execution. */
+/** The state that a flow shares with its execution. */
 export interface FlowState {
-  /** Whether what the code does now has been recorded before. */
+  /** Whether the code is replaying an event whose consequences are already recorded. */
   isReplaying: boolean;
-  /** Whether the present event was recorded in format 4. A restart then ends all tasks at once. */
+  /** Whether the current event was recorded in format 4. A restart then ends all tasks at once. */
   isFormat4: boolean;
   /** Whether each step keeps the stack of its call, which is slow. */
   readonly isTraced: boolean;
@@ -50,16 +51,16 @@ export interface FlowState {
   /** The latest progress value, unless `skippedProgress` is set. */
   progress: Json | undefined;
   /**
-   * The number of the latest call of `flow.progress`, if that was replayed. A replay only counts
-   * these calls, so they can neither fail nor slow it. It evaluates only the call `wantedProgress`.
+   * The number of the latest call of `flow.progress`, if a replay skipped it. A replay only counts
+   * these calls, so that they cannot fail or slow it. It evaluates only call `wantedProgress`.
    */
   skippedProgress: number | undefined;
   readonly wantedProgress: number | undefined;
-  /** The tasks that have not begun, each with the method that has made it. */
+  /** The tasks that have not started, each with the name of the method that created it. */
   readonly unused: Map<object, string>;
-  /** The tasks that have not begun, and need not, since an error or a stop came after they were made. */
+  /** The unstarted tasks that are no mistake, since an error or a stop followed their creation. */
   readonly excused: Map<object, string>;
-  /** The first wrong call. */
+  /** The error for the first invalid use of the flow. It makes the run stuck. */
   mistake?: Error;
   /** The latest call of `flow.restart`. */
   restart?: { readonly input?: Json };
@@ -76,8 +77,8 @@ function* waitFor(instruction: Instruction): Steps {
 
 export const restartInstruction: Instruction = { waitsFor: "restart" };
 
-/** No code goes on after a mistake, so this never begins. */
-const halt: Instruction = { waitsFor: "step" };
+/** A placeholder for an invalid task. It never begins, since no code continues after a mistake. */
+const invalidStep: Instruction = { waitsFor: "step" };
 
 const done: Task<void> = { *[Symbol.iterator]() {} };
 
@@ -97,11 +98,12 @@ export function newFlow(
   const step = (method: string, make: () => Command) => task(method, () => waitFor(traced(make())));
   let random: Random | undefined;
   let children = 0;
-  // The only place where the types of a flow are erased. The schemas of the definition check what passes.
+  // A flow's types are erased only here. The definition's schemas check the values at run time.
   return {
     key,
     version,
-    // Its execution sets this. V8 keeps a getter in its old generation, and with it all that the run has made.
+    // The execution sets this field. A getter would live in V8's old generation, and keep all of
+    // the run's objects alive.
     wallNow: 0,
     random: () => (random ??= seededRandom(BigInt(seed)))(),
     run: (name: string, input: unknown) => step("run", () => activityOf(workflow, name, input)),
@@ -113,9 +115,10 @@ export function newFlow(
       step("ask", () => questionOf(workflow, route, question, options)),
     child: (route: string, input: unknown, options?: { readonly key?: string }) =>
       task("child", () => {
-        // With the seed, no run gets the child of an earlier one under the same key.
+        // The seed keeps a run from getting the child of an earlier run that had the same key.
         const own = optionOf(options, "key") ?? `${key}/${seed.toString(36)}-${++children}`;
-        // As for a generator of the user's, a restart must go on after its `finally` block.
+        // Asking for the iterator wraps it (generators.ts), so a restart resumes after its
+        // `finally`.
         return runChild(traced(childOf(workflow, route, input, own)), state)[Symbol.iterator]();
       }),
     all: (tasks: unknown) => fork("all", tasks),
@@ -139,7 +142,7 @@ export function newFlow(
     restart(input: unknown) {
       const made = task("restart", () => {
         const restart = copyJson({ input: input as Json });
-        refuse(describeMismatch(workflow.input, restart.input, "input"));
+        throwIfProblem(describeMismatch(workflow.input, restart.input, "input"));
         if (!state.isFormat4 || state.restart === undefined) state.restart = restart;
         return waitFor(restartInstruction);
       });
@@ -149,7 +152,7 @@ export function newFlow(
   } as { wallNow: number };
 }
 
-/** A class, since a literal with a computed method is slow to make. */
+/** A flow's task. A class, since an object literal with a computed method is slow to create. */
 class FlowTask implements Task<unknown> {
   readonly #begin: () => Steps;
 
@@ -162,7 +165,7 @@ class FlowTask implements Task<unknown> {
   }
 }
 
-/** The functions by which a wrong call becomes the mistake of its run. */
+/** Wrappers that store the error of an invalid call in `state.mistake` instead of throwing it. */
 function guardsOf(state: FlowState) {
   const call = <T>(method: string, act: () => T): T | undefined => {
     try {
@@ -175,7 +178,7 @@ function guardsOf(state: FlowState) {
     let unused = call(method, make);
     if (state.restart === undefined) state.unused.set(make, method);
     return new FlowTask(() => {
-      const steps = unused ?? call(method, () => refuse(usedTwice)) ?? waitFor(halt);
+      const steps = unused ?? call(method, () => throwIfProblem(usedTwice)) ?? waitFor(invalidStep);
       unused = undefined;
       if (!state.unused.delete(make)) state.excused.delete(make);
       return steps;
@@ -186,7 +189,7 @@ function guardsOf(state: FlowState) {
 
 export const usedTwice = "a task runs once; make a new one for each wait";
 
-function refuse(problem: string | undefined): undefined {
+function throwIfProblem(problem: string | undefined): undefined {
   if (problem !== undefined) throw new TypeError(problem);
 }
 
@@ -200,7 +203,7 @@ function declared<T>(
   throw new TypeError(`${part} does not have ${JSON.stringify(name)}`);
 }
 
-/** The only option of a method. A misspelt timeout would wait for ever. */
+/** Reads a method's only option. Rejects others, since a misspelt timeout would wait for ever. */
 function optionOf<T extends object, K extends keyof T & string>(
   options: T | undefined,
   name: K,
@@ -208,20 +211,20 @@ function optionOf<T extends object, K extends keyof T & string>(
   if (
     typeof (options ?? {}) !== "object" || Object.keys(options ?? {}).some((each) => each !== name)
   ) {
-    refuse(`got the options ${JSON.stringify(options)}, expected { ${name} }`);
+    throwIfProblem(`got the options ${JSON.stringify(options)}, expected { ${name} }`);
   }
   return options?.[name];
 }
 
-/** Undefined for a wait without an end. */
+/** Validates a duration in milliseconds. Returns undefined for an unlimited wait. */
 function durationOf(ms = Infinity): number | undefined {
   if (typeof ms !== "number" || Number.isNaN(ms)) {
-    refuse(`got ${ms}, expected a number of milliseconds`);
+    throwIfProblem(`got ${ms}, expected a number of milliseconds`);
   }
   return ms === Infinity ? undefined : Math.max(0, ms);
 }
 
-/** @param identity What a replay must repeat. */
+/** @param identity The arguments that must be the same on replay; only their digest is kept. */
 function commandOf(
   kind: Command["kind"],
   name: string,
@@ -258,7 +261,7 @@ function questionOf(
   const body = copyJson(question) as AnyMessage & Json;
   declared("asks", asks, body.type);
   const schema = declared("protocol", protocol, body.type);
-  // The host fills in a number `id`.
+  // A question is also valid if it lacks only the numeric `id`, which the host fills in.
   const validate = () =>
     describeMismatch(schema, bodyFor(schema, body)) &&
     describeMismatch(schema, bodyFor(schema, { id: 1, ...question }), "question");
@@ -268,7 +271,7 @@ function questionOf(
 
 function childOf({ children }: Workflow, route: string, given: unknown, key: string): Command {
   const { input } = declared("children", children, route);
-  if (typeof key !== "string") refuse(`key is ${key}, expected a string`);
+  if (typeof key !== "string") throwIfProblem(`key is ${key}, expected a string`);
   const body = copyJson({ type: childTypes.start, key, input: given as Json });
   const validate = () => describeJsonMismatch(input, body.input, "input");
   return commandOf("child", route, body, { body, route, detail: key, validate });
@@ -276,12 +279,12 @@ function childOf({ children }: Workflow, route: string, given: unknown, key: str
 
 function forkOf(kind: Fork["waitsFor"], given: unknown, forked: WeakSet<object>): Fork {
   if (!Array.isArray(given)) throw new TypeError("expected an array of tasks");
-  if (kind === "race" && given.length === 0) refuse("a race without tasks would never end");
+  if (kind === "race" && given.length === 0) throwIfProblem("a race without tasks would never end");
   for (const task of given) {
     if (typeof task !== "object" || Array.isArray(task) || !(Symbol.iterator in fieldsOf(task))) {
-      refuse("expected tasks such as flow.run(...) or helper(flow), each without yield*");
+      throwIfProblem("expected tasks such as flow.run(...) or helper(flow), each without yield*");
     }
-    if (forked.has(task)) refuse(usedTwice);
+    if (forked.has(task)) throwIfProblem(usedTwice);
     forked.add(task);
   }
   return { waitsFor: kind, tasks: [...given] };
@@ -290,7 +293,7 @@ function forkOf(kind: Fork["waitsFor"], given: unknown, forked: WeakSet<object>)
 function eventOf({ protocol }: Workflow, given: AnyMessage): AnyMessage {
   const event = copyJson(given);
   const schema = declared("protocol", protocol, event.type);
-  refuse(describeMismatch(schema, bodyFor(schema, event), "event"));
-  refuse(validateSize([[event]], lengths.operation)?.replace("operation", "event"));
+  throwIfProblem(describeMismatch(schema, bodyFor(schema, event), "event"));
+  throwIfProblem(validateSize([[event]], lengths.operation)?.replace("operation", "event"));
   return event;
 }

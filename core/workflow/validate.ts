@@ -27,7 +27,7 @@ const parts: readonly (keyof Workflow)[] = [
   "run",
 ];
 
-/** Describes what is wrong; undefined if nothing is. */
+/** Describes the first mistake in a workflow's definition; undefined if it is valid. */
 export function validateWorkflow(workflow: Workflow): string | undefined {
   const { run, retentionMs = 0, activities = {}, children = {}, protocol = {}, asks = {} } =
     workflow;

@@ -1,5 +1,6 @@
-// The values that a run gets: its input, results and signals. Each is parsed once, when it comes, and stored with what the
-// schema has made of it. Otherwise a deploy that changes a default or a transform would change the past of open runs.
+// The values that a run receives: its input, results and signals. Each is parsed once, on arrival,
+// and stored both as sent and as parsed. Otherwise a deploy that changes a default or a transform
+// would change the history of open runs.
 
 import { ownValue } from "../data/record.ts";
 import { isAbsentSignal, nullAsAbsent } from "../schema/absent.ts";
@@ -58,7 +59,7 @@ function parseSent(
   return { ok: true, value: { ...copy as object, ...verdict.value as object } };
 }
 
-/** What to store beside a value. Undefined if the schema refuses it or makes no plain data of it, so each replay parses it. */
+/** Parses a value for storage. Undefined if invalid or not encodable, so that replays parse it. */
 export function parseOnce(
   workflow: Workflow,
   source: Source,
@@ -76,7 +77,7 @@ export function parseOnce(
   }
 }
 
-/** Whether a schema has left a primitive or a flat object as it was sent. That is usual, and needs no encoding to see. */
+/** Whether parsing left a primitive or a flat object unchanged. A fast path that skips encoding. */
 function isUnchanged(parsed: unknown, sent: Json | undefined): boolean {
   if (!isFields(parsed) || !isFields(sent)) return parsed === sent;
   const names = Object.keys(parsed);
@@ -85,12 +86,12 @@ function isUnchanged(parsed: unknown, sent: Json | undefined): boolean {
     names.every((name, at) => name === sentNames[at] && parsed[name] === sent[name]);
 }
 
-/** How deep a parsed value may lie within the row of its run. */
+/** The nesting depth at which a parsed value is stored in its run's row, at most. */
 const storedDepth = 8;
 
 /**
- * A new copy of a stored value, with the type that its schema has today. What it lacks comes from the value as it was
- * sent, and so does all of it if its type has changed.
+ * A fresh copy of a stored value that fits the current schema. Missing fields come from parsing the
+ * sent value again. If the type has changed, the whole value comes from that new parse.
  */
 export function readStored(
   workflow: Workflow,

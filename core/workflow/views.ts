@@ -1,4 +1,4 @@
-// What operators, checks and activities can learn of a run from its state.
+// Read-only views of a run's state, for operators, checks and activities.
 
 import type { Json } from "../data/data.ts";
 import { roughLength } from "../data/lengths.ts";
@@ -11,7 +11,7 @@ import { isAtRefusedChild } from "./rewind.ts";
 import { isOpen, nameOfStep, type Run, type RunStep } from "./run.ts";
 import { StuckError } from "./stuck.ts";
 
-/** The steps of a run, what it has set aside or reported, and its cancel; then its end, or why it is stuck. */
+/** A run's steps, set-aside steps, notices and cancel; then its end, or why it is stuck. */
 export function timelineOf(run: Run): TimelineEntry[] {
   const { steps, setAside = [], notices = [] } = run;
   return [
@@ -74,7 +74,7 @@ function endOf({ status, since, error, line }: Run): TimelineEntry[] {
   return [{ ...last, status, since, ...detail !== undefined && { detail } }];
 }
 
-/** An overview replays a run only this far, since the console asks for one every second. */
+/** An overview's replay stops at these limits, since the console requests one every second. */
 const overviewMax = { steps: 2000, length: 2_000_000 };
 
 /**
@@ -144,23 +144,23 @@ export function verifyRun(workflow: Workflow, run: Run, key: string): string | u
     : trouble?.message;
 }
 
-/** What {@linkcode historyOf} returns. All values are as they were sent, before any schema. */
+/** What {@linkcode historyOf} returns. All values are as they were sent, before parsing. */
 export interface RunHistory {
-  /** That of the start, or of the latest restart. */
+  /** The input of the run's start, or of its latest restart. */
   readonly input: Json | undefined;
-  /** What its activities, questions and children have returned, and its signals, in the order in which they came. */
+  /** The run's signals and the results of its activities, questions and children, oldest first. */
   readonly results: readonly {
     readonly kind: "run" | "ask" | "child" | "signal";
     readonly name: string;
-    /** Undefined if it has an error. */
+    /** The result or the signal's fields; undefined if the step failed. */
     readonly value: Json | undefined;
     readonly error?: string;
   }[];
 }
 
 /**
- * Lets an activity read what its run has got so far, so that a long history need not be its input:
- * `historyOf(await context.state())`.
+ * Lets an activity read its run's input and results so far, so that a long history need not be
+ * passed as the activity's input: `historyOf(await context.state())`.
  *
  * @throws {TypeError} if the state is not that of a workflow's run.
  */
