@@ -1,5 +1,5 @@
-// A client of any agent, for programs. It asks as `ctx.ask` does within a grid: each question has a number, and is
-// repeated until its answer arrives. lane.ts decides when, and through which box.
+// A client of any agent, for programs outside the grid. As with `ctx.ask`, each question has a
+// number, and is retried until its answer arrives. lane.ts decides when, and through which box.
 
 import type { Emitted } from "../core/activities/emitted.ts";
 import type { AnyMessage, Protocol } from "../core/contract/agent.ts";
@@ -85,22 +85,20 @@ export type { AgentAnswer, AgentClientOptions, AgentEvent, AgentQuestion, Questi
 /** How many different warnings a client prints. */
 const warningsMax = 20;
 
-/** Each scan of the open questions is followed by a pause of their count divided by this. */
+/** Throttles scans of the open questions: after each, pause 1 ms for every so many questions. */
 const questionsPerMs = 1000;
 
-/**
- * While an agent moves, questions are lost for a moment. So for some time after each stage of a change, the client repeats
- * them sooner.
- */
-const hurry = { forMs: 2000, retryMs: 60 } as const;
+/** Questions get lost while an agent moves, so retries are faster after each stage of a change. */
+const fastRetry = { forMs: 2000, retryMs: 60 } as const;
 
 /**
  * A client of one agent of a grid, which may have a `box` or several `boxes`. Questions are asked concurrently.
  * They reach the agent in the order in which they were asked, unless one is lost or refused, and has to be repeated.
  *
- * The client repeats a question until its answer arrives. One that the agent declares in `requests` takes effect once all
- * the same. A question that is in neither `requests` nor `queries` needs a number `id` in the agent's protocol, and so does
- * its answer. The client fills it in, and the agent's handler may receive such a question several times.
+ * The client retries a question until its answer arrives. A question that the agent declares in
+ * `requests` still takes effect only once. A question in neither `requests` nor `queries` needs a
+ * numeric `id` in the agent's protocol, and so does its answer. The client fills in that `id`, and
+ * the agent's handler may receive such a question several times.
  *
  * @example
  * ```ts ignore
@@ -121,25 +119,25 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   readonly #clock: Clock;
   readonly #links: BoxLinks;
   readonly #laneLinks: Links<Question>;
-  /** What each box with a link has said of the agent, by its place. */
+  /** The agent's requests and queries, as each connected box has listed them, by link index. */
   readonly #served = new Map<number, Served>();
-  /** Why boxes with a link cannot answer inspections, by their places. */
+  /** Why a connected box cannot answer inspections, by link index. */
   readonly #uninspectable = new Map<number, string>();
-  readonly #head: string;
+  readonly #mailHead: string;
   readonly #warnings = new Set<string>();
   readonly #questions = new ById<Question>();
   readonly #session = newSession(this.#questions);
   readonly #room = new ReservedRoom((place, message) =>
-    this.#links.all[place]?.link?.sendLine(this.#head + JSON.stringify(message))
+    this.#links.all[place]?.link?.sendLine(this.#mailHead + JSON.stringify(message))
   );
   readonly #subscriptions: Subscriptions;
-  /** One for each shard, and the field that divides them, once a box has told. */
+  /** One lane for each shard. There is a single lane until a box has named `#shardField`. */
   #lanes: Lane<Question>[];
-  #by: string | undefined;
-  /** One timer for all questions, and when it goes off. It is not stopped when they are answered. */
+  #shardField: string | undefined;
+  /** The one timer for all questions, due at `#timerAt`. Answers do not stop it. */
   #timer: ClockTimer | undefined;
   #timerAt = Infinity;
-  #hurriesUntil = -Infinity;
+  #fastRetryUntil = -Infinity;
   #closed = false;
 
   /** Connects to the boxes at once. */
@@ -151,13 +149,13 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
     const clock = this.#clock = options.clock ?? systemClock;
     const self = agentId(agent);
-    this.#head = mailHead(this.id, self);
+    this.#mailHead = mailHead(this.id, self);
     const usual = { retryMs: retryMs === Infinity ? retryMs : possibleMs(retryMs) };
-    const soonMs = retryMs === Infinity ? retryMs : Math.min(usual.retryMs, hurry.retryMs);
-    const hurried = { retryMs: soonMs, retryMsMax: 2 * soonMs };
-    const isHurried = () => this.#hurriesUntil > 0 && clock.now() < this.#hurriesUntil;
+    const soonMs = retryMs === Infinity ? retryMs : Math.min(usual.retryMs, fastRetry.retryMs);
+    const fast = { retryMs: soonMs, retryMsMax: 2 * soonMs };
+    const isFast = () => this.#fastRetryUntil > 0 && clock.now() < this.#fastRetryUntil;
     this.#laneLinks = {
-      backoff: () => isHurried() ? hurried : usual,
+      backoff: () => isFast() ? fast : usual,
       linkedFrom: (first) => this.#links.usableFrom(first)[0],
       send: (place, question) => this.#send(question, place),
       isTransferring: (place) => this.#links.all[place]?.link?.isTransferring === true,
@@ -194,7 +192,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
         this.#linksChanged();
         this.#failIfAbsent();
       },
-      moved: () => this.#beginAnew(),
+      moved: () => this.#resetLanes(),
     });
     this.#subscriptions = new Subscriptions({
       agent,
@@ -219,15 +217,16 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   /**
-   * Lists the entities of an agent that declares `index`. A page has every write that was acknowledged before, and is
-   * full unless it is the last. With `ask`, each entity also answers a query.
+   * Lists the entities of an agent that declares `index`. A page reflects every write acknowledged
+   * before the call, and is full unless it is the last. With `ask`, each entity also answers a
+   * query.
    *
    * @example
    * ```ts ignore
    * const { entities, next } = await client.list({ where: { customer: "ann" }, orderBy: { at: "desc" } });
    * ```
    *
-   * @throws {OperationError} with the code `indexing` while a field that it needs is being indexed.
+   * @throws {OperationError} with the code `indexing` while a required field is being indexed.
    */
   list<K extends QueryOf<A> | undefined = undefined>(
     page: PageOptions<A, K> = {},
@@ -261,7 +260,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     return counts as Promise<ValueCount<ValueOf<IndexOf<A>, F>>[]>;
   }
 
-  /** Asks all questions of a list or a count. Each has its own deadline, so a long scan goes on while it makes progress. */
+  /** Runs a list or a count. Each of its questions has its own deadline, so long scans finish. */
   async #complete<Result>(call: ListCall<Result>, options: QuestionOptions = {}): Promise<Result> {
     let step = call.next();
     while (!step.done) step = call.next(await this.#ask(step.value, options));
@@ -269,7 +268,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   /**
-   * Asks one of the questions that the host of every agent answers.
+   * Sends an inspection: a built-in question that the agent's host answers, not its handlers.
    *
    * @internal
    */
@@ -313,7 +312,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#closed = true;
     this.#timer?.stop();
     this.#subscriptions.close();
-    // Without lanes, the end of one question cannot release the next.
+    // Drop the lanes first, so that failing one question does not send the next.
     this.#lanes = [];
     for (const question of this.#questions.all()) {
       this.#fail(question, new OperationError(isUnsent(question), "The client was closed"));
@@ -397,7 +396,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
   }
 
-  /** Refuses an inspection once all boxes have told that they cannot answer it. */
+  /** The error for an inspection that no box can answer; undefined while some box may. */
   #refuseInspection(type: string, certain: boolean): OperationError | undefined {
     const reasons = this.#uninspectable;
     if (reasons.size === 0 || !isInspection(type)) return undefined;
@@ -405,7 +404,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     return reasons.size < this.#links.open.length ? undefined : new OperationError(certain, why);
   }
 
-  /** Returns whether the link has taken the question. */
+  /** Sends one copy of a question. Returns false if the lane must try again later. */
   #send(question: Question, place: number): boolean {
     const { link, welcome } = this.#links.all[place] ?? {};
     const served = this.#served.get(place);
@@ -420,10 +419,10 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     }
     const trace = question.trace && welcome?.spans === true ? question.trace : undefined;
     const head = trace === undefined
-      ? this.#head
-      : `${formatFrame({ kind: "trace", trace }, "grid")}\n${this.#head}`;
+      ? this.#mailHead
+      : `${formatFrame({ kind: "trace", trace }, "grid")}\n${this.#mailHead}`;
     if (question.kind === "plain") return link.sendLine(head + formatPlain(question));
-    // A box with another version of the agent would not recognize a repetition. The copy counts as lost.
+    // A box with another version of the agent could not deduplicate this copy. Treat it as lost.
     if (kind !== question.kind) return true;
     if (this.#uninspectable.has(place) && isInspection(question.type)) return true;
     const acked = acknowledge(this.#session, question.id);
@@ -437,7 +436,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   }
 
   #shardOf(message: AnyMessage, into: number): number {
-    return this.#by === undefined ? 0 : shardOf(message[this.#by], into);
+    return this.#shardField === undefined ? 0 : shardOf(message[this.#shardField], into);
   }
 
   #end(question: Question, now: number): void {
@@ -452,7 +451,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     question.fail(why);
   }
 
-  /** Ends the question with this id, if it is open, since an answer has come through a box. */
+  /** Ends and returns the open question with this id, whose answer came through link `place`. */
   #answered(id: unknown, place: number): Question | undefined {
     const question = typeof id === "number" ? this.#questions.get(id) : undefined;
     if (question === undefined) return undefined;
@@ -467,7 +466,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (number !== undefined) return this.#answered(number, place)?.answer(withoutTags(message));
     if (this.#subscriptions.hear(message)) return;
     const isReceipt = message.type === receiptType;
-    // The first question of the range may have ended, or the last.
+    // Try both ends of the range, since either question may have ended.
     for (const queued of (isReceipt && queuedIn(message)) || []) {
       this.#lanes[this.#questions.get(queued)?.shard ?? -1]?.queued(place, this.#clock.now());
     }
@@ -478,7 +477,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const wanted = isReceipt ? wantedBy(message) : undefined;
     if (wanted !== undefined) this.#sendReport(question, place, wanted);
     else if (isReceipt) this.#lanes[question.shard]?.defer(question, place, this.#clock.now());
-    // Only a tag answers a request: an `id` may be the protocol's own.
+    // Match by `id` only for plain questions. In other answers, `id` may be the user's own field.
     else if (question.kind === "plain") this.#answered(id, place)?.answer(message);
   }
 
@@ -487,7 +486,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (served === undefined || kindOf(question.type, served) !== "request") return;
     const open = Array.from(this.#questions.all(), ({ id }) => id);
     const copy = formatReport(question, served, reportFor(wanted, this.#session.last, open));
-    if (copy !== undefined) this.#links.all[place]?.link?.sendLine(this.#head + copy);
+    if (copy !== undefined) this.#links.all[place]?.link?.sendLine(this.#mailHead + copy);
   }
 
   #takeFailure(failure: AnyMessage, place: number): void {
@@ -496,7 +495,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     question?.fail(errorOfFailure(this.#options.agent, question, failure));
   }
 
-  /** The agent had no time for one copy. The question is asked again, if an answer can still come in time. */
+  /** Handles an overload refusal of one copy. Retries if an answer can still arrive in time. */
   #takeRefusal({ asked }: AnyMessage, place: number): void {
     const question = typeof asked === "number" ? this.#questions.get(asked) : undefined;
     if (question === undefined) return;
@@ -509,20 +508,20 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     } else this.#wake(question.dueAt);
   }
 
-  /** A box says where the agent runs. It knows best about the shards that it passes this client's questions to. */
-  #followAgent({ boxes, by }: Whereabouts, teller: BoxLink): void {
-    if (!this.#links.isCurrent(teller)) return;
+  /** Handles a box's report of where each shard runs. Only lanes through that box follow it. */
+  #followAgent({ boxes, by }: Whereabouts, reporter: BoxLink): void {
+    if (!this.#links.isCurrent(reporter)) return;
     const now = this.#clock.now();
     const [whole] = this.#lanes;
-    if (whole !== undefined && this.#by === undefined && by !== undefined) {
-      this.#by = by;
+    if (whole !== undefined && this.#shardField === undefined && by !== undefined) {
+      this.#shardField = by;
       const assign = (each: Question) =>
         each.shard = this.#shardOf(readJson(each.json) as AnyMessage, boxes.length);
       this.#lanes = whole.split(boxes.length, assign);
     }
     for (const [shard, lane] of this.#lanes.entries()) {
       const place = this.#links.to(boxes[shard] ?? null)?.place;
-      if (place !== undefined && lane.place === teller.place) lane.followAgent(place, now);
+      if (place !== undefined && lane.place === reporter.place) lane.followAgent(place, now);
     }
   }
 
@@ -541,20 +540,20 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
             : undefined);
       if (refusal !== undefined) this.#fail(question, refusal);
     }
-    // First, so that a subscription hears what the questions after it cause.
+    // Subscribe before sending questions, so that subscriptions get the events that those cause.
     this.#subscriptions.linked(place, subscribes);
     this.#linksChanged();
   }
 
-  /** The grid has entered another stage: the agent may have other shards, and may have lost the open questions. */
-  #beginAnew(): void {
+  /** Resets the lanes at a new stage of a grid change: shards may differ, and questions be lost. */
+  #resetLanes(): void {
     const now = this.#clock.now();
-    // The first hello may tell of a change that is long over.
-    if (this.#served.size > 0) this.#hurriesUntil = now + hurry.forMs;
+    // No fast retries after the first hello, which may report a change that is long over.
+    if (this.#served.size > 0) this.#fastRetryUntil = now + fastRetry.forMs;
     const place = this.#lanes[0]?.place;
     const linked = place === undefined ? place : this.#laneLinks.linkedFrom(place);
     const lane = new Lane(this.#laneLinks, linked);
-    this.#by = undefined;
+    this.#shardField = undefined;
     this.#lanes = [lane];
     for (const question of this.#questions.all()) {
       question.shard = 0;
@@ -575,7 +574,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#timer = this.#clock.startTimer(ms, () => this.#expireQuestions());
   }
 
-  /** Fails the questions whose time is over, and lets the lanes repeat those that are late. */
+  /** Fails the questions whose deadline has passed, and lets the lanes retry overdue ones. */
   #expireQuestions(): void {
     const now = this.#clock.now();
     let endsAt = Infinity;
@@ -585,7 +584,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
         ? question.refusedAt
         : question.endsAt;
       if (at > now) endsAt = Math.min(endsAt, at);
-      else if (at === question.endsAt) this.#fail(question, this.#late(question));
+      else if (at === question.endsAt) this.#fail(question, this.#timeoutError(question));
       else this.#fail(question, errorOfOverload(this.#options.agent, question));
     }
     this.#wake(endsAt);
@@ -596,7 +595,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#wake(earliestAt);
   }
 
-  #late(question: Question): OperationError {
+  #timeoutError(question: Question): OperationError {
     const lacks = isInspection(question.type) ? this.#uninspectable.values() : [];
     return errorOfTimeout(this.#options.agent, question, [...this.#links.problems, ...lacks]);
   }

@@ -8,13 +8,13 @@ import type { Transport } from "../transport/transport.ts";
 export interface AgentClientOptions {
   /** The agent's name in the grid file. */
   readonly agent: string;
-  /** The addresses of its boxes: those in its `boxes`, or the one in its `box`. The client follows it when the grid is changed. */
+  /** The addresses in the agent's `boxes` or `box`. The client follows the agent if it moves. */
   readonly boxes: readonly string[];
   /** How long a question may take before it fails; default 10 s. */
   readonly deadlineMs?: number;
   /**
-   * After how many milliseconds without an answer to ask again, perhaps another box; default 250. Later waits grow up to
-   * 16 times as long. `Infinity` asks only once.
+   * How long to wait for an answer before a retry, perhaps through another box; default 250 ms.
+   * Later waits grow up to 16 times as long. `Infinity` disables retries.
    */
   readonly retryMs?: number;
   /** How many questions may be open at once; default 100,000. A further one fails at once. */
@@ -22,7 +22,7 @@ export interface AgentClientOptions {
   /** How connections are made; default TCP, on Deno and on Node alike. A grid with certificates needs `tls({ keys })`. */
   readonly transport?: Transport;
   /**
-   * Whether it belongs to a command of Ovid, which a full box still admits.
+   * Whether the client belongs to an Ovid command, which a box admits even at its client limit.
    *
    * @internal
    */
@@ -30,7 +30,7 @@ export interface AgentClientOptions {
   /** The source of time and timers, for tests; default real time. */
   readonly clock?: Clock;
   /**
-   * Set by the commands of an operator.
+   * The operator's name and rights. Set by Ovid's operator commands.
    *
    * @internal
    */
@@ -41,11 +41,12 @@ export interface AgentClientOptions {
 export interface QuestionOptions {
   /** Stops waiting. The question may have had an effect, or may still have one. */
   readonly signal?: AbortSignal;
-  /** How long it may take; default: the client's deadline. */
+  /** How long the question may take; default: the client's deadline. */
   readonly deadlineMs?: number;
   /**
-   * Names a request, in 1 to 256 characters. For at least a day, the same request with the same key gets the first
-   * answer and has no effect, also from another client. Default: only this client's own repetitions are recognized.
+   * Identifies a request, in 1 to 256 characters. For at least a day, a repeat with the same key
+   * gets the first answer and has no effect, even from another client. Without a key, only this
+   * client's automatic retries are deduplicated.
    */
   readonly idempotencyKey?: string | undefined;
 }

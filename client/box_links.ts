@@ -1,8 +1,9 @@
-// A client's links to the boxes of its agents. They begin at the addresses that the program gave, and follow the changes
-// of the grid (core/messages/moves.ts): each box that is named gets a link, and a link ends when its box is of no more use.
+// A client's links to the boxes of its agents. They start with the configured addresses, and follow
+// grid changes (core/messages/moves.ts): each box that hosts an agent gets a link, and a link is
+// closed when its box is no longer needed.
 //
-// A link to an address of the program only becomes dormant then, since the grid may be restored there. It carries no mail
-// meanwhile: its box may come back with stale data, with an empty disk, or as a part of another grid.
+// A link to a configured address becomes dormant instead, since the grid may be restored there. A
+// dormant link carries no mail: its box may return with stale data, an empty disk or another grid.
 
 import type { Json } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
@@ -18,19 +19,19 @@ import type { Clock } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { ClientLink, withAddress } from "./link.ts";
 
-/** What a box has said in its hello, or since. */
+/** The fields of a box's hello, or of a later `ovid.moved` message that replaces it. */
 export type Welcome = { readonly [key: string]: Json | undefined };
 
 /** The link to one box. */
 export interface BoxLink {
-  /** Its index in {@linkcode BoxLinks.all}. No other link ever gets it. */
+  /** The link's index in {@linkcode BoxLinks.all}. Indexes are never reused. */
   readonly place: number;
   readonly address: string;
   /** The name of the box in the grid, once it is known. */
   box: string | undefined;
   /** Undefined once the link has ended for good. */
   link?: ClientLink | undefined;
-  /** Why it cannot be used; undefined if it can. */
+  /** Why the link cannot be used; undefined if it can. */
   problem: string | undefined;
   /** The box's latest hello on this connection; undefined while the link is down. */
   welcome?: Welcome | undefined;
@@ -40,28 +41,31 @@ export interface BoxLink {
 
 export interface BoxLinksOptions {
   readonly addresses: readonly string[];
-  /** The addresses of boxes by their names. They go before those that boxes tell. */
+  /** Box addresses by box name. They override the addresses that boxes report. */
   readonly known?: ReadonlyMap<string, string>;
   readonly transport: Transport;
   /** Default: real time. */
   readonly clock?: Clock | undefined;
   readonly client: AgentId;
-  /** Tells the boxes which agents the client wants to follow. It is read for each connection. */
+  /** The hello's fields, which name the agents to follow. Read again for each connection. */
   readonly hello: { readonly [key: string]: Json };
   /** How error messages name the agents that the client follows. */
   readonly wanted: string;
-  /** How a message says why a link is down. Default: the reason, with the address in it. */
+  /** Formats why a link is down. Default: the reason, with the address in it. */
   readonly describe?: (address: string, reason: string) => string;
   readonly receive: (envelope: Envelope, through: BoxLink) => void;
-  /** A link can be used, or its box has entered another stage. */
+  /** Called when a link becomes usable, and when its box enters another stage of a grid change. */
   readonly up: (link: BoxLink, welcome: Welcome) => void;
-  /** A link cannot be used. It has a `reason` if it has no connection. */
+  /** Called when a link is unusable. `reason` is set if it has no connection. */
   readonly down: (link: BoxLink, reason?: string) => void;
-  /** A box has told of a later stage or of a restore, or a place has another link. All places have links by now. */
+  /**
+   * Called when a box reports a later stage or a restore, or a duplicate link is closed. All boxes
+   * in `moves` have links by then.
+   */
   readonly moved?: (moves: Moves) => void;
 }
 
-/** See the top of this file. */
+/** The links of one client, which follow its agents through grid changes. */
 export class BoxLinks {
   readonly #options: BoxLinksOptions;
   readonly #all: BoxLink[] = [];
@@ -89,16 +93,16 @@ export class BoxLinks {
     return this.open.flatMap(({ problem }) => problem ?? []);
   }
 
-  /** What the boxes have said, once each of them has said that it lacks the agent, and expects no change. */
+  /** The reasons of all boxes, once each reports that it lacks the agent and expects no change. */
   get absence(): string | undefined {
-    // A box that names places has told where the agent has moved, and the client follows it.
+    // A box that lists `places` has reported where the agent moved, so the agent is not absent.
     const isAbsent = this.open.every(({ welcome, moves }) =>
       welcome?.lacks && !welcome.mayGet && !moves?.places.length
     );
     return isAbsent ? this.problems.join("; ") || undefined : undefined;
   }
 
-  /** The places of the links that can be used, from this one on, round the list. */
+  /** The indexes of the usable links, starting at `first` and wrapping around. */
   usableFrom(first: number): number[] {
     const { length } = this.#all;
     return this.#all.map((_, step) => (first + step) % length)
@@ -110,7 +114,7 @@ export class BoxLinks {
     return this.#all.find((each) => each.link !== undefined && each.box === box);
   }
 
-  /** Whether no other box has told of a later stage than this one. */
+  /** Whether this link's box is up to date: no other box has reported a later stage. */
   isCurrent({ moves }: Readonly<BoxLink>): boolean {
     return this.#orderOf(moves) >= 0;
   }
@@ -142,7 +146,7 @@ export class BoxLinks {
         else if (!own.isDormant) receive(envelope, own);
       },
       up: (name, welcome) => {
-        if (typeof name === "string") this.#name(own, name);
+        if (typeof name === "string") this.#setBoxName(own, name);
         this.#update(own, welcome);
       },
       down: (reason) => {
@@ -155,25 +159,30 @@ export class BoxLinks {
     });
   }
 
-  /** A box keeps one link for each client. If it is known by two addresses, that of the program stays. */
-  #name(own: BoxLink, box: string): void {
+  /**
+   * Records a box's name, and closes duplicate links to it, since a box keeps one link for each
+   * client. A link to a configured address is never closed.
+   */
+  #setBoxName(own: BoxLink, box: string): void {
     own.box = box;
-    const [, ...twins] = this.#all.filter((each) => each.link !== undefined && each.box === box);
-    for (const twin of twins.filter((each) => !this.#isGiven(each))) {
-      const wasUsable = twin.problem === undefined;
-      this.#end(twin);
-      if (wasUsable) this.#options.down(twin);
+    const [, ...duplicates] = this.#all.filter((each) =>
+      each.link !== undefined && each.box === box
+    );
+    for (const duplicate of duplicates.filter((each) => !this.#isConfigured(each))) {
+      const wasUsable = duplicate.problem === undefined;
+      this.#end(duplicate);
+      if (wasUsable) this.#options.down(duplicate);
       if (this.#latest !== undefined) this.#options.moved?.(this.#latest);
     }
   }
 
-  #isGiven({ place }: BoxLink): boolean {
+  #isConfigured({ place }: BoxLink): boolean {
     return place < this.#options.addresses.length;
   }
 
   /**
-   * Positive if the client should follow these moves from now on, and negative if they are outdated. A restored grid
-   * replaces the present one only while that cannot be reached, since a backup may be tried out beside its grid.
+   * Positive if `moves` supersedes `#latest`, negative if it is outdated. A restored grid replaces
+   * the current one only while that is unreachable, since a backup may be tested beside its grid.
    */
   #orderOf(moves: Moves | undefined): number {
     const restored = this.#latest?.restored;
@@ -185,18 +194,18 @@ export class BoxLinks {
     return isReached ? -1 : 1;
   }
 
-  /** A box has said something new, or its connection has ended. */
+  /** Handles a box's new hello, or the end of its connection if `welcome` is undefined. */
   #update(own: BoxLink, welcome: Welcome | undefined): void {
     own.welcome = welcome;
     own.moves = readMoves(welcome?.moves);
-    this.#hear(own);
-    // A restored box may have greeted while the present grid could still be reached.
+    this.#applyWelcome(own);
+    // A restored box may have sent its hello while the current grid was still reachable.
     for (const each of this.#all) {
-      if (each.moves?.isHere && this.#orderOf(each.moves) > 0) this.#hear(each);
+      if (each.moves?.isHere && this.#orderOf(each.moves) > 0) this.#applyWelcome(each);
     }
   }
 
-  #hear(own: BoxLink): void {
+  #applyWelcome(own: BoxLink): void {
     const { link, welcome, moves } = own;
     if (link === undefined || welcome === undefined) return;
     const { wanted, up, down, moved } = this.#options;
@@ -206,16 +215,16 @@ export class BoxLinks {
     if (order > 0) this.#latest = moves;
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
     if (typeof welcome.lacks === "string") own.problem = welcome.lacks;
-    // The places of an earlier stage count too, since a box of release 0.2.0 does not tell of its restore.
+    // Follow outdated moves too, since a box of release 0.2.0 does not report its restore.
     for (const place of moves?.places ?? []) this.reach(place);
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);
     else down(own);
     if (moves !== undefined && order >= 0) this.#prune(moves);
-    for (const place of moves?.places ?? []) this.#wake(place);
+    for (const place of moves?.places ?? []) this.#endDormancy(place);
   }
 
-  /** Links to the box of a place, unless it has a link. */
+  /** Opens a link to an agent's box, unless there is one. */
   reach({ box, address: told }: Place): void {
     const address = this.#options.known?.get(box) ?? told;
     if (this.to(box) !== undefined) return;
@@ -226,20 +235,20 @@ export class BoxLinks {
     else given.box = box;
   }
 
-  #wake({ box }: Place): void {
+  #endDormancy({ box }: Place): void {
     const own = this.#all.find((each) => each.isDormant && each.box === box);
     if (own === undefined) return;
     own.isDormant = false;
-    if (own.moves?.isHere !== false) this.#hear(own);
+    if (own.moves?.isHere !== false) this.#applyWelcome(own);
   }
 
-  /** Without places the links stay, so that the client hears if the agent is added again. */
+  /** Retires unusable links to unlisted boxes. An empty list retires none: the agent may return. */
   #prune({ places }: Moves): void {
     if (places.length === 0) return;
     for (const each of this.#all) {
       const isNamed = each.box === undefined || places.some(({ box }) => box === each.box);
       if (isNamed || each.problem === undefined) continue;
-      if (this.#isGiven(each)) each.isDormant = true;
+      if (this.#isConfigured(each)) each.isDormant = true;
       else this.#end(each);
     }
   }

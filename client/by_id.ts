@@ -1,10 +1,10 @@
-// Open calls by their consecutive ids. A Map would do, but it makes a new table after every few hundred calls, and the
-// old tables keep ended calls alive until a full garbage collection.
+// A table of open calls by their consecutive ids. A plain Map reallocates its table every few
+// hundred calls, and the old tables keep ended calls alive until a full garbage collection.
 
 /** How many of the latest ids have a slot; a power of two. */
 const slots = 2048;
 
-/** Items by id. Those whose slot a later one has taken are in a Map. */
+/** Items by id, in a ring of slots. An item whose slot a later id needs moves to a Map. */
 export class ById<T extends { readonly id: number }> {
   readonly #recent: (T | undefined)[] = new Array(slots).fill(undefined);
   readonly #older = new Map<number, T>();
@@ -26,7 +26,7 @@ export class ById<T extends { readonly id: number }> {
     return item?.id === id ? item : this.#older.get(id);
   }
 
-  /** The item must have been added. */
+  /** Removes an item, which must be in the table. */
   delete(item: T): void {
     if (this.#recent[item.id & (slots - 1)] === item) {
       this.#recent[item.id & (slots - 1)] = undefined;

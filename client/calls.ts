@@ -1,5 +1,5 @@
-// Turns a program's requests to its client (client_host.ts), and the client's answers, into promises. The requests of
-// one turn reach the client together, so that the first does not leave without the others.
+// Wraps a program's requests to its client agent (client_host.ts) in promises. Requests made before
+// the next microtask reach the agent together, so that it can send them as one batch.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { copyJson } from "../core/data/data.ts";
@@ -26,12 +26,12 @@ export class Calls<Done extends { readonly kind: string }> {
   readonly #host: ClientHost;
   readonly #join: (requests: readonly Request[]) => AnyMessage;
   readonly #waiting = new Map<number, Waiting<Done>>();
-  /** The waiting requests of each signal. Many share one, and a signal is slow with many listeners. */
+  /** The waiting requests of each abort signal. They share a listener, since many are slow. */
   readonly #signals = new Map<
     AbortSignal,
     { readonly ids: Set<number>; readonly abort: () => void }
   >();
-  #gathered: Request[] = [];
+  #batch: Request[] = [];
 
   /** @param join Makes one message of several requests. */
   constructor(host: ClientHost, join: (requests: readonly Request[]) => AnyMessage) {
@@ -51,16 +51,16 @@ export class Calls<Done extends { readonly kind: string }> {
   make(request: Request, signal?: AbortSignal): Promise<Done> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      // The program may change what it has passed.
+      // Copy the request, since the caller may mutate it before it is sent.
       const copy = copyJson(request);
       this.#host.check(copy);
       this.#waiting.set(copy.id, { resolve, reject, signal });
       if (signal !== undefined) this.#listen(signal, copy.id);
-      if (this.#gathered.push(copy) === 1) queueMicrotask(() => this.#flush());
+      if (this.#batch.push(copy) === 1) queueMicrotask(() => this.#flush());
     });
   }
 
-  /** Sends the client another message, after the requests so far. */
+  /** Sends a message to the client agent, after all requests made so far. */
   tell(message: AnyMessage): void {
     this.#flush();
     const copy = copyJson(message);
@@ -76,14 +76,14 @@ export class Calls<Done extends { readonly kind: string }> {
     waiting?.reject(new OperationError(outcome.certain, why, code));
   }
 
-  /** Fails requests without waiting for the client. They may have happened. */
+  /** Fails requests without waiting for the client agent. They may have taken effect. */
   fail(why: string, ids = this.ids): void {
     for (const id of ids) this.settleCall(id, { kind: "failed", certain: false, why });
   }
 
   #flush(): void {
-    const requests = this.#gathered;
-    this.#gathered = [];
+    const requests = this.#batch;
+    this.#batch = [];
     if (requests.length > 1) this.#host.tell(this.#join(requests));
     else for (const request of requests) this.#host.tell(request);
   }
@@ -119,13 +119,13 @@ export class Calls<Done extends { readonly kind: string }> {
 const isFailed = (outcome: { readonly kind: string }): outcome is Failed =>
   outcome.kind === "failed";
 
-/** The whole reason, since one that only quotes these words, such as a machine's refusal, is no timeout. */
+/** Matches a timeout's reason. Anchored, since another failure's reason may quote these words. */
 const timeout = /^(?:no answer within \S+ ms|there was no answer in time)$/;
 
 /**
- * Gives a failed outcome of `vr_client` or `gobby_client` its code, if it has one. These outcomes are also messages within a
- * grid, whose form the releases have fixed, so they carry a reason and no code. Only this function and
- * `isInterruption` may read that reason.
+ * The error code for a failed outcome of `vr_client` or `gobby_client`, if any. These outcomes are
+ * also grid messages, whose released format has a reason but no code. Only this function and
+ * `isInterruption` may parse that reason.
  */
 export function failureCodeOf(why: string): OperationError["code"] {
   return timeout.test(why) ? "timeout" : undefined;

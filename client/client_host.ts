@@ -1,5 +1,5 @@
-// An agent that lives in a program, as a client of boxes. It is the same agent as within a grid, so that the
-// simulator's results hold here as well. Around it there are links, and one timer.
+// Hosts a client agent inside a program, with links to boxes and a timer. The same agent runs
+// within a grid, so the simulator's results hold here as well.
 
 import type { Grid } from "../core/grid/grid.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
@@ -17,62 +17,62 @@ import { type BoxLink, BoxLinks } from "./box_links.ts";
 import { Deadline } from "../transport/deadline.ts";
 
 export interface ClientHostOptions {
-  /** What its name begins with, for people; default `client`. */
+  /** The human-readable prefix of the agent's id; default `client`. */
   readonly name?: string | undefined;
   readonly definition: AgentDefinition;
   readonly attrs: { readonly [name: string]: Json };
-  /** The attr with the ids of the peers. It is set anew when the grid is changed. */
+  /** The name of the attr that lists the peers' ids. It is updated when the grid changes. */
   readonly peersAttr?: string;
-  /** The agents it talks to: their ids in the grid, and the addresses of their boxes. */
+  /** The agents that the client talks to: their ids in the grid, and their boxes' addresses. */
   readonly peers: Readonly<Record<string, string>>;
   /** The agent type of the peers. */
   readonly peerType: string;
   readonly transport: Transport;
-  /** Whether it belongs to a command of Ovid, which a full box still admits. */
+  /** Whether the client belongs to an Ovid command, which a box admits even at its client limit. */
   readonly isCommand?: boolean | undefined;
   readonly clock: Clock;
   /** Receives the agent's messages to the program. */
   readonly receive: (message: AnyMessage) => void;
-  /** The agent has failed; no more messages follow. */
+  /** Called when the client agent has failed. No more messages follow. */
   readonly broken: (why: string) => void;
-  /** No peer has answered for a second, and each has a problem; called once, until one has answered. */
+  /** Called once per outage, when no peer has answered for a second and each has a problem. */
   readonly silent?: (why: string) => void;
 }
 
 /** How long all peers may be silent before the program is told. */
 const silentMs = 1000;
 
-/** How many messages are repeated to a box when a new link is up, if the box has sent nothing since. */
+/** How many of the latest unanswered messages are resent when a box's link comes up. */
 const unansweredMax = 8;
 
 const here = "client" as BoxId;
 const asker = agentId("asker");
 
-/** The part of a client's name that people chose. */
+/** A client's id without its random suffix. */
 export function nameOf(id: string): string {
   return id.replace(/-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, "");
 }
 
-/** See the top of this file. */
+/** Runs one client agent in this process, and connects it to the boxes of its peers. */
 export class ClientHost {
-  /** The name by which boxes know it: new for each, so that no two ever share a session. */
+  /** The client agent's id. It is random, so that no two clients ever share a session. */
   readonly id: AgentId;
   readonly #options: ClientHostOptions;
   readonly #clock: Clock;
   readonly #host: Host;
   readonly #links: BoxLinks;
-  /** Its peers, and the addresses of their boxes. They change with the grid. */
+  /** The current peers, and the addresses of their boxes. They change with the grid. */
   #peers: ClientHostOptions["peers"];
-  /** What it tells each box that it connects to. */
+  /** The hello that is sent to each box on connecting. */
   readonly #hello: { peers: string[] };
-  /** The last messages to each address since it last sent anything. */
+  /** For each address, the latest messages sent to it since anything was received from it. */
   readonly #unanswered = new Map<string, Envelope[]>();
   /** The addresses from which an agent has answered. */
   readonly #heard = new Set<string>();
   /** When the first message was sent that no peer has answered since. */
   #silentSince: number | undefined;
   #silence: ClockTimer | undefined;
-  /** When the host needs its next step. Each answer puts that off. */
+  /** The timer for the host's next step. Each answer postpones it. */
   readonly #due: Deadline;
   #closed = false;
 
@@ -102,33 +102,33 @@ export class ClientHost {
       hello: this.#hello,
       wanted: "a member of the group",
       receive: (envelope, { address }) => this.#receive(address, envelope),
-      // The agent would repeat its requests by itself, but not at once. Duplicates are harmless, since any network
-      // may cause them.
+      // Resend now, rather than wait for the agent's retry. Duplicates are harmless, since any
+      // network may cause them.
       up: ({ address, link }) => this.#unanswered.get(address)?.forEach((each) => link?.send(each)),
       down() {},
       moved: (moves) => this.#follow(moves),
     });
-    this.#carryOut(this.#host.boot(this.#clock.now()));
+    this.#applyBatch(this.#host.boot(this.#clock.now()));
   }
 
-  /** The ids of its peers. */
+  /** The ids of the current peers. */
   get peers(): string[] {
     return Object.keys(this.#peers);
   }
 
-  /** @throws {TypeError} if the agent's protocol refuses a message: there would never be an answer. */
+  /** @throws {TypeError} if the message breaks the agent's protocol, and so would get no answer. */
   check(message: AnyMessage): void {
     const schema = this.#options.definition.protocol[message.type];
     const problem = schema && describeJsonMismatch(schema, message, "");
     if (problem !== undefined) throw new TypeError(`Cannot ${message.type}: ${problem}`);
   }
 
-  /** Sends a message to the agent, which keeps it. */
+  /** Delivers a message to the agent without copying it, so the caller must not change it. */
   tell(message: AnyMessage): void {
     this.#step({ from: asker, to: this.id, message });
   }
 
-  /** Adds to the complaint that there was no answer which peers do not answer, and why. */
+  /** Extends a timeout's message with which peers do not answer, and why. */
   explainTimeout(why: string): string {
     const problems = this.#problemsOfPeers();
     if (problems.length === 0) return why;
@@ -139,7 +139,7 @@ export class ClientHost {
     return Object.entries(this.#peers).flatMap(([name, address]) => {
       const problem = this.#linkTo(address)?.problem;
       if (problem !== undefined) return [problem];
-      // One that has answered before may just have nothing to say, as while there is no master.
+      // A peer that has answered before may just have nothing to say, as while there is no master.
       if (this.#heard.has(address) || !this.#unanswered.has(address)) return [];
       const agent = JSON.stringify(name);
       return [
@@ -164,7 +164,7 @@ export class ClientHost {
     return this.#links.all.findLast((each) => each.address === address);
   }
 
-  /** The agent goes on with other peers. It keeps its state, and so its session. */
+  /** Switches the agent to the peers of a changed grid. It keeps its state, and so its session. */
   #follow({ places }: Moves): void {
     const peers = Object.fromEntries(
       places.map(({ agent, box, address }) => [agent, this.#links.to(box)?.address ?? address]),
@@ -172,15 +172,15 @@ export class ClientHost {
     const { definition, attrs, peersAttr } = this.#options;
     if (places.length === 0 || peersAttr === undefined || this.#closed) return;
     this.#peers = peers;
-    // A grid that is restored may know only the first peers.
+    // The hello keeps the original peers too, since a restored grid may know only those.
     this.#hello.peers = Object.keys({ ...this.#options.peers, ...peers });
     const options = { ...this.#options, peers, attrs: { ...attrs, [peersAttr]: this.peers } };
     const definitions = new Map([[definition.type, definition]]);
     const { batch } = this.#host.regrid(this.#clock.now(), gridOf(this.id, options), definitions);
-    this.#carryOut(batch);
+    this.#applyBatch(batch);
   }
 
-  // Accepts mail only from agents that live in the sending box.
+  // Accepts mail only from agents that run in the sending box.
   #receive(address: string, envelope: Envelope): void {
     this.#unanswered.delete(address);
     this.#silentSince = undefined;
@@ -191,11 +191,11 @@ export class ClientHost {
   #step(envelope?: Envelope): void {
     if (this.#closed) return;
     const inputs = envelope === undefined ? [] : [{ kind: "mail", envelope } as const];
-    this.#carryOut(this.#host.step(this.#clock.now(), inputs));
+    this.#applyBatch(this.#host.step(this.#clock.now(), inputs));
   }
 
   // Nothing here is durable: a program that crashes comes back as another client.
-  #carryOut(batch: Batch): void {
+  #applyBatch(batch: Batch): void {
     const [fault] = batch.faults;
     const dueAt = batch.busy ? 0 : batch.wakeAt ?? Infinity;
     this.#due.set(Math.ceil(Math.max(0, dueAt - this.#clock.now())));
@@ -203,7 +203,7 @@ export class ClientHost {
       if (outgoing.box === here) this.#options.receive(outgoing.message);
       else this.#send(outgoing.box, outgoing);
     }
-    // If the agent fails, so does the client: anything requested may have happened.
+    // If the agent fails, so does the client. Any open request may have taken effect.
     if (fault === undefined) return;
     this.#stop();
     this.#options.broken(messageOf(fault.error));
@@ -215,21 +215,21 @@ export class ClientHost {
     this.#linkTo(address)?.link?.send(envelope);
     if (this.#silentSince !== undefined) return;
     this.#silentSince = this.#clock.now();
-    if (this.#silence === undefined) this.#listen(silentMs);
+    if (this.#silence === undefined) this.#watchSilence(silentMs);
   }
 
-  // One timer for many messages: it looks whether the latest silence is long enough.
-  #listen(ms: number): void {
+  // Starts the silence timer. All messages share it, so on expiry it rechecks the silence's length.
+  #watchSilence(ms: number): void {
     const { silent } = this.#options;
     if (silent === undefined || this.#closed) return;
     this.#silence = this.#clock.startTimer(ms, () => {
       this.#silence = undefined;
       if (this.#silentSince === undefined) return;
       const restMs = this.#silentSince + silentMs - this.#clock.now();
-      if (restMs > 0) return this.#listen(restMs);
+      if (restMs > 0) return this.#watchSilence(restMs);
       const problems = this.#problemsOfPeers();
       if (problems.length === this.peers.length) silent(problems.join("; "));
-      else this.#listen(silentMs);
+      else this.#watchSilence(silentMs);
     });
   }
 }

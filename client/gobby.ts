@@ -1,5 +1,5 @@
-// A client of Gobby, Ovid's lock service, for programs. It runs the same agent that asks Gobby's servers within a grid
-// (client_host.ts), and wraps it in promises, and in loops over watches.
+// A client of Gobby, Ovid's lock service, for programs. It runs the same client agent as a grid
+// does (client_host.ts), and wraps that agent in promises and async iterators.
 
 import type { EventTarget, KeyRange, LockMode } from "../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../agents/gobby/machine/result.ts";
@@ -49,9 +49,9 @@ import { nameOf } from "./client_host.ts";
 
 /** A client that holds a lock. */
 export interface LockHolder {
-  /** The `name` of its options; empty if its session has just ended. */
+  /** The `name` option of the holder's client; empty if its session has just ended. */
   readonly client: string;
-  /** The fencing token of its lock. */
+  /** The fencing token of the holder's grant. */
   readonly token: number;
   /** Whether others may hold the lock, too. */
   readonly mode: LockMode;
@@ -79,7 +79,7 @@ export interface GobbyClientOptions {
   /** How connections are made; default TCP, on Deno and on Node alike. */
   readonly transport?: Transport;
   /**
-   * Whether it belongs to a command of Ovid, which a full box still admits.
+   * Whether the client belongs to an Ovid command, which a box admits even at its client limit.
    *
    * @internal
    */
@@ -123,7 +123,7 @@ export class GobbyClient implements AsyncDisposable {
   readonly #openGroup: () => GroupClient;
   #group: GroupClient | undefined;
 
-  /** Begins to look for the master at once. A program needs one client, which it should close in the end. */
+  /** Starts to look for the master at once. A program needs one client, and should close it. */
   constructor(options: GobbyClientOptions) {
     const { servers, sessionTtlMs = 10_000, deadlineMs = 10_000, transport = nativeTcp } = options;
     const { replicas = {}, name, clock = systemClock, warn = console.warn } = options;
@@ -141,8 +141,8 @@ export class GobbyClient implements AsyncDisposable {
   }
 
   /**
-   * The current entry of a key; undefined if the key does not exist. With `stale`, any server may answer from what it
-   * has, and says how old that is. This works without a master.
+   * The current entry of a key; undefined if the key does not exist. With `stale`, any server may
+   * answer from its local copy, and reports that copy's age. Stale reads work without a master.
    *
    * @example
    * ```ts ignore
@@ -169,7 +169,7 @@ export class GobbyClient implements AsyncDisposable {
   }
 
   /**
-   * Gives a key a value.
+   * Sets the value of a key.
    *
    * @throws {RefusedError} if a condition of the write does not hold, or a limit is reached.
    */
@@ -253,7 +253,7 @@ export class GobbyClient implements AsyncDisposable {
     }
   }
 
-  /** Carries out a transaction. */
+  /** Runs a transaction atomically: its `then` steps if all comparisons hold, otherwise `else`. */
   async transaction(
     steps: Transaction,
     options: Omit<WriteOptions, "ifRevision"> = {},
@@ -297,7 +297,7 @@ export class GobbyClient implements AsyncDisposable {
    * await gobby.put("jobs/next", "8", { fence: lock });
    * ```
    *
-   * @throws {OperationError} if it failed; {@linkcode isTaken} says whether another client has the lock.
+   * @throws {OperationError} on failure; {@linkcode isTaken} says whether the lock is taken.
    */
   async lock(key: string, options: LockOptions = {}): Promise<GobbyLock> {
     return await this.#locks.acquire(key, options);
@@ -321,7 +321,8 @@ export class GobbyClient implements AsyncDisposable {
    * if (!ran) console.log("another instance is cleaning up");
    * ```
    *
-   * @throws {SessionError} if the lock was in doubt before the job ended: another instance may have begun.
+   * @throws {SessionError} if the lock was in doubt before the job ended, so that another instance
+   * may have started the job.
    */
   async exclusive<T>(
     name: string,
@@ -339,14 +340,14 @@ export class GobbyClient implements AsyncDisposable {
       if (lock.signal.reason instanceof SessionError) throw lock.signal.reason;
       return { ran: true, result };
     } finally {
-      // In an outage, the release takes until the session is over. A program that has to stop cannot wait for that.
+      // In an outage, a release lasts until the session ends. An aborted caller must not wait.
       await unlessAborted(lock.release(), options.signal).catch(() => {});
     }
   }
 
   /**
-   * Lets only one program run a job at each of its times. All programs need the same `prefix`, for the keys of the
-   * runs.
+   * Lets only one program run each scheduled occurrence of a job. All programs must use the same
+   * `prefix`, under which the runs' keys are stored.
    *
    * Each run happens **at most once**. If the program that was chosen dies halfway, no other one repeats the run. If
    * Gobby does not answer within the client's `deadlineMs` (default 10 s), the run is skipped, and node-cron emits
@@ -366,8 +367,8 @@ export class GobbyClient implements AsyncDisposable {
   }
 
   /**
-   * The entry of a key now, and after each change; undefined while the key does not exist. The loop survives outages, and
-   * ends when the client is closed.
+   * Yields a key's entry now and after each change; undefined while the key does not exist. The
+   * loop survives outages, and ends when the client is closed.
    *
    * @example
    * ```ts ignore
@@ -386,7 +387,7 @@ export class GobbyClient implements AsyncDisposable {
   }
 
   /**
-   * Watches from now on, or from a revision that is still kept.
+   * Watches the events of `target` from now on, or from a revision that is still kept.
    *
    * @example
    * ```ts ignore
@@ -398,8 +399,8 @@ export class GobbyClient implements AsyncDisposable {
    * console.log(watch.revision); // where another one goes on
    * ```
    *
-   * Its loop ends when the client is closed. It throws {@linkcode CompactedError}, with the oldest revision kept, if it
-   * cannot go on without a gap.
+   * The loop ends when the client is closed. It throws {@linkcode CompactedError}, with the oldest
+   * revision kept, if the watch cannot continue without a gap.
    */
   watch(target: EventTarget, options: WatchOptions = {}): GobbyWatch {
     return new GobbyWatch(this.#channel, target, options);
@@ -418,7 +419,7 @@ export class GobbyClient implements AsyncDisposable {
     return await elect(this.#kit, name, options);
   }
 
-  /** Waits for one of the `n` places of a semaphore. */
+  /** Waits for one of the `n` permits of a semaphore. */
   async semaphore(name: string, n: number, options: GobbyOptions = {}): Promise<GobbyPermit> {
     const late = `Semaphore ${JSON.stringify(name)} had no free place`;
     return await within(
@@ -435,7 +436,7 @@ export class GobbyClient implements AsyncDisposable {
     await within(this.#kit, options, late, (limits) => barrier(this.#kit, name, n, limits));
   }
 
-  /** The clients that hold a lock, by the `name` of their options. */
+  /** The clients that hold a lock, each identified by its `name` option. */
   async holders(key: string, options: GobbyOptions = {}): Promise<readonly LockHolder[]> {
     const { holders } = await this.#channel.ask({ kind: "getLock", key }, ["lock"], options);
     return await Promise.all(holders.map(async ({ session, token, mode }) => {
@@ -446,12 +447,12 @@ export class GobbyClient implements AsyncDisposable {
     }));
   }
 
-  /** Gobby's status: its revision, its master, how much it keeps. */
+  /** Gobby's status: its revision, its master, and how much data it stores. */
   async status(options: GobbyOptions = {}): Promise<GobbyOutcome<"status">> {
     return await this.#channel.ask({ kind: "status" }, ["status"], options);
   }
 
-  /** Past events, in whole revisions, at most `limit`; with the revision to go on from. */
+  /** Up to `limit` past events, in whole revisions, and the revision from which to continue. */
   async events(
     target: EventTarget,
     from: number,
@@ -461,21 +462,21 @@ export class GobbyClient implements AsyncDisposable {
     return await this.#channel.ask({ kind: "events", target, from, limit }, ["events"], options);
   }
 
-  /** Hides the events before a revision from all readers. Gobby deletes them when it needs their room. */
+  /** Hides the events before a revision from all readers. Gobby deletes them when it needs room. */
   async compact(revision: number, options: GobbyOptions = {}): Promise<void> {
     await this.#channel.ask({ kind: "compact", revision }, ["compacted"], options);
   }
 
   /**
-   * Makes all later revisions and tokens larger than `revision`, for a store that replaces another. Watches have to
-   * begin anew.
+   * Makes all later revisions and tokens larger than `revision`. Use it when this store replaces
+   * another. Open watches must be started again.
    */
   async raise(revision: number, options: GobbyOptions = {}): Promise<void> {
     await this.#channel.ask({ kind: "raise", revision }, ["compacted"], options);
   }
 
   /**
-   * Which replicas keep Gobby's data, and which others that the client was given could.
+   * The replicas that store Gobby's data, and the spares among the client's `replicas`.
    *
    * @throws {RangeError} if the client was given no replicas.
    */
@@ -492,7 +493,7 @@ export class GobbyClient implements AsyncDisposable {
    * await gobby.reconfigure(["r1", "r2", "r4"], { epoch });
    * ```
    *
-   * @throws {OperationError} if it failed: certainly, if the group is in another epoch.
+   * @throws {OperationError} on failure. It is `certain` if the group is not in the given `epoch`.
    */
   async reconfigure(
     replicas: readonly string[],

@@ -1,5 +1,5 @@
-// Connects the promises of a GobbyClient to the agent inside it. It numbers requests and watches, and tracks the state
-// of the session.
+// Connects a GobbyClient's promises to its client agent. The channel numbers requests and watches,
+// and tracks the session's state.
 
 import { gobbyClient } from "../agents/gobby/client/client.ts";
 import type { GobbyOutcome, GobbyResult } from "../agents/gobby/machine/result.ts";
@@ -31,18 +31,18 @@ export interface ChannelOptions {
 export interface AskOptions {
   /** Stops waiting. The operation may have happened, or may still happen. */
   readonly signal?: AbortSignal | undefined;
-  /** How long it may take; default: the client's deadline for operations. */
+  /** How long the operation may take; default: the client's deadline for operations. */
   readonly deadlineMs?: number | undefined;
   /** For a stale read: how old the answer may be. */
   readonly maxAgeMs?: number | undefined;
-  /** Whether it goes on until it is done, even if the caller stops waiting. */
+  /** Whether the operation is retried until it is done, even if the caller stops waiting. */
   readonly untilDone?: boolean | undefined;
 }
 
 /** Effectively no limit for the age of a stale read. */
 const anyAgeMs = 2 ** 40;
 
-/** Why no more requests are possible after `close`. */
+/** The reason with which requests fail after `close`. */
 const closedWhy = "The client was closed";
 
 /** Receives the messages of a watch. */
@@ -66,7 +66,7 @@ type Request = { type: "ask"; id: number; [field: string]: Json | undefined };
 const readAnswer = quickParse(gobbyClientProtocol.answer);
 const readSession = quickParse(gobbyClientProtocol.session);
 
-/** See the top of this file. */
+/** The requests, watches and session of one GobbyClient. */
 export class GobbyChannel {
   readonly id: string;
   readonly clock: Clock;
@@ -77,13 +77,13 @@ export class GobbyChannel {
   readonly #abortOnRelease: boolean;
   readonly #calls: Calls<Done>;
   readonly #watches = new Map<number, WatchListener>();
-  #numbers = 0;
-  /** The time of day of the latest look at the clock. */
-  #lookedAt = 0;
+  #lastId = 0;
+  /** The wall-clock time of the latest {@linkcode lookAtClock}. */
+  #clockCheckedAt = 0;
   #record: SessionRecord | undefined;
   #session: SafeSession | undefined;
-  /** Why no more requests are possible. */
-  #ended: string | undefined;
+  /** Why no more requests are possible; undefined while the channel is open. */
+  #endReason: string | undefined;
   #closed: Promise<void> | undefined;
 
   constructor(options: ChannelOptions) {
@@ -119,7 +119,7 @@ export class GobbyChannel {
     return this.#session;
   }
 
-  /** Whether its program has closed it. */
+  /** Whether the program has called `close`. */
   get isClosed(): boolean {
     return this.#closed !== undefined;
   }
@@ -158,8 +158,8 @@ export class GobbyChannel {
   }
 
   /**
-   * Releases something, by an operation that may be carried out twice. Resolves when that is done, or when the session
-   * that holds it is over. It never fails: the client goes on.
+   * Releases a lock or a key by an idempotent operation. Resolves when that is done, or when the
+   * session that holds it is over. Never rejects, and the client agent keeps retrying.
    */
   async giveBack(operation: Operation, session?: GobbySession): Promise<void> {
     // A program may check its lock right after it has begun to release it.
@@ -169,28 +169,28 @@ export class GobbyChannel {
   }
 
   /**
-   * Brings the session's signals up to date at once. Otherwise a program that has just woken, with its machine, may be
-   * told a second late.
+   * Updates the session's abort signals now. Otherwise, after its machine wakes from suspend, a
+   * program may learn of a lost session a second late.
    */
   lookAtClock(): void {
     const wallNow = this.clock.wallNow();
-    if (this.#ended !== undefined || wallNow === this.#lookedAt) return;
-    this.#lookedAt = wallNow;
+    if (this.#endReason !== undefined || wallNow === this.#clockCheckedAt) return;
+    this.#clockCheckedAt = wallNow;
     this.#host.tell({ type: "attend" });
   }
 
   /**
    * Begins a watch, and returns its number.
    *
-   * @throws {TypeError} if there can be no such watch.
+   * @throws {TypeError} if the target or the revision is invalid.
    */
   watch(
     wanted: { target: Json; from?: number | undefined; oneShot: boolean },
     listener: WatchListener,
   ): number {
-    const id = ++this.#numbers;
-    if (this.#ended === closedWhy) listener.end();
-    else if (this.#ended !== undefined) listener.end(new OperationError(true, this.#ended));
+    const id = ++this.#lastId;
+    if (this.#endReason === closedWhy) listener.end();
+    else if (this.#endReason !== undefined) listener.end(new OperationError(true, this.#endReason));
     else {
       this.#watches.set(id, listener);
       try {
@@ -204,14 +204,15 @@ export class GobbyChannel {
   }
 
   unwatch(id: number): void {
-    if (this.#watches.delete(id) && this.#ended === undefined) {
+    if (this.#watches.delete(id) && this.#endReason === undefined) {
       this.#calls.tell({ type: "unwatch", id });
     }
   }
 
-  /** Closes the session, even one that is still being opened, so that no other client has to wait for it to expire. */
+  /** Closes the session, even one that is still opening, so that its locks need not expire. */
   close(): Promise<void> {
-    // Holders are told first: another client can have their locks before the server's answer is here.
+    // Abort the holders' signals first: others may get the locks before the server's answer
+    // arrives.
     if (this.#record !== undefined && this.#session !== undefined) {
       this.#record.state = "closed";
       this.#session.warn("closed");
@@ -220,11 +221,11 @@ export class GobbyChannel {
   }
 
   async #close(): Promise<void> {
-    if (this.#ended === undefined) {
+    if (this.#endReason === undefined) {
       const others = this.#calls.ids;
       // If no server gets the request, the session expires.
       const closing = this.#makeRequest({ kind: "closeSession" }, true, { deadlineMs: 1000 });
-      this.#ended = closedWhy;
+      this.#endReason = closedWhy;
       this.#calls.fail(closedWhy, others);
       for (const id of others) this.#calls.tell({ type: "cancel", id });
       await closing.catch(() => {});
@@ -235,9 +236,11 @@ export class GobbyChannel {
   }
 
   #makeRequest(operation: Operation, session: boolean, options: AskOptions): Promise<Done> {
-    if (this.#ended !== undefined) return Promise.reject(new OperationError(true, this.#ended));
+    if (this.#endReason !== undefined) {
+      return Promise.reject(new OperationError(true, this.#endReason));
+    }
     const { signal, deadlineMs, maxAgeMs, untilDone } = options;
-    const request: Request = { type: "ask", id: ++this.#numbers, operation, session };
+    const request: Request = { type: "ask", id: ++this.#lastId, operation, session };
     // An object with undefined fields takes several times as long to copy.
     if (deadlineMs !== undefined) request.deadlineMs = possibleMs(deadlineMs);
     if (maxAgeMs !== undefined) request.maxAgeMs = maxAgeMs;
@@ -267,7 +270,7 @@ export class GobbyChannel {
     const record = this.#record;
     record.state = state;
     if (state === "safe") {
-      // A session that was in doubt keeps its aborted signal, since its holder may have missed anything meanwhile.
+      // An aborted signal stays aborted, so a session that recovers from doubt gets a new object.
       if (this.#session?.number !== number || this.#session.signal.aborted) {
         this.#session = new SafeSession(record, this.#abortOnRelease);
       }
@@ -280,7 +283,7 @@ export class GobbyChannel {
   }
 
   #end(why: string): void {
-    this.#ended ??= why;
+    this.#endReason ??= why;
     this.#calls.fail(why);
     for (const watch of this.#watches.values()) watch.end(new OperationError(true, why));
     this.#watches.clear();

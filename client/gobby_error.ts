@@ -1,4 +1,4 @@
-// Errors of operations of Gobby. Each says whether the operation certainly did not happen.
+// The errors of the Gobby client, and predicates that classify them.
 
 import { overWhy } from "../agents/gobby/client/asks.ts";
 import { describeRefusal } from "../agents/gobby/machine/describe_refusal.ts";
@@ -55,14 +55,14 @@ export function isInterruption(error: unknown): boolean {
     (error.code === "timeout" || error.reasons.why === overWhy);
 }
 
-/** A session that is needed is in doubt or over. */
+/** The session behind a lock, a permit or a wait is in doubt, lost or closed. */
 export class SessionError extends Error {
   /** The name of the class, which logs show. */
   override readonly name = "SessionError";
 
   /** Made by the client, when the session's state changes. */
   constructor(
-    /** `jeopardy`: it may be over, or may yet be kept. `lost` and `closed`: it is over. */
+    /** `jeopardy`: the session may have expired, or may recover. `lost`, `closed`: it is over. */
     readonly state: "jeopardy" | "lost" | "closed",
     /** The number of the session. */
     readonly session: number,
@@ -80,18 +80,18 @@ export class SessionError extends Error {
 }
 
 /**
- * A watch cannot go on. Either its next events are no longer kept, or the store was replaced by one that is behind.
- * Read the keys again, and watch from there.
+ * A watch cannot continue: its next events are no longer kept, or the store was replaced by an
+ * older one. Read the keys again, and watch from that revision.
  */
 export class CompactedError extends Error {
   /** The name of the class, which logs show. */
   override readonly name = "CompactedError";
 
-  /** Made by the client, when a server says that it cannot go on. */
+  /** Made by the client, when a server reports that a watch cannot continue. */
   constructor(
     /** The oldest revision whose events are kept. */
     readonly oldest: number,
-    /** The revision from which the watch should go on. */
+    /** The next revision that the watch needed. */
     readonly from: number,
   ) {
     super(

@@ -1,5 +1,5 @@
-// Locks of a program. The holder is told when it may have lost its lock. A write that must not happen then carries the
-// lock as its fence, since a program that was asleep may be told too late.
+// A program's locks. A lock's signal aborts when the lock may be lost, but a paused program may
+// learn that too late. So a write that needs the lock must pass it as its fence.
 
 import { overWhy } from "../agents/gobby/client/asks.ts";
 import type { LockMode } from "../agents/gobby/machine/operation.ts";
@@ -18,8 +18,8 @@ export interface LockOptions {
   /** `exclusive` allows one holder, `shared` any number; default exclusive. */
   readonly mode?: LockMode;
   /**
-   * How long to wait for it, at most a day; 0 only tries. Without it, or with `Infinity`, the call
-   * waits for ever, through outages and lost sessions.
+   * How long to wait for the lock, at most a day; 0 tries once without waiting. Without this
+   * option, or with `Infinity`, the call waits for ever, through outages and lost sessions.
    */
   readonly waitMs?: number;
   /** How long the lock stays blocked if its holder is lost; default: not at all. */
@@ -32,9 +32,9 @@ export interface LockOptions {
 export interface GobbyLock extends AsyncDisposable {
   /** The name of the lock. There need not be a key of that name. */
   readonly key: string;
-  /** Larger than the token of every earlier grant, of any lock. */
+  /** The fencing token: larger than the token of every earlier grant, of any lock. */
   readonly token: number;
-  /** The session that holds it. */
+  /** The session that holds the lock. */
   readonly session: GobbySession;
   /**
    * Aborts at once, with a SessionError as its reason, if the lock may be lost before its release.
@@ -53,7 +53,7 @@ export type ExclusiveRun<T> =
   | { readonly ran: true; readonly result: T }
   | { readonly ran: false; readonly result?: undefined };
 
-/** The pause before a call without a time limit asks again. */
+/** The pause before a lock call without a time limit retries. */
 const retryMs = 100;
 
 /** Whether a call waits for its lock without a time limit. */
@@ -67,11 +67,11 @@ interface Grant {
 
 /** A call that holds a lock or waits for it. */
 interface Claim {
-  /** Tells the call that it is the first in its queue. */
+  /** Wakes the call when it reaches the head of its queue. */
   wake?: () => void;
-  /** The session that holds it; undefined while the client waits for it. */
+  /** The session that holds the lock; undefined while the call waits. */
   session?: GobbySession;
-  /** Set once it is being released. */
+  /** Set once the lock's release has begun. */
   isReleased?: true;
 }
 
@@ -82,7 +82,7 @@ interface Claim {
 export class Locks {
   readonly #channel: GobbyChannel;
   readonly #queues = new Map<string, Set<Claim>>();
-  /** The end of the session that got the latest lock. */
+  /** The `ended` signal of the latest lock's session, which already has a listener. */
   #ended: AbortSignal | undefined;
 
   constructor(channel: GobbyChannel) {
@@ -97,15 +97,17 @@ export class Locks {
     const queue = this.#queues.get(key) ?? new Set();
     this.#queues.set(key, queue.add(claim));
     try {
-      // No `await` unless it must wait, so that later calls of the program do not overtake it.
+      // Avoid `await` unless the call is queued, so that the program's later calls cannot overtake
+      // it.
       if (queue.size > 1) await this.#awaitTurn(key, claim, options);
       const grant = waitsForEver(options)
         ? await this.#askUntilGranted(key, options)
         : await this.#ask(key, options, begunAt);
       return this.#hold(key, grant, claim);
     } catch (error) {
-      // The agent inside withdraws a failed acquire before it sends any other request.
-      this.#drop(key, claim);
+      // The next call may ask now: the client agent withdraws a failed acquire before other
+      // requests.
+      this.#dequeue(key, claim);
       throw error;
     }
   }
@@ -159,7 +161,7 @@ export class Locks {
   }
 
   /** Takes a call out of its queue, if it is still there, and lets the next one ask. */
-  #drop(key: string, claim: Claim): void {
+  #dequeue(key: string, claim: Claim): void {
     const queue = this.#queues.get(key);
     if (!queue?.delete(claim)) return;
     const [first] = queue;
@@ -167,11 +169,11 @@ export class Locks {
     else first.wake?.();
   }
 
-  /** Calls that wait for a lock in turn must not wait for a job that goes on without it. */
-  #dropAtEnd(ended: AbortSignal): void {
+  /** When a session ends, dequeues its holders, so that queued calls need not await a release. */
+  #dequeueAtSessionEnd(ended: AbortSignal): void {
     const drop = () => {
       for (const [key, [claim]] of this.#queues) {
-        if (claim?.session?.ended === ended) this.#drop(key, claim);
+        if (claim?.session?.ended === ended) this.#dequeue(key, claim);
       }
     };
     if (ended.aborted) drop();
@@ -181,11 +183,11 @@ export class Locks {
 
   #hold(key: string, { token, session }: Grant, claim: Claim): GobbyLock {
     claim.session = session;
-    this.#dropAtEnd(session.ended);
+    this.#dequeueAtSessionEnd(session.ended);
     const { signal, release } = session.hold(async () => {
       claim.isReleased = true;
       await this.#channel.giveBack({ kind: "release", key, token }, session);
-      this.#drop(key, claim);
+      this.#dequeue(key, claim);
     });
     return { key, token, session, release, signal, [Symbol.asyncDispose]: release };
   }

@@ -11,25 +11,25 @@ export const pageMax = 1000;
 export interface GobbyOptions {
   /** Stops waiting. The operation may have happened, or may still happen. */
   readonly signal?: AbortSignal;
-  /** How long it may take, at most a day. */
+  /** How long the operation may take, at most a day. */
   readonly deadlineMs?: number;
 }
 
-/** The options of a stale read: any server answers from what it has. */
+/** The options of a stale read, which any server may answer from its local copy. */
 export interface StaleOptions extends GobbyOptions {
-  /** Set for a stale read, which returns its age as well. Without it, reads are linearizable. */
+  /** Requests a stale read, which also returns its age. Other reads are linearizable. */
   readonly stale: true;
-  /** The maximum age. If no server has anything recent enough, the master is asked. Default: any age. */
+  /** The answer's maximum age; default: any. If no server is that current, the master is asked. */
   readonly maxAgeMs?: number;
 }
 
 /** The result of a stale read, and its age. */
 export interface Aged {
-  /** Its maximum age, in milliseconds: it includes everything that was acknowledged before that. */
+  /** The result's maximum age, in milliseconds. It includes all writes acknowledged before then. */
   readonly ageMs: number;
 }
 
-/** The current or former entry of a key. */
+/** The result of a stale read of one key. The entry may be outdated. */
 export interface AgedEntry extends Aged {
   /** Undefined if the key does not exist. */
   readonly entry: KeyEntry | undefined;
@@ -39,9 +39,7 @@ export interface AgedEntry extends Aged {
 
 /** The conditions of a write. */
 export interface WriteOptions extends GobbyOptions {
-  /**
-   * The lock that must still be held. Without it, a program that was asleep may write long after it has lost its lock.
-   */
+  /** A lock that must still be held. Keeps a paused program from writing after losing its lock. */
   readonly fence?: Pick<GobbyLock, "key" | "token">;
   /** The modify revision that the key must have; 0 for a key that must not exist. */
   readonly ifRevision?: number;
@@ -63,12 +61,9 @@ export interface RangeOptions extends GobbyOptions {
   readonly after?: string;
 }
 
-/**
- * A transaction: runs the first steps if all comparisons are true, otherwise the others. It happens completely or not
- * at all.
- */
+/** An atomic transaction: runs `then` if all comparisons are true, and otherwise `else`. */
 export interface Transaction {
-  /** The comparisons. Without any, the first steps run. */
+  /** The comparisons. Without any, the `then` steps run. */
   readonly if?: readonly Comparison[];
   /** The steps to run if all comparisons are true; default: none. */
   readonly then?: readonly TransactionStep[];

@@ -20,12 +20,12 @@ import type { GobbySession } from "./gobby_session.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import type { GobbyWatch, WatchOptions } from "./gobby_watch.ts";
 
-/** What a recipe works with. It releases what it holds through the channel. */
+/** A recipe's dependencies: the client for operations, and the channel for releases. */
 export type Kit = { readonly client: Ingredients; readonly channel: GobbyChannel };
 
 type Limits = Pick<GobbyOptions, "signal">;
 
-/** The operations that recipes need, as a GobbyClient has them. */
+/** The methods of GobbyClient that recipes use. */
 export interface Ingredients {
   readonly id: string;
   get(key: string, options?: GobbyOptions): Promise<KeyEntry | undefined>;
@@ -44,42 +44,42 @@ export interface ElectOptions extends Pick<LockOptions, "waitMs" | "lockDelayMs"
   readonly value?: string;
 }
 
-/** One of the places of a semaphore. */
+/** A held permit of a semaphore. */
 export interface GobbyPermit extends AsyncDisposable {
-  /** The key that represents it. The key exists as long as the place is held. */
+  /** The key that represents the permit. It exists as long as the permit is held. */
   readonly key: string;
-  /** The revision that created the key. A transaction that compares it succeeds only while the place is held. */
+  /** The revision that created the key. Compare it in a transaction to fence a write. */
   readonly revision: number;
-  /** Aborts at once when the place may be lost. */
+  /** Aborts at once when the permit may be lost. */
   readonly signal: AbortSignal;
-  /** Releases the place. */
+  /** Releases the permit. */
   release(): Promise<void>;
 }
 
-/** Decides which of several programs runs a job at one of its times, for node-cron's `setRunCoordinator`. */
+/** Picks one program to run each occurrence of a job, for node-cron's `setRunCoordinator`. */
 export interface RunCoordinator {
   /**
-   * Whether this program should run it.
+   * Whether this program should run this occurrence of the job.
    *
    * @param key Names the job and the time, the same in all programs.
-   * @param ttlMs How long no other program may run it, even one whose clock is late; at least an hour.
+   * @param ttlMs How long the claim blocks other programs, even with slow clocks; at least an hour.
    */
   shouldRun(key: string, ttlMs: number): Promise<boolean>;
 }
 
 /**
- * How long a run is remembered at least. node-cron wants half a minute, but a program may ask later than that: after an
- * outage, or because its clock is slow.
+ * The minimum lifetime of a run's claim. node-cron asks for half a minute, but another program may
+ * ask later than that: after an outage, or because its clock is slow.
  */
-const runMsMin = 3_600_000;
+const claimMsMin = 3_600_000;
 
-/** Gives each key to the first program that asks for it. */
+/** A coordinator that grants each run's key to the first program that claims it. */
 export function coordinate(client: Ingredients, prefix: string): RunCoordinator {
   return {
     async shouldRun(key, wantedMs) {
       const name = `${prefix}${key}`;
       const own = crypto.randomUUID();
-      const ttlMs = Math.max(wantedMs, runMsMin);
+      const ttlMs = Math.max(wantedMs, claimMsMin);
       const claim = async () => {
         if (await client.cas(name, 0, own, { ttlMs }) !== undefined) return true;
         return (await client.get(name))?.value === own;
@@ -88,7 +88,8 @@ export function coordinate(client: Ingredients, prefix: string): RunCoordinator 
         return await claim();
       } catch (error) {
         if (!(error instanceof OperationError) || error.certain) throw error;
-        // The key may exist. Once this request is answered, the first attempt can no longer happen.
+        // The claim may have succeeded. Once this retry is answered, the first attempt cannot
+        // apply.
         return await claim();
       }
     },
@@ -120,14 +121,14 @@ async function announce(
   const { key: name } = lock;
   const fence = { lock: lock.key, token: lock.token };
   let resigned: Promise<void> | undefined;
-  // Both are requested at once, and carried out in this order.
+  // The delete and the release are sent together, and take effect in that order.
   const resign = async () => {
     const deleted = channel.giveBack({ kind: "delete", key: name, fence }, lock.session);
     await Promise.all([deleted, lock.release()]);
   };
   const release = () => resigned ??= resign();
   try {
-    // The key ends with the session of the lock. An ephemeral put would open another session if that one was lost.
+    // Bind the key to the lock's session. An ephemeral put would open a new one if that was lost.
     const put = { kind: "put", key: name, value, session: lock.session.number } as const;
     await client.transaction({ then: [put] }, { fence: lock, ...signal && { signal } });
   } catch (error) {
@@ -138,8 +139,8 @@ async function announce(
 }
 
 /**
- * Waits for one of `n` places. Waiting clients queue for a lock. Only the client that holds the lock looks for a free
- * place, so a release wakes only that client.
+ * Waits for one of `n` permits. Waiting clients queue for a lock. Only the lock's holder watches
+ * for a free permit, so a release wakes only that client.
  */
 export async function semaphore(
   kit: Kit,
@@ -149,14 +150,14 @@ export async function semaphore(
 ): Promise<GobbyPermit> {
   const { client } = kit;
   requireCount(n);
-  const place = placeOf("semaphore", name);
-  const turn = await client.lock(`${place}/queue`, limits);
+  const baseKey = baseKeyOf("semaphore", name);
+  const turn = await client.lock(`${baseKey}/queue`, limits);
   try {
-    const { key, revision, session, leave } = await stand(kit, place, limits);
+    const { key, revision, session, leave } = await putOwnKey(kit, baseKey, limits);
     try {
-      const target = { kind: "prefix", prefix: `${place}/`, only: "keys" } as const;
-      await until(client, target, { session, ...limits, change: "keyDeleted" }, async (patient) => {
-        const { count } = await client.range({ prefix: `${place}/` }, { ...patient, limit: 1 });
+      const target = { kind: "prefix", prefix: `${baseKey}/`, only: "keys" } as const;
+      await until(client, target, { session, ...limits, change: "keyDeleted" }, async (wait) => {
+        const { count } = await client.range({ prefix: `${baseKey}/` }, { ...wait, limit: 1 });
         return count <= n;
       });
       // The session may have been in doubt during the wait.
@@ -174,31 +175,30 @@ export async function semaphore(
   }
 }
 
-/** Waits until `n` clients wait. The last one to come opens the barrier, and only that wakes the others. */
+/** Waits until `n` clients have arrived. The last opens the barrier, which wakes the others. */
 export async function barrier(kit: Kit, name: string, n: number, limits: Limits): Promise<void> {
   const { client } = kit;
   requireCount(n);
-  // Each waiting client has a key below this one. This key itself exists once the barrier is open.
-  const place = placeOf("barrier", name);
-  const { session, leave } = await stand(kit, place, limits);
-  const isOpen = async (patient: GobbyOptions) => {
-    if (await client.get(place, patient) !== undefined) return true;
-    const { count } = await client.range({ prefix: `${place}/` }, { ...patient, limit: 1 });
-    // Clients that have passed delete their keys. So the first that counts `n` opens the barrier for those who look
-    // later.
-    if (count >= n) await client.put(place, "open", patient);
+  // Each waiting client has a key below `baseKey`, which itself exists once the barrier is open.
+  const baseKey = baseKeyOf("barrier", name);
+  const { session, leave } = await putOwnKey(kit, baseKey, limits);
+  const isOpen = async (wait: GobbyOptions) => {
+    if (await client.get(baseKey, wait) !== undefined) return true;
+    const { count } = await client.range({ prefix: `${baseKey}/` }, { ...wait, limit: 1 });
+    // Clients delete their keys as they pass, so the first to count `n` marks the barrier as open.
+    if (count >= n) await client.put(baseKey, "open", wait);
     return count >= n;
   };
   try {
-    const target = { kind: "key", key: place, only: "keys" } as const;
+    const target = { kind: "key", key: baseKey, only: "keys" } as const;
     await until(client, target, { session, ...limits, change: "keyStored" }, isOpen);
   } finally {
-    // In an outage, this takes until the session is over.
+    // Not awaited: in an outage, the delete lasts until the session ends.
     void leave();
   }
 }
 
-/** A client that waits for less would wait for ever, and everybody behind it as well. */
+/** Rejects an invalid `n`. Below 1, a semaphore would block its whole queue for ever. */
 function requireCount(n: number): void {
   if (!Number.isInteger(n) || n < 1) {
     throw new RangeError(`n is ${n}, expected a whole number from 1 on`);
@@ -206,17 +206,17 @@ function requireCount(n: number): void {
 }
 
 /**
- * The key below which a recipe keeps its own keys. No other recipe or program uses such a key: if a part of `name`
- * starts with "@", the "@" is doubled.
+ * The key below which a recipe keeps its own keys. It cannot clash with another recipe's: if a part
+ * of `name` starts with "@", that "@" is doubled.
  */
-function placeOf(recipe: "semaphore" | "barrier", name: string): string {
+function baseKeyOf(recipe: "semaphore" | "barrier", name: string): string {
   return `${name.replaceAll("/@", "/@@")}/@${recipe}`;
 }
 
 /**
  * Runs a recipe, whose deadline applies to the wait as a whole and not to each of its operations.
  *
- * @throws {OperationError} if it has not ended by then; the message begins with `late`.
+ * @throws {OperationError} at the deadline, with a message that begins with `late`.
  */
 export async function within<T>(
   { channel: { clock } }: Kit,
@@ -238,10 +238,10 @@ export async function within<T>(
   }
 }
 
-/** Puts an own key below another key. */
-async function stand({ client, channel }: Kit, place: string, options: GobbyOptions) {
+/** Creates a unique ephemeral key below `baseKey`. The returned `leave` deletes it. */
+async function putOwnKey({ client, channel }: Kit, baseKey: string, options: GobbyOptions) {
   const session = await client.session(options);
-  const key = `${place}/${crypto.randomUUID()}`;
+  const key = `${baseKey}/${crypto.randomUUID()}`;
   try {
     const { revision } = await client.put(key, client.id, { ...options, ephemeral: true });
     // If the session was lost meanwhile, the key belongs to a new session, which the put has opened.
@@ -250,13 +250,13 @@ async function stand({ client, channel }: Kit, place: string, options: GobbyOpti
     const leave = () => left ??= channel.giveBack({ kind: "delete", key }, session);
     return { key, revision, session, leave };
   } catch (error) {
-    // The key may exist all the same, and would take up a place.
+    // The put may have succeeded all the same, and its key would count as a permit or an arrival.
     void channel.giveBack({ kind: "delete", key });
     throw error;
   }
 }
 
-interface Awaited extends GobbyOptions {
+interface WaitOptions extends GobbyOptions {
   readonly session: GobbySession;
   /** The only kind of change that can end the wait. */
   readonly change: "keyStored" | "keyDeleted";
@@ -269,17 +269,17 @@ interface Awaited extends GobbyOptions {
 async function until(
   client: Ingredients,
   target: EventTarget,
-  { session: { ended }, signal, change }: Awaited,
-  look: (patient: GobbyOptions) => Promise<boolean>,
+  { session: { ended }, signal, change }: WaitOptions,
+  isMet: (wait: GobbyOptions) => Promise<boolean>,
 ): Promise<void> {
   const end = signal === undefined ? ended : AbortSignal.any([ended, signal]);
-  const patient = { signal: end, deadlineMs: longestMs };
+  const wait = { signal: end, deadlineMs: longestMs };
   while (true) {
     using watch = client.watch(target, { signal: end });
     try {
       await unlessAborted(watch.started(), end);
-      if (await look(patient)) return;
-      for await (const { kind } of watch) if (kind === change && await look(patient)) return;
+      if (await isMet(wait)) return;
+      for await (const { kind } of watch) if (kind === change && await isMet(wait)) return;
     } catch (error) {
       // The watch has missed events, so check again.
       if (!(error instanceof CompactedError)) throw error;
@@ -287,16 +287,16 @@ async function until(
   }
 }
 
-/** The entry of a key now, and after each change. */
+/** Yields a key's entry now, and after each change. */
 export async function* follow(
   client: Ingredients,
   key: string,
   limits: Limits,
 ): AsyncGenerator<KeyEntry | undefined, void> {
   while (true) {
-    // A page has a revision even if the key does not exist. The key itself comes first in it.
-    const patient = { ...limits, deadlineMs: longestMs };
-    const page = await client.range({ prefix: key }, { ...patient, limit: 1 });
+    // Unlike `get`, a range has a revision even if the key is missing. The key itself sorts first.
+    const wait = { ...limits, deadlineMs: longestMs };
+    const page = await client.range({ prefix: key }, { ...wait, limit: 1 });
     yield page.entries.find((entry) => entry.key === key);
     const from = page.revision + 1;
     try {

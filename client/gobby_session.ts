@@ -1,20 +1,20 @@
-// The state of a program's session. The agent inside measures it by the program's own clock, so that a program knows
-// that its session is over before any other client can get its locks.
+// The state of a program's session. The client agent times the session by the program's own clock,
+// so the program learns that its session is over before another client can get its locks.
 
 import { SessionError } from "./gobby_error.ts";
 
 /** The state of a session. */
 export type SessionState = "safe" | "jeopardy" | "lost" | "closed";
 
-/** A program's session. It is kept alive until its client is closed, unless that fails for too long. */
+/** A program's session. The client renews it until closed; it is lost if renewals fail too long. */
 export interface GobbySession {
   /** The number of the session, which no other session of the store ever has. */
   readonly number: number;
   /** How long the program may be silent before its session is over. */
   readonly ttlMs: number;
-  /** Its current state. From `jeopardy` it can become `safe` again. */
+  /** The session's current state. From `jeopardy` it can become `safe` again. */
   readonly state: SessionState;
-  /** Whether it is over, and everything that it held is gone. */
+  /** Whether the session is lost or closed, so that its locks and ephemeral keys are gone. */
   readonly over: boolean;
   /**
    * Aborts at once when the session is in doubt, lost or closed; its reason is a SessionError, which says which. It
@@ -30,11 +30,11 @@ export interface SessionRecord {
   readonly number: number;
   readonly ttlMs: number;
   state: SessionState;
-  /** Aborts when it is over. */
+  /** Aborts when the session is over. */
   readonly end: AbortController;
 }
 
-/** A session from when it is safe until the first doubt. */
+/** A session during one safe period. After a doubt, the recovered session is a new object. */
 export class SafeSession implements GobbySession {
   readonly #record: SessionRecord;
   readonly #doubt = new AbortController();
@@ -71,8 +71,8 @@ export class SafeSession implements GobbySession {
   }
 
   /**
-   * The signal and the `release` of one lock or permit. The signal follows the session's until
-   * `giveBack` is done. Listeners on the session's own signal would stay as long as the session.
+   * Creates the signal and the `release` of one lock or permit. The signal follows the session's
+   * until `giveBack` is done. Listeners on the session's own signal would leak until it ends.
    */
   hold(giveBack: () => Promise<void>): { readonly signal: AbortSignal; release(): Promise<void> } {
     const derived = new AbortController();
@@ -86,7 +86,7 @@ export class SafeSession implements GobbySession {
     return { signal: derived.signal, release };
   }
 
-  /** Reports that the session is no longer safe. */
+  /** Aborts the signals of the session and of its locks and permits, since it is no longer safe. */
   warn(state: "jeopardy" | "lost" | "closed"): void {
     if (!this.signal.aborted) this.#doubt.abort(new SessionError(state, this.number));
     for (const derived of this.#derived) derived.abort(this.signal.reason);

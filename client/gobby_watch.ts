@@ -1,5 +1,5 @@
-// A watch that a program can loop over. Its buffer is limited, so that a slow program is not flooded. At the limit the
-// watch is suspended, and it resumes where it was once the buffer is empty.
+// A watch as an async iterable. Its buffer is bounded: at the limit the watch is suspended, and it
+// resumes from the same revision once the program has emptied the buffer.
 
 import type { EventTarget } from "../agents/gobby/machine/operation.ts";
 import type { GobbyEvent } from "../agents/gobby/machine/event.ts";
@@ -9,7 +9,7 @@ import type { GobbyChannel, WatchMessage } from "./gobby_channel.ts";
 import { CompactedError } from "./gobby_error.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 
-/** How many events may wait for a slow program. */
+/** How many events may be buffered before the watch is suspended. */
 const bufferMax = 4096;
 
 /** The options of a watch. */
@@ -35,7 +35,7 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
   /** The channel's number for this watch; undefined while it is suspended, or over. */
   #id: number | undefined;
   /** The first revision not received yet; undefined until the start of the watch is known. */
-  #next: number | undefined;
+  #nextRevision: number | undefined;
   #over = false;
   #failure: { readonly error: unknown } | undefined;
   readonly #wakeups: (() => void)[] = [];
@@ -47,7 +47,7 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     this.#target = target;
     this.#oneShot = options.oneShot ?? false;
     this.#signal = options.signal;
-    this.#next = options.from;
+    this.#nextRevision = options.from;
     if (options.signal?.aborted) {
       this.#abort();
       return;
@@ -56,9 +56,9 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     this.#begin();
   }
 
-  /** The revision from which another watch can go on, once all events received so far have been handled. */
+  /** The revision from which a new watch would get all events that this one has not yielded. */
   get revision(): number | undefined {
-    return this.#buffer[0]?.revision ?? this.#next;
+    return this.#buffer[0]?.revision ?? this.#nextRevision;
   }
 
   /** Resolves when the watch has begun, with its first revision. It misses no event from then on. */
@@ -66,14 +66,14 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     while (this.revision === undefined) {
       if (this.#failure !== undefined) throw this.#failure.error;
       if (this.#over) throw new OperationError(true, "The watch was closed");
-      await this.#change();
+      await this.#nextChange();
     }
     return this.revision;
   }
 
   /** Ends the watch and its loop. */
   close(): void {
-    this.#next = this.revision;
+    this.#nextRevision = this.revision;
     this.#buffer.length = 0;
     this.#stop(undefined);
   }
@@ -91,9 +91,9 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
         if (event !== undefined) yield event;
         else if (this.#failure !== undefined) throw this.#failure.error;
         else if (this.#over) return;
-        // This may end it at once, so it looks again before it waits.
+        // Resuming may end the watch at once, so loop again before waiting.
         else if (this.#id === undefined) this.#begin();
-        else await this.#change();
+        else await this.#nextChange();
       }
     } finally {
       this.close();
@@ -102,11 +102,11 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
 
   #onMessage(message: WatchMessage): void {
     if (this.#over) return;
-    if (message.type === "watching") this.#next = watching.parse(message).from;
+    if (message.type === "watching") this.#nextRevision = watching.parse(message).from;
     else if (message.type === "events") {
       const heard = readEvents(message);
       this.#buffer.push(...heard.events);
-      this.#next = heard.next;
+      this.#nextRevision = heard.next;
       if (this.#buffer.length > bufferMax && !this.#oneShot) this.#suspend();
     } else {
       const { end } = watchEnded.parse(message);
@@ -115,14 +115,14 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
         this.#stop({ error: new RangeError(`Cannot watch: the limit ${end.limit} is reached`) });
       } else {
         const oldest = end.why === "future" ? end.next : end.oldest;
-        this.#stop({ error: new CompactedError(oldest, this.#next ?? 1) });
+        this.#stop({ error: new CompactedError(oldest, this.#nextRevision ?? 1) });
       }
     }
     this.#wake();
   }
 
   #begin(): void {
-    const wanted = { target: this.#target, from: this.#next, oneShot: this.#oneShot };
+    const wanted = { target: this.#target, from: this.#nextRevision, oneShot: this.#oneShot };
     this.#id = this.#channel.watch(wanted, {
       hear: (message) => this.#onMessage(message),
       end: (error) => this.#stop(error && { error }),
@@ -143,7 +143,7 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     this.#wake();
   }
 
-  #change(): Promise<void> {
+  #nextChange(): Promise<void> {
     return new Promise((resolve) => void this.#wakeups.push(resolve));
   }
 

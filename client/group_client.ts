@@ -1,5 +1,5 @@
-// A client of a replicated group, for programs. It runs the same agent that asks groups within a grid (client_host.ts), and
-// wraps it in promises.
+// A client of a replicated group, for programs. It runs the same client agent as a grid does
+// (client_host.ts), and wraps that agent in promises.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import type { Json } from "../core/data/data.ts";
@@ -22,7 +22,7 @@ export interface GroupClientOptions {
   /** How connections are made; default TCP, on Deno and on Node alike. */
   readonly transport?: Transport;
   /**
-   * Whether it belongs to a command of Ovid, which a full box still admits.
+   * Whether the client belongs to an Ovid command, which a box admits even at its client limit.
    *
    * @internal
    */
@@ -49,18 +49,18 @@ export interface ReconfigureOptions extends InvokeOptions {
 export interface GroupReplica {
   /** The replica's id in the grid. */
   readonly id: string;
-  /** Whether it belongs to the group; otherwise it is a spare. */
+  /** Whether the replica is a member of the group; otherwise it is a spare. */
   readonly isMember: boolean;
   /**
-   * Whether it answers. A `lost` member answers, but has lost its disk since it became a member. It takes no part until
-   * it is added to the group again.
+   * Whether the replica answers. A `lost` member answers, but has lost its disk since it joined. It
+   * takes no part until it is added to the group again.
    */
   readonly state: "present" | "silent" | "lost";
 }
 
 /** A group, as known to the replicas that have answered. */
 export interface GroupMembers {
-  /** Counts the changes of the group. */
+  /** The group's epoch, which grows with each change of its members. */
   readonly epoch: number;
   /** The current or next primary. */
   readonly primary: string;
@@ -86,11 +86,11 @@ type Done = Exclude<CallOutcome, { kind: "failed" }>;
  * ```
  */
 export class GroupClient implements AsyncDisposable {
-  /** The name by which the group knows this client: new for each, so that no two ever share a session. */
+  /** The client's id in the group. It is random, so that no two clients ever share a session. */
   readonly id: AgentId;
   readonly #host: ClientHost;
   readonly #calls: Calls<Done>;
-  #numbers = 0;
+  #lastId = 0;
   #closed = false;
 
   /** Connects to the replicas at once. */
@@ -120,7 +120,7 @@ export class GroupClient implements AsyncDisposable {
   /**
    * Carries out an operation of the group's machine.
    *
-   * @throws {OperationError} if it failed, or no answer came in time; `certain` says whether it may have happened.
+   * @throws {OperationError} on failure or timeout. If `certain`, the operation had no effect.
    */
   async invoke(operation: Json, options: InvokeOptions = {}): Promise<Json> {
     const outcome = await this.#call({ kind: "apply", operation }, options);
@@ -150,11 +150,13 @@ export class GroupClient implements AsyncDisposable {
     }
     const { epoch, primary, members, present } = outcome;
     const named = new Map(members.map(({ agent, incarnation }) => [String(agent), incarnation]));
-    const there = new Map(present.map(({ agent, incarnation }) => [String(agent), incarnation]));
+    const answering = new Map(
+      present.map(({ agent, incarnation }) => [String(agent), incarnation]),
+    );
     const replicas = [...new Set([...this.#host.peers, ...named.keys()])].map(
       (id): GroupReplica => {
         const incarnation = named.get(id);
-        const found = there.get(id);
+        const found = answering.get(id);
         const isMember = incarnation !== undefined;
         if (found === undefined) return { id, isMember, state: "silent" };
         return { id, isMember, state: !isMember || incarnation === found ? "present" : "lost" };
@@ -176,7 +178,7 @@ export class GroupClient implements AsyncDisposable {
 
   #call(command: Json, { signal }: InvokeOptions): Promise<Done> {
     if (this.#closed) return Promise.reject(new OperationError(true, "The client is closed"));
-    return this.#calls.make({ type: "invoke", id: ++this.#numbers, command }, signal);
+    return this.#calls.make({ type: "invoke", id: ++this.#lastId, command }, signal);
   }
 
   #end(why: string): void {
@@ -186,7 +188,7 @@ export class GroupClient implements AsyncDisposable {
 
   #answer(message: AnyMessage): void {
     const { id, outcome } = message;
-    // Comes from the client's own agent, which has checked it with its own schema.
+    // The cast is safe: the outcome comes from the client's own agent, which has validated it.
     if (typeof id === "number") this.#calls.settleCall(id, outcome as CallOutcome);
   }
 }

@@ -21,7 +21,7 @@ import type { GroupClient, InvokeOptions } from "./group_client.ts";
 export class KvClient {
   readonly #group: GroupClient;
 
-  /** Uses a client of the group. Close that one in the end. */
+  /** Wraps a client of the group. The caller must close that client. */
   constructor(group: GroupClient) {
     this.#group = group;
   }
@@ -30,7 +30,7 @@ export class KvClient {
   async get(key: string, options?: InvokeOptions): Promise<string | undefined> {
     const result = await this.#invokeOperation({ kind: "get", key }, options);
     if (result.kind === "value") return result.value ?? undefined;
-    throw strange(result.kind);
+    throw unexpectedResult(result.kind);
   }
 
   /**
@@ -40,14 +40,14 @@ export class KvClient {
    */
   async put(key: string, value: string, options?: InvokeOptions): Promise<void> {
     const result = await this.#invokeOperation({ kind: "put", key, value }, options);
-    if (result.kind !== "stored") throw strange(result.kind);
+    if (result.kind !== "stored") throw unexpectedResult(result.kind);
   }
 
-  /** Returns whether the key had a value. */
+  /** Deletes a key. Returns whether it had a value. */
   async delete(key: string, options?: InvokeOptions): Promise<boolean> {
     const result = await this.#invokeOperation({ kind: "delete", key }, options);
     if (result.kind === "deleted") return result.existed;
-    throw strange(result.kind);
+    throw unexpectedResult(result.kind);
   }
 
   /** Puts `value` if the current value is `expected`, undefined for none. Returns whether it did. */
@@ -59,7 +59,7 @@ export class KvClient {
   ): Promise<boolean> {
     const operation = { kind: "cas", key, expected: expected ?? null, value };
     const result = await this.#invokeOperation(operation, options);
-    if (result.kind !== "stored" && result.kind !== "differs") throw strange(result.kind);
+    if (result.kind !== "stored" && result.kind !== "differs") throw unexpectedResult(result.kind);
     return result.kind === "stored";
   }
 
@@ -70,7 +70,7 @@ export class KvClient {
   }
 }
 
-function strange(kind: string): TypeError {
+function unexpectedResult(kind: string): TypeError {
   return new TypeError(
     `The group's machine answered ${JSON.stringify(kind)}, expected the machine kv`,
   );

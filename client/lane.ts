@@ -1,5 +1,6 @@
-// The open questions of an `AgentClient` for one agent, or for one of its shards. They go through one box, in the order in
-// which they were asked. This file decides what is sent when and where; it owns neither links nor timers.
+// A lane holds an `AgentClient`'s open questions for one agent or shard. They go through one box,
+// in the order in which they were asked. The lane decides what is sent when and where; it owns
+// neither links nor timers. To "move" is to switch to another box.
 //
 //   a question is late, others are answered   It is repeated alone, through the same box, once a later one is answered.
 //   nothing is answered                       The oldest questions are repeated through the next box, twice as many
@@ -18,78 +19,81 @@ import { bulkDelayMs, largeValueLength, requestDelayMs } from "../core/messages/
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
 import { enterWindow, leaveWindow, newWindow, windowLimits } from "../core/messages/send_window.ts";
 
-/** How many questions are repeated at first when nothing is answered. */
+/** How many questions the first round of probes resends when the lane's box is silent. */
 export const probesMin = 64;
 
-/** How long a lane that moves waits for the next answer at most, before it repeats the open questions. */
+/** How long a moving lane waits for the next answer, at most, before it resends open questions. */
 const settleMsMax = 50;
 
-/** When to try again if a link's queue is full, or a large value has no room yet. */
-const fullMs = { small: 5, large: 100 } as const;
+/** The retry delay when a link's queue is full, or a large value has no reservation yet. */
+const blockedMs = { small: 5, large: 100 } as const;
 
-/** For how long a lane ignores where the agent runs, after it has left a silent box. */
-const distrustMs = 2000;
+/** How long a lane ignores reports of where the agent runs, after it has left a silent box. */
+const ignoreLocationMs = 2000;
 
-/** How much longer a box may be silent if it has queued questions. Repeating them all would double its load. */
-const busyMs = 750;
+/** Extra silence allowed to a box that has queued questions. Resending would double its load. */
+const queuedGraceMs = 750;
 
 /** What a lane needs to know of a question. */
 export interface Asked {
   /** Ids increase in the order in which questions are asked. */
   readonly id: number;
-  /** Its message. A large one waits for room in the lane's window, and later questions wait behind it. */
+  /** The message as JSON. A large one waits for the send window, and blocks later questions. */
   readonly json: string;
   isOpen: boolean;
-  /** How often it has been sent. */
+  /** How many times the question has been sent. */
   sent: number;
-  /** When it is late, if it has been sent. */
+  /** When the question is due for a retry, once it has been sent. */
   dueAt: number;
-  /** Whether the agent has said, since it was last sent, that it will answer later. */
+  /** Whether the agent has refused the latest copy as overloaded, or said it will answer later. */
   isDeferred?: boolean;
 }
 
-/** The links of a client, by the place of their box in its list. */
+/** The links of a client. A `place` is a link's index in the client's list. */
 export interface Links<Q> {
   backoff(): Backoff;
-  /** The first place from this one on, round the list, that has a link. */
+  /** The index of the first usable link, starting at `place` and wrapping around. */
   linkedFrom(place: number): number | undefined;
-  /** Returns whether the link has taken the question. */
+  /** Sends one copy of a question. Returns false if the lane must try again later. */
   send(place: number, question: Q): boolean;
   /** Whether the link is still sending or receiving a large value; default: never. */
   isTransferring?(place: number): boolean;
-  /** Whether large values may hold up the box; default: never. */
+  /** Whether the box may be silent because it is busy with large values; default: never. */
   isBusy?(place: number): boolean;
   /** Asks for a call of {@linkcode Lane.runDue} at that time or earlier. */
   wake(at: number): void;
 }
 
-/** See the top of this file. */
+/** Sends and retries the questions for one agent or shard, by the rules at the top of the file. */
 export class Lane<Q extends Asked> {
   readonly #links: Links<Q>;
-  /** The box that questions go through; undefined while there is no link. */
+  /** The index of the link that questions go through; undefined while no link is usable. */
   #place: number | undefined;
-  /** Oldest first. Some have ended; those before `#next` have been sent through the box. */
+  /** The questions, oldest first, some already ended. Those before `#next` have been sent. */
   #questions: Q[] = [];
   #next = 0;
   #window = newWindow();
   #open = 0;
-  /** How many of the open ones are before `#next`, and the id of the last question there. */
-  #underWay = 0;
+  /** How many open questions are before `#next`. `#lastSent` is the id just before `#next`. */
+  #inFlight = 0;
   #lastSent = 0;
-  /** How many of those under way are deferred. */
+  /** How many of the questions in flight are deferred. */
   #deferred = 0;
-  /** When the last answer came, and the latest question that has one. */
+  /** When the lane last saw progress, such as an answer. Silence is measured from then. */
   #heardAt = -Infinity;
   #lastAnswered = 0;
-  /** When a question was last sent while no other was awaited. */
-  #begunAt = -Infinity;
+  /** When the current wait began: the last send while no other answer was awaited. */
+  #waitBeganAt = -Infinity;
   /** When the lane's box last said that questions are queued. */
   #queuedAt = -Infinity;
-  /** The repetitions since the last answer: how many rounds, when and where the last one was, and if it left any out. */
+  /**
+   * The probes since the last answer: the number of rounds, the last round's time and link, and
+   * whether that round skipped any questions.
+   */
   #probing: { rounds: number; at: number; place: number; isPartial: boolean } | undefined;
   /** The box that the lane is about to move to, and since when. */
   #moving: { readonly place: number; readonly since: number } | undefined;
-  #distrustsUntil = -Infinity;
+  #ignoresLocationUntil = -Infinity;
 
   constructor(links: Links<Q>, place?: number) {
     this.#links = links;
@@ -114,80 +118,82 @@ export class Lane<Q extends Asked> {
       if (lane === undefined) continue;
       lane.#questions.push(question);
       lane.#open++;
-      if (index < this.#next) lane.#pass(question);
+      if (index < this.#next) lane.#markSent(question);
     }
     return lanes;
   }
 
-  /** An answer has come through a box. Call this before {@linkcode end}. */
+  /** Called when an answer arrives through link `place`, before {@linkcode end}. */
   answered({ id }: Q, place: number, now: number): void {
     if (id > this.#lastAnswered) this.#lastAnswered = id;
-    this.#hear(place, now);
+    this.#noteResponse(place, now);
   }
 
-  /** The agent has said through a box that questions wait for their turn. */
+  /** Called when the agent reports through link `place` that questions are queued. */
   queued(place: number, now: number): void {
     if (place !== this.#place) return;
     this.#heardAt = this.#queuedAt = now;
-    // The box was only slow, so its next answer must not make the lane repeat all other questions.
+    // The box was only slow, so stop probing: its next answer must not trigger a full resend.
     this.#probing = undefined;
     this.#window.opensAt = Math.max(this.#window.opensAt, now + windowLimits.stallMs);
   }
 
-  /** The agent has refused a copy of a question. Earlier questions may still be queued, so they are not overtaken. */
+  /** Called on an overload refusal. Earlier questions may still be queued, so none is resent. */
   refused(question: Q, place: number, now: number): void {
     question.dueAt = now + backoffMs(this.#links.backoff(), question.sent - 1) +
       (question.json.length < largeValueLength ? 0 : requestDelayMs(question.json.length));
-    this.#setAside(question);
-    this.#hear(place, now);
+    this.#markDeferred(question);
+    this.#noteResponse(place, now);
     this.#moveIfSettled(now);
   }
 
-  #hear(place: number, now: number): void {
+  #noteResponse(place: number, now: number): void {
     this.#heardAt = now;
     if (this.#probing === undefined) return;
     const { isPartial } = this.#probing;
     this.#probing = undefined;
-    if (place !== this.#place) this.#distrustsUntil = now + distrustMs;
+    if (place !== this.#place) this.#ignoresLocationUntil = now + ignoreLocationMs;
     if (place !== this.#place || isPartial) this.#beginMove(place, now);
   }
 
-  /** The agent has said through a box that it will answer later. */
+  /** Called when the agent reports through link `place` that it will answer a question later. */
   defer(question: Q, place: number, now: number): void {
-    this.#setAside(question);
-    this.#makeRoom(question, now);
+    this.#markDeferred(question);
+    this.#freeWindow(question, now);
     this.answered(question, place, now);
     this.#moveIfSettled(now);
   }
 
-  /** A question has been answered, or has failed. */
+  /** Called when a question has been answered, or has failed. */
   end(question: Q, now: number): void {
     question.isOpen = false;
-    if (question.id <= this.#lastSent) this.#underWay--;
-    this.#resume(question);
+    if (question.id <= this.#lastSent) this.#inFlight--;
+    this.#clearDeferred(question);
     if (--this.#open === 0) this.#probing = undefined;
     if (this.#questions.length >= 1.25 * this.#open) this.#dropEnded();
-    this.#makeRoom(question, now);
+    this.#freeWindow(question, now);
     this.#moveIfSettled(now);
   }
 
-  /** The agent runs on the box at this place. */
+  /** Starts a move to link `place`, whose box runs the agent. The hint may be ignored. */
   followAgent(place: number, now: number): void {
-    if (place === this.#place || this.#moving !== undefined || now < this.#distrustsUntil) return;
-    // A move would send a large value that is under way a second time.
+    if (place === this.#place || this.#moving !== undefined || now < this.#ignoresLocationUntil) {
+      return;
+    }
+    // A move would resend a large value that is in flight.
     const isLarge = ({ isOpen, sent, isDeferred, json }: Q) =>
       isOpen && sent > 0 && !isDeferred && json.length >= largeValueLength;
     if (this.#questions.some(isLarge)) return;
     if (this.#links.linkedFrom(place) === place) this.#beginMove(place, now);
   }
 
-  /** A link has come up, or gone down. */
+  /** Called when a link has come up or gone down. */
   linksChanged(now: number): void {
     const place = this.#links.linkedFrom(this.#place ?? 0);
     if (place !== this.#place) this.#moveTo(place, now);
   }
 
-  /** Does what is due, and asks to be woken for the rest. */
+  /** Performs the moves, sends and retries that are due, and schedules the next wake-up. */
   runDue(now: number): void {
     const { backoff, wake } = this.#links;
     const { retryMs } = backoff();
@@ -200,22 +206,22 @@ export class Lane<Q extends Asked> {
     const place = this.#place;
     if (place === undefined) return;
     if (this.#links.isTransferring?.(place)) this.queued(place, now);
-    const underWay = this.#questions.slice(0, this.#next).filter(({ isOpen }) => isOpen);
-    for (const question of underWay) {
+    const inFlight = this.#questions.slice(0, this.#next).filter(({ isOpen }) => isOpen);
+    for (const question of inFlight) {
       if (!question.isDeferred || question.dueAt > now) continue;
       if (!this.#send(question, place, now)) question.dueAt = now + retryMs;
     }
-    const awaited = underWay.filter(({ isDeferred }) => !isDeferred);
+    const awaited = inFlight.filter(({ isDeferred }) => !isDeferred);
     const late = awaited.filter(({ dueAt }) => dueAt <= now);
     const longest = awaited.reduce((most, { json }) => Math.max(most, json.length), 0);
     const bulkMs = Math.max(bulkDelayMs(this.#window.length), requestDelayMs(longest));
-    // After an answer or a round of repetitions, the agent gets some time.
+    // The box counts as silent only some time after the last answer or round of probes.
     const silentAt =
-      Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + busyMs) + retryMs +
-      bulkMs;
-    // Any question may be queued behind the large values of others.
+      Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + queuedGraceMs) +
+      retryMs + bulkMs;
+    // Any question may be queued behind the large values of other clients.
     const graceMs = this.#probing === undefined && this.#links.isBusy?.(place) ? openLinkMs : 0;
-    const probesAt = Math.max(silentAt, this.#begunAt) + graceMs;
+    const probesAt = Math.max(silentAt, this.#waitBeganAt) + graceMs;
     if (now >= probesAt && late.length > 0) this.#probe(awaited, place, now);
     else {
       for (const question of late) {
@@ -223,20 +229,21 @@ export class Lane<Q extends Asked> {
         if (!isOvertaken || !this.#send(question, place, now)) question.dueAt = probesAt;
       }
     }
-    wake(underWay.reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity));
+    wake(inFlight.reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity));
   }
 
-  // The next question leaves in `runDue`, so that none is sent whose time is over as well.
-  #makeRoom({ id }: Q, now: number): void {
+  // Frees a question's share of the window. Sending is left to `runDue`, which runs after expired
+  // questions have failed, so that none of those is sent.
+  #freeWindow({ id }: Q, now: number): void {
     if (leaveWindow(this.#window, id) && this.#next < this.#questions.length) this.#links.wake(now);
   }
 
-  #probe(underWay: readonly Q[], own: number, now: number): void {
+  #probe(inFlight: readonly Q[], own: number, now: number): void {
     const { rounds = 0, place: before = own } = this.#probing ?? {};
     const place = this.#links.linkedFrom(before + 1) ?? own;
     const count = probesMin * 2 ** rounds;
-    this.#probing = { rounds: rounds + 1, at: now, place, isPartial: underWay.length > count };
-    for (const [index, question] of underWay.entries()) {
+    this.#probing = { rounds: rounds + 1, at: now, place, isPartial: inFlight.length > count };
+    for (const [index, question] of inFlight.entries()) {
       if (index < count && this.#send(question, place, now)) continue;
       question.dueAt = Math.max(question.dueAt, now + backoffMs(this.#links.backoff(), rounds + 1));
     }
@@ -246,28 +253,27 @@ export class Lane<Q extends Asked> {
     if (!this.#links.send(place, question)) return false;
     question.dueAt = now + backoffMs(this.#links.backoff(), question.sent++) +
       requestDelayMs(question.json.length);
-    // Later questions wait behind a large value, so its time counts from now for them too.
+    // Later questions wait behind a large value, so restart the silence timer.
     if (question.json.length >= largeValueLength) this.#heardAt = now;
-    this.#resume(question);
+    this.#clearDeferred(question);
     return true;
   }
 
-  /** Defers a question, if it is under way. */
-  #setAside(question: Q): void {
+  /** Marks a question as deferred, if it is in flight. */
+  #markDeferred(question: Q): void {
     if (question.id > this.#lastSent || question.isDeferred) return;
     question.isDeferred = true;
     this.#deferred++;
   }
 
-  /** The question is no longer deferred. */
-  #resume(question: Q): void {
+  #clearDeferred(question: Q): void {
     if (!question.isDeferred) return;
     question.isDeferred = false;
     this.#deferred--;
   }
 
   #moveIfSettled(now: number): void {
-    if (this.#moving === undefined || this.#underWay > this.#deferred) return;
+    if (this.#moving === undefined || this.#inFlight > this.#deferred) return;
     this.#moveTo(this.#moving.place, now);
   }
 
@@ -282,23 +288,25 @@ export class Lane<Q extends Asked> {
         return wake(this.#window.opensAt);
       }
       if (isWanted && !this.#send(next, place, now)) {
-        return wake(now + (next.json.length < largeValueLength ? fullMs.small : fullMs.large));
+        return wake(
+          now + (next.json.length < largeValueLength ? blockedMs.small : blockedMs.large),
+        );
       }
       if (isWanted) wake(next.dueAt);
-      if (this.#underWay === this.#deferred) this.#begunAt = now;
-      this.#pass(next);
+      if (this.#inFlight === this.#deferred) this.#waitBeganAt = now;
+      this.#markSent(next);
     }
   }
 
-  #pass({ id, isOpen, isDeferred }: Q): void {
+  #markSent({ id, isOpen, isDeferred }: Q): void {
     this.#next++;
     this.#lastSent = id;
-    if (isOpen) this.#underWay++;
+    if (isOpen) this.#inFlight++;
     if (isDeferred) this.#deferred++;
   }
 
   #beginMove(place: number, now: number): void {
-    if (this.#underWay === this.#deferred) return this.#moveTo(place, now);
+    if (this.#inFlight === this.#deferred) return this.#moveTo(place, now);
     this.#moving = { place, since: now };
     this.#links.wake(now + Math.min(this.#links.backoff().retryMs, settleMsMax));
   }
@@ -308,17 +316,17 @@ export class Lane<Q extends Asked> {
     this.#place = place === undefined ? undefined : this.#links.linkedFrom(place);
     this.#moving = this.#probing = undefined;
     this.#queuedAt = -Infinity;
-    for (const question of this.#questions) this.#resume(question);
-    this.#next = this.#underWay = this.#lastSent = 0;
+    for (const question of this.#questions) this.#clearDeferred(question);
+    this.#next = this.#inFlight = this.#lastSent = 0;
     this.#window = newWindow();
     this.#sendNew(now);
   }
 
   #dropEnded(): void {
-    // In place: an array that is given up would keep its questions alive until a full garbage collection.
+    // Compact in place: a discarded array would keep its questions alive until a full collection.
     let kept = 0;
     for (const question of this.#questions) if (question.isOpen) this.#questions[kept++] = question;
     this.#questions.length = kept;
-    this.#next = this.#underWay;
+    this.#next = this.#inFlight;
   }
 }

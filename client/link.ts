@@ -40,12 +40,12 @@ const pingsUntilIdle = 6;
 const doublingsMax = 2;
 
 /**
- * How long a client waits at most after a box has refused it. Hundreds of clients for which a box has no room would
- * otherwise keep it so busy that the others lose their links.
+ * The longest redial delay after a box has refused the client. Otherwise hundreds of refused
+ * clients could keep a full box so busy that its admitted clients lose their links.
  */
 const refusedMs = 5000;
 
-/** A box closes a connection on which nothing is said before this time is over. */
+/** How long an unused connection stays open, so that the box closes its end first. */
 const unusedMs = 2000;
 
 /**
@@ -62,23 +62,23 @@ export type DownKind = "absent" | "unreachable" | "refused" | "lost";
 export interface ClientLinkOptions {
   readonly transport: Transport;
   readonly address: string;
-  /** The addresses of all boxes, if known. A link that had the port of one would keep that box from starting. */
+  /** All known box addresses. The link avoids their ports locally, so those boxes can start. */
   readonly boxes?: Iterable<string>;
   /** The name of the program, unique among the clients of a box. */
   readonly client: AgentId;
-  /** Further contents of its hello. */
+  /** Extra fields for the client's hello. */
   readonly hello?: { readonly [key: string]: Json };
   /** How long the box may be silent before the link is closed. Default: 1400 ms. */
   readonly silenceMs?: number;
-  /** Whether it stops its pings while it is idle. The box then takes longer to miss the client. */
+  /** Whether an idle link stops its pings. The box then takes longer to detect a dead client. */
   readonly mayIdle?: boolean;
   readonly random: Random;
   /** Default: real time. */
   readonly clock?: Clock | undefined;
   readonly receive: (envelope: Envelope) => void;
-  /** The link is up, and the box has greeted with this name and this hello. */
+  /** Called when the link is up, with the box's name and its hello. */
   readonly up: (box: Json | undefined, hello: { readonly [key: string]: Json | undefined }) => void;
-  /** The link is down, or dialling failed, for this reason. */
+  /** Called when the link goes down, or a dial fails. */
   readonly down: (reason: string, kind: DownKind) => void;
 }
 
@@ -94,7 +94,7 @@ export class ClientLink {
   readonly #ping: string;
   readonly #running: Promise<void>;
   #link: Link | undefined;
-  /** Whether the box answers pings. One that does not may stay silent when it has nothing to send. */
+  /** Whether the box answers pings. If it does not, its silence does not close the link. */
   #answersPings = false;
   #wasGreeted = false;
   #missedGreetings = 0;
@@ -128,7 +128,7 @@ export class ClientLink {
     if (this.#link !== undefined) this.sendLine(formatFrame({ kind: "mail", envelope }, "grid"));
   }
 
-  /** Whether large values may hold up the box. */
+  /** Whether the box may be silent because it is busy with large values. */
   get isBoxBusy(): boolean {
     return this.#link?.isPeerBusy === true;
   }
@@ -144,12 +144,12 @@ export class ClientLink {
    */
   sendLine(line: string): boolean {
     if (this.#link === undefined) return false;
-    // Mail ends the box's heartbeats, and the last one may be old.
+    // Mail stops the box's idle heartbeats, and the last may be old, so ping at once.
     if (this.#quietTicks > pingsUntilIdle) this.#link.beat(this.#ping);
     this.#quietTicks = 0;
     const refusal = this.#link.send(line);
     if (refusal !== "the line is too long") return refusal === undefined;
-    // Until the box has greeted, its limit is unknown.
+    // The box's limit on a line's length is unknown until its hello arrives.
     if (!this.#wasGreeted) return false;
     this.#refuse(line, this.#link.describeExcess(line, `box ${this.#options.address}`));
     return true;
@@ -184,7 +184,7 @@ export class ClientLink {
     const pings = Math.ceil((this.#options.silenceMs ?? pingsMax * pingMs) / pingMs);
     const watch = () => {
       const most = pings * 2 ** Math.min(this.#missedGreetings, doublingsMax);
-      // Counts pings, not time: a program that was held up reads what has arrived before the next check.
+      // Count pings, not time, so that a paused program reads its input before the next check.
       if (link.isPeerBusy) unanswered = 0;
       if (unanswered++ >= most && (this.#answersPings || !this.#wasGreeted)) {
         if (!this.#wasGreeted) this.#missedGreetings++;

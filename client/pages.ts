@@ -1,4 +1,5 @@
-// Takes an operator's list or count through all its steps. An agent ends a step when it has read enough, or a message is full.
+// Runs an operator's list or count to its end. That may take several questions, since an agent
+// answers as soon as it has reached its read limit or filled a message.
 
 import {
   type Inspections,
@@ -16,7 +17,7 @@ import {
 } from "../core/messages/list_steps.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 
-/** @param report Is told the number of items before each step but the first. */
+/** @param report Called with the number of items so far, before each question but the first. */
 export async function fillPage<Query extends ListQuery, Item>(
   query: Query,
   ask: (question: Query) => Promise<Page<Item>>,
@@ -32,7 +33,7 @@ export async function fillPage<Query extends ListQuery, Item>(
   return progress.page;
 }
 
-/** @param report Is told the count before each step but the first. */
+/** @param report Called with the count so far, before each question but the first. */
 export async function countAll(
   query: Inspections["ovid.count"],
   ask: (question: Inspections["ovid.count"]) => Promise<Results["ovid.count"]>,

@@ -1,5 +1,6 @@
-// A question of an `AgentClient` as it travels. A request or a query has a tag (core/contract/tags.ts), any other message an `id`.
-// The box through which a question first goes decides which, and all later copies keep to that.
+// The wire format and the errors of an `AgentClient`'s questions. A request or a query carries a
+// tag (core/contract/tags.ts), any other message an `id`. The first box that a question goes
+// through determines its kind, which all later copies keep.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { isRefusal, readFailure } from "../core/messages/failure.ts";
@@ -17,31 +18,31 @@ import { inspections, isInspection } from "../core/messages/inspection.ts";
 /** A question without an answer so far. */
 export interface Question extends Asked {
   readonly type: string;
-  /** Its message as the caller gave it. */
+  /** The caller's message, as JSON. */
   readonly json: string;
   /** Whether the caller's message has an `id`. */
   readonly hasId: boolean;
   readonly idempotencyKey: string | undefined;
-  /** The `traceparent` of the span in which it was asked. */
+  /** The `traceparent` of the span in which the question was asked. */
   readonly trace?: string | undefined;
-  /** When it fails. */
+  /** The question's deadline. */
   readonly endsAt: number;
-  /** When it is refused if it still waits for room. Only for a large value is that before `endsAt`. */
+  /** When the question fails as overloaded if still unsent. Before `endsAt` only if it is large. */
   readonly refusedAt: number;
-  /** Undefined until it is first sent. */
+  /** How the agent treats the question; undefined until it is first sent. */
   kind: "request" | "query" | "plain" | undefined;
-  /** The time of day when it was first sent. */
+  /** The wall-clock time at which a request or a query was first sent. */
   stamp: number;
-  /** How many of its copies the agent has refused as overloaded. */
+  /** How many copies of the question the agent has refused as overloaded. */
   refused: number;
   shard: number;
   readonly answer: (message: AnyMessage) => void;
   readonly fail: (why: unknown) => void;
-  /** Stops listening to its signal. */
+  /** Removes the listener from the caller's abort signal. */
   unlisten: (() => void) | undefined;
 }
 
-/** What the agent behind a box takes a message of this type for. */
+/** Whether a message type is a request, a query or plain, according to a box's hello. */
 export function kindOf(type: string, { requests, queries }: Served): NonNullable<Question["kind"]> {
   if (isInspection(type)) return inspections[type];
   return requests.includes(type) ? "request" : queries.includes(type) ? "query" : "plain";
@@ -60,15 +61,15 @@ export function formatTagged(
   leftMs: number,
 ): string {
   const { type, json, id, hasId, stamp, idempotencyKey: key } = question;
-  // All requests with one key must have the same content.
+  // Requests with the same idempotency key must have equal content, so their `id` is always 1.
   const filled = !hasId && numbered.includes(type) ? `,"id":${key === undefined ? id : 1}` : "";
   const left = `"leftMs":${wholeMs(leftMs)}`;
-  // See `deadlineIn` for the place of the time left.
+  // `deadlineIn` expects `leftMs` in the tag's last element.
   const more = key === undefined ? `,{},{${left}}` : `,{"key":${JSON.stringify(key)},${left}}`;
   return `${json.slice(0, -1)}${filled},"${requestField}":[${id},${stamp},${acked}${more}]}`;
 }
 
-/** A copy of a request that carries a report; undefined if it would be too large. */
+/** A copy of a request with a report of the client's open requests; undefined if too large. */
 export function formatReport(
   question: Question,
   served: Served,
@@ -79,7 +80,10 @@ export function formatReport(
   return validateMessageBytes(copy) === undefined ? JSON.stringify(copy) : undefined;
 }
 
-/** Whether a question cannot have reached a handler. With an idempotency key, an earlier call may have. */
+/**
+ * Whether no handler can have seen the question. False with an idempotency key, since an earlier
+ * call with that key may have run.
+ */
 export function isUnsent({ sent, refused, idempotencyKey }: Question): boolean {
   return sent === refused && idempotencyKey === undefined;
 }
@@ -100,7 +104,7 @@ export function errorOfOverload(agent: string, question: Question): OperationErr
   return new OperationError(hadNoEffect(question), why, "overloaded");
 }
 
-/** The error for a question whose time is over. `problems` are those of the links. */
+/** The error for a question whose deadline has passed. `problems` say why links are unusable. */
 export function errorOfTimeout(
   agent: string,
   question: Question,
@@ -124,14 +128,17 @@ export function errorOfFailure(
   failure: AnyMessage,
 ): OperationError {
   const { certain, why, code, field } = readFailure(agent, question, failure);
-  // A box forbids a request without looking up its key, with which an earlier call may have taken effect.
+  // A box forbids a request before it looks up the key, so an earlier call may have taken effect.
   const mayBeRepetition = code === "forbidden" && question.idempotencyKey !== undefined;
   const error = new OperationError(certain && !mayBeRepetition, why, code, field);
   if (isRefusal(failure.code)) error.reasons.refusal = String(failure.why);
   return error;
 }
 
-/** Refuses an idempotency key unless the boxes call the message a request. Before an upgrade they may have. */
+/**
+ * The error for an idempotency key on a type that no connected box lists as a request. An earlier
+ * call may still have had an effect, if the type was a request before an upgrade.
+ */
 export function refuseKeyed(
   agent: string,
   served: ReadonlyMap<number, Served>,

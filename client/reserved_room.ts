@@ -1,4 +1,4 @@
-// The room that a client has reserved for its large questions: see core/messages/reservations.ts.
+// A client's reservations at boxes for its large questions: see core/messages/reservations.ts.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { wholeMs } from "../core/messages/deadline.ts";
@@ -7,14 +7,14 @@ import type { Asked } from "./lane.ts";
 
 export class ReservedRoom {
   readonly #send: (place: number, message: AnyMessage) => void;
-  /** By the id of the question. */
+  /** The reservations by question id. `place` is the index of the box's link. */
   readonly #reservations = new Map<unknown, { readonly place: number; isGranted: boolean }>();
 
   constructor(send: (place: number, message: AnyMessage) => void) {
     this.#send = send;
   }
 
-  /** Returns whether the box at `place` has granted room for a question. Asks for it once. */
+  /** Requests a reservation, once, through link `place`. Returns whether it has been granted. */
   reserve({ id, json }: Asked, place: number, leftMs: number): boolean {
     const known = this.#reservations.get(id);
     if (known?.place === place) return known.isGranted;
@@ -41,7 +41,7 @@ export class ReservedRoom {
     this.#send(known.place, { type: releaseType, asked: id });
   }
 
-  /** A link has closed, and its box has forgotten these reservations. */
+  /** Forgets the reservations of a link that has closed, as its box does. */
   lost(place: number): void {
     for (const [id, known] of this.#reservations) {
       if (known.place === place) this.#reservations.delete(id);

@@ -1,4 +1,5 @@
-// Events that a program can loop over. Nothing waits for a slow loop: it loses the oldest events, and is told so.
+// A subscription as an async iterator. There is no backpressure: a slow loop loses the oldest
+// events, and gets `ovid.missed` in their place.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type Missed, missed } from "../core/messages/events.ts";
@@ -11,22 +12,23 @@ export interface SubscribeOptions {
   readonly key?: string | number;
   /** Ends the subscription and its loop, without an error. */
   readonly signal?: AbortSignal;
-  /** How long it may take to start; default: the client's deadline. Once it has started, it outlasts every outage. */
+  /** The time limit for starting; default: the client's deadline. Later outages never end it. */
   readonly deadlineMs?: number;
   /** How many events may wait for the loop; default 10,000. Beyond that, the oldest are missed. */
   readonly bufferMax?: number;
 }
 
 /**
- * The events of an agent or of one key, in order and never twice. Where some may be missing, it has
- * `{ type: "ovid.missed" }`. Leaving the loop ends it.
+ * The events of an agent or of one key, in order and without duplicates. An event `{ type:
+ * "ovid.missed" }` marks each possible gap. Leaving the loop ends the subscription.
  */
 export interface Subscription<E = AnyMessage> extends AsyncIterableIterator<E | Missed> {
   /**
-   * Resolves when the subscription holds: no later event is missed without notice. A query that is asked then sees the
-   * effects of all earlier ones.
+   * Resolves when the subscription is active: no later event is lost without an `ovid.missed`. A
+   * query that is asked afterwards sees the effects of all earlier events.
    *
-   * @throws {OperationError} if it is refused, does not start in time, or is closed first. The loop throws the first two.
+   * @throws {OperationError} if the subscription is refused, does not start in time, or is closed
+   * first. In the first two cases the loop throws too.
    */
   started(): Promise<void>;
   /** Ends the subscription and its loop. */
@@ -35,13 +37,13 @@ export interface Subscription<E = AnyMessage> extends AsyncIterableIterator<E | 
   [Symbol.dispose](): void;
 }
 
-/** A subscription, with the side that its client fills. */
+/** A subscription's buffer, with the methods through which the client fills it. */
 export class Inbox implements Subscription {
   readonly #events = new Queue<AnyMessage>();
   readonly #bufferMax: number;
   readonly #onEnd: () => void;
-  /** Whether something is missing before the events that wait. */
-  #isBehind = false;
+  /** Whether events were dropped from the front of the buffer, so that `missed` comes next. */
+  #hasGap = false;
   #latest: AnyMessage | undefined;
   #hasStarted = false;
   #isOver = false;
@@ -63,7 +65,7 @@ export class Inbox implements Subscription {
     this.#events.push(this.#latest = event);
     if (this.#events.size > this.#bufferMax) {
       this.#events.shift();
-      this.#isBehind = this.#events.first !== missed;
+      this.#hasGap = this.#events.first !== missed;
     }
     this.#wake();
   }
@@ -73,16 +75,16 @@ export class Inbox implements Subscription {
       if (this.#isOver) {
         throw this.#failure ?? new OperationError(true, "The subscription was closed");
       }
-      await this.#change();
+      await this.#nextChange();
     }
   }
 
   async next(): Promise<IteratorResult<AnyMessage, undefined>> {
     while (!this.#isOver) {
-      const value = this.#isBehind ? missed : this.#events.shift();
-      this.#isBehind = false;
+      const value = this.#hasGap ? missed : this.#events.shift();
+      this.#hasGap = false;
       if (value !== undefined) return { done: false, value };
-      await this.#change();
+      await this.#nextChange();
     }
     if (this.#failure !== undefined) throw this.#failure;
     return { done: true, value: undefined };
@@ -114,7 +116,7 @@ export class Inbox implements Subscription {
     return this;
   }
 
-  #change(): Promise<void> {
+  #nextChange(): Promise<void> {
     return new Promise((resolve) => void this.#wakeups.push(resolve));
   }
 

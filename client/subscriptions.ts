@@ -27,7 +27,7 @@ export interface SubscriptionsOptions {
   readonly agent: string;
   readonly links: BoxLinks;
   readonly clock: Clock;
-  /** The box that the questions for a shard go through. */
+  /** The index of the link that a shard's questions go through. */
   placeOf(shard: number): number | undefined;
   send(place: number, message: AnyMessage): void;
 }
@@ -35,20 +35,20 @@ export interface SubscriptionsOptions {
 /** The subscriptions of one topic. */
 interface Readers {
   hasStarted: boolean;
-  /** Each with the timer of its deadline. */
+  /** Each subscription's inbox, with the timer for its start deadline. */
   readonly inboxes: Map<Inbox, ClockTimer | undefined>;
 }
 
 export class Subscriptions {
   readonly #options: SubscriptionsOptions;
-  // A client's name is new, so it needs no session of its own.
+  // A client's id is never reused, so its subscriber needs no session name.
   readonly #subscriber = newSubscriber("");
   readonly #topics = new Map<Topic, Readers>();
-  /** Why each box that takes no subscription takes none, as its latest hello has told. */
+  /** Why a box refuses subscriptions, according to its latest hello, by link index. */
   readonly #refusals = new Map<number, string>();
   #timer: ClockTimer | undefined;
   readonly #ports: SubscriberPorts = {
-    send: (wish, attempt) => this.#send(wish, attempt),
+    send: (request, attempt) => this.#send(request, attempt),
     started: (topic) => this.#start(topic),
     deliver: (topic, event) => {
       for (const inbox of this.#topics.get(topic)?.inboxes.keys() ?? []) inbox.push(event);
@@ -85,7 +85,7 @@ export class Subscriptions {
     const known = this.#topics.get(topic);
     const readers: Readers = known ?? { hasStarted: false, inboxes: new Map() };
     const { clock } = this.#options;
-    const late = () => inbox.fail(this.#late());
+    const late = () => inbox.fail(this.#timeoutError());
     const deadline = readers.hasStarted
       ? undefined
       : clock.startTimer(possibleMs(deadlineMs), late);
@@ -102,12 +102,12 @@ export class Subscriptions {
     return inbox;
   }
 
-  /** Takes mail of the agent. Returns whether it was about events. */
+  /** Handles a message from the agent. Returns whether it concerned subscriptions. */
   hear(message: AnyMessage): boolean {
     return hearAgent(this.#subscriber, message, this.#ports);
   }
 
-  /** A link is up. `subscribes` is from the hello of its box. */
+  /** Called when a link is up. `subscribes` is from the hello of its box. */
   linked(place: number, subscribes: Json | undefined): void {
     const box = this.#options.links.all[place]?.address;
     if (subscribes === true) this.#refusals.delete(place);
@@ -124,7 +124,7 @@ export class Subscriptions {
   }
 
   #tick(): void {
-    // First, so that the last subscription stops this timer if it ends below.
+    // Restart the timer first, so that it is stopped if the last subscription ends below.
     this.#timer = this.#options.clock.startTimer(tickMs, () => this.#tick());
     tickSubscriber(this.#subscriber, this.#ports);
     this.failIfRefused();
@@ -143,13 +143,13 @@ export class Subscriptions {
     return this.#options.links.open.flatMap(({ place }) => this.#refusals.get(place) ?? []);
   }
 
-  /** Goes the way of the questions, and with each repetition through the next box, since one may be cut off. */
-  #send(wish: Subscribe, attempt: number): void {
+  /** Sends through the shard's link. Each retry uses the next link, since a box may be cut off. */
+  #send(request: Subscribe, attempt: number): void {
     const { links, placeOf, send } = this.#options;
-    const places = links.usableFrom(placeOf(wish.shard) ?? 0)
+    const places = links.usableFrom(placeOf(request.shard) ?? 0)
       .filter((place) => !this.#refusals.has(place));
     const place = places[attempt % places.length];
-    if (place !== undefined) send(place, wish);
+    if (place !== undefined) send(place, request);
   }
 
   #start(topic: Topic): void {
@@ -176,7 +176,7 @@ export class Subscriptions {
     for (const inbox of readers?.inboxes.keys() ?? []) inbox.fail(this.#error(why));
   }
 
-  #late(): OperationError {
+  #timeoutError(): OperationError {
     const reasons = [...this.#options.links.problems, ...this.#openRefusals()];
     return this.#error(["there was no answer in time", ...reasons].join("; "), "timeout");
   }
