@@ -12,8 +12,8 @@ const form = /^(?:\[([0-9a-fA-F:.]+)\]|([^\s:[\]]+)):(\d{1,5})$/;
 
 /** @throws {SyntaxError} if `address` is not valid. */
 export function parseAddress(address: string): HostAndPort {
-  const [, sixth, other, digits] = form.exec(address) ?? [];
-  const hostname = sixth ?? other;
+  const [, ipv6, other, digits] = form.exec(address) ?? [];
+  const hostname = ipv6 ?? other;
   const port = Number(digits);
   if (hostname === undefined || port > 65535) {
     throw new SyntaxError(

@@ -4,7 +4,7 @@
 import { type Clock, type ClockTimer, systemClock } from "./clock.ts";
 
 export class Deadline {
-  readonly #passed: () => void;
+  readonly #onPassed: () => void;
   readonly #clock: Clock;
   #at = Infinity;
   #timer: ClockTimer | undefined;
@@ -12,13 +12,13 @@ export class Deadline {
 
   constructor(passed: () => void, clock: Clock = systemClock) {
     this.#clock = clock;
-    this.#passed = passed;
+    this.#onPassed = passed;
   }
 
   /** Moves the deadline to `ms` from now. */
   set(ms: number): void {
     this.#at = this.#clock.now() + ms;
-    if (this.#at < this.#timerAt) this.#wind();
+    if (this.#at < this.#timerAt) this.#restartTimer();
   }
 
   /** Clears the deadline. */
@@ -29,17 +29,17 @@ export class Deadline {
   /** Clears the deadline, and stops the timer. */
   close(): void {
     this.clear();
-    this.#wind();
+    this.#restartTimer();
   }
 
-  #wind(): void {
+  #restartTimer(): void {
     this.#timer?.stop();
     this.#timerAt = this.#at;
     if (this.#at === Infinity) return;
     this.#timer = this.#clock.startTimer(this.#at - this.#clock.now(), () => {
-      if (this.#at > this.#timerAt) return this.#wind();
+      if (this.#at > this.#timerAt) return this.#restartTimer();
       this.close();
-      this.#passed();
+      this.#onPassed();
     });
   }
 }

@@ -28,12 +28,12 @@ export interface DialOptions {
  * the others, the dials become so slow that they time out and start over.
  */
 export class DialTurns {
-  readonly #most: number;
+  readonly #max: number;
   #free: number;
   readonly #waiting: (() => void)[] = [];
 
-  constructor(most: number) {
-    this.#free = this.#most = most;
+  constructor(max: number) {
+    this.#free = this.#max = max;
   }
 
   /** Resolves when another dial may begin. */
@@ -44,7 +44,7 @@ export class DialTurns {
 
   /** Returns a turn when its dial has ended. */
   give(): void {
-    assert(this.#free < this.#most, "only a turn that was taken is given back");
+    assert(this.#free < this.#max, "only a turn that was taken is given back");
     const next = this.#waiting.shift();
     if (next === undefined) this.#free++;
     else next();

@@ -62,7 +62,7 @@ export function startTimer(ms: number, act: () => void): Timer {
   const wait: Wait = { at: performance.now() + (ms > 0 ? ms : 0), order: started++, act };
   pushHeap(waits, wait, isBefore);
   running++;
-  wind();
+  setWakeUp();
   return wait;
 }
 
@@ -80,31 +80,31 @@ export function stopTimer(timer: Timer | undefined): void {
   const left = waits.filter(({ act }) => act !== undefined);
   waits = [];
   for (const wait of left) pushHeap(waits, wait, isBefore);
-  if (running === 0) silence();
+  if (running === 0) cancelWakeUp();
 }
 
 // Sets the wake-up for the earliest timer. A slightly early one is kept, which is cheaper than
 // moving it.
-function wind(): void {
+function setWakeUp(): void {
   while (waits[0] !== undefined && waits[0].act === undefined) popHeap(waits, isBefore);
   const [next] = waits;
   if (next === undefined || wakeUpAt === -Infinity) return;
   if (next.at >= wakeUpAt && next.at <= wakeUpAt + earlyMsMax) return;
-  silence();
+  cancelWakeUp();
   wakeUpAt = next.at;
   const ms = Math.min(wakeUpMsMax, Math.ceil(Math.max(0, next.at - performance.now())));
-  wakeUp = system?.createSystemTimer(ring, ms, true);
+  wakeUp = system?.createSystemTimer(fireDueTimers, ms, true);
 }
 
-function silence(): void {
+function cancelWakeUp(): void {
   if (wakeUp !== undefined) system?.cancelTimer(wakeUp);
   wakeUp = undefined;
   wakeUpAt = Infinity;
 }
 
 // Runs the due timers one by one, since each may stop the next.
-function ring(): void {
-  silence();
+function fireDueTimers(): void {
+  cancelWakeUp();
   // Timers that the callbacks start do not set the wake-up: it is set once, at the end.
   wakeUpAt = -Infinity;
   const now = performance.now();
@@ -118,7 +118,7 @@ function ring(): void {
       act();
     }
   } finally {
-    silence();
-    wind();
+    cancelWakeUp();
+    setWakeUp();
   }
 }

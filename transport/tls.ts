@@ -34,7 +34,7 @@ export interface TlsOptions {
 const revoked = "its certificate is revoked";
 
 /** The most accepted connections with an unfinished handshake. A further one evicts the oldest. */
-const strangersMax = 256;
+const handshakesMax = 256;
 
 /**
  * Connections by mutual TLS. Host names in certificates do not count: a box is known by its name, wherever it runs.
@@ -119,7 +119,7 @@ async function listen(
   { refused = () => {}, handshakeMs = 5000 }: TlsOptions,
 ): Promise<Listener> {
   const context = (): SecureContextOptions => ({ ...keyring.read(), minVersion: "TLSv1.3" });
-  const greeter = (await loadTls()).createServer({
+  const tlsServer = (await loadTls()).createServer({
     ...context(),
     requestCert: true,
     rejectUnauthorized: true,
@@ -130,30 +130,30 @@ async function listen(
   const listener = await listenWith(server, address);
   // Sockets in their handshake, oldest first. Keyed by address, since the TLS server wraps each
   // socket.
-  const strangers = new Map<string, Socket>();
+  const handshaking = new Map<string, Socket>();
   const greet = inTurns((socket) => {
     try {
-      greeter.setSecureContext(context());
+      tlsServer.setSecureContext(context());
     } catch (error) {
       refused(`used the previous certificate: ${messageOf(error)}`);
     }
-    if (!socket.destroyed) greeter.emit("connection", socket);
+    if (!socket.destroyed) tlsServer.emit("connection", socket);
   });
   server.on("connection", (socket) => {
     const remote = remoteOf(socket);
-    strangers.set(remote, socket);
+    handshaking.set(remote, socket);
     socket.on("error", () => {});
-    socket.on("close", () => strangers.delete(remote));
-    const [oldest] = strangers.values();
-    if (strangers.size > strangersMax) oldest?.destroy();
+    socket.on("close", () => handshaking.delete(remote));
+    const [oldest] = handshaking.values();
+    if (handshaking.size > handshakesMax) oldest?.destroy();
     greet(socket);
   });
-  greeter.on("tlsClientError", (error, socket) => {
+  tlsServer.on("tlsClientError", (error, socket) => {
     refused(whyRefused(error, socket));
     socket.destroy();
   });
-  greeter.on("secureConnection", (socket) => {
-    strangers.delete(remoteOf(socket));
+  tlsServer.on("secureConnection", (socket) => {
+    handshaking.delete(remoteOf(socket));
     try {
       listener.offer(new NodeConnection(socket, keyring.identify(socket)));
     } catch (error) {
@@ -166,7 +166,7 @@ async function listen(
     accept: () => listener.accept(),
     close() {
       listener.close();
-      for (const socket of strangers.values()) socket.destroy();
+      for (const socket of handshaking.values()) socket.destroy();
     },
   };
 }

@@ -73,13 +73,13 @@ export interface JournalFiles {
 const partBytes = 1024 * 1024;
 
 /** A file is deleted in steps: the bytes that each step truncates, and the pause after it. */
-const freeing = {
+const deletionSteps = {
   paced: { bytes: 512 * 1024, pauseMs: 10 },
   hurried: { bytes: 32 * 1024 * 1024, pauseMs: 50 },
 };
 
 /** The most steps in which a file is deleted. A larger file gets larger steps. */
-const piecesMax = 200;
+const stepsMax = 200;
 
 /** The file operations of the real file system. */
 export const realFiles: JournalFiles = {
@@ -137,8 +137,8 @@ export const realFiles: JournalFiles = {
       const { size } = await file.stat();
       // A backup that still reads the file holds a lock on it. The file must not be truncated then.
       for (let left = await file.tryLock(true) ? size : 0;;) {
-        const { bytes, pauseMs } = freeing[mayRest?.() ? "paced" : "hurried"];
-        left -= Math.max(bytes, Math.ceil(size / piecesMax));
+        const { bytes, pauseMs } = deletionSteps[mayRest?.() ? "paced" : "hurried"];
+        left -= Math.max(bytes, Math.ceil(size / stepsMax));
         if (left <= 0) break;
         await file.truncate(left);
         await pause(pauseMs);

@@ -61,7 +61,7 @@ function marksIn(json: unknown): Map<AgentId, Mark> {
 }
 
 /** Whether two marks can belong to the same incarnation of a founder. */
-function fit(a: Mark, b: Mark): boolean {
+function areCompatible(a: Mark, b: Mark): boolean {
   if (a.name === undefined) return b.name === undefined || b.at <= a.at;
   return b.name === undefined ? a.at <= b.at : a.name === b.name;
 }
@@ -162,7 +162,9 @@ export class Founders {
     const told = this.#ofGrid(marksIn(fieldsOf(hello).founders));
     for (const [founder, mark] of told) {
       const own = marks.get(founder);
-      if (own !== undefined && !fit(own, mark)) return { founder, isLater: own.at < mark.at };
+      if (own !== undefined && !areCompatible(own, mark)) {
+        return { founder, isLater: own.at < mark.at };
+      }
     }
     const news = told.filter(([id, { name }]) =>
       !marks.has(id) || (name !== undefined && marks.get(id)?.name === undefined)

@@ -47,13 +47,13 @@ const waitingLengthDefault = 96 * 1024 * 1024;
 const markBytes = encodeSynced(0).length;
 
 /** How many microtasks pass between the end of a sync and the socket writes that waited for it. */
-const leavingHops = 2;
+const releaseMicrotasks = 2;
 
 /** The most space preallocated at once. Below this size, a journal file doubles its length. */
 const spareBytesMax = 1024 * 1024;
 
 /** How much of a snapshot is written between syncs. A large sync would delay the journal's. */
-const snapshotStretchBytes = 4 * 1024 * 1024;
+const snapshotSyncBytes = 4 * 1024 * 1024;
 
 /** The options of {@linkcode openJournal}. */
 export interface JournalOptions {
@@ -117,13 +117,13 @@ interface Group {
 const emptyGroup = (): Group => ({ lines: "", records: 0 });
 
 /** A pending switch to the next generation. `last` is the old generation's last group. */
-interface Cut {
+interface Rotation {
   readonly last: Group;
   readonly switched: PromiseWithResolvers<void>;
 }
 
 /** A pause in writing, between two groups, for `freeze`. */
-interface Halt {
+interface Freeze {
   readonly begun: PromiseWithResolvers<void>;
   readonly over: PromiseWithResolvers<void>;
 }
@@ -148,11 +148,11 @@ class FileJournal implements Journal {
   #allocated = 0;
 
   #filling: Group = emptyGroup();
-  #cut: Cut | undefined;
-  #halt: Halt | undefined;
+  #rotation: Rotation | undefined;
+  #freeze: Freeze | undefined;
   #writing: Group | undefined;
   /** Settles with the last group that a caller committed. */
-  #newest: Promise<void> = Promise.resolve();
+  #lastCommit: Promise<void> = Promise.resolve();
   #draining: Promise<void> | undefined;
   /** The generation that the running compaction creates. */
   #compactingTo: number | undefined;
@@ -219,10 +219,10 @@ class FileJournal implements Journal {
     if (this.#closing !== undefined) return Promise.reject(this.#closedError("commit"));
     if (this.#filling.records > 0) {
       this.#filling.synced ??= Promise.withResolvers();
-      this.#newest = this.#filling.synced.promise;
+      this.#lastCommit = this.#filling.synced.promise;
       this.#wake();
     }
-    return this.#newest;
+    return this.#lastCommit;
   }
 
   /** The stores; undefined through a wrapper of this journal, since they would bypass it. */
@@ -296,12 +296,12 @@ class FileJournal implements Journal {
       const store = storeOfFile(name);
       const path = join(this.#folder, name);
       if (store === undefined || kept(store)) continue;
-      await this.#removeGently(path);
+      await this.#removePaced(path);
     }
   }
 
   /** Deletes a file in paced steps, unless other work waits for the deletion. */
-  #removeGently(path: string): Promise<void> {
+  #removePaced(path: string): Promise<void> {
     const mayRest = () => this.#exclusiveCount <= 1 && !this.#closing && !this.#stores.isHurried;
     return attempt("remove", path, () => this.#files.remove(path, mayRest));
   }
@@ -311,17 +311,17 @@ class FileJournal implements Journal {
     if (this.#closing !== undefined) throw this.#closedError("copy");
     const [acted] = await this.#exclusively(async () => {
       if (this.#failure !== undefined) throw this.#failure;
-      const halt = { begun: Promise.withResolvers<void>(), over: Promise.withResolvers<void>() };
-      this.#halt = halt;
+      const freeze = { begun: Promise.withResolvers<void>(), over: Promise.withResolvers<void>() };
+      this.#freeze = freeze;
       this.#wake();
-      await halt.begun.promise;
+      await freeze.begun.promise;
       const snapshots = this.#base === undefined
         ? []
         : [{ path: snapshotPath(this.#folder, this.#base), bytes: this.#snapshotBytes }];
       const journals = this.#chain.map(({ path, bytes }) => ({ path, bytes }));
       // An error in `act` must not fail the journal.
       const settled = await Promise.allSettled([act([...snapshots, ...journals])]);
-      halt.over.resolve();
+      freeze.over.resolve();
       return settled;
     });
     if (acted.status === "rejected") throw acted.reason;
@@ -332,13 +332,13 @@ class FileJournal implements Journal {
     snapshot: SnapshotParts,
     checkpoints: Checkpoints | undefined,
   ): Promise<boolean> {
-    // A failed commit also rejects `cut.switched`, so its error can be ignored here.
+    // A failed commit also rejects `rotation.switched`, so its error can be ignored here.
     this.commit().catch(() => {});
-    const cut: Cut = { last: this.#filling, switched: Promise.withResolvers() };
+    const rotation: Rotation = { last: this.#filling, switched: Promise.withResolvers() };
     this.#filling = emptyGroup();
-    this.#cut = cut;
+    this.#rotation = rotation;
     this.#wake();
-    await cut.switched.promise;
+    await rotation.switched.promise;
     try {
       const kept = await this.#readKept(generation, checkpoints?.kept);
       const draft = this.#writeSnapshot(generation, new Map([...kept.parts, ...snapshot]));
@@ -350,7 +350,7 @@ class FileJournal implements Journal {
         return false;
       }
       await this.#exclusively(async () => {
-        await this.#putSnapshot(generation, file, bytes);
+        await this.#installSnapshot(generation, file, bytes);
         if (checkpoints !== undefined) this.#named = checkpoints.names.union(kept.names);
       });
       this.#stats.compactions += 1;
@@ -389,7 +389,7 @@ class FileJournal implements Journal {
       for (const chunk of writeSnapshot(generation, snapshot, (line) => firstLine = line)) {
         await this.#watch(writeAll(file, path, chunk, bytes));
         bytes += chunk.length;
-        if (bytes - synced >= snapshotStretchBytes) {
+        if (bytes - synced >= snapshotSyncBytes) {
           await attempt("sync", path, () => this.#watch(file.sync()));
           synced = bytes;
         }
@@ -443,17 +443,17 @@ class FileJournal implements Journal {
     let isMarked = true;
     try {
       while (this.#failure === undefined) {
-        const cut = this.#cut;
-        if (this.#halt !== undefined) {
-          this.#halt.begun.resolve();
-          await this.#halt.over.promise;
-          this.#halt = undefined;
-        } else if (cut !== undefined) {
-          await this.#write(cut.last);
+        const rotation = this.#rotation;
+        if (this.#freeze !== undefined) {
+          this.#freeze.begun.resolve();
+          await this.#freeze.over.promise;
+          this.#freeze = undefined;
+        } else if (rotation !== undefined) {
+          await this.#write(rotation.last);
           await this.#startGeneration();
           isMarked = true;
-          this.#cut = undefined;
-          cut.switched.resolve();
+          this.#rotation = undefined;
+          rotation.switched.resolve();
         } else if (this.#filling.synced !== undefined) {
           const group = this.#filling;
           this.#filling = emptyGroup();
@@ -461,7 +461,7 @@ class FileJournal implements Journal {
           isMarked &&= group.records === 0;
           // Let the messages that waited for the sync leave first. A turn of the event loop would
           // cost more.
-          for (let hop = 0; hop < leavingHops; hop++) await undefined;
+          for (let hop = 0; hop < releaseMicrotasks; hop++) await undefined;
         } else if (isMarked) break;
         else {
           await this.#markSynced();
@@ -480,13 +480,13 @@ class FileJournal implements Journal {
     const bytes = encodeGroupLines(this.#nextSequence, group.lines);
     const current = this.#current();
     try {
-      await this.#put(bytes);
+      await this.#writeAtEnd(bytes);
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       // A snapshot in progress may have filled the disk. If so, it fails next, and frees that
       // space.
       await this.#drafting;
-      await this.#put(bytes);
+      await this.#writeAtEnd(bytes);
     }
     // The next group must not be written before this sync: decodeJournal() relies on it.
     await attempt("sync", current.path, () => this.#file.sync());
@@ -507,7 +507,7 @@ class FileJournal implements Journal {
   }
 
   /** Writes bytes after the last group. */
-  #put(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+  #writeAtEnd(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
     const { path, bytes: offset } = this.#current();
     const write = () => writeAll(this.#file, path, bytes, offset);
     const end = offset + bytes.length;
@@ -531,7 +531,7 @@ class FileJournal implements Journal {
 
   /** Marks the last group as synced, so that damage to it is not taken for the torn tail of a crash. */
   #markSynced(): Promise<void> {
-    return this.#put(encodeSynced(this.#nextSequence - 1));
+    return this.#writeAtEnd(encodeSynced(this.#nextSequence - 1));
   }
 
   /** Creates the next journal. Its existence tells recovery that the previous one is complete. */
@@ -546,7 +546,7 @@ class FileJournal implements Journal {
   }
 
   /** Gives the snapshot its final name, durably, and then removes the older generations. */
-  async #putSnapshot(generation: number, file: JournalFile, bytes: number): Promise<void> {
+  async #installSnapshot(generation: number, file: JournalFile, bytes: number): Promise<void> {
     try {
       const path = snapshotPath(this.#folder, generation);
       await this.#watch(giveName(this.#files, this.#folder, file, path));
@@ -556,7 +556,7 @@ class FileJournal implements Journal {
     const stale = this.#chain.filter((part) => part.generation < generation);
     const paths = stale.map(({ path }) => path);
     if (this.#base !== undefined) paths.push(snapshotPath(this.#folder, this.#base));
-    for (const path of paths) await this.#removeGently(path);
+    for (const path of paths) await this.#removePaced(path);
     this.#chain.splice(0, stale.length);
     this.#base = generation;
     this.#snapshotBytes = bytes;
@@ -575,11 +575,11 @@ class FileJournal implements Journal {
   /** Keeps the first failure, and rejects all waiting callers with it: from now on the disk's contents are unknown. */
   #fail(reason: unknown): Error {
     this.#failure ??= reason instanceof Error ? reason : new Error(messageOf(reason));
-    for (const group of [this.#writing, this.#cut?.last, this.#filling]) {
+    for (const group of [this.#writing, this.#rotation?.last, this.#filling]) {
       group?.synced?.reject(this.#failure);
     }
-    this.#cut?.switched.reject(this.#failure);
-    this.#halt?.begun.reject(this.#failure);
+    this.#rotation?.switched.reject(this.#failure);
+    this.#freeze?.begun.reject(this.#failure);
     // Records that are still queued will not be written.
     this.#filling = emptyGroup();
     return this.#failure;

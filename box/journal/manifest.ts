@@ -119,7 +119,9 @@ export async function requireOwn(
         `Cannot start ${box}: "${folder}" has the data of agent "${
           entryOfData(id)
         }", which the grid file has moved to ${home}. ` +
-          `Let it live here again, ${removal(dirname(dirname(folder)))}, or ${dismissal(folder)}`,
+          `Let it live here again, ${moveAdvice(dirname(dirname(folder)))}, or ${
+            deleteAdvice(folder)
+          }`,
       );
     }
     // Keep the entry of an agent that has left the grid, since it may return to its data.
@@ -129,7 +131,7 @@ export async function requireOwn(
   const renamed = Object.keys(manifest).filter((id) => manifest[id]?.left && !before[id]?.left);
   for (const { id, writer: present } of durableAgentsOf(options)) {
     requireSameWriter(id, manifest[id], present, { folder, grid });
-    const older = images.has(id) ? undefined : namesake(present, renamed, manifest);
+    const older = images.has(id) ? undefined : formerNameOf(present, renamed, manifest);
     if (older !== undefined) {
       throw new OvidError(
         "journal.foreign",
@@ -137,7 +139,7 @@ export async function requireOwn(
           entryOfData(id)
         }" without data: "${folder}" has those of "${older}", ` +
           "of the same type, which the grid no longer has. " +
-          `Call the agent "${older}" again, or ${dismissal(folder)}`,
+          `Call the agent "${older}" again, or ${deleteAdvice(folder)}`,
       );
     }
     manifest[id] = withFormat(present, manifest[id]?.format);
@@ -188,7 +190,7 @@ function laterVersionAdvice(id: AgentId, version: number, { agents }: Grid): str
 }
 
 /** The name of an agent in `left` that has this type, and so may have been renamed. */
-function namesake({ type, of }: Writer, left: readonly string[], manifest: Manifest) {
+function formerNameOf({ type, of }: Writer, left: readonly string[], manifest: Manifest) {
   // A group's client stores nothing that a renamed one would need.
   if (type === "vr_client") return undefined;
   const id = left.find((id) => manifest[id]?.type === type && manifest[id]?.of === of);
@@ -208,12 +210,12 @@ export function unnamedIn({ images, grid }: Pick<ManifestOptions, "images" | "gr
 }
 
 /** The advice for data that are no longer needed. */
-function dismissal(folder: string): string {
+function deleteAdvice(folder: string): string {
   return `delete "${join(folder, fileName)}" if those data are no longer needed`;
 }
 
 /** The advice for moving an agent's data to another box. */
-function removal(grid: string): string {
+function moveAdvice(grid: string): string {
   return `take its data along (stop all boxes, move "${grid}" away, and run ovid restore with the moved folder)`;
 }
 
@@ -321,7 +323,7 @@ export async function requireAtHome(
     const unnamed = renamed.filter((id) => data.has(id as AgentId));
     for (const { id, writer } of fresh) {
       const name = entryOfData(id);
-      const older = namesake(writer, unnamed, manifest);
+      const older = formerNameOf(writer, unnamed, manifest);
       if (older === undefined) continue;
       warnings.set(
         name,
@@ -339,8 +341,8 @@ export async function requireAtHome(
         entryOfData(id)
       }" on ${box}: its data are in ${where}, where it lived before. ` +
         (isBox
-          ? `Let it live there again, ${images.has(id) ? "" : `${removal(grid)}, `}or ${
-            dismissal(journal)
+          ? `Let it live there again, ${images.has(id) ? "" : `${moveAdvice(grid)}, `}or ${
+            deleteAdvice(journal)
           }`
           // This start has created the new folder, so a plain `mv` would put the old one inside it.
           : `If the grid file was renamed, move "${grid}" away, and rename "${other}" to it. ` +

@@ -68,8 +68,8 @@ class InMemory implements Journal {
   readonly #stats = { records: 0, groups: 0, bytes: 0, compactions: 0 };
   #waiting: Append[] = [];
   #waitingLength = 0;
-  #newest: Promise<void> = Promise.resolve();
-  #asked = false;
+  #lastCommit: Promise<void> = Promise.resolve();
+  #isCommitScheduled = false;
   #compacting = false;
   #closing: Promise<void> | undefined;
 
@@ -97,16 +97,16 @@ class InMemory implements Journal {
 
   commit(): Promise<void> {
     if (this.#closing !== undefined) return Promise.reject(closedError("commit"));
-    if (this.#waiting.length > 0 && !this.#asked) {
-      this.#asked = true;
+    if (this.#waiting.length > 0 && !this.#isCommitScheduled) {
+      this.#isCommitScheduled = true;
       // Commit a microtask later, as a disk journal does, so that a turn's commits share a group.
-      this.#newest = Promise.resolve().then(() => this.#keep());
+      this.#lastCommit = Promise.resolve().then(() => this.#storeWaiting());
     }
-    return this.#newest;
+    return this.#lastCommit;
   }
 
-  #keep(): void {
-    this.#asked = false;
+  #storeWaiting(): void {
+    this.#isCommitScheduled = false;
     this.#checkOwner();
     if (this.#waiting.length === 0) return;
     for (const append of this.#waiting) this.#store.records.push(append);
@@ -168,7 +168,7 @@ class InMemory implements Journal {
     const bytes = encodeSnapshot(1, snapshot);
     const content = decodeSnapshot(bytes);
     assert(content.corrupt === undefined, "a snapshot can be read again");
-    this.#keep();
+    this.#storeWaiting();
     const store = this.#store;
     const { length, records: { length: count } } = store;
     this.#compacting = true;

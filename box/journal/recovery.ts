@@ -246,7 +246,7 @@ export async function recover(
     for (const store of named) await syncStoreLog(files, join(folder, `${store}-wal`));
     // Old files may be removed only once the names of their replacements are durable.
     const syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
-    for (const path of useless(folder, found, base, named)) {
+    for (const path of leftoversIn(folder, found, base, named)) {
       await attempt("remove", path, () => files.remove(path));
     }
     const findings = { folder, isNew, images, repaired, mended, syncsFolder };
@@ -259,7 +259,7 @@ export async function recover(
 }
 
 /** What a crash leaves: temporary files, superseded generations, and unreferenced stores. */
-function useless(
+function leftoversIn(
   folder: string,
   found: Listing,
   base: number | undefined,

@@ -41,11 +41,11 @@ export function makeFolderDurably(folder: string, options: Deno.MkdirOptions = {
   syncFolderOf(folder);
 }
 
-const unable = ["EINVAL", "EBADF", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
+const unsupportedCodes = ["EINVAL", "EBADF", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
 
 /** Whether the file system cannot sync a folder. Any other error, such as EIO, is a failure of the disk. */
 export function isUnsyncable(error: unknown): boolean {
-  return error instanceof Error && "code" in error && unable.includes(String(error.code));
+  return error instanceof Error && "code" in error && unsupportedCodes.includes(String(error.code));
 }
 
 function sync(path: string, options: Deno.OpenOptions): void {

@@ -71,7 +71,7 @@ export function* scanGroups(
     if (typeof group === "string" || group.sequence !== scanned.nextSequence) break;
     const lines = linesIn(bytes);
     if (lines === undefined) break;
-    for (const line of lines) note(scanned.agents, line, at);
+    for (const line of lines) addPlaces(scanned.agents, line, at);
     [scanned.lastGroup, scanned.end] = [at, at + length];
     scanned.nextSequence++;
     yield;
@@ -120,7 +120,7 @@ function startsWith(bytes: Uint8Array, at: number, start: Uint8Array): boolean {
   return start.length > 0;
 }
 
-function note(agents: ScannedGroups["agents"], lines: Lines, offset: number): void {
+function addPlaces(agents: ScannedGroups["agents"], lines: Lines, offset: number): void {
   const { agent, count, isDiscard } = lines;
   if (isDiscard) return void agents.set(agent, { stretches: [], count: 0, discards: true });
   const places = agents.getOrInsertComputed(

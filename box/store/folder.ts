@@ -200,7 +200,7 @@ export class FileStore implements Store {
   /** Like {@linkcode commit}, in the writer's thread. */
   async commitBy(writer: Writer, changes: readonly Change[]): Promise<void> {
     this.requireFile();
-    this.#endCommits();
+    this.#closeDatabase();
     this.#filters.beginWrite();
     const onPart = (part: readonly Change[]) => {
       this.#filters.add(part);
@@ -234,7 +234,7 @@ export class FileStore implements Store {
 
   /** Closes the connections until the next read. {@linkcode file} stays open for views' locks. */
   release(): void {
-    this.#endCommits();
+    this.#closeDatabase();
     this.#filters.clear();
     this.#reader?.close();
     this.#reader = undefined;
@@ -252,7 +252,7 @@ export class FileStore implements Store {
   }
 
   /** Closes the connection that {@linkcode commit} has opened. */
-  #endCommits(): void {
+  #closeDatabase(): void {
     this.#database?.close();
     this.#database = undefined;
   }

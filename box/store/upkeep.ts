@@ -34,7 +34,7 @@ const restFactors = { slice: 30, scrub: 3 };
 const retryMs = { least: 2000, most: 300_000 };
 
 /** The most attempts to read an agent's data in one start. */
-const readingsMax = 4;
+const readAttemptsMax = 4;
 
 /** The most lost rows that are named in the box's status, and in one log line. */
 const namedMax = { status: 5, line: 50 };
@@ -73,7 +73,7 @@ export class StoreUpkeep {
   constructor(folder: StoreFolder, options: UpkeepOptions) {
     this.#folder = folder;
     this.#options = options;
-    folder.onDamage = (store, error) => this.#takeDamage(store, error);
+    folder.onDamage = (store, error) => this.#beginRepair(store, error);
     folder.onFailure = options.failed;
   }
 
@@ -124,7 +124,7 @@ export class StoreUpkeep {
       } catch (error) {
         if (!this.#repairs.has(agent)) throw error;
       }
-      if (count === readingsMax) {
+      if (count === readAttemptsMax) {
         const why = this.#troubles.get(agent) ?? "Check its disk";
         throw new Error(`Cannot start agent ${agent}: its store fails after each repair. ${why}`);
       }
@@ -148,7 +148,7 @@ export class StoreUpkeep {
         }
       } catch (error) {
         if (!isStoreError(error)) throw error;
-        if (data.group === undefined) this.#takeDamage(data.store.name, error);
+        if (data.group === undefined) this.#beginRepair(data.store.name, error);
         else data.damaged(error);
       }
     }
@@ -165,7 +165,7 @@ export class StoreUpkeep {
   }
 
   /** Begins the repair of a store. The work starts later, since a handler may be running. */
-  #takeDamage(store: string, error: unknown): void {
+  #beginRepair(store: string, error: unknown): void {
     const { host, note } = this.#options;
     const [data, agent = this.#reading.get(store)] =
       host.stored.entries().find(([data]) => data.store.name === store) ?? [];

@@ -55,7 +55,7 @@ const turnMs = 10;
 // The size of a write: three TLS records. In Deno's TLS, each write is costly, and a larger one
 // takes several slow steps. For plain TCP, the size does not matter.
 const writeBytes = 3 << 14;
-// The longest text that `putShort` handles. TextEncoder is faster for longer ones.
+// The longest text that `encodeShortAscii` handles. TextEncoder is faster for longer ones.
 const shortMax = 64;
 const encoder = new TextEncoder();
 const nothing = new Uint8Array(0);
@@ -382,7 +382,7 @@ export class Link {
     if (this.#buffer.length < bytes) this.#buffer = new Uint8Array(Math.min(writeBytes, 2 * bytes));
     const buffer = this.#buffer;
     for (let rest = text; rest !== "" && !this.#closed;) {
-      const { read, written } = putShort(rest, buffer) ?? encoder.encodeInto(rest, buffer);
+      const { read, written } = encodeShortAscii(rest, buffer) ?? encoder.encodeInto(rest, buffer);
       await this.#connection.write(buffer.subarray(0, written));
       this.#bytesOut += written;
       rest = rest.slice(read);
@@ -422,7 +422,10 @@ export class Link {
 }
 
 /** As `encodeInto`, and faster, for a short text in ASCII; undefined for any other. */
-function putShort(text: string, buffer: Uint8Array): TextEncoderEncodeIntoResult | undefined {
+function encodeShortAscii(
+  text: string,
+  buffer: Uint8Array,
+): TextEncoderEncodeIntoResult | undefined {
   const { length } = text;
   if (length > shortMax) return undefined;
   for (let index = 0; index < length; index++) {

@@ -63,7 +63,7 @@ export class Mesh {
   readonly #peers = new Map<string, Peer>();
   readonly #sessions = new Set<Session>();
   // Sessions whose peer has not identified itself, oldest first.
-  readonly #strangers = new Set<Session>();
+  readonly #unidentified = new Set<Session>();
   readonly #clients = new Map<string, Session>();
   // Sessions that came through `entrance`, the listener for clients only.
   readonly #entered = new WeakSet<Session>();
@@ -372,8 +372,8 @@ export class Mesh {
       this.#note("accept.failed", undefined, { reason: String(error) });
     for await (const connection of arrivals(listener, this.#end.signal, failed, this.#clock)) {
       this.#run(this.#open(connection, undefined, isEntrance));
-      if (this.#strangers.size > this.#limits.strangersMax + this.#peers.size) {
-        const [oldest] = this.#strangers;
+      if (this.#unidentified.size > this.#limits.strangersMax + this.#peers.size) {
+        const [oldest] = this.#unidentified;
         oldest?.link.close("it did not say who it is, and many others wait");
       }
     }
@@ -418,7 +418,7 @@ export class Mesh {
     this.#sessions.add(session);
     if (isEntrance) this.#entered.add(session);
     if (peer === undefined) {
-      this.#strangers.add(session);
+      this.#unidentified.add(session);
     } else {
       assert(peer.session === undefined, "a peer is dialled only when it has no link");
       peer.session = session;
@@ -435,7 +435,7 @@ export class Mesh {
 
   // Greets an unidentified peer only once it is admitted, so that a rejected box never believes that it is linked.
   #admit(session: Session, box: string, by: Claim): string | number | undefined {
-    assert(this.#strangers.has(session), "only an unidentified peer is admitted as a box");
+    assert(this.#unidentified.has(session), "only an unidentified peer is admitted as a box");
     const peer = this.#peers.get(box);
     const claim = `peer claims to be ${JSON.stringify(box)}`;
     if (box === this.#options.self) return `${claim}, this box's own address`;
@@ -468,7 +468,7 @@ export class Mesh {
       return `${claim}, whose link is alive`;
     }
     delete peer.contender;
-    this.#strangers.delete(session);
+    this.#unidentified.delete(session);
     session.box = peer.box;
     this.#greet(session);
     return undefined;
@@ -492,7 +492,7 @@ export class Mesh {
     if (problem !== undefined) return problem;
     assert(!this.#clients.has(client), "a client has one link");
     this.#clients.set(client, session);
-    this.#strangers.delete(session);
+    this.#unidentified.delete(session);
     session.client = client;
     session.link.pace = this.#clientReads.join();
     session.link.longReads = this.#longReads;
@@ -553,7 +553,7 @@ export class Mesh {
 
   #closed(session: Session, reason: string): void {
     this.#sessions.delete(session);
-    this.#strangers.delete(session);
+    this.#unidentified.delete(session);
     if (session.client !== undefined) {
       assert(session.box === undefined, "a link belongs to a client or to a box");
       assert(

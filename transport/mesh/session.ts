@@ -48,7 +48,7 @@ export interface SessionLimits extends LinkLimits {
 const refuseMs = 200;
 
 /** How many checks in a row must find a peer silent. */
-const silentLooks = 3;
+const silentChecks = 3;
 
 /** How a peer identifies itself, for the first time or again after a wait. */
 export type Claim = "hello" | "hello again" | "ping";
@@ -129,7 +129,7 @@ export class Session {
       closed: (reason) => this.#end(reason),
       dropped: (lines) => this.#owner.dropped(this, lines),
     }, clock);
-    this.#inLooks(
+    this.#withinChecks(
       limits.identifyMs,
       () => this.link.close(`it did not say who it is within ${limits.identifyMs} ms`),
     );
@@ -167,10 +167,10 @@ export class Session {
   }
 
   /** Like `#within`, in several waits, so that a stalled process reads before it times out. */
-  #inLooks(ms: number, otherwise: () => void, looks = silentLooks): void {
+  #withinChecks(ms: number, otherwise: () => void, checks = silentChecks): void {
     this.#within(
-      ms / silentLooks,
-      () => looks > 1 ? this.#inLooks(ms, otherwise, looks - 1) : otherwise(),
+      ms / silentChecks,
+      () => checks > 1 ? this.#withinChecks(ms, otherwise, checks - 1) : otherwise(),
     );
   }
 
@@ -209,7 +209,7 @@ export class Session {
       case "ping":
         return this.#ping(frame.box);
       case "hello":
-        return this.#greeted(frame.hello);
+        return this.#takeHello(frame.hello);
       case "unknown":
         // A newer Ovid may send frames that we do not know. From GoOvid they are ignored, as GoOvid itself does.
         if (this.#kind === "ovid") {
@@ -228,7 +228,7 @@ export class Session {
     this.#spoke = true;
     // GoOvid may send content before its ping, Ovid never does. The numeric dialect has no hello.
     if (this.#owner.dialect === "numeric" || this.#early.length > 0) return this.#decide("foreign");
-    this.#inLooks(this.#owner.limits.helloMs, () => this.#decide("foreign"));
+    this.#withinChecks(this.#owner.limits.helloMs, () => this.#decide("foreign"));
   }
 
   #pingedByClient(): void {
@@ -247,20 +247,20 @@ export class Session {
 
   // Closes a silent client's link. Counts checks, not time, so that a stalled box reads its input
   // first.
-  #watchSilence(bytesIn: number, look: number): void {
+  #watchSilence(bytesIn: number, check: number): void {
     const silenceMs = this.#isIdle ? 2 * idleRepeatMs : this.#owner.limits.clientSilenceMs;
-    this.#within(silenceMs / (silentLooks + 1), () => {
+    this.#within(silenceMs / (silentChecks + 1), () => {
       // The client's pings wait behind its long line, but it expects their answers.
       if (this.link.isReadingBulk) this.#owner.pingedByClient(this);
       const isSilent = this.link.bytesIn === bytesIn && !this.link.isPeerBusy;
-      if (isSilent && look === silentLooks) {
+      if (isSilent && check === silentChecks) {
         return this.link.close("it has been silent for too long");
       }
-      this.#watchSilence(this.link.bytesIn, isSilent ? look + 1 : 1);
+      this.#watchSilence(this.link.bytesIn, isSilent ? check + 1 : 1);
     });
   }
 
-  #greeted(hello: { readonly [key: string]: Json | undefined }, claim: Claim = "hello"): void {
+  #takeHello(hello: { readonly [key: string]: Json | undefined }, claim: Claim = "hello"): void {
     const { box, client, ovid, refused } = hello;
     if (typeof refused === "string") {
       return this.link.close(`the peer refused the link, and said: ${refused}`);
@@ -269,9 +269,9 @@ export class Session {
     if (problem !== undefined) return this.link.close(problem);
     if (typeof box === "string" && isToken(box)) {
       if (this.client !== undefined) return this.#refuse("it said who it is already");
-      if (!this.#isFrom(box, claim, () => this.#greeted(hello, "hello again"))) return;
+      if (!this.#isFrom(box, claim, () => this.#takeHello(hello, "hello again"))) return;
     } else if (typeof client === "string" && isToken(client)) {
-      return this.#greetedByClient(client, hello);
+      return this.#takeClientHello(client, hello);
     } else if (this.box === undefined) {
       return this.link.close("its hello names neither a box nor a client");
     }
@@ -289,7 +289,7 @@ export class Session {
   }
 
   // A client says hello once, before anything else, and always speaks Ovid.
-  #greetedByClient(client: string, hello: { readonly [key: string]: Json | undefined }): void {
+  #takeClientHello(client: string, hello: { readonly [key: string]: Json | undefined }): void {
     this.#hello ??= hello;
     const taken = this.box !== undefined || this.client !== undefined || this.#early.length > 0;
     const problem = taken ? "it said who it is already" : this.#owner.admitClient(this, client);
