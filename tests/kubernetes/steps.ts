@@ -57,6 +57,8 @@ export async function loseVolume({ operator }: Rig): Promise<void> {
 export async function removeNew({ operator }: Rig): Promise<void> {
   await operator.run(operator.block("Deploy for the first time", 1));
   await operator.run(operator.block("Connect", 1));
+  const inBox = edited(operator.functions, "shop-backup-0 -c backup", "shop-0");
+  await operator.run(`${inBox}ovid_shop status`);
 }
 
 export async function shipBackup({ operator }: Rig): Promise<void> {
@@ -71,7 +73,7 @@ export async function deploy({ operator }: Rig): Promise<void> {
 }
 
 /** The bad release also renames the agent's file, so the old image cannot start with the new grid file. */
-export async function rollBackBadDeploy({ api, operator }: Rig): Promise<void> {
+export async function rollBackBadDeploy({ api, operator, writer }: Rig): Promise<void> {
   const grid = operator.read("grid.json");
   const failure =
     'if (Reflect.get(globalThis, "process").env.POD) throw new Error("A bad release");';
@@ -85,6 +87,7 @@ export async function rollBackBadDeploy({ api, operator }: Rig): Promise<void> {
     return pod?.status?.containerStatuses?.some(({ restartCount }) => restartCount >= 2);
   }, waitMsMax);
   await assertRejects(() => operator.run(check), Error, "timed out");
+  await writer.load.goesOn("while the rollout is stuck");
   await operator.run(operator.block("Roll back"));
   operator.write("grid.json", grid);
   await operator.run("rm bad.ts; export_shop");
@@ -108,11 +111,12 @@ export async function renewCertificates({ operator }: Rig): Promise<void> {
   assertEquals(inPod, operator.read("keys/127.0.0.1_5101.crt"));
 }
 
-/** The first box leaves, so its pod stays and is idle. */
+/** The first box leaves, so its pod will be idle. An operator's commands must work before the last export too. */
 export async function replaceBox({ operator }: Rig): Promise<void> {
   const grid = edited(operator.read("grid.json"), '"127.0.0.1:5101", ', "");
   operator.write("grid.json", edited(grid, '5103"', '5103", "127.0.0.1:5104"'));
   await operator.run(operator.block("Change the boxes"));
+  await operator.run(operator.block("Connect", 1));
 }
 
 export async function finishChange({ operator }: Rig): Promise<void> {
