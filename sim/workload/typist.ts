@@ -174,7 +174,7 @@ export class Caller implements Client {
   #lives = 0;
   #text = "";
   #call: number | undefined;
-  /** The last line that was printed during the open call, if that is none of its answers. */
+  /** The last line that was printed during the open call, unless it answers that call. */
   #stray: string | undefined;
   #isHealed = false;
 
@@ -207,7 +207,7 @@ export class Caller implements Client {
     const { agent } = this.#options;
     const stray = this.#stray === undefined
       ? ""
-      : `; it has printed ${JSON.stringify(this.#stray)}, which is none of the workload's answers`;
+      : `; it has printed ${JSON.stringify(this.#stray)}, which the workload's answers do not list`;
     return `${agent} has not answered ${JSON.stringify(this.#text || "anything")}${stray}`;
   }
 
