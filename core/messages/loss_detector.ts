@@ -6,6 +6,8 @@
 //
 // - After a gap: a later question of the flow has had its reply.
 // - After silence: the newest question goes again as a probe, whose reply shows all gaps before it.
+//   Where a receiver may ignore a question until it is ready, no probe speaks for the others. There
+//   all questions go again.
 //
 // No question is repeated before its own backoff is over. The state is plain, volatile data.
 
@@ -66,6 +68,8 @@ interface Flow {
 export interface LossDetector {
   /** The name of the flows' timers. The key of each is the name of its flow. */
   readonly timer: string;
+  /** Whether silence repeats all questions of a flow, and not only a probe. */
+  readonly repeatsAll: boolean;
   readonly flows: Map<string, Flow>;
   readonly watched: Map<number, Watched>;
 }
@@ -82,8 +86,8 @@ export interface Sent extends Pick<Watched, "flow" | "tries" | "waitMsMin"> {
   readonly retryMs: number;
 }
 
-export function newLossDetector(timer: string): LossDetector {
-  return { timer, flows: new Map(), watched: new Map() };
+export function newLossDetector(timer: string, { repeatsAll = false } = {}): LossDetector {
+  return { timer, repeatsAll, flows: new Map(), watched: new Map() };
 }
 
 /** Begins to watch a question. Returns false if there is no room, so that the caller must repeat it. */
@@ -165,6 +169,11 @@ export function takeDue(detector: LossDetector, ctx: Timers, name: string): numb
   const flow = detector.flows.get(name);
   if (flow === undefined) return [];
   const { now } = ctx;
+  if (detector.repeatsAll && now >= silenceEnd(flow)) {
+    flow.repliedPlace = flow.lastPlace;
+    flow.silentSince = now;
+    flow.silences++;
+  }
   const { lost, nextAt } = findLost(flow, now);
   for (const [number, question] of lost) {
     if (question.place === 0) unwatch(detector, number);

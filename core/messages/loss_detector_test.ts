@@ -50,25 +50,6 @@ for (const durable of [false, true]) {
     assertEquals([after(99), after(1), after(199), after(1)], [[], [ids[20]], [], [ids[20]]]);
   });
 
-  test("after silence, the answer to one probe brings back all, at a pace", () => {
-    const { ids, answer, after } = burstOf(500, { durable });
-    assertEquals(after(100), ids.slice(-1));
-    answer(ids.at(-1));
-    const batches = [25, 100, 100].map((ms) => {
-      const batch = after(ms);
-      batch.forEach(answer);
-      return batch;
-    });
-    assertEquals(batches[0].length, repeatPace.atOnce);
-    assertEquals(batches.flat(), ids.slice(0, -1));
-  });
-
-  test("a receiver that ignores them gets each again", () => {
-    const { ids, after } = burstOf(100, { durable });
-    assert(after(1500).length <= 4);
-    assertEquals(new Set(after(10_000)), new Set(ids));
-  });
-
   test("each times out on time", () => {
     const { ids, after, timedOut } = burstOf(50, { durable, timeoutMs: 5000 });
     after(4999);
@@ -77,6 +58,32 @@ for (const durable of [false, true]) {
     assertEquals([timedOut, after(60_000)], [ids, []]);
   });
 }
+
+Deno.test("durable questions: after silence, the answer to one probe brings back all, at a pace", () => {
+  const { ids, answer, after } = burstOf(500, { durable: true });
+  assertEquals(after(100), ids.slice(-1));
+  answer(ids.at(-1));
+  const batches = [25, 100, 100].map((ms) => {
+    const batch = after(ms);
+    batch.forEach(answer);
+    return batch;
+  });
+  assertEquals(batches[0].length, repeatPace.atOnce);
+  assertEquals(batches.flat(), ids.slice(0, -1));
+});
+
+Deno.test("durable questions: a receiver that ignores them gets each again", () => {
+  const { ids, after } = burstOf(100, { durable: true });
+  assert(after(1500).length <= 4);
+  assertEquals(new Set(after(10_000)), new Set(ids));
+});
+
+Deno.test("plain questions: a receiver that ignores them gets all again, as their backoff ends", () => {
+  const { ids, after } = burstOf(100, {});
+  assertEquals([99, 1, 199, 1, 399, 1].map(after), [[], ids, [], ids, [], ids]);
+  const many = burstOf(500, {});
+  assertEquals(new Set([100, 100, 100].flatMap(many.after)), new Set(many.ids));
+});
 
 Deno.test("durable questions with a receipt and a near timeout are only probed", () => {
   const { agent, ids, after, timedOut } = burstOf(50, { durable: true, timeoutMs: 5000 });
