@@ -136,8 +136,10 @@ export type Progress = {
    * then.
    */
   isRetried?: true;
-  /** Set if the work's entity was deleted while the work served a request, or had given up. */
+  /** Set if the work's entity was deleted while the work served a request. */
   isOrphan?: true;
+  /** Set for an activity whose entity was deleted. If it gives up, a compaction erases it. */
+  isErasable?: true;
   /**
    * Set if the completion handler need not answer the request, since `ctx.request` was passed on.
    * Only the check for abandoned requests reads this.

@@ -17,6 +17,7 @@ export function deleteEntity(step: Step, key: string): boolean {
   const scope = step.scope ??= {};
   const orphans = scope.orphans ??= [];
   scope.isChanged = false;
+  scope.isDeleted = true;
   for (const value of valuesIn(scope.entity)) {
     const caller = readCaller(value);
     if (caller !== undefined) orphans.push(caller);
@@ -24,7 +25,9 @@ export function deleteEntity(step: Step, key: string): boolean {
   for (const [name, own] of dropVolatile(step, key)) step.disarmTimer(name, own);
   for (const [id, work] of [...workOfEntity(step, key)]) {
     // The mark lets a compaction erase the failure even if the key is in use again: see erasure.ts.
-    if (work.isGivenUp && !work.isOrphan) step.appendToLedger(["amended", id, { isOrphan: true }]);
+    if (work.kind === "activity" && !work.isErasable) {
+      step.appendToLedger(["amended", id, { isErasable: true }]);
+    }
     if (work.kind !== "alarm") continue;
     const caller = clearAlarm(step, work.name, work.key)?.origin.caller;
     if (caller !== undefined) orphans.push(caller);

@@ -2,7 +2,8 @@
 // key, the input and the error can all be personal data.
 //
 // The deletion itself erases nothing: an activity may give up later, and until the compaction an
-// operator can still retry it.
+// operator can still retry it. It only marks the activity, since a key without data need not have
+// been deleted: its agent may store nothing.
 
 import type { CompactionPass } from "../../contract/compaction.ts";
 import type { Activity, Work } from "../records/ledger.ts";
@@ -39,8 +40,7 @@ export function eraseGivenUp(step: Step, pass: CompactionPass): void {
     scan.from = key;
     const { id } = parseQueueKey(key);
     const work = findWork(step, id);
-    if (work?.kind !== "activity" || isErased(work)) continue;
-    if (!work.isOrphan && data.entities.has(work.origin.entity ?? "")) continue;
+    if (work?.kind !== "activity" || !work.isErasable) continue;
     erase(step, id, work);
     scan.lastErasedId = id;
   }

@@ -39,6 +39,17 @@ for (const limits of [null, {}]) {
   }
 }
 
+Deno.test("a compaction erases what a deleting step began, and nothing of a key that stores no data", () => {
+  const agent = new Accounts(definition);
+  agent.act("ann", "note:a");
+  agent.act("ann", "delete", "call:secret");
+  agent.act("bob", "call:kept");
+  failAll(agent);
+  assertEquals(agent.pass("expire").waits, []);
+  const inputs = agent.inspect("failing").items.map(({ input }) => input);
+  assertEquals(new Set(inputs), new Set([undefined, "kept"]));
+});
+
 Deno.test("a compaction erases many failed activities in several passes", () => {
   const agent = new Accounts(definition);
   for (let user = 0; user < 600; user++) {

@@ -26,7 +26,7 @@ export const unhandledCountMax = 1000;
 export function keepGivenUp(
   step: Step,
   id: string,
-  { name, input, since, failures = 0, origin }: Activity,
+  { name, input, since, failures = 0, origin, isErasable }: Activity,
   result: KeptResult & { ok: false },
 ): void {
   const isHandled = ownValue(step.instance.definition.onResult, name) !== undefined;
@@ -41,6 +41,7 @@ export function keepGivenUp(
     error: result.error,
     result,
     isGivenUp: true,
+    ...isErasable && { isErasable },
     ...!isHandled && { retryOrigin: origin },
   }]);
 }
@@ -70,9 +71,18 @@ export function unhandledIds(step: Pick<Step, "instance" | "wallNow">): string[]
  * @throws {TypeError} if `queue.by` gives no value for it.
  */
 export function retryOf(step: Step, work: Activity): Activity {
-  const { kind, name, input, since, retryOrigin: origin } = work;
+  const { kind, name, input, since, retryOrigin: origin, isErasable } = work;
   assert(origin !== undefined, "only an activity that has kept its input is retried");
-  const retry = { kind, name, input, origin, since, at: 0, isRetried: true } as const;
+  const retry = {
+    kind,
+    name,
+    input,
+    origin,
+    since,
+    at: 0,
+    isRetried: true,
+    ...isErasable && { isErasable },
+  } as const;
   const rule = queueRuleOf(step, name);
   if (rule === undefined || step.format < queueFormat) return retry;
   const value = queueValueOf(step.instance.definition, work, origin.entity);
