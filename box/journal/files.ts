@@ -205,6 +205,10 @@ export function isDiskFull(error: unknown): boolean {
   return error instanceof OvidError && error.code === "journal.full";
 }
 
+/** Whether a write has failed because the disk is full, or the user's quota. */
+export const isOutOfSpace = (error: unknown): boolean =>
+  ["ENOSPC", "EDQUOT"].includes(String(fieldsOf(error).code));
+
 /** Runs one file operation; its error names the operation and the file. */
 export async function attempt<T>(step: string, path: string, act: () => Promise<T>): Promise<T> {
   try {
@@ -212,7 +216,7 @@ export async function attempt<T>(step: string, path: string, act: () => Promise<
   } catch (error) {
     const cannot = `Cannot ${step} "${path}"`;
     const why = messageOf(error);
-    if (fieldsOf(error).code !== "ENOSPC") throw new Error(`${cannot}: ${why}`, { cause: error });
+    if (!isOutOfSpace(error)) throw new Error(`${cannot}: ${why}`, { cause: error });
     throw new OvidError("journal.full", `${cannot}: the disk is full (${why})`, { cause: error });
   }
 }

@@ -3,9 +3,8 @@
 
 import { basename, join } from "@std/path";
 import { exhaustedBytes } from "../../core/host/disk/free_space.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import { pause } from "../../transport/pause.ts";
-import { type JournalFiles, realFiles } from "./files.ts";
+import { isOutOfSpace, type JournalFiles, realFiles } from "./files.ts";
 
 /** The reserve is a share of the box's data, in whole units. */
 const size = { share: 1 / 16, unitBytes: 1 << 20, unitsMax: 32 } as const;
@@ -33,9 +32,6 @@ export async function freeBytesOf(folder: string): Promise<number> {
     return Infinity;
   }
 }
-
-const isOutOfSpace = (error: unknown): boolean =>
-  ["ENOSPC", "EDQUOT"].includes(String(fieldsOf(error).code));
 
 /**
  * The file `reserve` in the data folder of a box.
