@@ -42,6 +42,7 @@ export function probeProtocol(
   const timers = new Map<string, Map<number, number>>();
   const talking = new Set<string>();
   const peerTypes = new Set<string>();
+  let crossesBoxes = false;
   let eventsPerMs: number | undefined;
 
   function noteTimer(agent: AgentId, name: string, ms: number): void {
@@ -65,6 +66,7 @@ export function probeProtocol(
       if (world.transcript.events === whole.events) world.at(world.now, cutAll);
       if (event.kind !== "mail" || event.from === event.to) return;
       const [from, to] = [event.envelope.from, event.envelope.to].map((id) => grid.agents.get(id));
+      crossesBoxes ||= from !== undefined && to !== undefined;
       if (from === undefined || from.type !== to?.type) return;
       talking.add(from.type);
       peerTypes.add(event.envelope.message.type);
@@ -83,7 +85,8 @@ export function probeProtocol(
     runScenario(probe, 0n, { changes, world: watch, eventsMax: end.events, brief: true })
   );
   return {
-    timersMs: [...timers.values()].flatMap((lengths) => [...lengths.values()]),
+    // If no message passes between the grid's boxes, no timer can be waiting for one.
+    timersMs: !crossesBoxes ? [] : [...timers.values()].flatMap((lengths) => [...lengths.values()]),
     eventsPerMs: eventsPerMs ?? 0,
     peerTypes: [...peerTypes],
     peers: clusterOf(grid, talking, scenario.exposure?.(changes.sizes).victims ?? grid.boxes),

@@ -152,7 +152,8 @@ function protocolOf(
   if (isService && peersIn(grid).size === 0) return undefined;
   const found = probeProtocol(scenario, workload, grid, timed);
   if (isService && found.peers === undefined) return undefined;
-  return { ...found, hasOwnLiveness: simulation.livenessMs !== undefined };
+  const timersMs = simulation.faults.spares.includes("idle") ? [] : found.timersMs;
+  return { ...found, timersMs, hasOwnLiveness: simulation.livenessMs !== undefined };
 }
 
 /** A rehearsal brings a workload in the place of that of its file. What is typed at a terminal is lost in a crash. */

@@ -11,9 +11,10 @@ import type { Play } from "./scenario.ts";
 
 /**
  * How many messages may be sent after the faults while no client gets an answer: a fixed number,
- * and a multiple of what the run has sent in as much time before.
+ * and a multiple of what the run has sent in as much time before. Outside a quorum's churn, the
+ * number is higher, since a right program may compute its answer by that many messages.
  */
-const unanswered = { messages: 100_000, timesUsual: 3 };
+const unanswered = { afterChurn: 100_000, otherwise: 2_000_000, timesUsual: 3 };
 
 /**
  * Wraps `play.done`, so that it fails the run when messages multiply without an answer. Servers
@@ -22,7 +23,9 @@ const unanswered = { messages: 100_000, timesUsual: 3 };
 export function unlessLivelocked(
   world: Pick<World, "mail" | "now">,
   play: Pick<Play, "committed" | "done" | "waitsFor">,
+  run: "afterChurn" | "otherwise",
 ): () => boolean {
+  const messages = unanswered[run];
   const { mail } = world;
   const allowedPerMs = unanswered.timesUsual * mail.sent / Math.max(world.now, 1);
   const present = () => ({ answers: play.committed(), sent: mail.sent, at: world.now });
@@ -30,9 +33,8 @@ export function unlessLivelocked(
   return () => {
     if (play.committed() > last.answers) last = present();
     const sent = mail.sent - last.sent;
-    if (sent <= unanswered.messages + allowedPerMs * (world.now - last.at)) return play.done();
-    const text =
-      `Livelock: over ${unanswered.messages} messages after the last fault, and no answer`;
+    if (sent <= messages + allowedPerMs * (world.now - last.at)) return play.done();
+    const text = `Livelock: over ${messages} messages after the last fault, and no answer`;
     throw new RunFailure("liveness", { kind: "standstill", text: `${text}: ${play.waitsFor?.()}` });
   };
 }

@@ -5,7 +5,7 @@ Deno.test("canary: unlessLivelocked() fails a run whose messages multiply withou
   const mail = { sent: 500_000 };
   let answers = 0;
   const play = { committed: () => answers, done: () => false, waitsFor: () => "ann waits" };
-  const isDone = unlessLivelocked({ mail, now: 3000 }, play);
+  const isDone = unlessLivelocked({ mail, now: 3000 }, play, "afterChurn");
   mail.sent += 100_000;
   assertEquals(isDone(), false);
   mail.sent++;
@@ -17,7 +17,7 @@ Deno.test("canary: unlessLivelocked() fails a run whose messages multiply withou
 
 Deno.test("unlessLivelocked() lets a busy protocol go on at its usual rate", () => {
   const world = { mail: { sent: 30_000 }, now: 3000 };
-  const isDone = unlessLivelocked(world, { committed: () => 0, done: () => false });
+  const isDone = unlessLivelocked(world, { committed: () => 0, done: () => false }, "afterChurn");
   world.now += 20_000;
   world.mail.sent += 400_000;
   assertEquals(isDone(), false);

@@ -28,8 +28,9 @@ const usualTimerMs = 500;
 /** The longest faults of a run, as a multiple of the timer that they follow. */
 const faultsPerTimer = 6;
 
-/** The events during those faults: the number that costs little, and the most. */
-const events = { cheap: 750, most: 50_000 };
+/** The most events during those faults, and the number that costs little. */
+export const faultEventsMax = 50_000;
+const cheapEvents = 750;
 
 /** The share of seeds that follow a timer, if that is cheap, and if it is not. */
 const shares = { most: 1 / 2, least: 1 / 16 };
@@ -40,7 +41,7 @@ const livenessPerTimer = 20;
 /** The timers that runs follow, the longest first. A timer that would take too many events is left out. */
 function followedTimers({ timersMs, eventsPerMs }: Protocol): number[] {
   const isFollowed = (ms: number) =>
-    ms > usualTimerMs && ms * faultsPerTimer * eventsPerMs <= events.most;
+    ms > usualTimerMs && ms * faultsPerTimer * eventsPerMs <= faultEventsMax;
   const longestFirst = timersMs.filter(isFollowed).sort((a, b) => b - a);
   // One run serves all timers of about the same length.
   return [...Map.groupBy(longestFirst, octaveOf).values()].map(([longest = 0]) => longest);
@@ -54,7 +55,7 @@ export function drawTimeScale(protocol: Protocol | undefined, seed: bigint): num
   if (protocol === undefined) return 1;
   const random = seededRandom(deriveSeed(seed, "time scale"));
   const timerMs = followedTimers(protocol).find((ms) => {
-    const cheapShare = events.cheap / (ms * faultsPerTimer * protocol.eventsPerMs);
+    const cheapShare = cheapEvents / (ms * faultsPerTimer * protocol.eventsPerMs);
     return random() < Math.min(shares.most, Math.max(shares.least, cheapShare));
   });
   return Math.ceil((timerMs ?? usualTimerMs) / usualTimerMs);

@@ -35,6 +35,7 @@ import {
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
 import { describeLeftOut, describeStandingBy, unansweredIn, unlessLivelocked } from "./liveness.ts";
+import { faultEventsMax } from "./protocol.ts";
 import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import { startDate } from "../world/start_date.ts";
@@ -337,7 +338,13 @@ class Run {
     world.start();
     const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
     const isChanged = () => isUpgraded() && (change?.isOver() ?? true);
-    const areFaultsOver = () => world.now >= safetyMs || (endsWithChurn && injector.isChurnOver);
+    const { timeScale } = this.#plan;
+    // Faults may cause far more events than the probe of a protocol has seen.
+    const isTooLong = () =>
+      timeScale > 1 && world.transcript.events > faultEventsMax &&
+      world.now >= safetyMs / timeScale;
+    const areFaultsOver = () =>
+      world.now >= safetyMs || (endsWithChurn && injector.isChurnOver) || isTooLong();
     world.runUntil(() => (play.done() && isChanged()) || areFaultsOver(), { withinMs: safetyMs });
     // An upgrade is over only when it has reached every box.
     const core = change?.core ??
@@ -460,7 +467,9 @@ class Run {
       expected: `an answer to each call ${inTime}`,
       ...unansweredIn(this.history.calls()) ?? { seen: play.waitsFor?.() ?? "none" },
     });
-    const isDone = unlessLivelocked(this.world, play);
+    const { endsWithChurn, sizes } = this.#plan;
+    const isAfterChurn = endsWithChurn && this.#scenario.exposure?.(sizes).quorum !== undefined;
+    const isDone = unlessLivelocked(this.world, play, isAfterChurn ? "afterChurn" : "otherwise");
     this.#await(play, isDone, { withinMs, explain: () => over("all answers") });
     if (play.committed() === 0) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });

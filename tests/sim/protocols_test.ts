@@ -80,13 +80,40 @@ Deno.test("a timer that would take too many events is not followed, and the summ
   assertMatch(summary.advice[0], /never fired.*: silence of standby$/);
 });
 
+Deno.test("no timer is followed if the boxes do not talk, or if the grid spares `idle`", () => {
+  const isFollowed = (scenario) => seeds(20).some((seed) => makePlan(scenario, seed).timeScale > 1);
+  const silent = defineAgent({
+    type: "silent",
+    protocol: {},
+    routes: ["peers"],
+    timers: ["expire"],
+    start: (_state, ctx) => ctx.setTimer("expire", 60_000),
+    on: {},
+    onTimer: { expire() {} },
+  });
+  const scenarios = [
+    standby(15_000, 3000),
+    standby(15_000, 3000, { faults: { spares: ["idle"] } }),
+    scenarioOf(silent, ["a", "b"]),
+  ];
+  assertEquals(scenarios.map(isFollowed), [true, false, false]);
+});
+
 Deno.test("a client waits for a slow protocol, unless the grid sets its patience", () => {
   const slow = defineAgent({
     type: "slow",
-    protocol: { ask: z.object({ id: z.int() }), told: z.object({ id: z.int() }) },
+    protocol: {
+      ask: z.object({ id: z.int() }),
+      told: z.object({ id: z.int() }),
+      hello: z.object({}),
+    },
     routes: ["peers"],
     timers: ["tell"],
-    on: { ask: (_state, { id }, ctx) => ctx.setTimer("tell", 20_000, `${ctx.from} ${id}`) },
+    start: (_state, ctx) => ctx.send("peers", { type: "hello" }),
+    on: {
+      ask: (_state, { id }, ctx) => ctx.setTimer("tell", 20_000, `${ctx.from} ${id}`),
+      hello() {},
+    },
     onTimer: {
       tell(_state, ctx, key) {
         const [to, id] = key.split(" ");
