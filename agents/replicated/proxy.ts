@@ -1,6 +1,7 @@
 // The proxy of a replicated agent. Every box of the grid has one, under the agent's name. It finds
 // the acting executor (the one that runs the agent), forwards messages to it, and delivers what the
-// agent sends. Messages stay in order for each sender and each receiver, even across a failover.
+// agent sends. It keeps the messages of each sender and receiver in order, even across a failover
+// of this agent. docs/reference/known_issues.md has the exception between two replicated agents.
 
 import { z } from "zod";
 import { assert } from "../../core/error.ts";
