@@ -209,10 +209,16 @@ function send(questions: Questions, question: Question, ctx: AskingContext): voi
   const waitMsMin = retryMsMinOf(message);
   if (only !== undefined && to.length === 1 && questions.open.size > fewQuestions) {
     const flow = ctx.flowOf(only, message);
-    const sent = { number: id, flow, retryMs: question.retryMs, tries, waitMsMin };
     // The receiver of a plain question may ignore it for now, and rely on its repetition.
-    questions.losses ??= newLossDetector(again, { repeatsAll: true });
-    if (watch(questions.losses, ctx, sent)) return;
+    const sent = {
+      number: id,
+      flow,
+      retryMs: question.retryMs,
+      tries,
+      waitMsMin,
+      repeatsAll: true,
+    };
+    if (watch(questions.losses ??= newLossDetector(again), ctx, sent)) return;
   }
   const waitMs = Math.max(backoffMs(question, tries), waitMsMin);
   ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));

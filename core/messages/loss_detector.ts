@@ -50,6 +50,8 @@ interface Flow {
   /** The questions by their numbers, in the order of their places. */
   readonly questions: Map<number, Watched>;
   readonly retryMs: number;
+  /** Whether silence repeats all questions, and not only a probe. */
+  readonly repeatsAll: boolean;
   lastPlace: number;
   /** The highest place that has had a reply. Questions up to it are in a gap. */
   repliedPlace: number;
@@ -68,8 +70,6 @@ interface Flow {
 export interface LossDetector {
   /** The name of the flows' timers. The key of each is the name of its flow. */
   readonly timer: string;
-  /** Whether silence repeats all questions of a flow, and not only a probe. */
-  readonly repeatsAll: boolean;
   readonly flows: Map<string, Flow>;
   readonly watched: Map<number, Watched>;
 }
@@ -84,10 +84,12 @@ export interface Timers {
 export interface Sent extends Pick<Watched, "flow" | "tries" | "waitMsMin"> {
   readonly number: number;
   readonly retryMs: number;
+  /** See {@linkcode Flow.repeatsAll}; default false. */
+  readonly repeatsAll?: boolean;
 }
 
-export function newLossDetector(timer: string, { repeatsAll = false } = {}): LossDetector {
-  return { timer, repeatsAll, flows: new Map(), watched: new Map() };
+export function newLossDetector(timer: string): LossDetector {
+  return { timer, flows: new Map(), watched: new Map() };
 }
 
 /** Begins to watch a question. Returns false if there is no room, so that the caller must repeat it. */
@@ -108,10 +110,13 @@ export function noteLost(detector: LossDetector, ctx: Timers, to: string, number
 }
 
 function add(detector: LossDetector, ctx: Timers, sent: Sent, isLost: boolean): void {
-  const { number, retryMs, tries, waitMsMin } = sent;
+  const { number, retryMs, tries, waitMsMin, repeatsAll = false } = sent;
   unwatch(detector, number);
-  const name = `${sent.flow} ${retryMs}`;
-  const flow = detector.flows.getOrInsertComputed(name, () => newFlow(retryMs, ctx.now));
+  const name = `${sent.flow} ${retryMs}${repeatsAll ? " all" : ""}`;
+  const flow = detector.flows.getOrInsertComputed(
+    name,
+    () => newFlow(retryMs, repeatsAll, ctx.now),
+  );
   const place = isLost ? 0 : ++flow.lastPlace;
   const copy = tries === 0 ? "first" : "repetition";
   const question: Watched = { flow: name, place, copy, sentAt: ctx.now, tries, waitMsMin };
@@ -121,10 +126,11 @@ function add(detector: LossDetector, ctx: Timers, sent: Sent, isLost: boolean): 
   wakeBy(detector, ctx, name, flow, dueAt(flow, question));
 }
 
-function newFlow(retryMs: number, now: number): Flow {
+function newFlow(retryMs: number, repeatsAll: boolean, now: number): Flow {
   return {
     questions: new Map(),
     retryMs,
+    repeatsAll,
     lastPlace: 0,
     repliedPlace: 0,
     roundTripMs: 0,
@@ -169,7 +175,7 @@ export function takeDue(detector: LossDetector, ctx: Timers, name: string): numb
   const flow = detector.flows.get(name);
   if (flow === undefined) return [];
   const { now } = ctx;
-  if (detector.repeatsAll && now >= silenceEnd(flow)) {
+  if (flow.repeatsAll && now >= silenceEnd(flow)) {
     flow.repliedPlace = flow.lastPlace;
     flow.silentSince = now;
     flow.silences++;

@@ -85,6 +85,11 @@ Deno.test("plain questions: a receiver that ignores them gets all again, as thei
   assertEquals(new Set([100, 100, 100].flatMap(many.after)), new Set(many.ids));
 });
 
+Deno.test("durable questions with a timeout: a receiver that ignores them gets all again", () => {
+  const { ids, after } = burstOf(100, { durable: true, timeoutMs: 3000 });
+  assertEquals([100, 200, 400].map(after), [ids, ids, ids]);
+});
+
 Deno.test("durable questions with a receipt and a near timeout are only probed", () => {
   const { agent, ids, after, timedOut } = burstOf(50, { durable: true, timeoutMs: 5000 });
   for (const asked of ids) {

@@ -284,6 +284,8 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
       retryMs,
       tries,
       waitMsMin,
+      // If its receiver ignores it for now, a question could time out before its turn as a probe.
+      repeatsAll: question.endsAt !== undefined,
     });
   const waitMs = retryMs === null || isWatched
     ? Infinity
