@@ -174,9 +174,9 @@ export function watchPlugins(
 }
 
 /**
- * The `activities` that share a file with a changed module, directly or through each other. They
- * are reloaded with it, or there would be two copies of that file's variables. Agents share no
- * variables, so they keep running.
+ * The `activities` that share a file with changed ones, directly or through each other. They are
+ * reloaded together, or there would be two copies of that file's variables. Agents share no
+ * variables, so an edit of an agent alone reloads no activities.
  */
 function sharingFiles(
   changed: readonly string[],
@@ -188,7 +188,7 @@ function sharingFiles(
     return new Set(code && "files" in code ? code.files.keys().filter(isScript) : []);
   };
   const candidates = new Map(activities.map((name) => [name, filesOf(name)]));
-  const due = new Set(changed);
+  const due = new Set(changed.filter((name) => candidates.has(name)));
   for (const name of due) {
     const files = filesOf(name);
     for (const [other, theirs] of candidates) if (!files.isDisjointFrom(theirs)) due.add(other);
