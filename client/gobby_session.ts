@@ -39,6 +39,8 @@ export class SafeSession implements GobbySession {
   readonly #record: SessionRecord;
   readonly #doubt = new AbortController();
   readonly #derived = new Set<AbortController>();
+  /** The signals whose holders have called `release`. Closing the session is no loss for them. */
+  readonly #releasing = new WeakSet<AbortController>();
   readonly #abortOnRelease: boolean;
 
   constructor(record: SessionRecord, abortOnRelease: boolean) {
@@ -81,6 +83,7 @@ export class SafeSession implements GobbySession {
     let released: Promise<void> | undefined;
     const release = () => {
       if (this.#abortOnRelease) derived.abort();
+      this.#releasing.add(derived);
       return released ??= giveBack().then(() => void this.#derived.delete(derived));
     };
     return { signal: derived.signal, release };
@@ -89,6 +92,8 @@ export class SafeSession implements GobbySession {
   /** Aborts the signals of the session and of its locks and permits, since it is no longer safe. */
   warn(state: "jeopardy" | "lost" | "closed"): void {
     if (!this.signal.aborted) this.#doubt.abort(new SessionError(state, this.number));
-    for (const derived of this.#derived) derived.abort(this.signal.reason);
+    for (const derived of this.#derived) {
+      if (state !== "closed" || !this.#releasing.has(derived)) derived.abort(this.signal.reason);
+    }
   }
 }

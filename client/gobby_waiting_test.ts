@@ -115,6 +115,14 @@ virtualTimeTest("GobbyClient.close() aborts all signals before it asks a server"
   assertEquals(all.map(({ signal }) => signal.reason?.state), ["closed", "closed", "closed"]);
 });
 
+virtualTimeTest("close() aborts a held lock, but not one that is being released", async (clock) => {
+  await using place = await new Place(clock).start();
+  const gobby = place.client();
+  const [held, given] = [await gobby.lock("a"), await gobby.lock("b")];
+  await Promise.all([given.release(), gobby.close()]);
+  assertEquals([held.signal.aborted, given.signal.aborted], [true, false]);
+});
+
 virtualTimeTest("with abortOnRelease, a release first aborts its own signal", async (clock) => {
   await using place = await new Place(clock).start();
   await using gobby = place.client({ abortOnRelease: true });
