@@ -131,10 +131,13 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#links.all[place]?.link?.sendLine(this.#mailHead + JSON.stringify(message))
   );
   readonly #subscriptions: Subscriptions;
-  /** One lane for each shard. There is a single lane until a box has named `#shardField`. */
+  /**
+   * The queues of open questions, one for each shard. There is only one until a box has reported
+   * how the agent is sharded.
+   */
   #lanes: Lane<Question>[];
   #shardField: string | undefined;
-  /** The one timer for all questions, due at `#timerAt`. Answers do not stop it. */
+  /** The timer for the deadlines and retries of all questions. An answer does not stop it. */
   #timer: ClockTimer | undefined;
   #timerAt = Infinity;
   #fastRetryUntil = -Infinity;
@@ -312,7 +315,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#closed = true;
     this.#timer?.stop();
     this.#subscriptions.close();
-    // Drop the lanes first, so that failing one question does not send the next.
+    // Drop the send queues first, so that failing one question does not send the next.
     this.#lanes = [];
     for (const question of this.#questions.all()) {
       this.#fail(question, new OperationError(isUnsent(question), "The client was closed"));
@@ -404,7 +407,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     return reasons.size < this.#links.open.length ? undefined : new OperationError(certain, why);
   }
 
-  /** Sends one copy of a question. Returns false if the lane must try again later. */
+  /** Sends one copy of a question. Returns false if it cannot be sent yet. */
   #send(question: Question, place: number): boolean {
     const { link, welcome } = this.#links.all[place] ?? {};
     const served = this.#served.get(place);
@@ -466,7 +469,8 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     if (number !== undefined) return this.#answered(number, place)?.answer(withoutTags(message));
     if (this.#subscriptions.hear(message)) return;
     const isReceipt = message.type === receiptType;
-    // Try both ends of the range, since either question may have ended.
+    // The receipt names the first and the last question in the agent's queue. Look up both to find
+    // the shard, since either may have ended.
     for (const queued of (isReceipt && queuedIn(message)) || []) {
       this.#lanes[this.#questions.get(queued)?.shard ?? -1]?.queued(place, this.#clock.now());
     }
@@ -508,7 +512,10 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     } else this.#wake(question.dueAt);
   }
 
-  /** Handles a box's report of where each shard runs. Only lanes through that box follow it. */
+  /**
+   * Handles a box's report of where each shard runs. A shard's questions switch to the reported box
+   * only if they now go through the reporting one.
+   */
   #followAgent({ boxes, by }: Whereabouts, reporter: BoxLink): void {
     if (!this.#links.isCurrent(reporter)) return;
     const now = this.#clock.now();
@@ -545,7 +552,10 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#linksChanged();
   }
 
-  /** Resets the lanes at a new stage of a grid change: shards may differ, and questions be lost. */
+  /**
+   * Resends all open questions at a new stage of a grid change, since the shards may have changed,
+   * and questions may have been lost.
+   */
   #resetLanes(): void {
     const now = this.#clock.now();
     // No fast retries after the first hello, which may report a change that is long over.

@@ -83,7 +83,7 @@ export class BoxLinks {
     return this.#all;
   }
 
-  /** The links that have not ended, and are not dormant. */
+  /** The links to the boxes that are still needed, whether connected or not. */
   get open(): Readonly<BoxLink>[] {
     return this.#all.filter(({ link, isDormant }) => link !== undefined && !isDormant);
   }
@@ -93,7 +93,10 @@ export class BoxLinks {
     return this.open.flatMap(({ problem }) => problem ?? []);
   }
 
-  /** The reasons of all boxes, once each reports that it lacks the agent and expects no change. */
+  /**
+   * Why the agent cannot be reached, once every box has said that it lacks the agent and does not
+   * expect to get it. Otherwise undefined.
+   */
   get absence(): string | undefined {
     // A box that lists `places` has reported where the agent moved, so the agent is not absent.
     const isAbsent = this.open.every(({ welcome, moves }) =>
@@ -109,7 +112,7 @@ export class BoxLinks {
       .filter((place) => this.#all[place]?.problem === undefined);
   }
 
-  /** The open or dormant link to the box of this name. */
+  /** The link to the box of this name, unless it has been closed for good. */
   to(box: string | null | undefined): Readonly<BoxLink> | undefined {
     return this.#all.find((each) => each.link !== undefined && each.box === box);
   }
@@ -181,8 +184,9 @@ export class BoxLinks {
   }
 
   /**
-   * Positive if `moves` supersedes `#latest`, negative if it is outdated. A restored grid replaces
-   * the current one only while that is unreachable, since a backup may be tested beside its grid.
+   * Positive if a box's report of its grid is newer than any seen so far, negative if it is
+   * outdated. A report from a restored grid counts as newer only while the current grid is
+   * unreachable, since a backup may be tested while the original grid runs.
    */
   #orderOf(moves: Moves | undefined): number {
     const restored = this.#latest?.restored;
@@ -215,7 +219,8 @@ export class BoxLinks {
     if (order > 0) this.#latest = moves;
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
     if (typeof welcome.lacks === "string") own.problem = welcome.lacks;
-    // Follow outdated moves too, since a box of release 0.2.0 does not report its restore.
+    // Connect to the listed boxes even if the report seems outdated: a restored box of release
+    // 0.2.0 does not say that it was restored, so its report only looks old.
     for (const place of moves?.places ?? []) this.reach(place);
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);
@@ -242,7 +247,10 @@ export class BoxLinks {
     if (own.moves?.isHere !== false) this.#applyWelcome(own);
   }
 
-  /** Retires unusable links to unlisted boxes. An empty list retires none: the agent may return. */
+  /**
+   * Stops using the unusable links to boxes that no longer host the agent. Does nothing if no box
+   * hosts it, since the agent may return.
+   */
   #prune({ places }: Moves): void {
     if (places.length === 0) return;
     for (const each of this.#all) {

@@ -26,7 +26,10 @@ export class Calls<Done extends { readonly kind: string }> {
   readonly #host: ClientHost;
   readonly #join: (requests: readonly Request[]) => AnyMessage;
   readonly #waiting = new Map<number, Waiting<Done>>();
-  /** The waiting requests of each abort signal. They share a listener, since many are slow. */
+  /**
+   * The waiting requests of each abort signal. They share one listener, since a signal with many
+   * listeners is slow.
+   */
   readonly #signals = new Map<
     AbortSignal,
     { readonly ids: Set<number>; readonly abort: () => void }

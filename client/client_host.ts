@@ -72,7 +72,7 @@ export class ClientHost {
   /** When the first message was sent that no peer has answered since. */
   #silentSince: number | undefined;
   #silence: ClockTimer | undefined;
-  /** The timer for the host's next step. Each answer postpones it. */
+  /** The timer for the client agent's next wake-up. It is set anew after each step. */
   readonly #due: Deadline;
   #closed = false;
 

@@ -162,7 +162,8 @@ export class GobbyChannel {
    * session that holds it is over. Never rejects, and the client agent keeps retrying.
    */
   async giveBack(operation: Operation, session?: GobbySession): Promise<void> {
-    // A program may check its lock right after it has begun to release it.
+    // Update the abort signals now, since a program may check its lock's signal right after it has
+    // begun the release.
     this.lookAtClock();
     const options = { signal: session?.ended, deadlineMs: longestMs, untilDone: true };
     await this.#makeRequest(operation, false, options).catch(() => {});
@@ -270,7 +271,8 @@ export class GobbyChannel {
     const record = this.#record;
     record.state = state;
     if (state === "safe") {
-      // An aborted signal stays aborted, so a session that recovers from doubt gets a new object.
+      // An aborted signal stays aborted, so a session that is safe again after `jeopardy` gets a
+      // new object.
       if (this.#session?.number !== number || this.#session.signal.aborted) {
         this.#session = new SafeSession(record, this.#abortOnRelease);
       }

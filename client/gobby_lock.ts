@@ -82,7 +82,7 @@ interface Claim {
 export class Locks {
   readonly #channel: GobbyChannel;
   readonly #queues = new Map<string, Set<Claim>>();
-  /** The `ended` signal of the latest lock's session, which already has a listener. */
+  /** The `ended` signal that was last given a listener, so that each session gets only one. */
   #ended: AbortSignal | undefined;
 
   constructor(channel: GobbyChannel) {
@@ -105,8 +105,8 @@ export class Locks {
         : await this.#ask(key, options, begunAt);
       return this.#hold(key, grant, claim);
     } catch (error) {
-      // The next call may ask now: the client agent withdraws a failed acquire before other
-      // requests.
+      // The next queued call may ask for the lock now: the client agent withdraws the failed
+      // request before it sends another.
       this.#dequeue(key, claim);
       throw error;
     }
@@ -169,7 +169,10 @@ export class Locks {
     else first.wake?.();
   }
 
-  /** When a session ends, dequeues its holders, so that queued calls need not await a release. */
+  /**
+   * When a session ends, removes the calls that held its locks from their queues, so that the next
+   * calls need not wait for a release.
+   */
   #dequeueAtSessionEnd(ended: AbortSignal): void {
     const drop = () => {
       for (const [key, [claim]] of this.#queues) {

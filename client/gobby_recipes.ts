@@ -88,8 +88,8 @@ export function coordinate(client: Ingredients, prefix: string): RunCoordinator 
         return await claim();
       } catch (error) {
         if (!(error instanceof OperationError) || error.certain) throw error;
-        // The claim may have succeeded. Once this retry is answered, the first attempt cannot
-        // apply.
+        // The claim may have succeeded, so ask again. Requests take effect in order, so the first
+        // attempt cannot take effect after this one.
         return await claim();
       }
     },

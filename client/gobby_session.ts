@@ -34,12 +34,12 @@ export interface SessionRecord {
   readonly end: AbortController;
 }
 
-/** A session during one safe period. After a doubt, the recovered session is a new object. */
+/** A session while it stays `safe`. If it recovers from `jeopardy`, it gets a new object. */
 export class SafeSession implements GobbySession {
   readonly #record: SessionRecord;
   readonly #doubt = new AbortController();
   readonly #derived = new Set<AbortController>();
-  /** The signals whose holders have called `release`. Closing the session is no loss for them. */
+  /** The signals of locks and permits being released. Closing the session does not abort them. */
   readonly #releasing = new WeakSet<AbortController>();
   readonly #abortOnRelease: boolean;
 

@@ -19,13 +19,13 @@ import { bulkDelayMs, largeValueLength, requestDelayMs } from "../core/messages/
 import { type Backoff, backoffMs } from "../core/messages/retry.ts";
 import { enterWindow, leaveWindow, newWindow, windowLimits } from "../core/messages/send_window.ts";
 
-/** How many questions the first round of probes resends when the lane's box is silent. */
+/** When a box falls silent, this many of the oldest questions are resent through the next box. */
 export const probesMin = 64;
 
-/** How long a moving lane waits for the next answer, at most, before it resends open questions. */
+/** Before a switch to another box: the longest wait for the next answer from the old one. */
 const settleMsMax = 50;
 
-/** The retry delay when a link's queue is full, or a large value has no reservation yet. */
+/** The retry delay when a link's queue is full, or the box has no room yet for a large value. */
 const blockedMs = { small: 5, large: 100 } as const;
 
 /** How long a lane ignores reports of where the agent runs, after it has left a silent box. */
@@ -74,10 +74,13 @@ export class Lane<Q extends Asked> {
   #next = 0;
   #window = newWindow();
   #open = 0;
-  /** How many open questions are before `#next`. `#lastSent` is the id just before `#next`. */
+  /**
+   * How many open questions have been sent through the current box. `#lastSent` is the id of the
+   * last question sent.
+   */
   #inFlight = 0;
   #lastSent = 0;
-  /** How many of the questions in flight are deferred. */
+  /** How many questions in flight the agent has refused as overloaded, or will answer later. */
   #deferred = 0;
   /** When the lane last saw progress, such as an answer. Silence is measured from then. */
   #heardAt = -Infinity;
@@ -87,8 +90,8 @@ export class Lane<Q extends Asked> {
   /** When the lane's box last said that questions are queued. */
   #queuedAt = -Infinity;
   /**
-   * The probes since the last answer: the number of rounds, the last round's time and link, and
-   * whether that round skipped any questions.
+   * Set while the box is silent, and questions are resent through other boxes: the number of rounds
+   * so far, the last round's time and link, and whether that round left out any questions.
    */
   #probing: { rounds: number; at: number; place: number; isPartial: boolean } | undefined;
   /** The box that the lane is about to move to, and since when. */
@@ -133,12 +136,16 @@ export class Lane<Q extends Asked> {
   queued(place: number, now: number): void {
     if (place !== this.#place) return;
     this.#heardAt = this.#queuedAt = now;
-    // The box was only slow, so stop probing: its next answer must not trigger a full resend.
+    // The box was only slow. Forget the retries through other boxes, or its next answer could cause
+    // all open questions to be resent.
     this.#probing = undefined;
     this.#window.opensAt = Math.max(this.#window.opensAt, now + windowLimits.stallMs);
   }
 
-  /** Called on an overload refusal. Earlier questions may still be queued, so none is resent. */
+  /**
+   * Schedules the retry of a question that the agent has refused as overloaded. Unlike an answer, a
+   * refusal is no sign that earlier questions were lost: they may still be in the agent's queue.
+   */
   refused(question: Q, place: number, now: number): void {
     question.dueAt = now + backoffMs(this.#links.backoff(), question.sent - 1) +
       (question.json.length < largeValueLength ? 0 : requestDelayMs(question.json.length));
@@ -175,12 +182,12 @@ export class Lane<Q extends Asked> {
     this.#moveIfSettled(now);
   }
 
-  /** Starts a move to link `place`, whose box runs the agent. The hint may be ignored. */
+  /** Begins to switch to link `place`, whose box runs the agent. May decide against it. */
   followAgent(place: number, now: number): void {
     if (place === this.#place || this.#moving !== undefined || now < this.#ignoresLocationUntil) {
       return;
     }
-    // A move would resend a large value that is in flight.
+    // Stay with this box while a large value is in flight, since a switch would resend it.
     const isLarge = ({ isOpen, sent, isDeferred, json }: Q) =>
       isOpen && sent > 0 && !isDeferred && json.length >= largeValueLength;
     if (this.#questions.some(isLarge)) return;
@@ -193,7 +200,7 @@ export class Lane<Q extends Asked> {
     if (place !== this.#place) this.#moveTo(place, now);
   }
 
-  /** Performs the moves, sends and retries that are due, and schedules the next wake-up. */
+  /** Performs the box switches, sends and retries that are due, and schedules the next wake-up. */
   runDue(now: number): void {
     const { backoff, wake } = this.#links;
     const { retryMs } = backoff();
@@ -215,7 +222,7 @@ export class Lane<Q extends Asked> {
     const late = awaited.filter(({ dueAt }) => dueAt <= now);
     const longest = awaited.reduce((most, { json }) => Math.max(most, json.length), 0);
     const bulkMs = Math.max(bulkDelayMs(this.#window.length), requestDelayMs(longest));
-    // The box counts as silent only some time after the last answer or round of probes.
+    // The box counts as silent only some time after the last answer or round of retries.
     const silentAt =
       Math.max(this.#heardAt, this.#probing?.at ?? -Infinity, this.#queuedAt + queuedGraceMs) +
       retryMs + bulkMs;
@@ -232,8 +239,8 @@ export class Lane<Q extends Asked> {
     wake(inFlight.reduce((at, { dueAt }) => Math.min(at, dueAt), Infinity));
   }
 
-  // Frees a question's share of the window. Sending is left to `runDue`, which runs after expired
-  // questions have failed, so that none of those is sent.
+  // Stops counting a question against the limit on data in flight. Waiting questions are sent
+  // later, by `runDue`, so that those past their deadline fail first and are not sent.
   #freeWindow({ id }: Q, now: number): void {
     if (leaveWindow(this.#window, id) && this.#next < this.#questions.length) this.#links.wake(now);
   }
@@ -259,7 +266,7 @@ export class Lane<Q extends Asked> {
     return true;
   }
 
-  /** Marks a question as deferred, if it is in flight. */
+  /** Notes that a question in flight will not be answered soon, so that nothing waits for it. */
   #markDeferred(question: Q): void {
     if (question.id > this.#lastSent || question.isDeferred) return;
     question.isDeferred = true;

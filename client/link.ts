@@ -144,7 +144,8 @@ export class ClientLink {
    */
   sendLine(line: string): boolean {
     if (this.#link === undefined) return false;
-    // Mail stops the box's idle heartbeats, and the last may be old, so ping at once.
+    // The box stops sending heartbeats when an idle client sends mail. Its last one may be old, so
+    // ping at once, or the link might time out.
     if (this.#quietTicks > pingsUntilIdle) this.#link.beat(this.#ping);
     this.#quietTicks = 0;
     const refusal = this.#link.send(line);
@@ -161,7 +162,7 @@ export class ClientLink {
     const { from, to, message: question } = frame.envelope;
     const failure = failureOf(requestTagOf(question)?.[0] ?? question.id, `the request is ${why}`);
     const message = { ...failure, code: "invalid" };
-    // The sender must count this copy before it learns of its failure.
+    // Report the failure later, so that the sender has first counted this attempt as sent.
     queueMicrotask(() => this.#options.receive({ from: failureSender(to), to: from, message }));
   }
 

@@ -27,7 +27,10 @@ export interface Question extends Asked {
   readonly trace?: string | undefined;
   /** The question's deadline. */
   readonly endsAt: number;
-  /** When the question fails as overloaded if still unsent. Before `endsAt` only if it is large. */
+  /**
+   * If the question is still unsent at this time, it fails as overloaded. This is the deadline, or
+   * earlier for a large question, which takes time to send.
+   */
   readonly refusedAt: number;
   /** How the agent treats the question; undefined until it is first sent. */
   kind: "request" | "query" | "plain" | undefined;
@@ -128,7 +131,8 @@ export function errorOfFailure(
   failure: AnyMessage,
 ): OperationError {
   const { certain, why, code, field } = readFailure(agent, question, failure);
-  // A box forbids a request before it looks up the key, so an earlier call may have taken effect.
+  // A box checks permissions before it looks up the idempotency key. So despite `forbidden`, an
+  // earlier call with that key may have taken effect.
   const mayBeRepetition = code === "forbidden" && question.idempotencyKey !== undefined;
   const error = new OperationError(certain && !mayBeRepetition, why, code, field);
   if (isRefusal(failure.code)) error.reasons.refusal = String(failure.why);

@@ -1,4 +1,5 @@
-// A client's reservations at boxes for its large questions: see core/messages/reservations.ts.
+// Before a client sends a large question, it asks the box to reserve room for it: see
+// core/messages/reservations.ts.
 
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { wholeMs } from "../core/messages/deadline.ts";

@@ -41,7 +41,8 @@ interface Readers {
 
 export class Subscriptions {
   readonly #options: SubscriptionsOptions;
-  // A client's id is never reused, so its subscriber needs no session name.
+  // The session name only tells apart subscribers with the same id. A client's id is never reused,
+  // so it can be empty.
   readonly #subscriber = newSubscriber("");
   readonly #topics = new Map<Topic, Readers>();
   /** Why a box refuses subscriptions, according to its latest hello, by link index. */

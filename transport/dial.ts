@@ -102,7 +102,10 @@ export async function dialInTime(
 export interface FreePortOptions {
   /** Whether a box is meant to listen at this address, even if it does not do so now. */
   readonly isTaken: (address: string) => boolean;
-  /** Closes an unused connection after the peer: the end that closes first holds its port. */
+  /**
+   * Closes an unused connection, but only after the peer has had time to close it. The end that
+   * closes first cannot reuse its port for a while (TIME_WAIT).
+   */
   readonly release: (connection: Connection) => void;
 }
 

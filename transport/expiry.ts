@@ -16,7 +16,10 @@ export function validateDates(validFrom: string, validTo: string): string | unde
     : undefined;
 }
 
-/** Reports if this end's certificate has expired. Its start is left to the peer's clock. */
+/**
+ * Reports if this end's certificate has expired. Whether it is valid yet is for the peer to judge,
+ * by its own clock.
+ */
 export async function validateOwnDates(cert: string): Promise<string | undefined> {
   const { X509Certificate } = await import("node:crypto");
   // An unparsable certificate is reported by the handshake.

@@ -32,7 +32,7 @@ const pieceBytesMax = 1 << 16;
 const backlogMax = 128;
 /** How long the server may take to greet a busy machine. */
 const connectMs = 10_000;
-/** How long a box has to answer at its address, if the server cannot tell whether one listens. */
+/** How long to wait for a box to answer, if the server cannot tell whether one listens. */
 const claimMs = 1000;
 /** How long closing waits for the remaining data to be sent. */
 const closeMs = 1000;
@@ -47,7 +47,7 @@ const data = 0;
 const room = 1;
 const end = 2;
 const headerBytes = 5;
-/** The smallest usable `max_payload`: a grant of credit cannot be split. */
+/** The smallest usable `max_payload`: the size of a flow control message, which cannot be split. */
 const payloadBytesMin = headerBytes + 4;
 
 /** Makes connections through a NATS server, and reconnects on demand after losing the server. */
@@ -220,7 +220,10 @@ class Hub {
     await Promise.race([this.client.flush(), this.client.closed()]);
   }
 
-  /** Whether a box listens at `subject`. With a wildcard subscriber, only an answer counts. */
+  /**
+   * Whether a box listens at `subject`. If some client subscribes to a wildcard, the server cannot
+   * tell, so this waits for the box to answer.
+   */
   async hasListener(subject: string): Promise<boolean> {
     const stream = this.open(subject, subject);
     // No box has this subject, so only a wildcard can match it.
@@ -310,7 +313,7 @@ class Stream implements Connection {
   readonly #opened = Promise.withResolvers<void>();
   /** The other end's subject, learned from its first message. */
   #to: string;
-  /** The subject prefix of the other program, which identifies its beats. */
+  /** The subject prefix of the other program, by which its heartbeats are recognized. */
   #inbox = "";
   readonly #chunks: Uint8Array[] = [];
   /** How many messages were sent and received, as unsigned 32-bit numbers. */

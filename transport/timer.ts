@@ -20,7 +20,10 @@ interface Wait {
   act: (() => void) | undefined;
 }
 
-/** The wake-up is moved if it would fire more than this too early, to avoid waking in vain. */
+/**
+ * All timers share one system timer. It is reset if it would fire more than this long before the
+ * next timer is due.
+ */
 export const earlyMsMax = 30;
 
 // No runtime supports a delay of more than a 32-bit number of milliseconds.
@@ -83,8 +86,8 @@ export function stopTimer(timer: Timer | undefined): void {
   if (running === 0) cancelWakeUp();
 }
 
-// Sets the wake-up for the earliest timer. A slightly early one is kept, which is cheaper than
-// moving it.
+// Sets the shared system timer for the earliest timer. If it is already set for slightly before
+// that, it is kept, which is cheaper than resetting it.
 function setWakeUp(): void {
   while (waits[0] !== undefined && waits[0].act === undefined) popHeap(waits, isBefore);
   const [next] = waits;

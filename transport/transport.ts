@@ -48,7 +48,10 @@ export interface Transport {
    * aborting later changes nothing.
    */
   dial(address: string, signal: AbortSignal): Promise<Connection>;
-  /** Sends one heartbeat to the other ends of all connections. Otherwise each needs a write. */
+  /**
+   * Sends one heartbeat to the other ends of all connections. Without this method, each connection
+   * needs a heartbeat of its own.
+   */
   beat?(): void;
   /** Closes any resource that the connections share, once all their data has been sent. */
   close?(): Promise<void>;

@@ -65,7 +65,10 @@ export function payloadOf(message: AnyMessage): AnyMessage {
   return isWrapper ? fieldsOf(message.message) as AnyMessage : message;
 }
 
-/** Whether a line is the first of an HTTP request. Its sender must not get to send another line. */
+/**
+ * Whether a line is the first of an HTTP request. Its connection must be closed, or the request's
+ * body could be read as lines of this protocol.
+ */
 export function isWebRequest(line: string): boolean {
   return /^[A-Z]+ \S+ HTTP\/\d/.test(line);
 }
@@ -155,7 +158,10 @@ export function mailHead(from: AgentId, to: AgentId): string {
   return `mail ${from} ${to} `;
 }
 
-/** Formats a message to a client. A page's packed items go in verbatim, to be parsed only once. */
+/**
+ * Formats a message to a client. If it is a page of a list whose items are already JSON text, that
+ * text is inserted as it is, so that only the client parses it.
+ */
 export function formatClientMail(envelope: Envelope, dialect: Dialect): string {
   const { from, to, message, message: { type, packed } } = envelope;
   // A sandboxed agent builds its own pages, and must not be able to inject another line.

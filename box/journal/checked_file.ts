@@ -48,7 +48,7 @@ export interface Decoder<T> {
 }
 
 /**
- * Reads a file that begins with its marker; undefined if there is no such file.
+ * Reads a file that begins with its format and version; undefined if there is no such file.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

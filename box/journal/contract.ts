@@ -117,7 +117,7 @@ export interface OpenedJournal {
 }
 
 /**
- * The store checkpoints in a snapshot, and the data that compaction must carry over.
+ * The stores that a new snapshot depends on, and the agents whose data it must carry over.
  *
  * @internal
  */
@@ -138,7 +138,7 @@ export interface Checkpoints {
 export interface JournalStores extends Stores {
   /** Set if the stores are files, which can be damaged. */
   readonly folder?: StoreFolder;
-  /** The stores that the snapshot refers to. Constant while the journal is frozen. */
+  /** The stores that the snapshot refers to. Constant while `freeze` pauses the journal. */
   readonly named: ReadonlySet<string>;
   /**
    * Writes a transaction to a store without blocking the box.

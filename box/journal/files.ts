@@ -63,7 +63,7 @@ export interface JournalFiles {
   open(path: string, how: "new" | "existing"): Promise<JournalFile>;
   /** Replaces `to`, atomically. */
   rename(from: string, to: string): Promise<void>;
-  /** Deletes a file. The deletion may be paced while `mayRest` returns true. */
+  /** Deletes a file. While `mayRest` returns true, it may do so slowly, to spare the disk. */
   remove(path: string, mayRest?: () => boolean): Promise<void>;
   /** Makes earlier changes of names in this folder durable. */
   syncFolder(folder: string): Promise<void>;
@@ -182,7 +182,8 @@ function fileOf(file: Deno.FsFile): JournalFile {
   let syncedAt = -Infinity;
   return {
     // A write usually only copies to the page cache, which costs less than handing it to another
-    // thread. But a hung file system blocks writes too, so only a recently synced file writes here.
+    // thread. But a hung file system blocks writes too, so the file is written on this thread only
+    // if a recent sync has succeeded.
     async write(bytes, offset) {
       if (offset !== position) file.seekSync(offset, Deno.SeekMode.Start);
       const isTrusted = performance.now() < syncedAt + trustedMs;

@@ -22,12 +22,12 @@ type Mark = { readonly at: number; readonly name?: string };
 
 interface Stored {
   readonly marks: Map<AgentId, Mark>;
-  /** The founders whose marks were generated on this disk. */
+  /** The original replicas (founders) whose first start was on this disk. */
   readonly drawn: Set<AgentId>;
 }
 
 /**
- * Reads the founders' marks in the journal `folder`.
+ * Reads from the journal `folder` when each original replica of a group (founder) first started.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -60,18 +60,21 @@ function marksIn(json: unknown): Map<AgentId, Mark> {
   return marks;
 }
 
-/** Whether two marks can belong to the same incarnation of a founder. */
+/** Whether two records can describe the same first start of a replica. */
 function areCompatible(a: Mark, b: Mark): boolean {
   if (a.name === undefined) return b.name === undefined || b.at <= a.at;
   return b.name === undefined ? a.at <= b.at : a.name === b.name;
 }
 
-/** The founders of the groups of these replicas. */
+/** The original members (founders) of the groups that these replicas belong to. */
 export function foundersOf(replicas: readonly AgentEntry[]): Set<AgentId> {
   return new Set(replicas.flatMap(({ attrs }) => [attrs["replicas"] ?? []].flat() as AgentId[]));
 }
 
-/** Before a box starts, marks its new founders, and unmarked ones that are known to have run. */
+/**
+ * Before a box starts, records the first start of each original replica (founder) that begins now.
+ * One that is known to have run, but has no record, is recorded as having begun by `now`.
+ */
 export function markFounders(
   folder: string,
   { beginning, withData, now }: {
@@ -96,7 +99,10 @@ export function markFounders(
   if (marks.size > size) write(folder, { marks, drawn });
 }
 
-/** Forgets the founders of groups that the box has left, so that a later group may have the same names. */
+/**
+ * Forgets the original replicas of groups that the box has left, so that a later group may reuse
+ * their names.
+ */
 export function forgetFounders(folder: string, founders: ReadonlySet<AgentId>): void {
   const { marks, drawn } = readFounders(folder);
   const { size } = marks;
@@ -104,10 +110,10 @@ export function forgetFounders(folder: string, founders: ReadonlySet<AgentId>): 
   if (marks.size < size) write(folder, { marks, drawn });
 }
 
-/** A founder of which another box knows a different incarnation. */
+/** An original replica of a group (founder) for which another box knows a different first start. */
 export interface Rival {
   readonly founder: AgentId;
-  /** Whether the other box's incarnation began after the one that this box knows. */
+  /** Whether the first start that the other box knows is the later of the two. */
   readonly isLater: boolean;
 }
 
@@ -124,7 +130,10 @@ export function describeRival(
     'Keep both, and read "A group that was founded twice" in docs/reference/recovery.md';
 }
 
-/** The founders' marks that a box knows, and exchanges with its peers. */
+/**
+ * Detects that a replica group was created twice. Boxes exchange a record of the first start of
+ * each original replica (founder), and two records for one founder must agree.
+ */
 export class Founders {
   readonly #folder: string | undefined;
   readonly #stored: Stored;
@@ -140,20 +149,20 @@ export class Founders {
     this.#founders = foundersOf(replicas);
   }
 
-  /** The founders that are known to have begun. */
+  /** The original replicas (founders) that are known to have started. */
   get names(): AgentId[] {
     return [...this.#stored.marks.keys()];
   }
 
-  /** The marks that this box sends in its hello to another box. */
+  /** The records of first starts that this box sends in its hello to another box. */
   get hello(): { readonly [key: string]: Json } {
     const marks = this.#ofGrid(this.#stored.marks);
     return marks.length === 0 ? {} : { founders: Object.fromEntries(marks) };
   }
 
   /**
-   * Stores the new marks in a peer's hello. If a mark conflicts, stores none and returns its
-   * founder.
+   * Stores the records of first starts from a peer's hello. If one contradicts this box's own,
+   * stores none and returns the replica concerned.
    *
    * @throws {Error} if the disk fails.
    */

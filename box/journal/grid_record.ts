@@ -12,12 +12,18 @@ export const fileName = "grid";
 /** The addresses of some boxes, by their names. */
 export type Addresses = { readonly [box: string]: string };
 
-/** A box's first start, or one after a disk loss. Backups tell disks apart by its id. */
+/**
+ * A start of a box without data: its first, or one after a disk loss. Backups use its id to tell
+ * that the disk was replaced.
+ */
 export interface EmptyStart {
   readonly id: string;
   /** The wall-clock time of the start. */
   readonly at: number;
-  /** The agents that began without data. Undefined (all of the box's) until a grid change. */
+  /**
+   * The agents that began without data. Undefined means all agents of the box; a grid change
+   * replaces that by a list.
+   */
   readonly agents?: readonly string[];
 }
 

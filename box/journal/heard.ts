@@ -1,6 +1,6 @@
-// Records which replicas on other boxes have sent messages to this box's replicas, which then rely
-// on their promises. If such a replica returns without data, it has lost its disk, even if it is
-// started with --new.
+// Records which replicas on other boxes have sent messages to this box's replicas, which may then
+// rely on what those have acknowledged. If such a replica returns without data, it has lost its
+// disk, even if it is started with --new.
 
 import { join } from "@std/path";
 import type { Envelope } from "../../core/messages/envelope.ts";

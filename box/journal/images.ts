@@ -14,7 +14,7 @@ export interface Texts {
   readonly bytes: number;
 }
 
-/** Limits on the images that are loaded eagerly instead of streamed: per image, and in total. */
+/** How much stored data is loaded at once instead of streamed: for one agent, and in total. */
 const readAtOnceBytes = { each: 1024 * 1024, all: 16 * 1024 * 1024 };
 
 interface Found {

@@ -62,8 +62,8 @@ export interface JournalOptions {
   /** How many characters of records may wait for the disk, 96 Mi by default. Beyond that the journal fails. */
   readonly waitingLengthMax?: number;
   /**
-   * Whether large images are read lazily, which must happen before the first compaction; default
-   * false.
+   * Whether an agent's data stay on disk until they are read, if they are large; default false.
+   * They must be read before the first compaction.
    *
    * @internal
    */
@@ -116,13 +116,13 @@ interface Group {
 
 const emptyGroup = (): Group => ({ lines: "", records: 0 });
 
-/** A pending switch to the next generation. `last` is the old generation's last group. */
+/** A pending switch to the next journal file. `last` is the last write to the old file. */
 interface Rotation {
   readonly last: Group;
   readonly switched: PromiseWithResolvers<void>;
 }
 
-/** A pause in writing, between two groups, for `freeze`. */
+/** A pause between two writes, during which a caller of `freeze` can open the files. */
 interface Freeze {
   readonly begun: PromiseWithResolvers<void>;
   readonly over: PromiseWithResolvers<void>;
@@ -151,7 +151,7 @@ class FileJournal implements Journal {
   #rotation: Rotation | undefined;
   #freeze: Freeze | undefined;
   #writing: Group | undefined;
-  /** Settles with the last group that a caller committed. */
+  /** Settles when the records of the latest `commit` are on disk. */
   #lastCommit: Promise<void> = Promise.resolve();
   #draining: Promise<void> | undefined;
   /** The generation that the running compaction creates. */
@@ -161,7 +161,7 @@ class FileJournal implements Journal {
   #compaction: Promise<unknown> = Promise.resolve();
   /** Settles when no other task reads or replaces files. */
   #exclusive: Promise<unknown> = Promise.resolve();
-  /** How many exclusive tasks are running or queued. */
+  /** How many tasks that need sole use of the files are running or queued. */
   #exclusiveCount = 0;
   #watch = <T>(work: Promise<T>) => work;
   #failure: Error | undefined;
@@ -225,7 +225,10 @@ class FileJournal implements Journal {
     return this.#lastCommit;
   }
 
-  /** The stores; undefined through a wrapper of this journal, since they would bypass it. */
+  /**
+   * The stores. Undefined if `this` is a wrapper of the journal, since a compaction through the
+   * stores would bypass the wrapper.
+   */
   get stores(): JournalStores | undefined {
     if (!(#stores in this)) return undefined;
     const stores = this.#stores;
@@ -499,7 +502,7 @@ class FileJournal implements Journal {
     group.synced?.resolve();
   }
 
-  /** Tests the disk. Rewrites the sync mark, since syncing an unchanged file may do no I/O. */
+  /** Tests the disk. Rewrites the `synced` trailer, since a sync alone may do no I/O. */
   async #probe(empty: Group): Promise<void> {
     if (this.#allocated > 0) await this.#markSynced();
     await attempt("sync", this.#current().path, () => this.#file.sync());

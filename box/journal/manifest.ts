@@ -197,7 +197,10 @@ function formerNameOf({ type, of }: Writer, left: readonly string[], manifest: M
   return id && entryOfData(id);
 }
 
-/** Whether the grid has the agent that owns the data of `id`, even if divided differently now. */
+/**
+ * Whether the grid has the agent that owns the data of `id`, even if it is now sharded or
+ * replicated differently.
+ */
 export function isNamed(id: AgentId, { agents, boxes }: Grid): boolean {
   const name = entryOfData(id) as AgentId;
   return isConfigAgent(id) || agents.has(id) || agents.has(name) ||
@@ -222,8 +225,8 @@ function moveAdvice(grid: string): string {
 /** Records which agent types write to a folder from now on; throws what {@linkcode requireOwn} throws. */
 export async function enrol(folder: string, options: ManifestOptions): Promise<void> {
   const text = textOf(await requireOwn(folder, options), options.grid);
-  // Add these checksums first: a checksummed manifest implies that no earlier release has written
-  // since.
+  // Add checksums to the other small files first. Once the manifest has a checksum, a half-written
+  // file without one counts as damaged.
   verifySmallFiles(folder, "addChecksum");
   const path = join(folder, fileName);
   if (text !== (textIfThere(path) ?? textOf({}, options.grid))) {
@@ -232,16 +235,16 @@ export async function enrol(folder: string, options: ManifestOptions): Promise<v
 }
 
 /**
- * Checks a folder now, and returns a function that enrols its agents once they have read their
- * data. Code that rejects the data must not record its version, or the earlier code could not start
- * again.
+ * Checks a folder now. Returns a function that records the agents' types and versions, to be called
+ * once they have read their data. If new code that rejects the data had recorded its version, the
+ * earlier code could not start again.
  */
 export async function prepareEnrolment(
   folder: string,
   options: ManifestOptions,
 ): Promise<() => Promise<void>> {
   await requireOwn(folder, options);
-  // A start drops each image after reading it, and the manifest needs only the agents' ids.
+  // Copy the agents' ids now, since a starting box removes each entry of `images` once it is read.
   const images = new Map(options.images.keys().map((agent) => [agent, { records: [] }]));
   return () => enrol(folder, { ...options, images });
 }
@@ -297,7 +300,8 @@ export async function requireAtHome(
   const fresh = durableAgents.filter(({ id }) => !images.has(id));
   const warnings = new Map<string, string>();
   const homes = await foldersIn(grid);
-  // A restore supersedes the old data that were moved aside, even for a replica that has none now.
+  // After a restore, other data folders hold outdated data, so do not take them for those of a
+  // renamed grid file.
   const mayBeRenamed = fresh.length > 0 && !homes.some((each) => isRestored(join(each, "journal")));
   for (const other of [...homes, ...mayBeRenamed ? await renamedGrids(grid) : []]) {
     const isBox = dirname(other) === grid;
@@ -352,7 +356,7 @@ export async function requireAtHome(
   return warnings;
 }
 
-/** Whether a journal has data of one of these agents, however that agent was divided then. */
+/** Whether a journal has data of one of these agents, however it was sharded or replicated then. */
 async function hasDataOf(journal: string, agents: readonly { id: AgentId }[]): Promise<boolean> {
   const owners = new Set(agents.map(({ id }) => ownerOf(id)));
   // A damaged journal is reported by its own box.

@@ -99,7 +99,8 @@ class InMemory implements Journal {
     if (this.#closing !== undefined) return Promise.reject(closedError("commit"));
     if (this.#waiting.length > 0 && !this.#isCommitScheduled) {
       this.#isCommitScheduled = true;
-      // Commit a microtask later, as a disk journal does, so that a turn's commits share a group.
+      // Commit a microtask later, as a disk journal does, so that calls made together count as one
+      // write.
       this.#lastCommit = Promise.resolve().then(() => this.#storeWaiting());
     }
     return this.#lastCommit;
@@ -129,7 +130,10 @@ class InMemory implements Journal {
     return withStores(image, this.#store.entities.stores);
   }
 
-  /** The stores; undefined through a wrapper of this journal, since they would bypass it. */
+  /**
+   * The stores. Undefined if `this` is a wrapper of the journal, since a compaction through the
+   * stores would bypass the wrapper.
+   */
   get stores(): JournalStores | undefined {
     if (!(#store in this)) return undefined;
     const { entities } = this.#store;

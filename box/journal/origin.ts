@@ -71,13 +71,14 @@ export class Origin {
     this.#name = name ?? (hasReplicas ? "" : undefined);
   }
 
-  /** The origin that this box sends in its hello to another box. */
+  /** The name of the restore that this box's data come from, for its hello to another box. */
   get hello(): { readonly restored?: string } {
     return this.#name === undefined ? {} : { restored: this.#name };
   }
 
   /**
-   * Returns whether the origin in a peer's hello is compatible. A box without an origin adopts it.
+   * Returns whether a peer's data, by its hello, may come from the same restore as this box's. If
+   * this box's replicas have no data yet, it records the peer's restore as its own.
    *
    * @throws {Error} if the disk fails.
    */
@@ -93,7 +94,10 @@ export class Origin {
   }
 }
 
-/** Why a box ignores a peer of another origin, and what to do. `isNew` names the option --new. */
+/**
+ * Why a box ignores a peer whose data are not from the same restore, and what to do. `isNew` is the
+ * user's name for the option --new.
+ */
 export const describeOrigin = (peer: BoxId, isNew: string): string =>
   `ignores all mail from ${peer}: the data of one of the two boxes are older than the last ovid restore. ` +
   `Stop that box, move its data folder away, and start it without ${isNew}`;

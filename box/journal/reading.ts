@@ -45,7 +45,7 @@ export function corrupt(path: string, { offset, reason }: Damage, bytes?: Uint8A
 /** The result of reading one journal file. */
 export interface Reading extends Omit<JournalContent, "records"> {
   readonly header: JournalHeader;
-  /** The last group in the file; empty if the file has no groups. */
+  /** The last group of records (one write) in the file; empty if the file has no records. */
   readonly lastBytes: Uint8Array<ArrayBuffer>;
   readonly fileBytes: number;
 }

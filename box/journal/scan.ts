@@ -32,7 +32,7 @@ export interface RecordPlaces {
   readonly discards: boolean;
 }
 
-/** The intact groups that follow a journal's header line. */
+/** The intact groups of records after a journal's header line. Each group was one write. */
 export interface ScannedGroups {
   readonly agents: Map<AgentId, RecordPlaces>;
   /** The start and end offsets of the last intact group, and the next group's sequence number. */
@@ -138,7 +138,7 @@ function addPlaces(agents: ScannedGroups["agents"], lines: Lines, offset: number
   places.count += count;
 }
 
-/** The records at these places. */
+/** Reads an agent's records from the given byte ranges of a journal. */
 export function* recordsAt(
   file: ReadableFile,
   agent: AgentId,
@@ -195,7 +195,7 @@ export function* scanSnapshot(
   return agents.size === first.agents ? agents : undefined;
 }
 
-/** The pieces of the state at this place. */
+/** Reads an agent's state, piece by piece, from the given byte range of a snapshot. */
 export function* piecesAt(file: ReadableFile, { from, to }: StatePlace): Generator<string, void> {
   const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
   let rest = "";

@@ -91,7 +91,7 @@ export class ChangeLogs {
     return concat(parts);
   }
 
-  /** Records the positions that a reader has made durable, and unsubscribes it elsewhere. */
+  /** Records how far a reader has saved each log, and unsubscribes it from the logs not listed. */
   acknowledge(reader: string, positions: readonly LogPosition[]): void {
     for (const [store, log] of this.#logs) {
       const at = positions.find((position) => position.log === log.id)?.at;

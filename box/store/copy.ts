@@ -54,8 +54,8 @@ export class StoreCopy implements Disposable {
   finish(): void {
     if (this.#rest !== "") throw new Error("Cannot copy a store: its last row is not whole");
     this.#commit();
-    // A replica's metadata may record damage even if another replica has supplied the lost
-    // entities.
+    // A replica's metadata may still record damage although no row is lost, if another replica has
+    // supplied the lost entities. That note must be removed too.
     if (this.#lost.size > 0 || this.#store.get("meta", metaKey)?.includes('"damage":"')) {
       settleLosses(this.#store, [...this.#lost.values()]);
     }

@@ -41,7 +41,7 @@ export function vanishedError(path: string): OvidError | undefined {
 /** Whether a write failed because the file is damaged or read-only, so a retry is pointless. */
 export const isFileFault = (why: string): boolean =>
   remedyOf(why) === undefined && (/malformed|not a database|no such (table|column)/.test(why) ||
-    // A wrong bit in the file's header or schema gives these.
+    // A flipped bit in the file's header or schema causes these errors.
     /file format|readonly database|constraint|columns but|datatype mismatch/.test(why));
 
 const remedyOf = (why: string): string | undefined =>

@@ -42,7 +42,7 @@ import { systemHas } from "../system.ts";
 /** The name of the file of a store. */
 export const storePattern = /^store-[\w-]+\.sqlite$/;
 
-/** How often a failed salvage checks whether the views of its store have closed. */
+/** How often a failed salvage checks whether other readers have closed its store. */
 const viewPollMs = 20;
 
 /** How the names of an agent's stores begin. */
@@ -100,7 +100,10 @@ export class FileStore implements Store {
   onPart: ((changes: readonly Change[], count: number) => void) | undefined;
   /** Called after each transaction. */
   onWritten: ((changes: readonly Change[]) => void) | undefined;
-  /** The latest transaction in the writer's thread. `onWritten` runs before other awaiters. */
+  /**
+   * The latest transaction sent to the writer's thread. Code that awaits it resumes after
+   * `onWritten` has been called.
+   */
   writing: Promise<unknown> | undefined;
   awaitsSalvage = false;
   /** Whether an attempt to salvage the store has failed. */
@@ -232,7 +235,10 @@ export class FileStore implements Store {
     }
   }
 
-  /** Closes the connections until the next read. {@linkcode file} stays open for views' locks. */
+  /**
+   * Closes the connections until the next read. {@linkcode file} stays open, since closing it would
+   * drop the SQLite locks of other readers in this process.
+   */
   release(): void {
     this.#closeDatabase();
     this.#filters.clear();
@@ -273,11 +279,11 @@ export class StoreFolder implements Stores, WriterListener {
   onFailure: WriterListener["onFailure"];
   onProgress: WriterListener["onProgress"];
   readonly changeLogs: ChangeLogs = new ChangeLogs();
-  /** The stores being salvaged. They refuse transactions, which their drafts would miss. */
+  /** The stores being salvaged. They refuse transactions, which the repaired copy would miss. */
   readonly #salvaging = new Set<string>();
   readonly #folder: string;
   readonly #open = new Map<string, FileStore>();
-  /** The name of the store of each open view, so a name may repeat. */
+  /** The stores that are open through {@linkcode view}, with one entry for each reader. */
   readonly #viewed: string[] = [];
   /** The running rewrites and salvages, by store name. */
   readonly #rewrites = new Map<string, { stop: AbortController; ended: Promise<unknown> }>();
@@ -347,7 +353,7 @@ export class StoreFolder implements Stores, WriterListener {
     await store.commitBy(this.#writer, changes);
   }
 
-  /** Suspends the writer's pacing for a while, because other work waits for the writer. */
+  /** Lets the writer's thread run without pauses for a while, since other work waits for it. */
   hurry(): void {
     this.#writer.hurry();
   }
@@ -411,7 +417,7 @@ export class StoreFolder implements Stores, WriterListener {
   }
 
   /**
-   * Copies a store's intact rows into its draft. The store is read-only until
+   * Copies a damaged store's intact rows into a new file. The store is read-only until
    * {@linkcode endSalvage}.
    *
    * @throws {Error} with the reason, if the store cannot be salvaged.
@@ -457,12 +463,18 @@ export class StoreFolder implements Stores, WriterListener {
     await this.write(store, []);
   }
 
-  /** Whether {@linkcode endSalvage} must wait, since a view keeps the file from being replaced. */
+  /**
+   * Whether {@linkcode endSalvage} must wait, since this system cannot replace a file that a reader
+   * has open.
+   */
   isSalvageBlocked(name: string): boolean {
     return !systemHas.renamesWhileOpen && this.#salvaging.has(name) && this.#viewed.includes(name);
   }
 
-  /** Replaces a store by its salvaged draft, if it has one. Returns the path of the damaged file, if that is kept. */
+  /**
+   * Replaces a store by the copy that {@linkcode salvage} has made, if it has one. Returns the path
+   * of the damaged file, if that is kept.
+   */
   endSalvage(name: string): string | undefined {
     const store = this.#open.get(name);
     const hasDraft = this.#salvaging.delete(name);

@@ -77,7 +77,8 @@ export class KeyFilters {
       const filter = this.#tables.get(table);
       if (value === null || filter?.keys === undefined) continue;
       filter.keys.add(key);
-      // A filter stays in use once it is full, so a large transaction must not overfill it.
+      // Grow the filter during the transaction: an overfull one stays in use, and would give many
+      // false positives.
       this.#growIfOverfull(table, filter);
     }
   }

@@ -21,19 +21,22 @@
 // 7. The same holds for a checkpoint that a backup's reader has held back. SQLite counts its pages as
 //    copied, and leaves their sync to the next checkpoint (`requireCopies`).
 //
-// These functions run in the writer's thread, as text, and so must be self-contained.
+// These functions are sent to the writer's thread as source code, so they must be self-contained.
 
 import type { Database, Modules } from "./sqlite.ts";
 
 export interface Pace {
   /** About how long the transaction and its checkpoint may pause in total. */
   readonly restMs: number;
-  /** The transaction's number. Its pauses end once the shared counter `hurried` reaches this. */
+  /**
+   * The transaction's sequence number. The box ends its pauses by raising the shared counter
+   * `hurried` to this number.
+   */
   readonly number: number;
   readonly hurried: Int32Array;
 }
 
-/** Pauses for `ms`, unless the box hurries this transaction. Returns false if cut short. */
+/** Pauses for `ms`, unless the box needs the transaction at once. Returns false if cut short. */
 export function restIn({ number, hurried }: Pace, ms: number): boolean {
   const seen = Atomics.load(hurried, 0);
   return seen < number && Atomics.wait(hurried, 0, seen, ms) === "timed-out";
@@ -153,7 +156,10 @@ export function pacerOf(parts: PacerParts, database: Database, path: string, pac
   const workMs = 0.5;
   const pauseMs = 2;
   const rest = (ms: number) => parts.restIn(pace, ms);
-  /** Holds the checkpoint back: it sees the paced transaction, but not the one that syncs it. */
+  /**
+   * A read transaction that began between the large transaction and the small one that syncs it. A
+   * checkpoint cannot pass it, and so copies pages without a sync.
+   */
   let reader: Database | undefined;
 
   function beginReading(): void {

@@ -1,7 +1,7 @@
 // Reads the B-trees of a damaged store from its pages, by https://www.sqlite.org/fileformat2.html. SQLite itself gives up at
 // the first page that is malformed, and cannot reach the pages below that.
 //
-// `pagesOf` also runs in a thread, as text, and so uses nothing outside of itself.
+// `pagesOf` is also sent to a thread as source code, so it must be self-contained.
 
 /** The columns of a row, or null where some rows could not be read. */
 export type RecoveredRow = (string | number | null)[] | null;

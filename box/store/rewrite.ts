@@ -26,7 +26,7 @@ type DraftRequest =
   | { readonly kind: "close" };
 
 export interface DraftProgress {
-  /** How many rows the slices have copied, and how many the store had at first. */
+  /** How many rows have been copied so far, and how many the store had at first. */
   rows: number;
   total: number;
   /** How many of the copied rows have a wrong checksum. The draft keeps them unchanged. */
@@ -49,7 +49,7 @@ interface RewrittenStore {
 
 /** What a rewrite needs of the other users of its store. */
 interface StoreUsers {
-  /** Whether a view of this process, such as that of a backup, has the file open. */
+  /** Whether another reader in this process, such as a backup, has the file open. */
   isViewed(): boolean;
   /** Runs `act` while flushes wait, and the writer's thread has closed the file. */
   withoutWriter<T>(act: () => Promise<T>): Promise<T>;
@@ -63,13 +63,16 @@ const freedBytes = 16 * 1024 * 1024;
 
 const threadParts = { loadModules, openToWrite, restartLog, scannerOf, tables };
 
-/** Runs in the thread, as text. The store must have its checksum tables, and the draft's file must not exist. */
+/**
+ * Sent to the thread as source code. The store must have its checksum tables, and the draft's file
+ * must not exist.
+ */
 function serve(
   { tables, ...parts }: typeof threadParts & { readonly path: string; readonly draft: string },
 ): Service<DraftRequest, DraftProgress> {
   const modules = parts.loadModules();
   const progress: DraftProgress = { rows: 0, total: 0, damaged: 0, isComplete: false };
-  /** The slices have copied all rows before this table and key. */
+  /** The next row to copy, by table index and key. All earlier rows have been copied. */
   let next = { table: 0, key: "" };
   let store: Database | undefined;
   let draft: Database | undefined;

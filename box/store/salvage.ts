@@ -37,7 +37,10 @@ interface Salvaged {
   readonly emptied: Table[];
 }
 
-/** All that the thread uses. Its functions run as text, and so reach each other through their `parts`. */
+/**
+ * All that the thread uses. The functions are sent to it as source code, so they can call each
+ * other only through their parameter `parts`.
+ */
 const threadParts = {
   loadModules,
   openToWrite,

@@ -2,7 +2,7 @@
 // no intact B-tree contradicts it. Any other key that may exist is marked as lost, so that it never
 // reads as missing.
 //
-// These functions run in a thread, as text, and so use nothing outside of themselves.
+// These functions are sent to a thread as source code, so they must be self-contained.
 
 import type { Table } from "../../core/store.ts";
 import type { RecoveredRow } from "./pages.ts";
@@ -107,7 +107,8 @@ export function judgeRows(
     const own = unlisted.get(key);
     const twin = checksum === lostChecksum ? undefined : byChecksum.get(checksum);
     const bits = BigInt(own ?? 0) ^ BigInt(checksum);
-    // Keep the row if the entry has only a wrong key or one wrong bit. Otherwise the row is stale.
+    // Keep the row if its entry in the checksum table differs only in the key, or in one bit of the
+    // checksum. Otherwise the row is an outdated version.
     if (twin !== undefined) verdicts.set(twin, { kind: "sound", checksum });
     else if (own !== undefined && (bits & bits - 1n) === 0n) {
       verdicts.set(key, { kind: "sound", checksum: own });

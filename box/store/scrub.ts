@@ -2,7 +2,7 @@
 // replica is damaged too. Each slice opens its own connection, so its cache is empty and its
 // transaction is short.
 //
-// These functions run in threads, as text, and so use nothing outside of themselves.
+// These functions are sent to threads as source code, so they must be self-contained.
 
 import type { Database, Modules } from "./sqlite.ts";
 
@@ -53,8 +53,8 @@ export function scrubSlice(
   { tables, from }: ScrubCursor,
 ): ScrubCursor | null {
   const left = { rows: 128, length: 500_000 };
-  // SQLite can only check a whole file, so larger ones are skipped. Writes find free-list damage
-  // there.
+  // SQLite's integrity check cannot be split up, so it is skipped for files with more pages. In
+  // those, a write finds any damage to the list of free pages.
   const wholePagesMax = 2048;
   const database = new parts.DatabaseSync(path, { readOnly: true });
   const first = (sql: string) => Object.values(database.prepare(sql).get() ?? {})[0];

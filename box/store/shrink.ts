@@ -1,5 +1,5 @@
-// Gives the space of deleted rows back to the disk. These functions run in the writer's thread, as
-// text, and so use nothing outside of themselves.
+// Gives the space of deleted rows back to the disk. These functions are sent to the writer's thread
+// as source code, so they must be self-contained.
 
 import type { Database } from "./sqlite.ts";
 

@@ -40,7 +40,9 @@ export interface Modules {
   crc32(data: string | Uint8Array, before?: number): number;
 }
 
-/** Loads the modules. This function also runs in threads, as text, so it must be self-contained. */
+/**
+ * Loads the modules. Also sent to threads as source code, so this function must be self-contained.
+ */
 export function loadModules(): Modules {
   const load = (name: string) =>
     Reflect.get(globalThis, "process").getBuiltinModule(name) as Modules;
@@ -96,7 +98,10 @@ export function openToWrite(modules: Modules, path: string, names: readonly stri
   }
 }
 
-/** Writes one transaction, and calls `rest` between pieces. Runs in a thread too, as text. */
+/**
+ * Writes one transaction, and calls `rest` between statements so that the caller can pause.
+ * Self-contained, like {@linkcode loadModules}.
+ */
 export function commitTo(
   modules: Modules,
   database: Database,
@@ -116,7 +121,8 @@ export function commitTo(
       }
     }
   };
-  // The log keeps up to a page for each row, since the next transaction is likely to be as large.
+  // Let the write-ahead log keep a page of space for each row, since the next transaction is likely
+  // to be as large.
   database.exec(`pragma journal_size_limit = ${4096 * Math.max(16_384, changes.length)}`);
   database.exec("begin immediate");
   try {

@@ -3,7 +3,9 @@
 
 /** A thread's request handlers. After an error with the cause `fatal`, no more are called. */
 export interface Service<Request, Result> {
-  /** Returns undefined to send no answer. An error with the cause `damage` blames the store. */
+  /**
+   * Returns undefined to send no answer. An error with the cause `damage` reports a damaged store.
+   */
   answer(request: Request, report: (progress: number) => void): Result | undefined;
   /** Does the work that the caller need not wait for. */
   afterAnswer?(request: Request, answer: Answer<Result>): void;
@@ -14,7 +16,7 @@ export type Answer<Result> =
   | { readonly result: Result; readonly why?: undefined }
   | { readonly why: string; readonly isDamage: boolean };
 
-/** Runs in the thread, as text. */
+/** The thread's message loop. It is sent as source code, so it must be self-contained. */
 function listen(service: Service<unknown, unknown>): void {
   const post = (message: unknown) => Reflect.get(globalThis, "postMessage")(message);
   let hasFailed = false;

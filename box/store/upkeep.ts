@@ -107,7 +107,8 @@ export class StoreUpkeep {
     read: () => Promise<void>,
   ): Promise<void> {
     const instance = this.#options.host.instanceOf(agent);
-    // An agent without `keyedBy` keeps its ledger, and so its `data`, after its handler has thrown.
+    // Nothing to repair here for a replica, or for an agent that still has its `data`, as one
+    // without `keyedBy` does after its handler has thrown.
     if (!instance || instance.definition.replica || instance.data) return await read();
     const store = checkpointOf(image)?.name;
     using reading = new DisposableStack();
@@ -174,7 +175,7 @@ export class StoreUpkeep {
     this.#folder.open(store).awaitsSalvage = true;
     note({ agent, event: faultEventOf(error), detail: why });
     this.#troubles.set(agent, why);
-    // Until a snapshot names a store, the journal has all of its data.
+    // A store that no snapshot refers to yet need not be saved: the journal has all of its data.
     const isNeeded = data?.snapshot.isNamed !== false;
     const prepared = pause(0).then(async (): Promise<Remedy> => {
       const damage = !isUnavailable(error)

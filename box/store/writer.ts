@@ -66,7 +66,7 @@ const threadParts = {
   tables,
 };
 
-/** Runs in the thread, as text. */
+/** The thread's request handlers. Sent as source code, so this must be self-contained. */
 function serve(parts: typeof threadParts): Service<Request | FirstChanges, ScrubCursor | null> {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
@@ -146,10 +146,10 @@ export class Writer {
   readonly #listener: WriterListener;
   /** The thread, started by the first request, since most boxes have no store. */
   #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
-  /** The requests to post, one message per generator step. `#timer` is set while any remain. */
+  /** The requests to post to the thread. Each step of a generator posts one message. */
   readonly #outbox: Generator<void, void>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** The latest transaction's number. Transactions up to the number in `#hurried` are not paced. */
+  /** How many transactions have been submitted, which is also the latest one's sequence number. */
   #transactions = 0;
   readonly #hurried = new Int32Array(new SharedArrayBuffer(4));
   #hurriedAt = -Infinity;
@@ -195,7 +195,7 @@ export class Writer {
   ask(request: Request, onPart?: OnPart): Promise<Answer<ScrubCursor | null>> {
     const { changes, scrub } = request;
     if (!this.#started && !changes && !scrub) return Promise.resolve({ result: null });
-    // Closing a store and an empty transaction are never background work.
+    // A close or an empty transaction is urgent, so end the pauses of the transactions before it.
     if (scrub === undefined && !changes?.length) this.hurry();
     const pace = changes && this.#paceOf(changes);
     this.#outbox.push(this.#postInParts({ ...request, pace }, onPart));

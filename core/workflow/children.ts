@@ -31,7 +31,8 @@ export function* runChild(
     isStopped = error instanceof CancelledError;
     throw error;
   } finally {
-    // Cancelling a child that never started would use up its key, or end another caller's run.
+    // Cancel only a child that has started. Otherwise the cancel would block a later start under
+    // its key, or end another caller's run with that key.
     if (isStopped && (start.isBegun || parent.isFormat4)) yield* awaitCancelled(start, parent);
   }
 }
@@ -78,8 +79,9 @@ export function cancelChildren(steps: readonly RunStep[], ctx: RunContext): void
 }
 
 /**
- * The question that starts a child. Under format 4's rules it does not ask the child to refuse
- * another input, because the parent would mistake that refusal for the child's failure.
+ * The question that starts a child. It asks the child to refuse if its key already has a run with
+ * another input, except under the rules of release 0.1.0, whose parents would mistake that refusal
+ * for the child's failure.
  */
 export function startOfChild(ctx: RunContext, body: AnyMessage): AnyMessage {
   return hasFormat4Rules(ctx) ? body : { ...body, refusesOtherInput: true };

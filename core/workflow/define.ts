@@ -139,9 +139,9 @@ export function agentOf(workflow: Workflow): object {
     durable: newRun,
     apply: applyToRun,
     upgrade: asRun,
-    // A run in format 4 has no `startedAt`, so its earliest stored time is used. This code must
-    // call no function, or sorted lists would wait for reindexing after each new version of the
-    // workflow (../definitions/index_code.ts).
+    // A run stored in format 4 (release 0.1.0) has no `startedAt`, so its earliest stored time is
+    // used. This code must call no function: Ovid could then not tell that the index is unchanged,
+    // and would rebuild it for each new version of the workflow (../definitions/index_code.ts).
     index: ({ status, startedAt, history, steps, since }: Run) => ({
       status,
       startedAt: startedAt ?? history[0]?.[1] ?? steps[0]?.since ?? since,
@@ -168,7 +168,10 @@ function otherProtocolOf({ protocol = {}, asks = {} }: Workflow, own: Protocol):
   });
 }
 
-/** Validates a request named like a message in `protocol`, since the host accepts both forms. */
+/**
+ * Wraps the handler of a request that has the same name as a message in `protocol`. The host
+ * accepts either schema for that name, so the wrapper checks the request's own.
+ */
 function withValidation(
   schema: Schema<unknown> | undefined,
   handler: RequestHandler,

@@ -9,7 +9,10 @@ import { trimResult } from "../schema/trim_result.ts";
 import { CancelledError, StepFailedError, type Workflow } from "./flow.ts";
 import type { Ending } from "./run.ts";
 
-/** Above this size, an output loses the fields that its schema strips, to fit older clients. */
+/**
+ * Above this size, an output is stored without the fields that its schema would strip, so that
+ * clients of releases up to 0.3.0 may still be able to read it.
+ */
 const untrimmedBytesMax = oldLineBytesMax - 2048;
 
 /** The ending for a returned value. Fields that the output schema strips need not be JSON. */

@@ -71,7 +71,10 @@ export class Execution implements Steps, GeneratorObserver {
   #turns = 0;
   /** The number of the step that ended most recently. */
   #lastEndedStep: number | undefined;
-  /** Whether a new event has made a task throw an unintended error; see `#isUnintended`. */
+  /**
+   * Whether a new event has made a task throw an error that, with `recover`, makes the run stuck
+   * unless it is caught.
+   */
   #hasUnintendedError = false;
 
   constructor(workflow: Workflow, run: Readonly<Run>, key: string, options: ReplayOptions = {}) {
@@ -229,7 +232,8 @@ export class Execution implements Steps, GeneratorObserver {
     trial.#takeEvents();
     const scheduler = trial.#scheduler;
     const skip = () => scheduler.skipUndo((error) => this.#isUnintended(error));
-    // A `catch` may rely on what the skipped undo sets, so a bug in the trial proves nothing.
+    // Ignore errors of the trial itself: it skips the cleanup of the cancelled tasks, and a `catch`
+    // may rely on variables that this cleanup sets.
     unlessThrown(() => watchGenerators(trial, skip));
     const { outcome } = scheduler;
     if (outcome?.ok === false && this.#isUnintended(outcome.error)) {
@@ -410,8 +414,9 @@ export class Execution implements Steps, GeneratorObserver {
       if (this.#isUnintended(outcome.error)) throw this.#stuckErrorFor(outcome.error);
       return failureOf(outcome.error, outcome.isUndo && this.#run.isCancelled);
     }
-    // Unused tasks are reported only at the end, since code may keep a task for later. The check is
-    // skipped if a restart has left steps open, since their tasks may still hold unused ones.
+    // A task that was created but never started is reported only when the run ends, since code may
+    // keep it for later. Skip the check if a restart has left steps open, since the code that waits
+    // for them might still have started it.
     const [unused] = this.#open.size === 0 ? this.#state.unused.values() : [];
     if (unused !== undefined) {
       throw new TypeError(

@@ -39,8 +39,8 @@ function hook(): void {
 }
 
 /**
- * For each generator that has acted as a task (waited, thrown or returned a value), its observer.
- * Other generators may be plain iterators, which several loops may legitimately read.
+ * The execution in which each generator has run as a task, that is, has waited, thrown or returned
+ * a value. Other generators may be plain iterators, which several loops may read.
  */
 const begunIn = weakField<GeneratorObserver>();
 

@@ -35,7 +35,8 @@ export function clientHandlers(
     },
     result: ({ durable: run }, _, ctx) => answerAtEnd(run, ctx, "clients"),
     status({ durable: run }, _, ctx) {
-      // Only `status` returns the progress: it is a query, whereas answers to requests are stored.
+      // Only `status` returns the progress. It is a query, so its answer is not stored; the answers
+      // to requests are, and the progress would enlarge each.
       const progress = runner.progressOf(run, ctx.key);
       ctx.answer({ ...answerOf(run), ...progress !== undefined && { progress } });
     },

@@ -7,7 +7,10 @@ import { CancelledError, StepFailedError } from "./flow.ts";
 
 export type Outcome =
   | { readonly ok: true; readonly value: unknown }
-  /** `isUndo`: a stopped task threw this after further steps, so its undo may be incomplete. */
+  /**
+   * `isUndo`: the task threw this during its cleanup after a cancel or a restart, so the cleanup
+   * may be incomplete.
+   */
   | { readonly ok: false; readonly error: unknown; readonly isUndo?: boolean };
 
 export const nothing: Outcome = { ok: true, value: undefined };
@@ -35,8 +38,8 @@ export const isDeliberate = (error: unknown, isRunCancelled: boolean): boolean =
   (isRunCancelled && wrapsCancellation(error));
 
 /**
- * Chooses between a join's outcome so far and the outcome of a task that the join has stopped. A
- * failed undo takes precedence over a restart, and a restart over everything else.
+ * Chooses between the outcome so far of an `all` or a `race`, and that of a task that it has
+ * stopped. An error during cleanup takes precedence over a restart, and a restart over the rest.
  *
  * @param wasInterrupted Whether the task has seen the stop; false if it took only shielded steps.
  */

@@ -261,7 +261,10 @@ function withKey(own: Fields): Fields {
   };
 }
 
-/** An answer's schema. Validates only `status`, so stored values outlive changes of schema. */
+/**
+ * An answer's schema. Validates only `status`, so that a stored output can still be returned after
+ * its schema has changed.
+ */
 function answerSchema(output?: Schema<unknown>, progress?: Schema<unknown>): Schema<unknown> {
   const schemas = { output, ...progress && { progress } };
   const properties = {

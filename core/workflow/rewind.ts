@@ -20,7 +20,10 @@ export function rewind(run: Run, ctx: RunContext, divergence: Divergence): void 
   ctx.append(["rewound", nowOf(ctx), divergence]);
 }
 
-/** Whether the divergence is at a refused child, which never ran, so a rewind needs no operator. */
+/**
+ * Whether the code first differs from the history at a child whose start was refused. That child
+ * never ran, so the run can be rewound without an operator.
+ */
 export function isAtRefusedChild(run: Run, divergence: Divergence): boolean {
   return validateRewind(run, divergence) === undefined &&
     run.history.some((event) => event[0] === "refused" && event[2] === divergence.steps);

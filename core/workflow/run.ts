@@ -21,11 +21,14 @@ export const runLimits = {
   waitingClients: 1000,
   waitingParents: 20_000,
   cancels: 1000,
-  /** How many distinct notices a run stores. Older ones remain only in the log. */
+  /**
+   * How many distinct reports of dropped errors, signals and the like a run stores. Older ones
+   * remain only in the log.
+   */
   notices: 50,
 } as const;
 
-/** A value after parsing: 0 if it equals the sent value, or else the result in state encoding. */
+/** What a schema made of a value: 0 if it changed nothing, or else the result, encoded as JSON. */
 export type Parsed = 0 | readonly [Json];
 
 /** An event in a run's history. `at` is its wall-clock time. */
@@ -46,7 +49,7 @@ export const isStepEnd = (event: RunEvent): event is StepEnd => typeof event[2] 
 /** A timeline entry for something that the run's code never sees; see notices.ts. */
 export type Notice = { readonly name: string; readonly status: string; readonly detail: string };
 
-/** A step that a rewind has set aside, with the event that had ended it. */
+/** A step that a rewind has removed, with its result, which a later equal step reuses. */
 export type SetAside = { readonly step: RunStep; readonly event?: StepEnd; isReused?: true };
 
 /** A step: an activity, sleep, signal, question or child that a run waits or has waited for. */
@@ -62,11 +65,11 @@ export type RunStep = {
   work?: string | number | null;
   /** The child's key, or the error if the step has failed. */
   detail?: string;
-  /** The index in `setAside` of the earlier step that this step reuses. */
+  /** If this step repeats one that a rewind has removed, that step's index in `Run.setAside`. */
   readonly reuses?: number;
-  /** The step's input, if history.ts has stored it. */
+  /** The step's input, for operators. Stored only with `recover`, and only if it is small. */
   input?: Json;
-  /** The step's attempts, if history.ts has stored them. */
+  /** The step's attempts, for operators. Stored only with `recover`, and only if one has failed. */
   retries?: Retries;
   /** How and when the step ended; missing while it is open. */
   end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
@@ -118,7 +121,10 @@ export interface Run {
   handled: number;
   /** The run's steps, in the order in which they began. */
   steps: RunStep[];
-  /** Each pending activity's or question's step. Null if none, so idle runs are plain JSON. */
+  /**
+   * The step number of each unfinished activity or question, by its id. Null instead of an empty
+   * Map, so that an idle run is plain JSON.
+   */
   pending: Map<string | number, number> | null;
   /** The signal count and the characters of `history`, for {@linkcode runLimits}. */
   size: { signals: number; length: number };
@@ -133,11 +139,11 @@ export interface Run {
   isUndoFailed?: true;
   /** The source position at which the run is stuck, such as `trip.ts:12:5`. */
   line?: string;
-  /** Set once a run that began in format 4 has had its event `upgraded`. */
+  /** Set once a run that began under format 4's rules (release 0.1.0) uses format 5's. */
   isUpgraded?: true;
-  /** The start requests in `waiting` whose input differs from the run's. */
+  /** The start requests that wait for the run's end, but gave another input than the run has. */
   otherInputs?: string[];
-  /** The run's notices, oldest first, each with its latest time and its count. */
+  /** What the run has dropped or skipped, oldest first, each with its latest time and count. */
   notices?: (Notice & { at: number; count: number })[];
   setAside?: SetAside[];
   /** The `retentionMs` with which the run's `delete` alarm was set. */
@@ -310,7 +316,7 @@ function setAside(run: Run, [, , { events, steps }]: RunRecord & { 0: "rewound" 
   run.steps.splice(steps).forEach((step, index) => {
     assert(!step.work, "no step is set aside while its work is pending");
     const event = ends.get(steps + index);
-    // A signal stays in the history, and a child that was refused has not run.
+    // Neither has a result to reuse: a signal stays in the history, and a refused child never ran.
     if (step.kind === "signal" || event?.[0] === "refused") return;
     (run.setAside ??= []).push({ step, ...event && { event } });
   });

@@ -31,7 +31,10 @@ const lateStartMs = 3_600_000;
 /** Backoff for a stuck run: it retries after this share of the time that it has been stuck. */
 const retry = { share: 1 / 8, msMin: 1000, msMax: 60_000 };
 
-/** Up to this many events and steps, a run with no pending work is replayed, not cached. */
+/**
+ * A run with at most this many events and steps, and no activity or question under way, is replayed
+ * for each event instead of being kept in memory.
+ */
 const shortHistory = 16;
 
 export class Runner {
@@ -208,7 +211,7 @@ export class Runner {
       rewind(run, ctx, divergence);
       return this.#advance(run, ctx);
     }
-    // A step that reuses a set-aside step gets its result at once, as a new event.
+    // A step that repeats one from before a rewind gets the stored result at once, as a new event.
     const hasNewEvents = !execution.isOver && run.handled < run.history.length;
     if (!execution.isRecorded || hasNewEvents) ctx.setAlarm("resume", ctx.wallNow);
     else if (ending !== undefined) return this.end(run, ctx, ending, execution.findProgress());

@@ -31,15 +31,18 @@ type Wait = Instruction & Partial<Pick<RunStep, "kind" | "name">>;
 interface Fiber {
   readonly iterator: Iterator<Instruction, unknown, unknown>;
   readonly onEnd: (outcome: Outcome) => void;
-  /** The step number or the join that the task waits for; undefined while it is ready or ended. */
+  /** The step number or the child tasks that the task waits for; undefined if ready or ended. */
   awaited: number | Join | undefined;
   /** The instruction of the task's current or latest wait. */
   wait: Wait | undefined;
-  /** Set once the task is stopped. Only another cancel of the run interrupts its cleanup. */
+  /**
+   * Set once the task is cancelled or restarted. After that, only another cancel of the run
+   * interrupts its cleanup.
+   */
   stop: Stop | undefined;
-  /** The stop of an ancestor that was already stopped when it started this task, unshielded. */
+  /** Set if an ancestor started this task after being cancelled or restarted, without `shield`. */
   readonly inherited: Stop | undefined;
-  /** How many waits the task has begun since its own stop or the inherited one. */
+  /** How many waits the task has begun since it, or an ancestor, was cancelled or restarted. */
   lateWaits: number;
   /** Whether a child of the task has failed to undo its work. */
   hasFailedUndo: boolean;
@@ -50,19 +53,23 @@ interface Fiber {
 }
 
 interface Stop {
-  /** The outcome to deliver at the task's next unshielded wait; undefined once delivered. */
+  /** The cancellation or restart, until delivered at the task's next wait outside `shield`. */
   due: Outcome | undefined;
-  /** The wait that the stop has interrupted. */
+  /** The wait that the cancellation or restart has interrupted. */
   interrupted: Wait | undefined;
   isReported: boolean;
-  /** The errors thrown into the task while `due` was set. A `finally` may be propagating them. */
+  /**
+   * The errors thrown into the task while its cancellation or restart was still undelivered. The
+   * delivery may interrupt a `finally` block, and so lose such an error; it reports them for that
+   * reason.
+   */
   readonly errors: unknown[];
 }
 
 interface Join {
   readonly kind: Fork["waitsFor"];
   readonly children: Set<Fiber>;
-  /** The join's outcome so far. When it is first set, the remaining children are stopped. */
+  /** The outcome so far of the `all`, `race` or `shield`. The first one stops the other tasks. */
   outcome?: Outcome;
 }
 
@@ -73,7 +80,10 @@ export interface Steps {
   /** Starts a step, and returns its number. */
   begin(instruction: Instruction): number;
   abandon(step: number): void;
-  /** Called when a task is stopped or gets an error, so tasks created so far may never start. */
+  /**
+   * Called when a task gets an error, a cancellation or a restart. The code may then skip tasks
+   * that it has created, and that must not count as a forgotten `yield*`.
+   */
   interrupt(): void;
   /** Whether the run's code may continue. Called after each return, yield or throw of that code. */
   mayGoOn(thrown?: unknown): boolean;
@@ -81,7 +91,7 @@ export interface Steps {
   notice(notice: Notice): void;
 }
 
-/** A stopped task that begins this many more waits is reported as ignoring its stop. */
+/** A task with this many waits after a cancellation or restart is reported as ignoring it. */
 const lateWaitsMax = 20;
 
 export class Scheduler {
@@ -90,7 +100,10 @@ export class Scheduler {
   readonly #steps: Steps;
   readonly #root: Fiber;
   readonly #waiting = new Map<number, Fiber>();
-  /** The joins that have failed and still wait for children, each with its parent. */
+  /**
+   * Each `all` or `race` that has failed and waits for its other tasks to end, with the task that
+   * called it.
+   */
   readonly #failing = new Map<Join, Fiber>();
   /** The tasks to resume. A queue replaces recursion, so deep nesting cannot overflow the stack. */
   #ready: (readonly [Fiber, Outcome])[] = [];
@@ -137,7 +150,7 @@ export class Scheduler {
     }
   }
 
-  /** Whether a failed join still waits for its remaining children to end. */
+  /** Whether an `all` or a `race` has failed, and still waits for its other tasks to end. */
   get awaitsUndo(): boolean {
     return this.#failing.size > 0;
   }
@@ -217,7 +230,7 @@ export class Scheduler {
     } else this.#fork(fiber, instruction as Fork);
   }
 
-  /** Reports a wait that a restart skipped, unseen by any `catch`. The wait may be an undo. */
+  /** Reports a wait that a restart skipped, unseen by any `catch`. It may have been a cleanup. */
   #reportSkipped({ waitsFor, kind, name = "" }: Wait): void {
     if (kind === "sleep" || kind === "signal") return;
     const skipped = kind === undefined ? `flow.${waitsFor}` : nameOfStep({ kind, name });
@@ -225,8 +238,8 @@ export class Scheduler {
   }
 
   /**
-   * Reports a stopped task that seems to ignore its stop, like a loop with a catch-all. An undo
-   * seldom sleeps, waits for a signal, or repeats the interrupted step.
+   * Reports a task that seems to ignore a cancellation or restart, as a loop that catches all
+   * errors does. Real cleanup seldom sleeps, waits for a signal, or repeats the interrupted step.
    */
   #reportIgnoredStop(fiber: Fiber, { kind, name }: Wait): void {
     const stop = fiber.stop ?? fiber.inherited;
@@ -267,7 +280,10 @@ export class Scheduler {
     wakeAtEnd();
   }
 
-  /** Sets a join's outcome and stops its other children. Their outcomes may then replace it. */
+  /**
+   * Sets the outcome of an `all`, `race` or `shield`, and stops its other tasks. Their outcomes may
+   * still replace it.
+   */
   #settle(join: Join, child: Fiber, outcome: Outcome): void {
     if (join.outcome !== undefined) {
       const choose = this.#steps.isFormat4 ? prevailingInFormat4 : prevailing;

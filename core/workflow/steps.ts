@@ -13,7 +13,8 @@ import type { Command } from "./tasks.ts";
 
 export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void {
   const { commands, closings } = execution;
-  // All recorded steps that the code has closed must end first, since a new step may undo them.
+  // End the steps that the code no longer waits for before starting new ones, which may undo their
+  // work. If there are too many for one handler, start none yet.
   const due = closings.filter(([step]) => step < run.steps.length);
   if (due.length > atOnce.steps) return recordSteps(run, ctx, execution, []);
   const begun: RunStep[] = [];
@@ -35,7 +36,7 @@ export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void
   recordSteps(run, ctx, execution, begun);
 }
 
-/** The index of an equal step that a rewind has set aside, or -1. */
+/** The index of an equal step that a rewind has removed, and whose result can be reused; or -1. */
 function findSetAside(
   { setAside = [] }: Run,
   { kind, name, digest }: Command,

@@ -16,7 +16,10 @@ export function stuckAt(step: number | undefined, message: string): StuckError {
 /** How many events and steps the code had replayed when it diverged from the record. */
 export type Divergence = { readonly events: number; readonly steps: number };
 
-/** This phrase is the only mark of a divergence in a run's stored error. */
+/**
+ * A run's stored error has this phrase if its code no longer repeats the recorded steps. Nothing
+ * else in the stored run says so.
+ */
 export const divergenceWords = "takes another path";
 
 /** The error classes that indicate a bug. Throwing one makes a run stuck instead of failed. */

@@ -32,7 +32,7 @@ export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "d
   readonly isTimed?: boolean;
   /** An error with the stack of the call, if the execution is traced. */
   readonly trace?: Error;
-  /** Set once a child's step has begun. Stays unset if a pending stop was delivered instead. */
+  /** Set once a child workflow's step has begun. Stays unset if a cancel or restart came first. */
   isBegun?: true;
   /** Why the step cannot begin, if so. Not called on replay, so schemas may become stricter. */
   validate?(): string | undefined;
@@ -48,7 +48,7 @@ export interface FlowState {
   readonly isTraced: boolean;
   readonly events: AnyMessage[];
   notice(notice: Notice): void;
-  /** The latest progress value, unless `skippedProgress` is set. */
+  /** The value of the latest evaluated call of `flow.progress`. A replay may skip later calls. */
   progress: Json | undefined;
   /**
    * The number of the latest call of `flow.progress`, if a replay skipped it. A replay only counts
@@ -58,7 +58,10 @@ export interface FlowState {
   readonly wantedProgress: number | undefined;
   /** The tasks that have not started, each with the name of the method that created it. */
   readonly unused: Map<object, string>;
-  /** The unstarted tasks that are no mistake, since an error or a stop followed their creation. */
+  /**
+   * The tasks that have not started, perhaps because an error, a cancel or a restart came first.
+   * They are reported, but do not make the run stuck.
+   */
   readonly excused: Map<object, string>;
   /** The error for the first invalid use of the flow. It makes the run stuck. */
   mistake?: Error;
@@ -77,7 +80,10 @@ function* waitFor(instruction: Instruction): Steps {
 
 export const restartInstruction: Instruction = { waitsFor: "restart" };
 
-/** A placeholder for an invalid task. It never begins, since no code continues after a mistake. */
+/**
+ * Stands in for the step of an invalid call of `flow`. It never begins, since the call's error
+ * makes the run stuck first.
+ */
 const invalidStep: Instruction = { waitsFor: "step" };
 
 const done: Task<void> = { *[Symbol.iterator]() {} };
@@ -102,8 +108,8 @@ export function newFlow(
   return {
     key,
     version,
-    // The execution sets this field. A getter would live in V8's old generation, and keep all of
-    // the run's objects alive.
+    // The execution sets this field. A getter would keep all of the run's objects in memory until
+    // V8's next full garbage collection.
     wallNow: 0,
     random: () => (random ??= seededRandom(BigInt(seed)))(),
     run: (name: string, input: unknown) => step("run", () => activityOf(workflow, name, input)),
@@ -117,8 +123,8 @@ export function newFlow(
       task("child", () => {
         // The seed keeps a run from getting the child of an earlier run that had the same key.
         const own = optionOf(options, "key") ?? `${key}/${seed.toString(36)}-${++children}`;
-        // Asking for the iterator wraps it (generators.ts), so a restart resumes after its
-        // `finally`.
+        // Get the iterator through the hook in generators.ts, so that a restart continues after the
+        // `finally` block of `runChild` has waited for the child.
         return runChild(traced(childOf(workflow, route, input, own)), state)[Symbol.iterator]();
       }),
     all: (tasks: unknown) => fork("all", tasks),

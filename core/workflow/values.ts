@@ -59,7 +59,10 @@ function parseSent(
   return { ok: true, value: { ...copy as object, ...verdict.value as object } };
 }
 
-/** Parses a value for storage. Undefined if invalid or not encodable, so that replays parse it. */
+/**
+ * Parses a value by its schema, and encodes the result for storage. Undefined if either fails: only
+ * the value as sent is stored then, and each replay parses it again.
+ */
 export function parseOnce(
   workflow: Workflow,
   source: Source,
@@ -86,7 +89,10 @@ function isUnchanged(parsed: unknown, sent: Json | undefined): boolean {
     names.every((name, at) => name === sentNames[at] && parsed[name] === sent[name]);
 }
 
-/** The nesting depth at which a parsed value is stored in its run's row, at most. */
+/**
+ * How deeply a parsed value is nested within a stored run, at most. It counts towards the encoder's
+ * depth limit.
+ */
 const storedDepth = 8;
 
 /**

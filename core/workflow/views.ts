@@ -74,7 +74,10 @@ function endOf({ status, since, error, line }: Run): TimelineEntry[] {
   return [{ ...last, status, since, ...detail !== undefined && { detail } }];
 }
 
-/** An overview's replay stops at these limits, since the console requests one every second. */
+/**
+ * A replay that lists all values of a run stops at these limits, since the console asks for that
+ * list every second.
+ */
 const overviewMax = { steps: 2000, length: 2_000_000 };
 
 /**
@@ -86,7 +89,8 @@ const overviewMax = { steps: 2000, length: 2_000_000 };
 export function valuesOf(workflow: Workflow, stored: Run, key: string, wanted?: string): RunValues {
   const run = withKeptHistory(stored);
   const values = new Map(storedValuesOf(run).filter(([, value]) => value !== undefined));
-  // An ended run is replayed no further than needed, since its code may have been stopped in a loop.
+  // Replay an ended run only up to the last step whose input is not stored. Its code may loop for
+  // ever after that, if the run was cancelled by force.
   const last = isOpen(run)
     ? Infinity
     : run.steps.findLastIndex((step) => hasInput(step) && step.input === undefined);

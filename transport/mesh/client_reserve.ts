@@ -1,5 +1,5 @@
-// Reserves links for Ovid's own commands on a box that has reached its client limit. The reserve
-// grants no rights, and requires none, since a health probe may have no secret.
+// Reserves links for Ovid's own commands on a box that has reached its client limit. Such a link
+// has no extra rights. It needs no credentials either, since a health probe may have no secret.
 
 import { fieldsOf } from "../../core/data/record.ts";
 

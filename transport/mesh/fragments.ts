@@ -10,8 +10,8 @@ const marks = { first: "<", middle: "+", last: ">" } as const;
 export const fragmentLength = 1 << 15;
 
 /**
- * Cuts the last line of `text` into fragments, each with a line feed. A trace line before it is put
- * into the last fragment's block, so that no other message can come between the two.
+ * Cuts the last line of `text` into fragments, each with a line feed. A trace line before it goes
+ * into one string with the last fragment, so that no other message can come between the two.
  */
 export function fragmentsOf(text: string): string[] {
   const start = text.indexOf("\n") + 1;

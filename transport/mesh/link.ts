@@ -49,7 +49,7 @@ export type LinkRefusal = "the queue is full" | "the line is too long" | "the li
 export const windowBytes = 512 << 10;
 const acknowledgedEveryBytes = windowBytes / 4;
 
-/** How often a link that waits to read a long line checks for its turn. */
+/** Only a few links may read a long line at once. The others check this often whether they may. */
 const turnMs = 10;
 
 // The size of a write: three TLS records. In Deno's TLS, each write is costly, and a larger one
@@ -87,14 +87,17 @@ export class Link {
   #reassembly: Reassembly | undefined;
   /** When a long line was last under way, in either direction. */
   #bulkAt = -Infinity;
-  /** The queued lines of `sendOnce`, each with the value that `#written` will have at its end. */
+  /**
+   * The lines that `sendOnce` has queued. Each has left the queue once `end` characters in total
+   * have been written.
+   */
   #repeatable: { readonly line: string; readonly end: number }[] = [];
   /** How many characters have left the queue. */
   #written = 0;
 
   /** The lines that are next to be written. No urgent line can overtake them. */
   readonly #ready = new LineQueue();
-  /** The ordinary lines that came while the link was congested. They are newer than all ordinary ones in `#ready`. */
+  /** The non-urgent lines queued while the link was congested. Urgent lines overtake them. */
   readonly #waiting = new LineQueue();
   /** Formats an acknowledgement; undefined without flow control. */
   #formatAcknowledgement: ((bytesIn: number) => string) | undefined;
@@ -103,7 +106,10 @@ export class Link {
   /** How many bytes this end has acknowledged, and how many the peer has. */
   #acknowledgedIn = 0;
   #acknowledgedOut = Infinity;
-  /** The approximate output offset at which the last block taken from `#waiting` ends. */
+  /**
+   * Roughly how many bytes will have been written once the latest block that congestion held back
+   * is out.
+   */
   #admittedUntil = 0;
   #beat: string | undefined;
   #buffer = nothing;

@@ -38,9 +38,15 @@ import {
 const noteEveryMs = 1000;
 const warnEveryMs = 1000;
 const leftRedialMsMax = 1000;
-/** A transport's beat shows that a peer is alive, but only a ping tests the link to it. */
+/**
+ * If the transport has its own heartbeat, only one heartbeat in this many is also a ping. The
+ * transport's shows that a peer is alive, but only a ping tests the link to it.
+ */
 const beatsPerPing = 20;
-/** A message sent this recently replaces a ping, which hardly lengthens the link's silence. */
+/**
+ * A ping is skipped if mail has gone to the peer since the previous one, and that was less than
+ * this long ago. The mail shows that this box is alive.
+ */
 const mailCountsMs = 300;
 
 /**
@@ -80,7 +86,7 @@ export class Mesh {
   #isDialling = false;
   #beats = 0;
   #pingedAt = -Infinity;
-  /** When this box last warned of large values. */
+  /** When this box last warned its peers and clients that large values keep it busy. */
   #warnedAt = -Infinity;
 
   constructor(options: MeshOptions) {
@@ -511,7 +517,8 @@ export class Mesh {
     this.#options.events.up(peer.box);
   }
 
-  // Traffic on spare links is no sign of life: if the primary link is dead, all must be closed.
+  // Only traffic on a peer's primary link shows that it is alive. A GoOvid box may have further
+  // links, but if the primary one is dead, all must be closed.
   #heard(session: Session): void {
     if (this.#end.signal.aborted) return;
     const peer = this.#peerOf(session);

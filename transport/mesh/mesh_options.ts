@@ -15,13 +15,16 @@ import type { Dialect } from "../wire.ts";
 export interface MeshLimits extends SessionLimits {
   /** How many unidentified connections may be open, in addition to one for each box. */
   readonly strangersMax: number;
-  /** How long a link must have been silent before a peer without a hello may replace it. */
+  /**
+   * How long a link must have been silent before a new one may replace it, if the new one
+   * identifies itself only by a ping, as GoOvid does.
+   */
   readonly incumbentMs: number;
   /** The longest silence of a live Ovid box. After that, a new link replaces the old at once. */
   readonly heartbeatMsMax: number;
-  /** How many clients outside the grid may be linked. Commands have a reserve beyond it. */
+  /** How many clients outside the grid may be linked. Ovid's own commands may exceed this limit. */
   readonly clientsMax: number;
-  /** How many spare links a GoOvid box may have open. */
+  /** How many links a GoOvid box may have open besides its first. It may redial while linked. */
   readonly sparesMax: number;
   /** How many boxes may be dialled at once. */
   readonly dialsMax: number;
@@ -98,7 +101,7 @@ export interface MeshOptions {
   readonly transport: Transport;
   /** An open listener at the address of `self`. Default: the mesh opens that port. */
   readonly listener?: Listener | undefined;
-  /** The `beat` of the transport, if it has one. */
+  /** Sends one heartbeat to all peers at once, if the transport can do that. */
   readonly beat?: (() => void) | undefined;
   /** A second listener, for clients only, if programs outside the grid cannot use `transport`. */
   readonly entrance?: { readonly transport: Transport; readonly address: string };

@@ -14,10 +14,10 @@ export interface Peer {
   session: Session | undefined;
   /** A newer link that claims to be this peer, while the current link may still be alive. */
   contender?: Session;
-  /** Further links of a GoOvid box, see `#admit`. */
+  /** The extra links of a GoOvid box that has dialled again while its first link is still open. */
   readonly spares: Set<Session>;
   readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
-  /** `counts.mailOut` when a ping was last due. */
+  /** How many messages had been sent to the peer when a ping was last due. */
   mailOutAtPing: number;
   /** Aborted when the box stops being a peer, or the mesh closes. */
   readonly end: AbortController;

@@ -44,7 +44,8 @@ export class ReadPacer {
     this.#beginRound(Infinity);
   }
 
-  // The next round's timer starts at half of the budget, so readers at a moderate rate never wait.
+  // Charges a read to the budget. The timer that refills the budget starts when half is used, so
+  // readers at a moderate rate never wait.
   #spend(cost: number): void {
     this.#leftBytes -= cost;
     if (this.#leftBytes > roundBytes / 2) return;

@@ -16,7 +16,7 @@ export function sendMail(
   isUrgent = false,
 ): string | undefined {
   if (line.length < largeValueLength) return link.send(line, isUrgent);
-  // A caller repeats its question while a large answer is under way, and each copy is answered.
+  // A caller may retry while a large request or answer is still queued. Do not queue it twice.
   const payload = payloadOf(mail.message);
   const isRepeatable = !isUrgent && (payload[answerField] ?? payload[requestField]) !== undefined;
   const refusal = isRepeatable ? link.sendOnce(line) : link.send(line, isUrgent);

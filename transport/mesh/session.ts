@@ -31,13 +31,16 @@ export interface SessionLimits extends LinkLimits {
   readonly identifyMs: number;
   /** How long an identified peer may take to say hello, before it counts as foreign (GoOvid). */
   readonly helloMs: number;
-  /** The longest that a client may be silent once it has sent a ping; the shortest is three quarters of it. */
+  /**
+   * Once a client has sent a ping, this much silence closes its link. Silence is checked only at
+   * intervals, so the link may close after three quarters of this time.
+   */
   readonly clientSilenceMs: number;
   /**
-   * How long the heartbeat to a dialled peer that may be foreign is `hello` instead of `ping`. A
-   * GoOvid box that has lost a link marks its peer as down once more, up to a second later. If a
-   * ping identified this box before then, as after a quick restart, the GoOvid box would never see
-   * it as up again.
+   * For how long after dialling a peer that may run GoOvid this box sends `hello` as its heartbeat,
+   * instead of `ping`. A GoOvid box that has lost a link marks its peer as down once more, up to a
+   * second later. If a ping identified this box before then, as after a quick restart, the GoOvid
+   * box would never see it as up again.
    */
   readonly foreignPingMs: number;
   /** How many bytes a peer may send before it identifies itself. */
@@ -101,7 +104,7 @@ export class Session {
   readonly #pingFrom: number;
   #kind: PeerKind | undefined;
   #hello: Json | undefined;
-  /** How long the last hello with an echo took to come back, in milliseconds. */
+  /** The round-trip time that was measured last, in milliseconds. */
   roundTripMs: number | undefined;
   // Frames that GoOvid may send before it identifies itself.
   #early: Content[] = [];
@@ -109,7 +112,10 @@ export class Session {
   #trace: string | undefined;
   #spoke = false;
   #isRefused = false;
-  /** The last input that was a single ping. The same array needs no parsing next time. */
+  /**
+   * The last input that was a single ping. The decoder returns the same array for a repeat, which
+   * then needs no parsing.
+   */
   #heartbeat: readonly string[] | undefined;
   #timer: ClockTimer | undefined;
   /** Whether the last line of a client said that it is idle. */
@@ -135,7 +141,7 @@ export class Session {
     );
   }
 
-  /** Undefined until it is known; then the session is up. */
+  /** Whether the peer runs Ovid or GoOvid. The session is up once this is known. */
   get kind(): PeerKind | undefined {
     return this.#kind;
   }
@@ -166,7 +172,10 @@ export class Session {
     this.#timer = this.#owner.clock.startTimer(ms, otherwise);
   }
 
-  /** Like `#within`, in several waits, so that a stalled process reads before it times out. */
+  /**
+   * Calls `otherwise` after `ms`. The time is split over several timers, so that a process that was
+   * paused reads its input before it times out.
+   */
   #withinChecks(ms: number, otherwise: () => void, checks = silentChecks): void {
     this.#within(
       ms / silentChecks,
@@ -360,8 +369,8 @@ export class Session {
     return false;
   }
 
-  // Settles the peer's kind. Ovid says hello in its first lines, so a peer that begins otherwise is
-  // foreign. A late hello still makes it an Ovid peer from then on.
+  // Settles the peer's kind. Ovid says hello in its first lines, so a peer that begins otherwise
+  // counts as GoOvid. A late hello still makes it an Ovid peer from then on.
   #decide(kind: PeerKind): void {
     if (this.#kind === kind || (this.#kind === "ovid" && kind === "foreign")) return;
     const first = this.#kind === undefined;
