@@ -143,7 +143,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
   #fastRetryUntil = -Infinity;
   #closed = false;
 
-  /** Connects to the boxes at once. */
+  /** Starts to connect now, and does not wait for the first call. */
   constructor(options: AgentClientOptions) {
     const { agent, boxes, retryMs = clientRetryMs, transport = nativeTcp } = this.#options =
       options;
@@ -558,7 +558,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
    */
   #resetLanes(): void {
     const now = this.#clock.now();
-    // No fast retries after the first hello, which may report a change that is long over.
+    // A client's first hello starts no fast retries: the grid change that it reports may be long over.
     if (this.#served.size > 0) this.#fastRetryUntil = now + fastRetry.forMs;
     const place = this.#lanes[0]?.place;
     const linked = place === undefined ? place : this.#laneLinks.linkedFrom(place);

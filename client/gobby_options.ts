@@ -33,7 +33,7 @@ export interface Aged {
 export interface AgedEntry extends Aged {
   /** Undefined if the key does not exist. */
   readonly entry: KeyEntry | undefined;
-  /** The revision of the answer. */
+  /** The revision of the whole store at which the entry was read. */
   readonly revision: number;
 }
 

@@ -215,7 +215,7 @@ export class Execution implements Steps, GeneratorObserver {
     }
   }
 
-  /** Whether `recover` would make the run stuck if this error escaped from its code. */
+  /** Whether the option `recover` makes the run stuck if this error escapes from the workflow's code. */
   #isUnintended(error: unknown): boolean {
     return this.#workflow.recover === true && !isDeliberate(error, this.#run.isCancelled === true);
   }
