@@ -51,11 +51,13 @@ async function manual(rig: Rig): Promise<void> {
   await steps.enforceRestricted(rig);
   await play(rig, "first deploy", steps.startWithNew);
   await play(rig, "removing --new", steps.removeNew);
+  await play(rig, "an operator's commands", steps.runCommands);
   await play(rig, "shipping the backup", steps.shipBackup);
   await play(rig, "bad deploy and rollback", steps.rollBackBadDeploy);
   await play(rig, "drains", steps.drainNodes);
   await play(rig, "new certificates", steps.renewCertificates);
   await play(rig, "replacing a box", steps.replaceBox);
+  await play(rig, "commands before the last export", steps.runCommands);
   await play(rig, "restart without the old box", steps.finishChange);
   await play(rig, "restore", steps.restore);
   const unplayed = rig.operator.unreadHeadings;

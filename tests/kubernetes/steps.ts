@@ -6,6 +6,7 @@ import { chainsIn } from "../../admin/backup/pieces.ts";
 import { pointsOf } from "../../admin/backup/points.ts";
 import { ifThere } from "../../box/if_there.ts";
 import { eventually } from "../eventually.ts";
+import { processesWith } from "../rigs/linux.ts";
 import type { Api } from "./api.ts";
 import { nodeNames } from "./control_plane.ts";
 import { edited, type Operator } from "./operator.ts";
@@ -56,9 +57,13 @@ export async function loseVolume({ operator }: Rig): Promise<void> {
 
 export async function removeNew({ operator }: Rig): Promise<void> {
   await operator.run(operator.block("Deploy for the first time", 1));
-  await operator.run(operator.block("Connect", 1));
-  const inBox = edited(operator.functions, "shop-backup-0 -c backup", "shop-0");
-  await operator.run(`${inBox}ovid_shop status`);
+}
+
+/** Without --wait, `ovid status` fails on a machine that is too busy to connect within a second. */
+export async function runCommands({ operator }: Rig): Promise<void> {
+  const status = "ovid_shop status --wait 60000";
+  await operator.run(edited(operator.block("Connect", 1), "ovid_shop status", status));
+  await operator.run(edited(operator.functions, "shop-backup-0 -c backup", "shop-1") + status);
 }
 
 export async function shipBackup({ operator }: Rig): Promise<void> {
@@ -111,12 +116,11 @@ export async function renewCertificates({ operator }: Rig): Promise<void> {
   assertEquals(inPod, operator.read("keys/127.0.0.1_5101.crt"));
 }
 
-/** The first box leaves, so its pod will be idle. An operator's commands must work before the last export too. */
+/** The first box leaves, so its pod will be idle. */
 export async function replaceBox({ operator }: Rig): Promise<void> {
   const grid = edited(operator.read("grid.json"), '"127.0.0.1:5101", ', "");
   operator.write("grid.json", edited(grid, '5103"', '5103", "127.0.0.1:5104"'));
   await operator.run(operator.block("Change the boxes"));
-  await operator.run(operator.block("Connect", 1));
 }
 
 export async function finishChange({ operator }: Rig): Promise<void> {
@@ -131,6 +135,7 @@ export async function restore({ operator, writer, print }: Rig): Promise<void> {
     const time = ifThere(() => pointsOf(chainsIn(join("remote", "shop"))).at(-1)?.time) ?? 0;
     return time > now && time;
   }, waitMsMax);
+  await eventually("rclone has ended", () => processesWith("rclone\0copy").length === 0);
   await writer.load.goesOn("after the point");
   const until = new Date(point).toISOString();
   await operator.run(edited(operator.block("Restore"), "2027-01-05T14:30:00Z", until));
