@@ -1,4 +1,4 @@
-// The steps of a change in docs/reference/deployment.md, for Compose and Kubernetes. The containers are processes of this machine,
+// The steps of a change in docs/reference/deployment.md and docs/operations/kubernetes.md, for Compose and Kubernetes. The containers are processes of this machine,
 // with the commands and files of the export. No box can be reached at its name in the grid.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";

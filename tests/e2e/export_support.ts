@@ -92,7 +92,8 @@ export function cluster(): (text: string) => Exported {
     const client = more.find((each): each is Pod => each.kind === "Pod");
     const backup = more.find((each): each is StatefulSet => each.kind === "StatefulSet")?.spec
       ?.template.spec;
-    stored.set(config.metadata?.name, config.data).set(secret.metadata?.name, secret.stringData);
+    // Both have one name, and different keys.
+    stored.set(secret.metadata?.name, { ...config.data, ...secret.stringData });
     for (const [line, name] of text.matchAll(/create secret generic (\S+).*/g)) {
       // The last step of a change only applies the manifest.
       if (client === undefined && stored.has(name)) continue;

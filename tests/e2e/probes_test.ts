@@ -20,15 +20,27 @@ Deno.test("/ready agrees with ovid status --ready, and /live does not depend on 
   Deno.writeTextFileSync(grid, JSON.stringify({ locks: { type: "gobby", boxes } }));
   const [first = "", ...others] = boxes;
   const status = async () => (await ovid(["status", grid, first, "--ready"])).code;
-  await using running = new AsyncDisposableStack();
-  running.use(new Running(["box", grid, first, `--metrics=${metrics}`, "--secret"]));
-  // Alone, it waits only for boxes that are down.
+  const start = (box: string, ...flags: string[]) =>
+    new Running(["box", grid, box, "--secret", ...flags]);
+  {
+    // Without --new, its replica waits to be taken in.
+    await using _box = start(first, `--metrics=${metrics}`);
+    await answers(metrics, "/live", "200 live\n");
+    assertEquals([await get(metrics, "/ready"), await status()], ["503 not ready\n", 1]);
+  }
+  await using _box = start(first, `--metrics=${metrics}`, "--new");
+  {
+    await using peers = new AsyncDisposableStack();
+    for (const box of others) peers.use(start(box, "--new"));
+    assertEquals((await ovid(["status", grid, "--wait=60000"])).code, 0);
+    await answers(metrics, "/ready", "200 ready\n");
+  }
+  // The box now waits only for boxes that are down, and must let them start.
+  await eventually("the box lacks its peers", async () => {
+    const { code, stdout } = await ovid(["status", grid, first, "--ready"]);
+    return code === 0 && !stdout.includes("is ready");
+  }, 60_000);
   await answers(metrics, "/ready", "200 ready\n");
-  assertEquals(await status(), 0);
-  // Without --new, the group never begins.
-  for (const box of others) running.use(new Running(["box", grid, box]));
-  await answers(metrics, "/ready", "503 not ready\n");
-  assertEquals([await status(), await get(metrics, "/live")], [1, "200 live\n"]);
 });
 
 Deno.test("the pod of a box that has left passes its probes, and stops on SIGTERM", async () => {
