@@ -2,6 +2,7 @@
 // or of room, or because an activity needs a privilege.
 
 import type { Container, PodSpec } from "kubernetes-types/core";
+import { majorityOf } from "../../../core/grid/majority.ts";
 import type { BoxId } from "../../../core/id.ts";
 import type { Deployment } from "../deployment.ts";
 import { podName, podNameLabel } from "./objects.ts";
@@ -44,7 +45,7 @@ interface StrictSpread {
 function strictSpread({ isProduction, groups = [] }: Deployment): StrictSpread | undefined {
   const tolerant = groups.filter(({ length }) => length >= 3);
   if (!isProduction || tolerant.length === 0) return undefined;
-  const minorities = tolerant.map(({ length }) => Math.floor((length - 1) / 2));
+  const minorities = tolerant.map(({ length }) => length - majorityOf(length));
   return { boxes: [...new Set(tolerant.flat())], perNode: Math.min(...minorities) };
 }
 
