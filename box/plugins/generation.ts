@@ -8,7 +8,7 @@ import { textOf } from "./shortcut.ts";
 export class Generation {
   /** The files that were given as texts. Any other is read when it is imported. */
   readonly files: ModuleFiles = new Map();
-  /** Those of them that differed from the disk. Only the first generation notes that. */
+  /** The given files whose texts differed from the disk. Only the first generation notes that. */
   readonly #changed = new Set<string>();
   /** Each module, with the files that it was the first to bring. */
   readonly #entries = new Map<string, readonly string[]>();

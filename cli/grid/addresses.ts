@@ -46,8 +46,8 @@ export function readAddresses(
 }
 
 /**
- * The same for a client. During a change, the grid that runs has other boxes than its file. So if --at names all boxes
- * of the file, it may name more. Otherwise an unknown box is probably misspelled.
+ * Reads the --at of a client. During a change, the grid that runs has other boxes than its file. So if --at names all
+ * boxes of the file, it may name more. Otherwise an unknown box is probably misspelled.
  */
 export function readClientAddresses(
   call: Call,

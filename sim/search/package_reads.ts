@@ -104,7 +104,7 @@ interface Variation {
   readonly timeZone?: string;
   /** Gets each read, and the number of events before it. */
   choose(read: PackageRead, at: number): Machine;
-  /** The same for local time. */
+  /** Gets each read of local time, and the number of events before it. */
   onLocalTime?(read: PackageRead, at: number): void;
 }
 

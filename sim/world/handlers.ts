@@ -12,7 +12,7 @@ export interface HandlerObserver {
   ended(box: BoxId, agent: AgentId): void;
 }
 
-/** It is told of the timers that handlers set, and of those that fire. The same rules apply. */
+/** Observes the timers that handlers set, and those that fire. It must neither throw nor change the world. */
 export interface TimerObserver {
   set?(agent: AgentId, name: string, ms: number): void;
   fired?(agent: AgentId, name: string): void;

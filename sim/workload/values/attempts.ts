@@ -20,7 +20,7 @@ export interface Target {
 export interface Attempt {
   readonly value: Json;
   readonly issues: readonly SchemaIssue[];
-  /** Those of the last value that was drawn whole. */
+  /** The leaves of the last value that was drawn whole. */
   readonly leaves: readonly Leaf[];
 }
 
