@@ -113,7 +113,7 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
     "scheduling",
   ],
   "agents/gobby": ["machine", "legacy", "server", "client", "gateway"],
-  "agents/replicated": ["gather", "handover", "log", "restore", "executor"],
+  "agents/replicated": ["gather", "proxy", "handover", "log", "restore", "executor"],
 };
 
 /** Every import that goes up among the folders of {@linkcode FOLDER_ORDERS}, and every folder that they lack. */

@@ -11,7 +11,7 @@ import { definePaxosMember } from "../paxos/member.ts";
 import { reconfigurer } from "../reconfigurer/reconfigurer.ts";
 import { defineVrReplica } from "../vr/replica.ts";
 import { executorOf } from "./executor/executor.ts";
-import { proxyOf, type ProxyRules } from "./proxy.ts";
+import { proxyOf, type ProxyRules } from "./proxy/proxy.ts";
 import { formerDataOf } from "./former.ts";
 import { exporterFor, importerFor } from "./handover/single_box.ts";
 import { journalOf } from "./log/journal.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { proxyRules } from "../../agents/replicated/proxy/proxy.ts";
 import { executorRules } from "../../agents/replicated/rules.ts";
 import { failChange, passChange } from "../rigs/change.ts";
 import { shardChanges, shards, trials } from "./shards_trials.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { proxyRules } from "../../agents/replicated/proxy/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import type { Plan } from "../../core/config/change/plan.ts";
 import { defineAgent } from "../../core/definitions/define.ts";

@@ -6,7 +6,7 @@ import { defineAgent } from "ovid";
 import { z } from "zod";
 import { builtIns } from "../../agents/registry.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { proxyRules } from "../../agents/replicated/proxy/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";

@@ -6,7 +6,7 @@ import { defineAgent } from "ovid";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client/client.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
-import { type ProxyRules, proxyRules } from "../../agents/replicated/proxy.ts";
+import { type ProxyRules, proxyRules } from "../../agents/replicated/proxy/proxy.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client/client.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { proxyRules } from "../../agents/replicated/proxy.ts";
+import { proxyRules } from "../../agents/replicated/proxy/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";

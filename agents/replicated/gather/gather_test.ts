@@ -13,7 +13,7 @@ import {
 import { rig } from "../../../sim/rig/rig.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
-import { proxyOf } from "../proxy.ts";
+import { proxyOf } from "../proxy/proxy.ts";
 import { gatherLimits } from "./gather.ts";
 
 const [own, beside] = ["note/at/127.0.0.1:1", "note/at/127.0.0.1:2"];

@@ -2,9 +2,9 @@
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { defineAgent } from "../../core/definitions/define.ts";
-import { shardOf } from "../../core/grid/shard.ts";
-import { type Rig, rig } from "../../sim/rig/rig.ts";
+import { defineAgent } from "../../../core/definitions/define.ts";
+import { shardOf } from "../../../core/grid/shard.ts";
+import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { proxyOf } from "./proxy.ts";
 
 const till = defineAgent({
