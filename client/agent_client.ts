@@ -376,6 +376,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
       kind: undefined,
       stamp: 0,
       refused: 0,
+      isTaken: false,
       endsAt: now + totalMs,
       refusedAt: now + totalMs - bulkReserveMs(json.length, totalMs),
       shard: this.#shardOf(message, this.#lanes.length),
@@ -480,9 +481,13 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     this.#room.release(question.id);
     const wanted = isReceipt ? wantedBy(message) : undefined;
     if (wanted !== undefined) this.#sendReport(question, place, wanted);
-    else if (isReceipt) this.#lanes[question.shard]?.defer(question, place, this.#clock.now());
-    // Match by `id` only for plain questions. In other answers, `id` may be the user's own field.
-    else if (question.kind === "plain") this.#answered(id, place)?.answer(message);
+    else if (isReceipt) {
+      question.isTaken = true;
+      this.#lanes[question.shard]?.defer(question, place, this.#clock.now());
+    } else if (question.kind === "plain") {
+      // Match by `id` only for plain questions. In other answers, `id` may be the user's own field.
+      this.#answered(id, place)?.answer(message);
+    }
   }
 
   #sendReport(question: Question, place: number, wanted: WantedReport): void {

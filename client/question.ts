@@ -38,6 +38,8 @@ export interface Question extends Asked {
   stamp: number;
   /** How many copies of the question the agent has refused as overloaded. */
   refused: number;
+  /** Whether the agent has said that it will answer later. */
+  isTaken: boolean;
   shard: number;
   readonly answer: (message: AnyMessage) => void;
   readonly fail: (why: unknown) => void;
@@ -114,9 +116,11 @@ export function errorOfTimeout(
   problems: string[],
 ): OperationError {
   if (isRefused(question)) return errorOfOverload(agent, question);
-  const { type, sent, isDeferred } = question;
-  const fate = isDeferred
+  const { type, sent, refused, isTaken } = question;
+  const fate = isTaken
     ? `${agent} has taken ${type}, and not answered yet`
+    : refused > 0
+    ? `${agent} was overloaded, and refused ${refused} of ${sent} copies of ${type}`
     : `if ${agent} dropped ${type}, the log of its box says why`;
   const why = ["there was no answer in time", ...problems, ...sent === 0 ? [] : [fate]].join("; ");
   return new OperationError(hadNoEffect(question), why, "timeout");
