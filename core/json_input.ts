@@ -6,13 +6,11 @@ import { messageDepthMax } from "./data/data.ts";
 import { readJson } from "./data/json.ts";
 import { fieldsOf } from "./data/record.ts";
 import { inexactKey, isInexactKey } from "./definitions/entities.ts";
-
-/** RFC 8259, section 8.1, lets a parser ignore a byte order mark. */
-const withoutMark = (text: string): string => text.startsWith("\ufeff") ? text.slice(1) : text;
+import { withoutByteOrderMark } from "./text/byte_order_mark.ts";
 
 /** @throws {SyntaxError} with the line and the column of the first mistake. */
 export function readJsonInput(given: string): unknown {
-  const text = withoutMark(given);
+  const text = withoutByteOrderMark(given);
   try {
     return readJson(text);
   } catch (error) {
@@ -64,7 +62,7 @@ export function validateWrittenKey(
 function sourceOf(text: string, field: string): string {
   const keepSource = (_name: string, value: unknown, context?: { readonly source?: string }) =>
     context?.source ?? value;
-  return String(fieldsOf(JSON.parse(withoutMark(text), keepSource))[field]);
+  return String(fieldsOf(JSON.parse(withoutByteOrderMark(text), keepSource))[field]);
 }
 
 /** The significant digits of a number. */

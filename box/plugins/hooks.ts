@@ -33,6 +33,7 @@ import { isInstalled, positionIn, realPath } from "./project.ts";
 import { isOvids, isRemote, requireModule, type Resolver, urlOf, withPlace } from "./resolver.ts";
 import { shortcut } from "./shortcut.ts";
 import { isPath, isScript, scriptAt } from "./own_files.ts";
+import { withoutByteOrderMark } from "../../core/text/byte_order_mark.ts";
 
 // The runtime has one list of hooks for the whole process, so this state is global too.
 let hooks: { deregister(): void } | undefined;
@@ -270,7 +271,7 @@ function runCompiled(module: Module, file: string): boolean {
 
 function parseJson(file: string, text: string): unknown {
   try {
-    return JSON.parse(text.replace(/^\ufeff/, ""));
+    return JSON.parse(withoutByteOrderMark(text));
   } catch (error) {
     throw new SyntaxError(`${file}: ${messageOf(error)}`);
   }

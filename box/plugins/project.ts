@@ -9,6 +9,7 @@ import { printable } from "../../core/text/escape.ts";
 import { foldersAbove, ifThere, isFolder, textIfThere } from "../if_there.ts";
 import { readTsconfig, type Tsconfig } from "./tsconfig.ts";
 import { filesForZod4 } from "./legacy/zod_4.ts";
+import { withoutByteOrderMark } from "../../core/text/byte_order_mark.ts";
 
 /** The version of the zod that Ovid contains. */
 export const zodVersion = "4.6.7";
@@ -185,8 +186,8 @@ function lookUp(specifier: string, map: Fields): string | undefined {
 }
 
 function parseObject(saved: string | undefined): Fields | undefined {
-  const text = saved?.replace(/^\ufeff/, "");
-  if (text === undefined) return undefined;
+  if (saved === undefined) return undefined;
+  const text = withoutByteOrderMark(saved);
   const errors: ParseError[] = [];
   const value = parse(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
   const [first] = errors;

@@ -20,6 +20,7 @@ import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type Services } from "./composite.ts";
 import { count, type Path, perhaps, quote, show } from "../text/wording.ts";
 import type { Field, ReportAt } from "./field.ts";
+import { withoutByteOrderMark } from "../text/byte_order_mark.ts";
 
 /** How many targets an error shows. */
 const shownTargetsMax = 10;
@@ -61,8 +62,7 @@ export interface ParseOptions {
 export function parseGrid(text: string, file: string, options: ParseOptions = {}): ParsedGrid {
   const shownAs = options.shownAs ?? file;
   const problems = new Problems(shownAs);
-  // Skips a byte order mark.
-  const body = text.startsWith("\uFEFF") ? text.slice(1) : text;
+  const body = withoutByteOrderMark(text);
   const placeOf = placesOf(body, shownAs);
   const root = readRoot(
     body,

@@ -6,6 +6,7 @@ import { copyJson, type Json } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
 import { describeIssues, validate } from "../../core/schema/schema.ts";
 import { z } from "zod";
+import { withoutByteOrderMark } from "../../core/text/byte_order_mark.ts";
 
 /** One operation that a client asked for. */
 export interface Call {
@@ -157,7 +158,7 @@ const callSchema = z.strictObject({
 export function parseHistory(text: string, name: string, callsMax = callsMaxDefault): Call[] {
   const start = `Cannot read history ${JSON.stringify(name)}:`;
   const calls: Call[] = [];
-  for (const [index, line] of text.replace(/^\uFEFF/, "").split("\n").entries()) {
+  for (const [index, line] of withoutByteOrderMark(text).split("\n").entries()) {
     if (line.trim() === "") continue;
     if (calls.length >= callsMax) {
       throw new RangeError(`${start} it has more than ${callsMax} calls`);

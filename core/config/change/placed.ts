@@ -10,6 +10,7 @@ import type { Draft, DraftEntry } from "../draft.ts";
 import { gridOf, placementOf } from "../expand.ts";
 import { parseGrid } from "../parse.ts";
 import type { WrittenGrid } from "./difference.ts";
+import { withoutByteOrderMark } from "../../text/byte_order_mark.ts";
 
 /** Whether any agent of a grid has fewer copies than boxes, or could have. */
 export const hasCopies = ({ agents }: Draft): boolean =>
@@ -40,7 +41,7 @@ export function placedText(from: Draft, to: Draft, text: string): string {
   return placed.reduce((edited, { id, shard }) => {
     const path = [...agentsPath, id, "shard", "placement"];
     return applyEdits(edited, modify(edited, path, shard?.placement, {}));
-  }, text.replace(/^\uFEFF/, ""));
+  }, withoutByteOrderMark(text));
 }
 
 /** The fingerprint that a grid would have without the placements that it names; undefined if it names none. */
