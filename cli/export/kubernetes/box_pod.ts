@@ -6,12 +6,12 @@ import { shellLiteral } from "../../../core/text/wording.ts";
 import { ownDataVariable } from "../../box/own_data.ts";
 import { type Deployment, metricsFlag, metricsPortOf } from "../deployment.ts";
 import { kubernetesWord, shellLine } from "../escape.ts";
-import type { GridAccess } from "./client_pods.ts";
+import type { PodAccess } from "./client_pods.ts";
 import type { PodKeys } from "./keys.ts";
 import { boxPort, environmentOf, podCount, securityContext } from "./objects.ts";
 import { productionFields, spreadFields } from "./production.ts";
 
-export function boxPod(deployment: Deployment, access: GridAccess, keys: PodKeys): PodSpec {
+export function boxPod(deployment: Deployment, access: PodAccess, keys: PodKeys): PodSpec {
   const { name, files } = access;
   const { grid, image, terminals } = deployment;
   const container: Container = {
@@ -51,7 +51,7 @@ function probe(path: string, periodSeconds: number): Probe {
 }
 
 /** volumes.ts reads the first line and the idle boxes from the script of an earlier export. */
-function scriptOf(deployment: Deployment, { files, reach }: GridAccess): string {
+function scriptOf(deployment: Deployment, { files, reach }: PodAccess): string {
   const { grid, volumes, isNew, running } = deployment;
   const length = Math.max(...volumes.keys().map(Number)) + 1;
   const boxes = Array.from({ length }, (_, number) => volumes.get(`${number}`) ?? "none");

@@ -10,7 +10,7 @@ import { environmentOf, labelsOf, securityContext, statefulSetOf } from "./objec
 import { productionFields } from "./production.ts";
 
 /** What a pod needs to run a command for the grid. */
-export interface GridAccess {
+export interface PodAccess {
   readonly name: string;
   readonly files: CarriedFiles;
   readonly reach: readonly string[];
@@ -22,7 +22,7 @@ const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
 /** A pod with the files of the boxes and the client's certificate, and the step that puts the latter into `secretName`. */
 function clientPodOf(
   deployment: Deployment,
-  { files }: GridAccess,
+  { files }: PodAccess,
   secretName: string,
   container: Container,
 ): { spec: PodSpec; steps: string[] } {
@@ -38,7 +38,7 @@ function clientPodOf(
 /** The backup, if any, and how to use it. As a StatefulSet it never runs twice, and `kubectl delete -f` leaves its volume. */
 export function backupSetOf(
   deployment: Deployment,
-  access: GridAccess,
+  access: PodAccess,
   size: string,
 ): { sets: StatefulSet[]; steps: string[] } {
   const { backup, image } = deployment;
@@ -66,7 +66,7 @@ export function backupSetOf(
 /** The pod in which `ovid apply` runs, and how to use it. */
 export function applyPodOf(
   deployment: Deployment,
-  access: GridAccess,
+  access: PodAccess,
 ): { pods: Pod[]; steps: string[] } {
   const { name, files: { gridFile: file, hash }, reach } = access;
   const { grid, image } = deployment;

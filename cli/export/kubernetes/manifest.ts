@@ -16,7 +16,7 @@ import {
 } from "../deployment.ts";
 import { comments, shellLine, yaml } from "../escape.ts";
 import { boxPod } from "./box_pod.ts";
-import { applyPodOf, backupSetOf, type GridAccess } from "./client_pods.ts";
+import { applyPodOf, backupSetOf, type PodAccess } from "./client_pods.ts";
 import { publishGateways } from "./gateway_services.ts";
 import { carryFiles } from "./grid_files.ts";
 import { boxKeys } from "./keys.ts";
@@ -124,7 +124,7 @@ function partitionOf(deployment: Deployment): number | undefined {
 }
 
 /** What to do before and after a running grid gets this manifest. */
-function updateSteps({ grid }: Deployment, { name, files }: GridAccess): string[] {
+function updateSteps({ grid }: Deployment, { name, files }: PodAccess): string[] {
   // A preStop hook could delay that stop, but not call it off. It would also delay a repair, and a stop of all boxes.
   const check = [
     "An update stops a box even while another is down. Unless it repairs that box, apply it only if this succeeds:",
