@@ -20,6 +20,8 @@ import {
   warm,
 } from "./support.ts";
 
+const { version } = JSON.parse(Deno.readTextFileSync(projectPath("package.json")));
+
 const installFlags = ["--no-audit", "--no-fund", "--prefer-offline"];
 
 /** A git URL of the project's files as they are now, in one commit: the project's own history may be shallow or missing. */
@@ -130,7 +132,7 @@ Deno.test({
     await fine(Deno.execPath(), ["task", "--quiet", "ovid", "new", "service", packed], {
       cwd: projectPath(),
     });
-    const archive = join(packed, "vendor", "ovid-0.4.0.tgz");
+    const archive = join(packed, "vendor", `ovid-${version}.tgz`);
     await fine("tar", ["-xzf", archive], { cwd: packed });
     const source = join(packed, "package");
     await fine("npm", ["install", ...installFlags, archive]);
@@ -148,7 +150,7 @@ Deno.test({
 
     await test.step("the installed package and the executable give a service the same package", async () => {
       const list = async (project: string) =>
-        (await fine("tar", ["-tzf", join(project, "vendor", "ovid-0.4.0.tgz")])).stdout
+        (await fine("tar", ["-tzf", join(project, "vendor", `ovid-${version}.tgz`)])).stdout
           .replaceAll(/(?<=[_-])[A-Z\d]{8}(?=\.js$)/gm, "").split("\n").sort();
       await fine(binary, ["new", "service", "carried"], { env: warm });
       assertEquals(await list(join(folder, "carried")), await list(packed));
