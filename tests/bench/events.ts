@@ -1,4 +1,5 @@
 // What open streams of events cost a gateway's ordinary requests, and how soon all of them have an event.
+// One caller asks queries meanwhile, one after the other. In each round, every key gets a request that publishes.
 // `deno run -A tests/bench/events.ts [STREAMS] [BOXES]`
 
 import { inTurn, type Reader, Site } from "../rigs/topics/site.ts";

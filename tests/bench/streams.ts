@@ -1,5 +1,6 @@
 // What 5,000 open streams of the device `http` cost a box, and whether it serves other requests meanwhile.
-// docs/reference/performance.md describes the method.
+// It checks that each stream gets every event, of 100 bytes. The memory is that of the box, without the system's buffers.
+// `deno run -A tests/bench/streams.ts`, after `deno task compile`
 
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
