@@ -136,7 +136,7 @@ class Search {
   /** An object with the fields that the schema misses in an empty one. */
   #objectFor(gap: Gap): Remedy | undefined {
     const names = this.#issuesWith(gap, {}).map((issue) => stepsOf(issue)[gap.path.length]);
-    if (names.includes(undefined)) return undefined;
+    if (names.some((name) => name === undefined)) return undefined;
     const value = this.#with(gap, {});
     const required = [...new Set(names.map(String))];
     const properties: [string, Remedy][] = [];
