@@ -18,7 +18,8 @@ export interface ReachOptions {
    */
   readonly useSecret?: boolean | undefined;
   /**
-   * The address of a box that a change has added, and that the grid file lacks. Default: its name.
+   * The address of a box that a change has added, and that the grid file lacks. Default: its name. For any other box it
+   * must ignore `addresses`, since a difference between the two tells that the user has chosen the address.
    *
    * @internal
    */

@@ -76,11 +76,12 @@ export function usesSecret(call: Call): boolean {
 
 /** The flags about addresses and certificates, as options of the library. */
 export function readReach(call: Call, grid: Grid): ReachOptions & { identity: string | undefined } {
-  const addresses = readClientAddresses(call, grid);
+  const addresses = [...readClientAddresses(call, grid)];
+  const further = new Map(addresses.filter(([box]) => !grid.boxes.includes(box)));
   return {
     identity: call.value("identity"),
-    addresses: Object.fromEntries([...addresses].filter(([box]) => grid.boxes.includes(box))),
-    addressOfNew: (box) => addresses.get(box) ?? shiftedAddress(call, box),
+    addresses: Object.fromEntries(addresses.filter(([box]) => !further.has(box))),
+    addressOfNew: (box) => further.get(box) ?? shiftedAddress(call, box),
     useSecret: usesSecret(call),
   };
 }

@@ -1,6 +1,12 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { parseBox } from "../../core/config/address.ts";
-import { addressFlags, readAddresses, readClientAddresses } from "./addresses.ts";
+import {
+  addressFlags,
+  clientFlags,
+  readAddresses,
+  readClientAddresses,
+  readReach,
+} from "./addresses.ts";
 import { parseCall, UsageError } from "../shell/command.ts";
 import { gridFlags } from "./file.ts";
 
@@ -52,4 +58,18 @@ Deno.test("readClientAddresses() takes a further box only beside all of the file
   const [first, second, further] = [...boxes, "127.0.0.1:5002"].map((box) => `${box}=localhost:1`);
   assertEquals(read(first, second, further).get("127.0.0.1:5002"), "localhost:1");
   assertThrows(() => read(first, further), UsageError, "one of the boxes");
+});
+
+Deno.test("readReach() keeps what --at says of the file's boxes out of their default addresses", () => {
+  const command = {
+    name: "dial",
+    synopsis: "",
+    flags: { ...clientFlags, ...gridFlags },
+    operands: [0, 0],
+  };
+  const all = [...boxes, "127.0.0.1:5002"];
+  const at = all.map((box, index) => `${box}=localhost:${index + 1}`);
+  const { addresses, addressOfNew } = readReach(parseCall(command, [`--at=${at}`]), { boxes });
+  assertEquals(Object.values(addresses), ["localhost:1", "localhost:2"]);
+  assertEquals(all.map(addressOfNew), [...boxes, "localhost:3"]);
 });
