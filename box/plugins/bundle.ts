@@ -29,7 +29,7 @@ import { jsrUrl } from "./deno_cache.ts";
 import { pinnedFiles } from "./pinned.ts";
 import { BundleError } from "./load_error.ts";
 import { isRemote, MissingPackage, Resolver } from "./resolver.ts";
-import type { Version } from "./watch.ts";
+import type { Version } from "./version.ts";
 
 /**
  * A bundled plugin.

@@ -5,7 +5,7 @@ import { needsOf } from "./import.ts";
 import { type OwnFile, ownFiles } from "./own_files.ts";
 import { type ModuleFiles, pinnedFiles } from "./pinned.ts";
 import { textOf } from "./shortcut.ts";
-import type { Version } from "./watch.ts";
+import type { Version } from "./version.ts";
 
 /**
  * A user's module at one time.

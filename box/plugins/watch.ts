@@ -4,20 +4,7 @@
 import { messageOf } from "../../core/error.ts";
 import { FileWatch, type FileWatchOptions } from "../file_watch.ts";
 import { BundleError } from "./load_error.ts";
-
-/**
- * A module at one time.
- *
- * @internal
- */
-export interface Version {
-  /** The module's own file, absolute. */
-  readonly file: string;
-  /** The files whose change may give another version, absolute. */
-  readonly inputs: readonly string[];
-  /** A text that differs between any two versions. */
-  readonly content: string;
-}
+import type { Version } from "./version.ts";
 
 /** What to watch, and what to do on a change. */
 export interface WatchOptions<T extends Version>

@@ -8,7 +8,7 @@ import type { LoadedGrid } from "../../admin/load.ts";
 import { FileWatch } from "../../box/file_watch.ts";
 import { findBelow } from "../../box/start/loader.ts";
 import { readSources } from "../../box/plugins/sources.ts";
-import type { Version } from "../../box/plugins/watch.ts";
+import type { Version } from "../../box/plugins/version.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import { fingerprintOf } from "../../core/grid/change.ts";

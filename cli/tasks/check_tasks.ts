@@ -7,7 +7,7 @@ import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { readSources } from "../../box/plugins/sources.ts";
-import type { Version } from "../../box/plugins/watch.ts";
+import type { Version } from "../../box/plugins/version.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
 /** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
