@@ -102,7 +102,9 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
   await willShow("work grid.json checkout", /issue +o17 +\w+ +\d\d .*sales\.ts:4/);
   await consoleShows("view=failing&agent=checkout", /sales\.ts:4/);
   await deploy("plainError");
-  await operate("retry --failing issue");
+  // The backoffs may all end during the deploy, and then nothing is left to retry.
+  await operate("retry --failing issue")
+    .catch(({ message }) => assertMatch(message, /has no failing work named "issue"/));
 
   // The workflow throws a plain Error.
   await untilAll("stuck");
