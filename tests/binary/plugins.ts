@@ -259,6 +259,18 @@ Deno.test("ovid test --check finds what does not compile, and nothing else", asy
   assertEquals([...new Set(places)], [`wrong.ts:${at}`], stderr);
 });
 
+Deno.test("ovid test: a test may read a plugin anew, as in 0.4.0", async () => {
+  const cwd = await makeFolder();
+  await Deno.writeTextFile(join(cwd, "mine.ts"), agent(imports, "line"));
+  const test = `import { loadGrid } from "ovid/grid";
+const content = { agents: { a: { type: "./mine.ts", box: "127.0.0.1:1" } } };
+Deno.test("loads", async () => void await loadGrid("grid", { content, bundled: true }));\n`;
+  for (const name of ["a_test.ts", "b_test.ts"]) await Deno.writeTextFile(join(cwd, name), test);
+  const { code, stdout, stderr } = await ovid(["test"], { cwd });
+  assertEquals(code, 0, stdout + stderr);
+  assertMatch(stdout, /ok \| 2 passed/);
+});
+
 Deno.test("ovid test: a test that fails is exit code 1, and a signal ends it", async () => {
   const cwd = await makeFolder();
   const test = `import { assertEquals } from "@std/assert";
