@@ -52,7 +52,7 @@ Deno.test("the lines of JavaScript, and of a module that imports a package, are 
   );
 });
 
-Deno.test("a package may require lazily in a simulated handler, but not read the clock", async () => {
+Deno.test("a package may require lazily in a simulated handler, but not decide by the clock", async () => {
   using folder = shelves((text) => text.replace('"./rules.ts"', '"./rules.js"'));
   const write = (name: string, text: string) => Deno.writeTextFileSync(folder.file(name), text);
   Deno.mkdirSync(folder.file("node_modules/lazy"), { recursive: true });
@@ -76,7 +76,8 @@ Deno.test("a package may require lazily in a simulated handler, but not read the
   };
   const { code, stdout, stderr } = await simulate("0");
   assertEquals(code, 0, stdout + stderr);
-  assertStringIncludes((await simulate("Date.now()")).stdout, "ctx.wallNow instead of Date.now()");
+  const byClock = await simulate("Date.now() % 2 * -2e9");
+  assertStringIncludes(byClock.stdout, "package lazy calls Date.now()");
 });
 
 Deno.test("--fail-on-untested fails a batch, unless --accept-untested names all", async () => {
