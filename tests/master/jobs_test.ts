@@ -127,7 +127,8 @@ Deno.test("ovid grade --jobs: simulations of agents run side by side, and a fail
     withoutTimes(stdout),
     /^a\/causal wrong\n {2}SAFETY: .*Again with:.*\nb\/causal correct\n1 of 2 correct\n$/s,
   );
-  assertEquals(stderr, "ovid: a/causal did not pass, and will run again alone\n");
+  // A simulation does not depend on the load, so one that fails is not run again.
+  assertEquals(stderr, "");
 });
 
 Deno.test("ovid grade --jobs: refuses what is not a number of jobs", async () => {
