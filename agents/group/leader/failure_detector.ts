@@ -2,7 +2,8 @@
 //
 // 1. A leader whose link has closed, or that asks to be replaced, gets `viewChangeMs`.
 // 2. A leader that is silent on an open link gets a second, or one and a half times the longest
-//    recent pause of its group if that is more.
+//    recent pause of its group if that is more. A late heartbeat, a slow call and a slow disk each
+//    show a pause.
 // 3. A timeout that the grid sets takes the place of that second.
 //
 // The second covers the pauses of a healthy box that are too rare to be learned: a garbage
@@ -22,7 +23,7 @@ import type { Step } from "../step.ts";
 /** A pause is half forgotten after this many times the least wait on an open link. */
 const halfLife = 30;
 
-/** The longest pause that a replica learns from heartbeats, as a multiple of `viewChangeMs`. */
+/** The longest pause that heartbeats or a disk can show, as a multiple of `viewChangeMs`. */
 const pauseMax = 32;
 
 /** How long the awaited leader may be silent. During an election, that is the candidate. */
@@ -35,7 +36,8 @@ export function silenceLimitMs(step: Step): number {
     return ctx.attrs.viewChangeMs;
   }
   const slowCallMs = peers.slowCallMs(agentOfGroup(groupOf(ctx.self)), ctx.now - state.heardAt);
-  const limitMs = Math.max(learnedLimitMs(step), Math.floor(pauseMargin * slowCallMs));
+  const pauseMs = Math.max(slowCallMs, diskPauseMs(step));
+  const limitMs = Math.max(learnedLimitMs(step), Math.floor(pauseMargin * pauseMs));
   assert(limitMs >= ctx.attrs.viewChangeMs, "an open link never shortens the wait for a leader");
   return limitMs;
 }
@@ -45,6 +47,15 @@ function leastMs({ ctx }: Step): number {
   const { instance, peers } = internalsOf(ctx);
   const isWritten = instance.entry.attrs["viewChangeMs"] !== undefined;
   return Math.max(ctx.attrs.viewChangeMs, isWritten ? 0 : peers.openLinkMs);
+}
+
+/**
+ * How long this replica's disk would delay its heartbeats if it led, so that replacing a leader for
+ * such a pause gains nothing. A heartbeat waits for one fsync, and now and then for two. That is too
+ * rare to be learned from heartbeats: it would be forgotten between the elections that it causes.
+ */
+function diskPauseMs({ ctx }: Step): number {
+  return Math.min(2 * internalsOf(ctx).disk.syncMs, pauseMax * ctx.attrs.viewChangeMs);
 }
 
 function recentPauseMs(step: Step): number {

@@ -121,3 +121,30 @@ Deno.test("after a crash of all boxes there is one election, though the new lead
     assertEquals(group.notes.get("vr.view_change.completed"), 1, `seed ${seed}`);
   }
 });
+
+function setSyncMs(group, ms) {
+  for (const id of group.replicas) group.world.dataOn(`b${id}`).delay.set(ms);
+}
+
+Deno.test("a group whose disks are all slow keeps its leader, and a crash is still noticed at once", () => {
+  for (const [syncMs, attrs] of [[250, { viewChangeMs: 120 }], [1000, {}]]) {
+    const group = servingGroup({ attrs });
+    setSyncMs(group, syncMs);
+    const views = Array.from({ length: 12 }, (_, index) => {
+      group.ask(put("a", `${index}`));
+      return viewOf(group);
+    });
+    assertEquals(views.at(-1), views[1], `syncs of ${syncMs} ms: ${views}`);
+    faults.kill(group.world, `b${group.primary()}`);
+    group.runUntil(() => viewOf(group) > views[1], 200 + 2 * syncMs, "an election");
+  }
+});
+
+Deno.test("a slow disk lengthens the wait only until a sync is quick again", () => {
+  const group = servingGroup();
+  for (const syncMs of [500, 0]) {
+    setSyncMs(group, syncMs);
+    for (const value of ["2", "3"]) group.ask(put("a", value));
+  }
+  assertFailover(group, "powerCut", [950, 1100]);
+});
