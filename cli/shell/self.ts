@@ -75,26 +75,22 @@ export interface ToolCommand extends SelfCommand {
 }
 
 /**
- * A module that turns off the test runner's sanitizer of async operations. Once a module has been
- * loaded through a hook, Deno 2.9.5 polls for further loads for ever, and reports that as a leak.
+ * A module that makes Deno begin to poll for load hooks. That poll never ends in Deno 2.9.5, so the
+ * test runner reports it as a leak of the first test that reloads a plugin, unless it began earlier.
  */
-const withoutOpSanitizer = "data:text/javascript,Deno.test.sanitizer({ops:false})";
+const beginHookPoll = "data:text/javascript," +
+  "process.getBuiltinModule('node:module').registerHooks({load(){}}).deregister()";
 
 /** The command that runs tests with the modules that they may import; `args` are flags and paths. */
 export function testCommand(args: readonly string[]): ToolCommand {
   // With --quiet, the runner would swallow what tests print.
-  const run = [
-    "test",
-    "--allow-all",
-    "--no-prompt",
-    "--no-check",
-    `--preload=${withoutOpSanitizer}`,
-  ];
+  const run = ["test", "--allow-all", "--no-prompt", "--no-check", `--preload=${beginHookPoll}`];
   if (!isBuilt) return toolCommand([...run, "--config", configFile(), ...args]);
   const settings = ["--no-config", "--no-lock", "--no-remote"];
   const packages = ["--node-modules-dir=manual", "--unstable-detect-cjs"];
+  const sanitizers = ["--sanitize-ops", "--sanitize-resources"];
   const map = `--import-map=${join(programFolder(), "test_import_map.json")}`;
-  return toolCommand([...run, ...settings, ...packages, "--sanitize-resources", map, ...args]);
+  return toolCommand([...run, ...settings, ...packages, ...sanitizers, map, ...args]);
 }
 
 /**

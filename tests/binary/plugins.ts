@@ -271,6 +271,15 @@ Deno.test("loads", async () => void await loadGrid("grid", { content, bundled: t
   assertMatch(stdout, /ok \| 2 passed/);
 });
 
+Deno.test("ovid test: a test that leaves a timer fails", async () => {
+  const cwd = await makeFolder();
+  const test = `Deno.test("leaks", () => void setTimeout(() => {}, 60_000));\n`;
+  await Deno.writeTextFile(join(cwd, "a_test.ts"), test);
+  const { code, stdout, stderr } = await ovid(["test"], { cwd });
+  assertEquals(code, 1, stdout + stderr);
+  assertMatch(stdout, /A timer was started in this test, but never completed/);
+});
+
 Deno.test("ovid test: a test that fails is exit code 1, and a signal ends it", async () => {
   const cwd = await makeFolder();
   const test = `import { assertEquals } from "@std/assert";
