@@ -101,10 +101,11 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
   await untilAll("running");
   await willShow("work grid.json checkout", /issue +o17 +\w+ +\d\d .*sales\.ts:4/);
   await consoleShows("view=failing&agent=checkout", /sales\.ts:4/);
+  // The backoffs may all end during the deploy, so one order is kept failing until the retry.
+  provider.refused = "o0";
   await deploy("plainError");
-  // The backoffs may all end during the deploy, and then nothing is left to retry.
-  await operate("retry --failing issue")
-    .catch(({ message }) => assertMatch(message, /has no failing work named "issue"/));
+  await operate("retry --failing issue");
+  provider.refused = undefined;
 
   // The workflow throws a plain Error.
   await untilAll("stuck");

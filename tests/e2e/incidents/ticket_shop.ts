@@ -68,6 +68,8 @@ export default { report: (_, context) => call("report", context) };`,
 /** Acts once for each idempotency key. */
 export class Provider implements AsyncDisposable {
   isDown = true;
+  /** The key of a run whose calls it refuses even while it is up. */
+  refused: string | undefined;
   /** The keys of the runs that have called, also in vain. */
   readonly callers = new Set<string>();
   /** What it has done for each idempotency key, such as `charge o17`. */
@@ -75,7 +77,7 @@ export class Provider implements AsyncDisposable {
   readonly #server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, ({ url }) => {
     const [, name, key = "", idempotencyKey = ""] = new URL(url).pathname.split("/");
     this.callers.add(key);
-    if (this.isDown) return new Response("down", { status: 503 });
+    if (this.isDown || key === this.refused) return new Response("down", { status: 503 });
     this.effects.set(idempotencyKey, `${name} ${key}`);
     return new Response(`${name} of ${key}`);
   });
