@@ -21,7 +21,7 @@ import { AgentClient, type AgentClientOptions } from "./agent_client.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import { wrapAccepted } from "../transport/opening.ts";
 import type { Transport } from "../transport/transport.ts";
-import { errorOfFailure, errorOfTimeout, type Question } from "./question.ts";
+import { errorOfFailure, errorOfTimeout } from "./question.ts";
 
 const till = defineAgent({
   type: "till",
@@ -264,8 +264,8 @@ virtualTimeTest("AgentClient's timeout says that the agent has taken a request",
 
 Deno.test("a timeout after an overload refusal does not say that the request was taken", () => {
   // The first copy had no reply, and the lane has deferred the retry of the refused second one.
-  const question = { type: "add", kind: "request", sent: 2, refused: 1, isDeferred: true };
-  const { message, certain, code } = errorOfTimeout("till", question as unknown as Question, []);
+  const question = { type: "add", kind: "request", sent: 2, refused: 1, isDeferred: true } as const;
+  const { message, certain, code } = errorOfTimeout("till", question, []);
   assert(message.includes("till was overloaded, and refused 1 of 2 copies of add"), message);
   assertEquals([certain, code], [false, "timeout"]);
 });

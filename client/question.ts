@@ -85,26 +85,31 @@ export function formatReport(
   return validateMessageBytes(copy) === undefined ? JSON.stringify(copy) : undefined;
 }
 
+/** What has become of a question so far. */
+type Progress =
+  & Pick<Question, "type" | "kind" | "sent" | "refused">
+  & Partial<Pick<Question, "idempotencyKey" | "isTaken">>;
+
 /**
  * Whether no handler can have seen the question. False with an idempotency key, since an earlier
  * call with that key may have run.
  */
-export function isUnsent({ sent, refused, idempotencyKey }: Question): boolean {
+export function isUnsent({ sent, refused, idempotencyKey }: Progress): boolean {
   return sent === refused && idempotencyKey === undefined;
 }
 
 /** Whether a question without an answer certainly has had no effect. */
-export function hadNoEffect(question: Question): boolean {
+export function hadNoEffect(question: Progress): boolean {
   return isUnsent(question) || question.kind === "query";
 }
 
 /** Whether the agent has refused every copy of a question as overloaded. */
-export function isRefused({ sent, refused }: Question): boolean {
+export function isRefused({ sent, refused }: Progress): boolean {
   return refused > 0 && refused === sent;
 }
 
 /** The error for a question of which `agent` has refused every copy. */
-export function errorOfOverload(agent: string, question: Question): OperationError {
+export function errorOfOverload(agent: string, question: Progress): OperationError {
   const why = `${agent} is overloaded, and had no time for ${question.type}; try again later`;
   return new OperationError(hadNoEffect(question), why, "overloaded");
 }
@@ -112,7 +117,7 @@ export function errorOfOverload(agent: string, question: Question): OperationErr
 /** The error for a question whose deadline has passed. `problems` say why links are unusable. */
 export function errorOfTimeout(
   agent: string,
-  question: Question,
+  question: Progress,
   problems: string[],
 ): OperationError {
   if (isRefused(question)) return errorOfOverload(agent, question);
