@@ -1,23 +1,17 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { parseBox } from "../../core/config/address.ts";
-import {
-  addressFlags,
-  clientFlags,
-  readAddresses,
-  readClientAddresses,
-  readReach,
-} from "./addresses.ts";
+import { clientFlags, readAddresses, readClientAddresses, readReach } from "./addresses.ts";
 import { parseCall, UsageError } from "../shell/command.ts";
 import { gridFlags } from "./file.ts";
 
 const boxes = ["127.0.0.1:5000", "[::1]:5001"].map(parseBox);
 
-function addresses(...args: string[]): string[] {
-  const flags = { ...addressFlags, ...gridFlags };
-  const command = { name: "dial", synopsis: "", flags };
-  const call = parseCall({ ...command, operands: [0, 0] }, args);
-  return call === undefined ? [] : [...readAddresses(call, { boxes }).values()];
+function callOf(...args: string[]) {
+  const flags = { ...clientFlags, ...gridFlags };
+  return parseCall({ name: "dial", synopsis: "", flags, operands: [0, 0] }, args);
 }
+
+const addresses = (...args: string[]) => [...readAddresses(callOf(...args), { boxes }).values()];
 
 Deno.test("readAddresses() gives each box its own address, a shifted port, or what --at says", () => {
   assertEquals(addresses(), ["127.0.0.1:5000", "[::1]:5001"]);
@@ -46,30 +40,16 @@ Deno.test("readAddresses() refuses unknown boxes, invalid addresses, and other m
 });
 
 Deno.test("readClientAddresses() takes a further box only beside all of the file's", () => {
-  const read = (...at: string[]) => {
-    const command = {
-      name: "dial",
-      synopsis: "",
-      flags: { ...addressFlags, ...gridFlags },
-      operands: [0, 0],
-    };
-    return readClientAddresses(parseCall(command, [`--at=${at.join(",")}`]), { boxes });
-  };
+  const read = (...at: string[]) => readClientAddresses(callOf(`--at=${at}`), { boxes });
   const [first, second, further] = [...boxes, "127.0.0.1:5002"].map((box) => `${box}=localhost:1`);
   assertEquals(read(first, second, further).get("127.0.0.1:5002"), "localhost:1");
   assertThrows(() => read(first, further), UsageError, "one of the boxes");
 });
 
 Deno.test("readReach() keeps what --at says of the file's boxes out of their default addresses", () => {
-  const command = {
-    name: "dial",
-    synopsis: "",
-    flags: { ...clientFlags, ...gridFlags },
-    operands: [0, 0],
-  };
   const all = [...boxes, "127.0.0.1:5002"];
   const at = all.map((box, index) => `${box}=localhost:${index + 1}`);
-  const { addresses, addressOfNew } = readReach(parseCall(command, [`--at=${at}`]), { boxes });
+  const { addresses, addressOfNew } = readReach(callOf(`--at=${at}`), { boxes });
   assertEquals(Object.values(addresses), ["localhost:1", "localhost:2"]);
   assertEquals(all.map(addressOfNew), [...boxes, "localhost:3"]);
 });
