@@ -14,16 +14,13 @@ import { readSources, type Sources } from "../../box/plugins/sources.ts";
 import type { Version } from "../../box/plugins/version.ts";
 import { watchModules } from "../../box/plugins/watch.ts";
 import { bundleConfined, describeConfined } from "../../box/isolation/sandbox/type.ts";
-import { messageOf } from "../../core/error.ts";
-import { entryOfData, partType, roleOf } from "../../core/grid/parts.ts";
+import { partType, roleOf } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
 import { TaskWarnings } from "../tasks/check_tasks.ts";
-import type { Host } from "../../core/host/host.ts";
-import { type EntityCache, entityKeysIn } from "../../core/host/store/entity_cache.ts";
-import { pause } from "../../transport/pause.ts";
+import { warnOfUnreadableEntities } from "./unreadable_entities.ts";
 
 /** A module with activities, as it was when its box started. */
 export interface WatchedActivities extends ActivityModule {
@@ -127,18 +124,10 @@ export function watchPlugins(
     return agents;
   };
   let scan = new AbortController();
-  const tryEntities = async () => {
+  const tryEntities = () => {
     scan.abort();
-    const { signal } = scan = new AbortController();
-    await box.linked;
-    try {
-      // A replica's store gets the latest writes only once its group has a leader again.
-      while (!signal.aborted && !isServing(box)) await pause(readinessPollMs, signal);
-      if (signal.aborted) return;
-      for await (const warning of unreadableEntities(box.host, signal)) log.warn(warning);
-    } catch (error) {
-      if (!signal.aborted) log.warn(`cannot check the stored entities: ${messageOf(error)}`);
-    }
+    scan = new AbortController();
+    return warnOfUnreadableEntities(box, log, scan.signal);
   };
   void tryEntities();
   // A parent checks the workflows once for all of its boxes.
@@ -195,50 +184,4 @@ function sharingFiles(
     for (const [other, theirs] of candidates) if (!files.isDisjointFrom(theirs)) due.add(other);
   }
   return [...due];
-}
-
-const readinessPollMs = 200;
-
-/** Whether the groups of a box have begun to serve. An agent that has failed is not worth waiting for. */
-function isServing(box: Box): boolean {
-  return box.status().statuses.every(({ life, needs }) =>
-    life === "failed" || life !== "idle" && needs === undefined
-  );
-}
-
-/** How many entities are read before the box gets a turn. */
-const entitiesAtOnce = 100;
-
-/**
- * Yields a warning for each store with entities that its present code cannot read.
- *
- * `--watch` tries new code on all stored entities. Otherwise only a request for an entity would show that it is unreadable.
- */
-async function* unreadableEntities(host: Host, signal: AbortSignal): AsyncGenerator<string> {
-  for (const [data, agent] of host.stored) {
-    let count = 0;
-    let failures = 0;
-    let first = "";
-    for (const key of entityKeysIn(data.entities)) {
-      const problem = problemOf(data.entities, key);
-      if (problem !== undefined && failures++ === 0) first = `${JSON.stringify(key)}: ${problem}`;
-      if (++count % entitiesAtOnce === 0) await pause(0);
-      if (signal.aborted) return;
-      if (!host.stored.has(data)) break;
-    }
-    if (failures === 0) continue;
-    yield `${
-      entryOfData(agent)
-    } cannot read ${failures} of ${count} stored entities, such as ${first}. ` +
-      "Undo the edit, or raise version and convert them in upgrade()";
-  }
-}
-
-function problemOf(entities: EntityCache, key: string): string | undefined {
-  try {
-    const state = entities.peek(key);
-    return entities.code.definition["~updates"]?.findMisfit(state);
-  } catch (error) {
-    return messageOf(error);
-  }
 }
