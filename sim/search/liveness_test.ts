@@ -22,3 +22,12 @@ Deno.test("unlessLivelocked() lets a busy protocol go on at its usual rate", () 
   world.mail.sent += 400_000;
   assertEquals(isDone(), false);
 });
+
+Deno.test("unlessLivelocked() leaves room for a large computation, outside a quorum's churn", () => {
+  const world = { mail: { sent: 0 }, now: 3000 };
+  const isDone = unlessLivelocked(world, { committed: () => 0, done: () => false }, "otherwise");
+  world.mail.sent += 2_000_000;
+  assertEquals(isDone(), false);
+  world.mail.sent++;
+  assertThrows(isDone, Error, "Livelock: over 2000000 messages");
+});

@@ -159,3 +159,29 @@ Deno.test("ovid box GRID --watch watches in every box, and a fault names the fil
   assertEquals(grid.stderr.includes("blob:"), false);
   assertStringIncludes(grid.stderr, `${workshop.path}/own.ts:22:40)`);
 });
+
+Deno.test("--watch leaves activities alone if only an agent that shares a file with them is edited", async () => {
+  await using workshop = new Workshop();
+  const own = { type: "./own.ts", activities: "./work.ts", box: workshop.box };
+  const agent = (words: string) =>
+    counter(words).replace(
+      "protocol: {},",
+      "protocol: {}, activities: { greet: { input: z.null(), output: z.string() } },",
+    ).replace("on: {},", "on: {}, onActivity: { greet() {} },");
+  const work = (word: string) =>
+    `import { format } from "./format.ts";\nexport default { greet: () => format("${word}", 1) };`;
+  workshop.writeFile("grid.json", JSON.stringify({ agents: { own } }));
+  workshop.writeFile("format.ts", format(": "));
+  workshop.writeFile("own.ts", agent("first"));
+  workshop.writeFile("work.ts", work("hello"));
+  await using box = workshop.run("box", workshop.grid, workshop.box, "--watch");
+  await eventually("its start", () => box.stdout.includes("start new: 0"), 60_000);
+  const reloaded = () =>
+    Array.from(box.stderr.matchAll(/reloaded \S*?(\w+\.ts) /g), ([, name]) => name);
+  const edits = [["own.ts", agent("second")], ["own.ts", agent("third")], ["work.ts", work("hi")]];
+  for (const [index, [name, text]] of edits.entries()) {
+    workshop.replace(name, text);
+    await eventually(`the reload of ${name}`, () => reloaded().length > index, 60_000);
+  }
+  assertEquals(reloaded(), ["own.ts", "own.ts", "work.ts"]);
+});
