@@ -61,7 +61,7 @@ let loads = 0;
 
 /**
  * Imports a user's file. What it imports comes from its project, now or later. The load hook stays
- * only if a later import may need it, since Deno's test runner reports it as a leak.
+ * only if a later import may need it, since every import of the process has to pass it.
  */
 export async function importCompiled(
   file: string,

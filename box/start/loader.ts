@@ -12,6 +12,7 @@ import { ifThere, ignoreMissing } from "../if_there.ts";
 import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { LoadError } from "../plugins/load_error.ts";
+import "../plugins/hook_poll.ts";
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {

@@ -74,17 +74,10 @@ export interface ToolCommand extends SelfCommand {
   readonly env: Record<string, string>;
 }
 
-/**
- * A module that makes Deno begin to poll for load hooks. That poll never ends in Deno 2.9.5, so the
- * test runner reports it as a leak of the first test that reloads a plugin, unless it began earlier.
- */
-const beginHookPoll = "data:text/javascript," +
-  "process.getBuiltinModule('node:module').registerHooks({load(){}}).deregister()";
-
 /** The command that runs tests with the modules that they may import; `args` are flags and paths. */
 export function testCommand(args: readonly string[]): ToolCommand {
   // With --quiet, the runner would swallow what tests print.
-  const run = ["test", "--allow-all", "--no-prompt", "--no-check", `--preload=${beginHookPoll}`];
+  const run = ["test", "--allow-all", "--no-prompt", "--no-check"];
   if (!isBuilt) return toolCommand([...run, "--config", configFile(), ...args]);
   const settings = ["--no-config", "--no-lock", "--no-remote"];
   const packages = ["--node-modules-dir=manual", "--unstable-detect-cjs"];

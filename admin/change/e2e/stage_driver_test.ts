@@ -395,43 +395,33 @@ Deno.test("an agent that has moved starts, is restored and moves again by its ne
   assert(!/keeps the data|dropped|cannot/.test(site.log()), site.log());
 });
 
-// Changed code loads through a hook, which Deno polls for ever.
-const withHooks = { sanitizeOps: false };
-
-Deno.test(
-  "a box runs the code that it has reported, also if that was mended after a refusal",
-  withHooks,
-  async () => {
-    await using site = new Site();
-    await using other = new Site();
-    const [a, b] = site.boxes;
-    const code = Deno.readTextFileSync(
-      new URL("../../../examples/embedded/members.ts", import.meta.url),
+Deno.test("a box runs the code that it has reported, also if that was mended after a refusal", async () => {
+  await using site = new Site();
+  await using other = new Site();
+  const [a, b] = site.boxes;
+  const code = Deno.readTextFileSync(
+    new URL("../../../examples/embedded/members.ts", import.meta.url),
+  );
+  const write = (where: Site, word: string) =>
+    Deno.writeTextFileSync(
+      join(where.folder, "own.ts"),
+      code.replace('type: "members"', 'type: "own"').replace("names: [] }", `names: ["${word}"] }`),
     );
-    const write = (where: Site, word: string) =>
-      Deno.writeTextFileSync(
-        join(where.folder, "own.ts"),
-        code.replace('type: "members"', 'type: "own"').replace(
-          "names: [] }",
-          `names: ["${word}"] }`,
-        ),
-      );
-    const one = { type: "members", box: a };
-    const agents = { one, here: { type: "./own.ts", box: a }, there: { type: "./own.ts", box: b } };
-    const load = (where: Site, name: string, agents: object) =>
-      loadGrid(join(where.folder, name), { definitions: [members], content: { agents } });
-    await site.start(await load(site, "old.json", { one }), [a]);
-    write(site, "stale");
-    await site.start(await load(site, "next.json", agents), [b], { join: true });
-    write(other, "mended");
-    const grids = [await load(other, "old.json", { one }), await load(other, "next.json", agents)];
-    await assertRejects(() => applyGrid(...grids), Error, "./own.ts");
-    write(site, "mended");
-    await applyGrid(...grids);
-    assertEquals(await add("here", [a], "x"), ["mended", "x"]);
-    assertEquals(await add("there", [b], "x"), ["mended", "x"]);
-  },
-);
+  const one = { type: "members", box: a };
+  const agents = { one, here: { type: "./own.ts", box: a }, there: { type: "./own.ts", box: b } };
+  const load = (where: Site, name: string, agents: object) =>
+    loadGrid(join(where.folder, name), { definitions: [members], content: { agents } });
+  await site.start(await load(site, "old.json", { one }), [a]);
+  write(site, "stale");
+  await site.start(await load(site, "next.json", agents), [b], { join: true });
+  write(other, "mended");
+  const grids = [await load(other, "old.json", { one }), await load(other, "next.json", agents)];
+  await assertRejects(() => applyGrid(...grids), Error, "./own.ts");
+  write(site, "mended");
+  await applyGrid(...grids);
+  assertEquals(await add("here", [a], "x"), ["mended", "x"]);
+  assertEquals(await add("there", [b], "x"), ["mended", "x"]);
+});
 
 Deno.test("with join: false a box asks no other, and runs its file", async () => {
   await using site = new Site();
