@@ -12,7 +12,10 @@ import { ifThere, ignoreMissing } from "../if_there.ts";
 import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { LoadError } from "../plugins/load_error.ts";
-import "../plugins/hook_poll.ts";
+import { beginHookPollBeforeTests } from "../plugins/hook_poll.ts";
+
+// The code that reloads plugins is imported lazily, which is too late for this.
+beginHookPollBeforeTests();
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {
