@@ -19,6 +19,17 @@ export type Table = typeof tables[number];
 export type Change = readonly [table: Table, key: string, value: string | null];
 
 /**
+ * How many characters the values of some changes have.
+ *
+ * @internal
+ */
+export function lengthOfValues(changes: readonly Change[]): number {
+  let length = 0;
+  for (const [, , value] of changes) length += value?.length ?? 0;
+  return length;
+}
+
+/**
  * Reads a store. Both methods throw what {@linkcode storeError} makes if it is damaged.
  *
  * @internal

@@ -1,7 +1,7 @@
 // The thread that writes to the stores of a box, so that neither SQLite nor its syncs hold up the agents.
 
 import { assert } from "../../core/error.ts";
-import { type Change, tables } from "../../core/store.ts";
+import { type Change, lengthOfValues, tables } from "../../core/store.ts";
 import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
 import {
   type Pace,
@@ -183,8 +183,7 @@ export class Writer {
   #paceOf(changes: readonly Change[]): Pace | undefined {
     const number = ++this.#transactions;
     if (this.isHurried) return undefined;
-    const length = changes.reduce((sum, [, , value]) => sum + (value?.length ?? 0), 0);
-    const rows = changes.length + length / pacing.rowLength;
+    const rows = changes.length + lengthOfValues(changes) / pacing.rowLength;
     const restMs = Math.min(pacing.msPerRow * rows, pacing.msMax);
     if (restMs < pacing.msMin) return undefined;
     if (this.#restMs + restMs > pacing.msMax) return void this.hurry();

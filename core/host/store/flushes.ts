@@ -14,7 +14,7 @@
 import type { Note } from "../../messages/envelope.ts";
 import { assert, messageOf } from "../../error.ts";
 import type { AgentId } from "../../id.ts";
-import { type Change, isStoreError, type Store } from "../../store.ts";
+import { type Change, isStoreError, lengthOfValues, type Store } from "../../store.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { type StoreRules, storeRules } from "./rules.ts";
 
@@ -287,7 +287,7 @@ export class Flushes {
     if (transaction === undefined || !rules.mayFlush(writes, this.#path.synced())) return;
     flush.transaction = undefined;
     // `flush.length` counts a row once for each time that it was encoded.
-    this.#lengths.set(data, transaction.reduce((sum, [, , row]) => sum + (row?.length ?? 0), 0));
+    this.#lengths.set(data, lengthOfValues(transaction));
     this.#write(data, flush, rules.transactionsOf(transaction));
   }
 
