@@ -175,6 +175,7 @@ export class Box {
       ...this.#time.hostOptions,
       room: () => this.#space.level,
       confirmsStarts: true,
+      timesAttempts: true,
       peers: this.#peers,
       spans: options.telemetry?.spans,
       storage: journal.stores && { stores: journal.stores },

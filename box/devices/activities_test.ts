@@ -9,8 +9,7 @@ import { agentId } from "../../core/id.ts";
 import { Box } from "../box.ts";
 import { silent } from "../telemetry/logger.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
-import { type ActivityCode, ActivityRunner } from "./activities.ts";
-import { type AttemptRequest, remoteCode } from "./attempt.ts";
+import type { ActivityCode } from "./activities.ts";
 import { valueBytesMax } from "../../core/data/lengths.ts";
 
 const caller = (timeoutMs = 60_000) =>
@@ -236,39 +235,4 @@ Deno.test("an attempt that ends while its agent starts again runs once", async (
     return ++runs;
   });
   assertEquals([await run.result(), runs], [{ ok: true, value: 1 }, 1]);
-});
-
-Deno.test("a host stops timing the attempts that last in another process, before the shortest timeout", () => {
-  const clock = new TestClock();
-  const requests: AttemptRequest[] = [];
-  const events: string[] = [];
-  const code = remoteCode((request) => {
-    requests.push(request);
-    return { abort() {}, takeReply() {} };
-  });
-  const runner = new ActivityRunner({
-    clock,
-    codeOf: () => code,
-    emitterOf: () => undefined,
-    event: (_, { type, id }) => events.push(`${type} ${id}`),
-    stray() {},
-  });
-  const first = { type: "start", run: 1, name: "call", input: 7, attempt: 1 } as const;
-  const begin = (id: string, timeoutMs: number) =>
-    runner.takeOutput(agentId("kim"), { ...first, id, timeoutMs });
-  const eventsAfter = (ms: number) => {
-    clock.stall(ms);
-    clock.fireOverdue();
-    return events.splice(0);
-  };
-  begin("quick", 8000);
-  begin("long", 8000);
-  begin("short", 80);
-  requests[0]?.end({ type: "done" });
-  assertEquals(eventsAfter(10), ["done quick", "timed long", "timed short"]);
-  // A host that starts again repeats its commands, and sets its timers again.
-  begin("quick", 8000);
-  begin("long", 8000);
-  assertEquals(eventsAfter(1000), ["timed long"]);
-  assertEquals(requests.length, 3);
 });

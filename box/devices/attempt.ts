@@ -54,7 +54,7 @@ export function hasActivity(code: ActivityCode, name: string): boolean {
 
 /** The outcome of an attempt that has timed out. */
 export function timeoutOf(
-  { timeoutMs }: ActivityStart,
+  { timeoutMs }: Pick<ActivityStart, "timeoutMs">,
 ): AttemptOutcome & { readonly type: "failed" } {
   return { type: "failed", error: `it did not end within ${timeoutMs} ms`, isFinal: false };
 }

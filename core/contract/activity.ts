@@ -137,7 +137,7 @@ export type ActivityStart = {
   /** The input as it is stored, if its schema makes something else of it. */
   readonly storedInput?: Json;
   readonly attempt: number;
-  /** The host cancels it after this time, unless the host is gone by then. */
+  /** The attempt is given up after this time: by its host, unless the driver times it. */
   readonly timeoutMs: number;
   readonly key?: string;
   /** The `traceparent` of the handler that began it; only with telemetry. */
@@ -155,13 +155,26 @@ export type ActivityOutput =
   | { readonly type: "cancel"; readonly id: string }
   | { readonly type: "cancelAll" };
 
+/**
+ * Tells a driver with `HostOptions.timesAttempts` that the host expects an attempt to be over. The
+ * driver reports a timeout, unless it still runs that attempt. No other driver gets this command.
+ *
+ * @internal
+ */
+export type OverdueAttempt =
+  & { readonly type: "overdue" }
+  & Pick<ActivityStart, "id" | "run" | "timeoutMs">;
+
 /** What a driver tells a host of an attempt. */
 export type ActivityEvent =
   | ActivityEnd
   | ActivityCall
   /** The code of this attempt has begun. */
   | { readonly type: "started"; readonly id: string; readonly run: number }
-  /** The driver times this attempt from now on, and reports a timeout as a failure. */
+  /**
+   * The driver times this attempt from now on, and reports a timeout as a failure. It is for a
+   * program's own driver, since a box times all attempts.
+   */
   | { readonly type: "timed"; readonly id: string; readonly run: number };
 
 /** How an attempt has ended. The host checks `value`, and decides about another attempt. */

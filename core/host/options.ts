@@ -126,6 +126,13 @@ export interface HostOptions {
    */
   readonly confirmsStarts?: boolean | undefined;
   /**
+   * Whether the driver times each attempt from the moment that its code begins; default false.
+   * Without that, the wait for the commit before an attempt counts against its `timeoutMs`.
+   *
+   * @internal
+   */
+  readonly timesAttempts?: boolean | undefined;
+  /**
    * Returns the level of free space on the box's disk; default: "enough".
    *
    * @internal

@@ -4,7 +4,7 @@
 import type { LossDetector } from "../messages/loss_detector.ts";
 import { assert } from "../error.ts";
 import type { AnyMessage } from "../contract/agent.ts";
-import type { ActivityOutput } from "../contract/activity.ts";
+import type { ActivityOutput, OverdueAttempt } from "../contract/activity.ts";
 import type { RequestTag } from "../contract/tags.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
@@ -230,6 +230,7 @@ export interface Step {
   /** See the options of the same names in `HostOptions`. */
   readonly holdsWork: boolean;
   readonly confirmsStarts: boolean;
+  readonly timesAttempts: boolean;
   readonly checks: boolean;
   readonly spaceLevel: SpaceLevel;
   readonly attempts: Attempts;
@@ -288,7 +289,7 @@ export interface Step {
   armTimer(timer: string, ms: number | readonly [min: number, max: number], key?: string): void;
   disarmTimer(timer: string, key?: string): void;
   /** Gives a command to the driver that runs activities, once all records so far are durable. */
-  commandActivity(output: ActivityOutput): void;
+  commandActivity(output: ActivityOutput | OverdueAttempt): void;
 }
 
 /**

@@ -7,6 +7,7 @@ import type {
   ActivityCall,
   ActivityEvent,
   ActivityOutput,
+  OverdueAttempt,
 } from "../../../core/contract/activity.ts";
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { ExecutorStep } from "./executor_state.ts";
@@ -50,7 +51,7 @@ export function inheritAttempts(step: ExecutorStep): ActivityEvent[] {
 }
 
 /** Passes an activity command of a committed step to the box, which runs the activities. */
-export function commandAttempt(step: ExecutorStep, command: ActivityOutput): void {
+export function commandAttempt(step: ExecutorStep, command: ActivityOutput | OverdueAttempt): void {
   const { state: { phase, attempts }, ctx } = step;
   if (command.type === "start") {
     // A new host repeats `start` for each inherited attempt. Skip the command if the attempt has

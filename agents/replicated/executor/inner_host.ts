@@ -71,6 +71,7 @@ export function newInnerHost(step: ExecutorStep): Host {
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
     confirmsStarts: internalsOf(ctx).confirmsStarts,
+    timesAttempts: internalsOf(ctx).timesAttempts,
     acting: internalsOf(ctx).acting?.inner?.(),
     outerBudget: internalsOf(ctx).budget,
     defersWork: true,

@@ -1,7 +1,7 @@
 // The `ctx` that handlers get. It does no I/O: it records their effects, such as messages and
 // records, in the batch of the current step.
 
-import type { ActivityOutput } from "../../contract/activity.ts";
+import type { ActivityOutput, OverdueAttempt } from "../../contract/activity.ts";
 import { type AnyMessage, type AskOptions, timerMsMax } from "../../contract/agent.ts";
 import { ask, forgetQuestions, withId } from "../../definitions/ask.ts";
 import { AgentFailure, type AgentInstance, type Binding } from "./instance.ts";
@@ -100,6 +100,7 @@ export class RecordingContext implements Step {
   readonly acting: Acting | undefined;
   readonly holdsWork: boolean;
   readonly confirmsStarts: boolean;
+  readonly timesAttempts: boolean;
   readonly shard: number | undefined;
   readonly disk: Effects["disk"];
   readonly subscriberTables: Map<AgentId, SubscriberTable>;
@@ -120,6 +121,7 @@ export class RecordingContext implements Step {
     this.acting = effects.options.acting;
     this.holdsWork = effects.options.holdsWork ?? false;
     this.confirmsStarts = effects.options.confirmsStarts ?? false;
+    this.timesAttempts = effects.options.timesAttempts ?? false;
     this.shard = effects.options.shard;
     this.disk = effects.disk;
     this.subscriberTables = effects.subscriberTables;
@@ -551,7 +553,7 @@ export class RecordingContext implements Step {
     this.#effects.timers.clear(this.self, timer, key);
   }
 
-  commandActivity(output: ActivityOutput): void {
+  commandActivity(output: ActivityOutput | OverdueAttempt): void {
     this.#effects.output(this.self, "activity", output);
   }
 
