@@ -1,20 +1,14 @@
 // Boxes in virtual time whose disk stops for a while, or whose client stops reading. What waits must stay bounded, and all
 // requests must take effect once in the end.
 
-import { assert, assertEquals, assertLess } from "@std/assert";
+import { assertEquals, assertLess } from "@std/assert";
 import { z } from "zod";
-import { vrClient } from "../agents/group/client/client.ts";
-import { asNew } from "../agents/new_group.ts";
-import { withParts } from "../agents/replicated/definitions.ts";
 import { AgentClient } from "../client/agent_client.ts";
-import { parseGrid } from "../core/config/parse.ts";
 import { defineAgent } from "../core/definitions/define.ts";
 import { unsyncedLengthMax } from "../core/host/backpressure.ts";
-import { Grounds } from "../tests/rigs/boxes.ts";
 import { type TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
-import { MemoryNetwork } from "../transport/memory.ts";
+import { startOnSlowDisks } from "../tests/rigs/slow_disks.ts";
 import type { Transport } from "../transport/transport.ts";
-import { memoryJournal } from "./journal/memory.ts";
 
 const text = "x".repeat(200_000);
 const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
@@ -43,31 +37,8 @@ const scribe = defineAgent({
   },
 });
 
-/** A journal whose syncs wait for `stall`. */
-function slowDisk() {
-  const opened = memoryJournal();
-  const { journal } = opened;
-  const [append, commit] = [journal.append.bind(journal), journal.commit.bind(journal)];
-  const disk = { opened, stall: Promise.resolve(), appendedLength: 0 };
-  journal.append = (records) => {
-    for (const { record } of records) disk.appendedLength += record.length;
-    append(records);
-  };
-  journal.commit = () => commit().then(() => disk.stall);
-  return disk;
-}
-
 async function start(stack: AsyncDisposableStack, clock: TestClock, home: object) {
-  const { grid } = parseGrid(JSON.stringify({ scribe: { type: "scribe", ...home } }), "grid.json");
-  assert(grid !== undefined);
-  const definitions = withParts(new Map([["scribe", scribe], ["vr_client", vrClient]]), grid);
-  const network = new MemoryNetwork();
-  const grounds = new Grounds({}, [], network, clock);
-  const running = await Promise.all(grid.boxes.map(async (box) => {
-    const disk = slowDisk();
-    const options = { grid: asNew(grid, definitions), definitions, journal: disk.opened };
-    return { disk, ...stack.use(await grounds.start(box, options)) };
-  }));
+  const { grid, network, running } = await startOnSlowDisks(stack, clock, scribe, home);
   const reader = { stall: Promise.resolve() };
   const transport: Transport = {
     listen: (address) => network.listen(address),

@@ -51,10 +51,3 @@ export function hasActivity(code: ActivityCode, name: string): boolean {
   const found = code[name];
   return typeof found === "function" && found !== Reflect.get(Object.prototype, name);
 }
-
-/** The outcome of an attempt that has timed out. */
-export function timeoutOf(
-  { timeoutMs }: Pick<ActivityStart, "timeoutMs">,
-): AttemptOutcome & { readonly type: "failed" } {
-  return { type: "failed", error: `it did not end within ${timeoutMs} ms`, isFinal: false };
-}

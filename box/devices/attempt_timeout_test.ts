@@ -3,15 +3,9 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { parseGrid } from "../../core/config/parse.ts";
-import { withParts } from "../../agents/replicated/definitions.ts";
-import { vrClient } from "../../agents/group/client/client.ts";
-import { MemoryNetwork } from "../../transport/memory.ts";
-import { Grounds } from "../../tests/rigs/boxes.ts";
-import { asNew } from "../../agents/new_group.ts";
-import { memoryJournal } from "../journal/memory.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { virtualTimeTest } from "../../tests/rigs/clock.ts";
+import { startOnSlowDisks } from "../../tests/rigs/slow_disks.ts";
 import { remoteCode } from "./attempt.ts";
 import { ActivityRunner } from "./activities.ts";
 import { agentId } from "../../core/id.ts";
@@ -33,24 +27,18 @@ const payer = defineAgent({
 
 async function start(clock, home, code) {
   const stack = new AsyncDisposableStack();
-  const { grid } = parseGrid(JSON.stringify({ payer: { type: "payer", ...home } }), "grid.json");
-  const definitions = withParts(new Map([["payer", payer], ["vr_client", vrClient]]), grid);
-  const transport = new MemoryNetwork();
-  const grounds = new Grounds({}, [], transport, clock);
-  let stall = Promise.resolve();
-  for (const box of grid.boxes) {
-    const opened = memoryJournal();
-    const commit = opened.journal.commit.bind(opened.journal);
-    opened.journal.commit = () => commit().then(() => stall);
-    const options = { grid: asNew(grid, definitions), definitions, journal: opened };
-    stack.use(await grounds.start(box, { ...options, activities: { payer: code } }));
-  }
+  const activities = { payer: code };
+  const { grid, network, running } = await startOnSlowDisks(stack, clock, payer, home, {
+    activities,
+  });
   const client = stack.use(
-    new AgentClient({ agent: "payer", boxes: grid.boxes, transport, clock }),
+    new AgentClient({ agent: "payer", boxes: grid.boxes, transport: network, clock }),
   );
   await clock.sleep(2000);
   return Object.assign(stack, {
-    stallDisks: (ms) => void (stall = clock.sleep(ms)),
+    stallDisks(ms) {
+      for (const { disk } of running) disk.stall = clock.sleep(ms);
+    },
     pay: async () => (await client.ask({ type: "pay" })).said,
   });
 }
@@ -98,42 +86,41 @@ for (const [place, home] of Object.entries(homes)) {
   });
 }
 
-virtualTimeTest("an overdue attempt fails unless the box still runs it", async (clock) => {
+/** A runner without a host, and the events that it has reported. */
+function runnerOf(clock, code) {
   const events = [];
-  const ends = [];
   const runner = new ActivityRunner({
     clock,
-    codeOf: () => remoteCode(({ end }) => (ends.push(end), { abort() {}, takeReply() {} })),
+    codeOf: () => code,
     emitterOf: () => undefined,
     event: (_, { type, id, run }) => events.push(`${type} ${id} ${run}`),
     stray() {},
   });
   const command = (type, id, run) =>
     runner.takeOutput(agentId("payer"), { type, id, run, name: "charge", attempt: 1, timeoutMs });
+  return { events, command };
+}
+
+virtualTimeTest("an overdue attempt fails unless the box still runs it", async (clock) => {
+  const ends = [];
+  const code = remoteCode(({ end }) => (ends.push(end), { abort() {}, takeReply() {} }));
+  const { events, command } = runnerOf(clock, code);
   for (const id of ["ended", "running"]) command("start", id, 1);
   ends[0]({ type: "done" });
+  for (const id of ["ended", "running"]) command("start", id, 1);
+  assertEquals(ends.length, 2, "a repeated command starts no attempt again");
   for (const id of ["ended", "running", "unknown"]) command("overdue", id, 1);
   command("overdue", "running", 2);
   await clock.sleep(0);
   assertEquals(events, ["done ended 1", "failed ended 1", "failed unknown 1", "failed running 2"]);
 });
 
-virtualTimeTest(
-  "an attempt that has timed out ignores a repeated command to start",
-  async (clock) => {
-    let runs = 0;
-    const runner = new ActivityRunner({
-      clock,
-      codeOf: () => ({ charge: () => (runs++, new Promise(() => {})) }),
-      emitterOf: () => undefined,
-      event() {},
-      stray() {},
-    });
-    const start = { type: "start", id: "a", run: 1, name: "charge", attempt: 1, timeoutMs };
-    for (let round = 0; round < 2; round++) {
-      runner.takeOutput(agentId("payer"), start);
-      await clock.sleep(timeoutMs + 1);
-    }
-    assertEquals(runs, 1);
-  },
-);
+virtualTimeTest("an attempt that has timed out ignores a repeated start", async (clock) => {
+  let runs = 0;
+  const { command } = runnerOf(clock, { charge: () => (runs++, new Promise(() => {})) });
+  for (let round = 0; round < 2; round++) {
+    command("start", "a", 1);
+    await clock.sleep(timeoutMs + 1);
+  }
+  assertEquals(runs, 1);
+});

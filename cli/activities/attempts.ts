@@ -8,7 +8,8 @@ import {
   type StartCommand,
 } from "../../box/isolation/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
-import { type ActivityCode, type RunningAttempt, timeoutOf } from "../../box/devices/attempt.ts";
+import { timeoutOf } from "../../core/activities/attempt_outcome.ts";
+import type { ActivityCode, RunningAttempt } from "../../box/devices/attempt.ts";
 import { LocalAttempt } from "../../box/devices/local_attempt.ts";
 import { type Catcher, currentCatcher } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";

@@ -166,3 +166,10 @@ const aggregatedMax = 8;
 function errorsIn(error: unknown): unknown[] {
   return error instanceof AggregateError ? error.errors.slice(0, aggregatedMax) : [];
 }
+
+/** The outcome of an attempt that has timed out. */
+export function timeoutOf(
+  { timeoutMs }: Pick<ActivityStart, "timeoutMs">,
+): AttemptOutcome & { readonly type: "failed" } {
+  return { type: "failed", error: `it did not end within ${timeoutMs} ms`, isFinal: false };
+}

@@ -2,6 +2,7 @@
 // that alarms still fire on time and in order.
 
 import { optionOf } from "../../core/contract/activity.ts";
+import { timeoutOf } from "../../core/activities/attempt_outcome.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
@@ -78,7 +79,7 @@ export class WorkDelay {
     const hasActed = random() < 0.85;
     const system = first.standIn?.name ?? "the other system";
     const error = isSlow
-      ? `it did not end within ${optionOf(definition, name, "timeoutMs")} ms`
+      ? timeoutOf({ timeoutMs: optionOf(definition, name, "timeoutMs") }).error
       : `${system} is down`;
     let latest = first.start.attempt;
     let isFinal = false;

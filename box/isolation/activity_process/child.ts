@@ -5,7 +5,8 @@ import type { ChildProcess } from "node:child_process";
 import type { Duplex } from "node:stream";
 import { messageOf, OvidError, unlessThrown } from "../../../core/error.ts";
 import type { BoxLog } from "../../box_options.ts";
-import { type AttemptRequest, timeoutOf } from "../../devices/attempt.ts";
+import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
+import type { AttemptRequest } from "../../devices/attempt.ts";
 import { privateBytesOf, raiseOomScore } from "./memory.ts";
 import {
   batching,

@@ -8,7 +8,8 @@
 
 import { messageOf, OvidError } from "../../../core/error.ts";
 import { startTimer, stopTimer, type Timer } from "../../../transport/timer.ts";
-import { type AttemptRequest, type RunningAttempt, timeoutOf } from "../../devices/attempt.ts";
+import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
+import type { AttemptRequest, RunningAttempt } from "../../devices/attempt.ts";
 import { Child, type ChildEnd, type ChildOptions, type Job, type Quarantine } from "./child.ts";
 import { activityBytesMax } from "./memory.ts";
 import type { Program } from "./protocol.ts";
