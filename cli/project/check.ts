@@ -44,7 +44,8 @@ export const command: Command = {
     `Prints all errors, each with its place in the file, what was found, and what was expected. The grid's plugins run in
 a sandbox, and the modules of its "activities" and "simulation" do not run at all. --run-plugins runs them all in this
 program, with all your permissions: use it for code that you trust, and for plugins that cannot run in a sandbox.
-It reads the source of workflows, and fails on a task that lacks its yield* or is begun twice.
+It reads the source of workflows, and fails on a task that lacks its yield* or is begun twice. It warns of a catch or
+finally block that would take a step, such as an undo, after a bug.
 Before you start a new version of your agents, use --data to check that it can read the old version's data. It also
 names the runs of workflows that would take another path, and the entities that verify refuses or that share a unique
 value. For each field, it counts the entities that gain a default, lose a value or do not fit. It fails on a misfit, on

@@ -10,7 +10,7 @@ import { readSources } from "../../box/plugins/sources.ts";
 import type { Version } from "../../box/plugins/version.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
-/** The tasks that never begin or are begun twice, in the workflows and the user's files that they import. */
+/** The tasks that never begin, are begun twice or run after a bug, in the workflows and the user's files that they import. */
 export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem[]> {
   const files = workflowFiles(loaded);
   if (files.length === 0) return [];

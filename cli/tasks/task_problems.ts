@@ -1,5 +1,6 @@
 // The mistakes with tasks that the source of workflows shows. A run cannot notice a generator that never begins.
 
+import { basename } from "@std/path";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
 import { printable } from "../../core/text/escape.ts";
 import { findRepeat } from "./begun_twice.ts";
@@ -7,6 +8,14 @@ import { adviceIfNeverBegun } from "./never_begun.ts";
 import { isCall, isMember, nameOf, type Node } from "../../box/plugins/compile/syntax.ts";
 import { type Modules, Syntax } from "./syntax.ts";
 import { Tasks } from "./tasks.ts";
+import { findUnguardedUndo, type UnguardedUndo } from "./unguarded_undo.ts";
+
+const isExpected = "error instanceof StepFailedError || error instanceof CancelledError";
+const undoAdvice = {
+  catch: `begin the block with "if (!(${isExpected})) throw error;"`,
+  finally:
+    `declare "let isBug = false;", add "catch (error) { isBug = !(${isExpected}); throw error; }", and take the step only "if (!isBug)"`,
+} as const;
 
 /** Reads these files and what they import, and runs none of it. */
 export function taskProblems(files: readonly string[], modules: Modules): Problem[] {
@@ -23,6 +32,8 @@ export function taskProblems(files: readonly string[], modules: Modules): Proble
     hint: printable(String(error)),
   }));
   for (const node of syntax.nodes) {
+    const undo = node.type === "TryStatement" ? findUnguardedUndo(tasks, node) : undefined;
+    if (undo !== undefined) problems.push(undoProblem(undo));
     const advice = adviceIfNeverBegun(tasks, node);
     if (advice !== undefined) {
       problems.push(
@@ -48,16 +59,30 @@ export function taskProblems(files: readonly string[], modules: Modules): Proble
 }
 
 function problemAt(node: Node, found: string, hint: string): Problem {
+  const path = printable(labelOf(node));
+  return { ...placeOf(node), severity: "warning", failsCheck: true, path, found, wanted: "", hint };
+}
+
+/** This warning does not fail the check, since such a program is right as long as it has no bug. */
+function undoProblem({ keyword, block, step }: UnguardedUndo): Problem {
+  const { file, line } = placeOf(step);
+  const where = printable(`${basename(file)}:${line}`);
   return {
-    file: node.loc?.filename ?? "",
-    line: node.loc?.start.line ?? 0,
-    column: (node.loc?.start.column ?? 0) + 1,
+    ...placeOf(block),
     severity: "warning",
-    failsCheck: true,
-    path: printable(labelOf(node)),
-    found,
+    path: `this ${keyword} block`,
+    found: `takes the step at ${where} even after a bug, such as a TypeError. ` +
+      "Fixing the bug cannot take that step back, so the run may finish with its work undone",
     wanted: "",
-    hint,
+    hint: `${undoAdvice[keyword]}. Add to that test any error that you throw on purpose`,
+  };
+}
+
+function placeOf({ loc }: Node): Pick<Problem, "file" | "line" | "column"> {
+  return {
+    file: loc?.filename ?? "",
+    line: loc?.start.line ?? 0,
+    column: (loc?.start.column ?? 0) + 1,
   };
 }
 

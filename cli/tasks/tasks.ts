@@ -25,6 +25,8 @@ export class Tasks {
   readonly origins: Origins;
   /** The `run` function of each workflow. */
   readonly runs: ReadonlySet<Node | undefined>;
+  /** The `run` functions of the workflows that may have `recover: true`. */
+  readonly recoveringRuns: ReadonlySet<Node | undefined>;
   /** The generator functions whose calls are tasks. */
   readonly generators = new Set<Node | undefined>();
   readonly #flows = new Map<Node, boolean>();
@@ -33,13 +35,15 @@ export class Tasks {
   constructor(syntax: Syntax) {
     this.syntax = syntax;
     this.origins = new Origins(syntax);
-    this.runs = new Set(
-      syntax.nodes.filter(isCall).flatMap(({ callee, arguments: [definition] }) =>
-        definition && this.#isImported(callee, "defineWorkflow")
-          ? this.origins.membersOf(definition, "run")
-          : []
-      ),
+    const definitions = syntax.nodes.filter(isCall).flatMap(({ callee, arguments: [definition] }) =>
+      definition && this.#isImported(callee, "defineWorkflow") ? [definition] : []
     );
+    const runsOf = (definition: Node): Node[] => this.origins.membersOf(definition, "run");
+    const recovers = (definition: Node): boolean =>
+      this.origins.membersOf(definition, "recover")
+        .some((value) => value.type !== "BooleanLiteral" || value.value);
+    this.runs = new Set(definitions.flatMap(runsOf));
+    this.recoveringRuns = new Set(definitions.filter(recovers).flatMap(runsOf));
     const all = syntax.nodes.filter(isFunction).filter((each) => each.generator && !each.async);
     for (let size = -1; size < this.generators.size;) {
       size = this.generators.size;

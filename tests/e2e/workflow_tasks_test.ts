@@ -1,4 +1,5 @@
 // A missing `yield*` in a file that a workflow imports fails `ovid check` and `ovid sim`, and `--watch` warns of it.
+// An undo that a bug would run only gets a warning.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { eventually } from "../eventually.ts";
@@ -32,6 +33,16 @@ Deno.test("check and sim name the line of a missing yield*, and its fix can be r
   for (const args of [["check", "new.json"], ["sim", "new.json", "1", "--from", "old.json"]]) {
     const { code, stdout, stderr } = await ovid(args, { cwd });
     assertEquals(code, 0, stdout + stderr);
+  }
+});
+
+Deno.test("check warns of an undo that a bug would run, and still passes", async () => {
+  using workspace = new Workspace();
+  write(workspace, "saga", 'try { JSON.parse("1"); } catch { yield* flow.run("refund", null); }');
+  for (const flags of [[], ["--run-plugins"]]) {
+    const { code, stderr } = await ovid(["check", "saga.json", ...flags], { cwd: workspace.path });
+    assertEquals(code, 0, stderr);
+    assertStringIncludes(stderr, "saga_steps.ts:3:26: warning: this catch block takes the step");
   }
 });
 

@@ -26,6 +26,16 @@ const inAgent = (others = ""): string =>
     `defineAgent({ type: "it", keyedBy: "key", protocol: {}, on: {}, ${others} ${hole} });`,
   );
 
+/** For statements of a workflow that ships an order, with further `parameters`. */
+const inShipping = (parameters = ""): string =>
+  using(
+    "type FlowOf, z",
+    `import { CancelledError, NonRetryableError, StepFailedError } from "ovid";
+    const step = { input: z.string(), output: z.null() };
+    const parts = { activities: { ship: step, refund: step, release: step } };
+    function* run(flow: FlowOf<typeof parts>, order: string, ${parameters}) { ${hole} }`,
+  );
+
 const durable = (fields: string): string => `durable: z.object({ ${fields} }),`;
 
 /** By page, and then by how a block begins. A block without a context must be a whole module. */
@@ -64,6 +74,8 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   "docs/services/workflows.md": {
     "await": using("expenses as client"),
+    "const isExpected": inShipping(),
+    "let isBug": inShipping("isExpected: (error: unknown) => boolean"),
     "": using(
       "type expense, type FlowOf",
       `function* run(flow: FlowOf<typeof expense>, cents: number) { ${hole} }`,

@@ -1,0 +1,98 @@
+// Finds the `catch` and `finally` blocks of workflows that take a step with an effect after a bug. The bug then makes
+// the run stuck, and the fixed code would go on from work that the step has undone.
+
+import type * as ast from "@babel/types";
+import { type Node, nodesBelow } from "../../box/plugins/compile/syntax.ts";
+import { Accidents } from "./accidents.ts";
+import { BugPaths, deadEnd, type Exits, type Rest } from "./bug_paths.ts";
+import { type Bindings, BugValues, type Value } from "./bug_values.ts";
+import type { Variable } from "./syntax.ts";
+import type { Tasks } from "./tasks.ts";
+
+export interface UnguardedUndo {
+  readonly keyword: "catch" | "finally";
+  readonly block: Node;
+  /** The first step that a bug reaches, which may be in a called function. */
+  readonly step: Node;
+}
+
+const deadEnds: Exits = {
+  next: deadEnd,
+  break: deadEnd,
+  continue: deadEnd,
+  return: () => deadEnd,
+  throw: () => deadEnd,
+};
+
+/** The first block of a `try` statement in which a bug reaches a step. */
+export function findUnguardedUndo(
+  tasks: Tasks,
+  statement: ast.TryStatement,
+): UnguardedUndo | undefined {
+  const owner = tasks.syntax.functionOf(statement);
+  if (!tasks.generators.has(owner)) return undefined;
+  const { runs, recoveringRuns } = tasks;
+  // Any of the workflows may call a helper.
+  const recovers = runs.has(owner) ? recoveringRuns.has(owner) : recoveringRuns.size > 0;
+  const accidents = new Accidents(tasks, recovers);
+  if (!accidents.mayHappenIn(statement.block)) return undefined;
+  const { handler, finalizer } = statement;
+  const firstStep = (pathOf: (paths: BugPaths) => Rest): Node | undefined =>
+    accidents.errorClasses.values().map((errorClass) => {
+      const values = new BugValues(tasks, errorClass);
+      const bindings = bindingsAtBug(statement, { tasks, values, accidents });
+      return pathOf(new BugPaths(tasks, values))(bindings);
+    }).find((step) => step !== undefined);
+  const caught = handler && firstStep((paths) => paths.through(handler.body, deadEnds));
+  if (handler && caught) return { keyword: "catch", block: handler, step: caught };
+  const step = finalizer && firstStep((paths) => pathThroughFinally(statement, paths, accidents));
+  return finalizer && step ? { keyword: "finally", block: finalizer, step } : undefined;
+}
+
+/** A `catch` that swallows a bug, or fails the run in its place, leaves no stuck run, so its `finally` does no harm. */
+function pathThroughFinally(
+  { handler, finalizer }: ast.TryStatement,
+  paths: BugPaths,
+  accidents: Accidents,
+): Rest {
+  const cleanup = paths.through(finalizer, deadEnds);
+  if (!handler) return cleanup;
+  return paths.through(handler.body, {
+    ...deadEnds,
+    throw: (error) => accidents.isDeliberate(error) ? deadEnd : cleanup,
+  });
+}
+
+interface Analyses {
+  readonly tasks: Tasks;
+  readonly values: BugValues;
+  readonly accidents: Accidents;
+}
+
+/**
+ * The error, and the flags that still have their first values when it is thrown: those that are set
+ * only in the `catch`, or after the last statement of the `try` block that may throw by accident.
+ */
+function bindingsAtBug(
+  { block, handler }: ast.TryStatement,
+  { tasks: { syntax }, values, accidents }: Analyses,
+): Bindings {
+  const tail = block.body.slice(
+    block.body.findLastIndex((each) => accidents.mayHappenIn(each)) + 1,
+  );
+  const targets = (handler ? [...tail, handler] : tail).flatMap((each) => nodesBelow(each))
+    .flatMap((node): Node[] => node.type === "AssignmentExpression" ? [node.left] : []);
+  const flags = new Map<Variable | string, Value>();
+  for (const target of targets) {
+    const key = values.keyOf(target);
+    const isVariable = typeof key !== "string";
+    if (key === "" || (isVariable && !key.writes.every((each) => targets.includes(each)))) continue;
+    const declarator = isVariable ? syntax.parentOf(key.declaration) : undefined;
+    const first = declarator?.type === "VariableDeclarator"
+      ? values.of(declarator.init, new Map())
+      : "unrelated";
+    if (first !== "unrelated") flags.set(key, first);
+    else if (handler && syntax.pathOf(target).includes(handler)) flags.set(key, "derived");
+  }
+  return handler?.param ? values.assign(handler.param, "bug", flags) : flags;
+}
