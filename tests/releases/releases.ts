@@ -8,9 +8,10 @@ const commits: Readonly<Record<string, string>> = {
   "0.2.0": "43c2b4a4",
   "0.3.0": "7843249f",
   "0.4.0": "f21e078b",
+  "0.5.0": "272eb849",
 };
 
-export const latestRelease = "0.4.0";
+export const latestRelease = "0.5.0";
 
 /** The releases from which a rolling upgrade must work: 0.1.0 and later. */
 export const rollingReleases: readonly string[] = Object.keys(commits);

@@ -45,6 +45,13 @@ const releases: readonly Release[] = [
     secondCancel: "a further one throws again",
     exceptions: {},
   },
+  {
+    version: "0.5.0",
+    compatibility: "0.2",
+    testCount: 252,
+    secondCancel: "a further one throws again",
+    exceptions: {},
+  },
 ];
 
 for (const { version, compatibility, testCount, secondCancel, exceptions } of releases) {

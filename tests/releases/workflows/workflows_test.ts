@@ -20,6 +20,8 @@ import {
   type Service,
   setDeploy,
 } from "./check.ts";
+import { checkRepairsAsStored, checkRepairsEnd } from "./check_repairs.ts";
+import { hasRepairs, rewind, storedRepairs } from "./stored_repairs.ts";
 import { runsOf } from "./stored_runs.ts";
 
 /** Unpacks an archive with its bugs mended, at a time when all of its work is due. */
@@ -46,22 +48,25 @@ const names = archiveNames("").filter((name) => name.includes("_workflows_"));
 
 for (const name of names) {
   const tier = isQuick(name) ? Deno : slow;
+  const repairChecks = hasRepairs(name) ? [checkRepairsEnd] : [];
 
   tier.test(`${name} has its entities, and each run ends as it would have`, async () => {
     using site = unpackMended(name);
     await site.restoreIfBackup();
-    await run(site, name, checkEntities, checkRunsEnd);
+    await run(site, name, checkEntities, checkRunsEnd, ...repairChecks);
     // Several boxes take seconds for each start.
     if (name.includes("_one_")) await run(site, name, checkChangedEntities);
   });
 
-  tier.test(`ovid check --data finds only the runs that are never mended in ${name}`, async () => {
+  tier.test(`ovid check --data finds only the runs that no deploy mends in ${name}`, async () => {
     using site = unpackMended(name);
     const data = join(site.folder, name.endsWith("_backup") ? "backup" : ".ovid/grid");
     const faults = (await checkData(data, await loadGrid(site.gridFile(-1))))
       .flatMap(({ fault, entities }) => entities?.map(({ key }) => key) ?? fault ?? []);
     const abandoned = Object.entries(runsOf(name)).filter(([, { after }]) => after?.[0]?.force);
-    assertEquals(new Set(faults), new Set(abandoned.map(([key]) => key)));
+    const diverged = Object.entries(hasRepairs(name) ? storedRepairs : {})
+      .filter(([, { after }]) => after?.includes(rewind));
+    assertEquals(new Set(faults), new Set([...abandoned, ...diverged].map(([key]) => key)));
   });
 }
 
@@ -92,7 +97,8 @@ async function checkNewestFirst(service: Service): Promise<void> {
 for (const name of names.filter((name) => /_one_(journal|snapshot)$/.test(name))) {
   slow.test(`the runs of ${name} keep their status under unchanged code`, async () => {
     using site = new Site<SiteArchive>(readArchive(name));
-    await run(site, name, checkRunsAsStored, checkNewestFirst);
+    const repairChecks = hasRepairs(name) ? [checkRepairsAsStored] : [];
+    await run(site, name, checkRunsAsStored, checkNewestFirst, ...repairChecks);
   });
 }
 
@@ -120,5 +126,20 @@ for (const [what, file, old, text, message] of canaries) {
     using site = unpackMended(name);
     edit(site.folder, file, old, text);
     await assertRejects(() => run(site, name, checkEntities, checkRunsEnd), Error, message);
+  });
+}
+
+// Each edit asks for a new step in place of one that was set aside.
+const replacedSteps = [
+  ["activity", 'act(flow, "unlock")', 'act(flow, "unlock again")', "unlock again 3"],
+  ["sleep", "sleep(sleepMs)", 'signal("note", { timeoutMs: 1 })', "done, set aside"],
+] as const;
+
+for (const [what, old, text, message] of replacedSteps) {
+  slow.test(`canary: the check fails for a set-aside ${what} that is not reused`, async () => {
+    const name = "0.5.0_workflows_one_snapshot";
+    using site = unpackMended(name);
+    edit(site.folder, "repairs.ts", old, text);
+    await assertRejects(() => run(site, name, checkRepairsEnd), Error, message);
   });
 }

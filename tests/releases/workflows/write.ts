@@ -19,8 +19,10 @@ import {
   type Service,
   setDeploy,
 } from "./check.ts";
+import { checkRepairsAsStored, checkRepairsEnd } from "./check_repairs.ts";
 import { hourMs, unblockedAt, writtenAt } from "./project/deploy.ts";
 import { storedEntities } from "./stored_entities.ts";
+import { hasRepairs, storedRepairs } from "./stored_repairs.ts";
 import { runsOf } from "./stored_runs.ts";
 
 const [release = "", given = "", ...wanted] = Deno.args;
@@ -37,6 +39,8 @@ function gridOf(boxes: readonly string[]): Record<string, object> {
   return {
     runs: { ...workflow, ...vr },
     children: { ...workflow, ...paxos },
+    ...hasRepairs(release) &&
+      { repairs: { type: "./repairs.ts", activities: "./repair_activities.ts", ...vr } },
     desk: { type: "./desk.ts", box: boxes[0] },
     accounts: {
       type: "./accounts.ts",
@@ -67,6 +71,21 @@ async function send({ clientOf, runs }: Service, deploy: 1 | 2): Promise<void> {
   );
 }
 
+async function sendRepairs({ clientOf }: Service, deploy: 1 | 2): Promise<void> {
+  const client = clientOf("repairs");
+  if (deploy === 1) {
+    await client.inspect("ovid.work", { action: "hold", work: "mail", isAll: true });
+  }
+  await Promise.all(
+    Object.entries(storedRepairs).map(async ([key, { before }]) => {
+      for (const message of before[deploy - 1] ?? []) {
+        await client.ask({ ...message, key });
+        await sleep(3000);
+      }
+    }),
+  );
+}
+
 async function write(name: string): Promise<void> {
   const boxes = freePorts(name.startsWith("one") ? 1 : 3).map((port) => `127.0.0.1:${port}`);
   const hasSnapshot = name.endsWith("snapshot");
@@ -85,6 +104,7 @@ async function write(name: string): Promise<void> {
 
   released.start(file, boxes, "--new");
   await send(service, 1);
+  if (hasRepairs(release)) await sendRepairs(service, 1);
   for (const [i, box] of hasSnapshot ? boxes.entries() : []) {
     const filler = connect(`filler${i}`, [box]);
     await released.snapshot(box, (request) => filler.ask(request));
@@ -96,6 +116,10 @@ async function write(name: string): Promise<void> {
   released.start(file, boxes);
   await send(service, 2);
   await checkRunsAsStored(service);
+  if (hasRepairs(release)) {
+    await sendRepairs(service, 2);
+    await checkRepairsAsStored(service);
+  }
   if (hasSnapshot) await released.ovid("backup", file, "backup");
   await released.kill();
   const all = Object.entries(readFiles(folder));
@@ -105,6 +129,7 @@ async function write(name: string): Promise<void> {
   released.start(file, boxes);
   await checkEntities(service);
   await checkRunsEnd(service);
+  if (hasRepairs(release)) await checkRepairsEnd(service);
 
   const keep = (name: string, without: string): void => {
     const files = Object.fromEntries(all.filter(([path]) => !path.startsWith(without)));
