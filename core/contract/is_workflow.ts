@@ -9,11 +9,12 @@ export const isWorkflow = (
 /** The requests that repair a run, with the verb of each. */
 const repairVerbs: ReadonlyMap<string, string> = new Map([
   ["cancel", "cancel"],
+  ["workflow.repair", "repair"],
   ["workflow.rewind", "rewind"],
   ["workflow.delete", "delete"],
 ]);
 
-/** Whether a message cancels, rewinds or deletes a run. An operator may send those whatever `fromClients` says. */
+/** Whether a message cancels, repairs, rewinds or deletes a run. An operator may send those whatever `fromClients` says. */
 export const isRepair = (definition: Parameters<typeof isWorkflow>[0], type: string): boolean =>
   isWorkflow(definition) && repairVerbs.has(type);
 

@@ -82,7 +82,10 @@ export function cancelChildren(steps: readonly RunStep[], ctx: RunContext): void
  * The question that starts a child. It asks the child to refuse if its key already has a run with
  * another input, except under the rules of release 0.1.0, whose parents would mistake that refusal
  * for the child's failure.
+ *
+ * @param isRedone Whether a repair runs the step again. The child then replaces its ended run.
  */
-export function startOfChild(ctx: RunContext, body: AnyMessage): AnyMessage {
-  return hasFormat4Rules(ctx) ? body : { ...body, refusesOtherInput: true };
+export function startOfChild(ctx: RunContext, body: AnyMessage, isRedone: boolean): AnyMessage {
+  const start = isRedone ? { ...body, replacesEnded: true } : body;
+  return hasFormat4Rules(ctx) ? start : { ...start, refusesOtherInput: true };
 }

@@ -2,7 +2,7 @@
 
 import type { ActivityDeclarations } from "../contract/activity.ts";
 import type { AnyMessage, AskOptions, ContextOf, Protocol } from "../contract/agent.ts";
-import type { RunRecord } from "./run.ts";
+import type { RunRecord } from "./records.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import type { Retries } from "../contract/timeline.ts";
@@ -52,6 +52,8 @@ export interface RunContext extends
   readonly tracing: TraceContext;
   append(record: RunRecord): void;
   retriesOf(work: string | number): Retries | undefined;
+  /** Stops repeating a durable question, and ignores its answer. */
+  withdraw(question: number): void;
   receivers(name: string): readonly string[];
   ask(name: string, question: AnyMessage, options: AskOptions): number;
   answer(message: AnyMessage, request?: string): void;

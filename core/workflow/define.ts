@@ -17,13 +17,16 @@ import {
   deleteType,
   messageAsSent,
   ownProtocolOf,
+  repairType,
   type WorkflowProtocol,
 } from "./protocol.ts";
-import { applyToRun, newRun, type Run, runRecord, type RunStatus } from "./run.ts";
+import { applyToRun, runRecord } from "./records.ts";
+import { newRun, type Run, type RunStatus } from "./run.ts";
+import { valuesOf } from "./step_values.ts";
 import { requiredAlarms, runAlarms } from "./context.ts";
 import { Runner } from "./runner.ts";
 import { validateWorkflow } from "./validate.ts";
-import { asRun, timelineOf, valuesOf, verifyRun } from "./views.ts";
+import { asRun, timelineOf, verifyRun } from "./views.ts";
 import { strictParts } from "../definitions/strict.ts";
 
 /**
@@ -123,7 +126,8 @@ export function agentOf(workflow: Workflow): object {
     protocol: { ...own, ...otherProtocolOf(workflow, own) },
     requests: { ...requests, ...toChildren },
     queries: { status },
-    fromClients: workflow.fromClients ?? Object.keys(on).filter((type) => type !== deleteType),
+    fromClients: workflow.fromClients ??
+      Object.keys(on).filter((type) => type !== repairType && type !== deleteType),
     timers: runAlarms,
     requiredAlarms,
     ...Object.keys(asks).length > 0 && { asks },

@@ -12,6 +12,7 @@ import { endingWith, failureOf } from "./ending.ts";
 import { CancelledError, type Instruction, StepFailedError, type Workflow } from "./flow.ts";
 import { type GeneratorObserver, watchGenerators } from "./generators.ts";
 import { Inbox } from "./inbox.ts";
+import { Matcher, type Matching } from "./matcher.ts";
 import { notices } from "./notices.ts";
 import { isDeliberate, nothing, type Outcome } from "./outcome.ts";
 import {
@@ -19,9 +20,11 @@ import {
   type Closing,
   type Ending,
   isStepEnd,
+  isWait,
   nameOfStep,
   type Notice,
   type Parsed,
+  type Resumption,
   type Run,
   type RunEvent,
   runLimits,
@@ -30,6 +33,7 @@ import {
 import { Scheduler, type Steps } from "./scheduler.ts";
 import { divergenceWords, isBug, lineOf, stuckAt, StuckError } from "./stuck.ts";
 import { type Command, type FlowState, newFlow, restartInstruction, usedTwice } from "./tasks.ts";
+import { placeOf, type Wait, withRivals } from "./waits.ts";
 import { inputSource, readStored, type Source } from "./values.ts";
 
 /** How often tasks may resume after one event. Stops loops without steps, as over `all([])`. */
@@ -38,8 +42,10 @@ const turnsMax = 50 * runLimits.steps;
 export const cannotBegin = (step: number, command: Command, problem: string): StuckError =>
   stuckAt(step, `Cannot begin step ${step + 1} (${nameOfStep(command)}): ${problem}`);
 
-/** Extra information for a replay to collect. Each option slows the replay. */
+/** Extra information for a replay to collect or use. Each option slows the replay. */
 export interface ReplayOptions {
+  /** For a repaired run, the exceptions to the rule that only equal steps match. */
+  readonly matching?: Matching | undefined;
   readonly isTraced?: boolean;
   /** Which call of `flow.progress` to evaluate, counted from 1. */
   readonly wantedProgress?: number;
@@ -53,6 +59,9 @@ export class Execution implements Steps, GeneratorObserver {
   readonly closings: Closing[] = [];
   readonly notices: Notice[] = [];
   readonly inbox: Inbox = new Inbox();
+  /** Undefined unless the run has been repaired. */
+  readonly matcher: Matcher | undefined;
+  readonly #matching: Matching | undefined;
   readonly #workflow: Workflow;
   readonly #run: Readonly<Run>;
   readonly #key: string;
@@ -67,7 +76,17 @@ export class Execution implements Steps, GeneratorObserver {
   readonly #open = new Map<number, Command>();
   /** How many events of the history the code has received. */
   #position = 0;
+  /** How many of those came from `start` on, and how many were cancels. */
+  #events = 0;
+  #cancels = 0;
+  /** The resumptions that wait for further steps to begin. */
+  #resumptions: Resumption[] | undefined;
+  /** Whether the code has got a made-up result, so that the arguments of its steps mean nothing. */
+  #isSupposing = false;
   #stepCount = 0;
+  /** How many steps had begun when all tasks last waited, and the waits that have begun since. */
+  #placedCount = 0;
+  #newWaits: Wait[] | undefined;
   #turns = 0;
   /** The number of the step that ended most recently. */
   #lastEndedStep: number | undefined;
@@ -78,13 +97,15 @@ export class Execution implements Steps, GeneratorObserver {
   #hasUnintendedError = false;
 
   constructor(workflow: Workflow, run: Readonly<Run>, key: string, options: ReplayOptions = {}) {
-    const { isTraced = false, wantedProgress, onStep } = options;
+    const { isTraced = false, wantedProgress, onStep, matching } = options;
     const { beginning } = run;
     assert(beginning !== undefined, "only a run that has begun is executed");
     this.#workflow = workflow;
     this.#run = run;
     this.#key = key;
     this.#onStep = onStep;
+    this.#matching = matching;
+    this.matcher = run.repair && new Matcher(run, matching);
     this.#history = run.history;
     this.#state = {
       isReplaying: false,
@@ -144,6 +165,11 @@ export class Execution implements Steps, GeneratorObserver {
 
   get isOver(): boolean {
     return this.#scheduler.outcome !== undefined || (this.isFormat4 && this.restart !== undefined);
+  }
+
+  /** The steps that the code waits for, by their numbers. */
+  get open(): ReadonlyMap<number, Command> {
+    return this.#open;
   }
 
   /** Whether {@linkcode findProgress} needs no further replay. */
@@ -206,6 +232,25 @@ export class Execution implements Steps, GeneratorObserver {
     }
   }
 
+  /** Ends a step with a made-up outcome, for a preview. The execution must not be recorded then. */
+  suppose(step: number, outcome: Outcome): void {
+    this.#goOnAfter(() => this.#forget(step) && this.#scheduler.resume(step, outcome));
+  }
+
+  /** Like {@linkcode suppose}, for a cancel of the run. */
+  supposeCancel(): void {
+    this.#goOnAfter(() => this.#cancel());
+  }
+
+  #goOnAfter(act: () => void): void {
+    this.#isSupposing = true;
+    this.#state.isReplaying = false;
+    watchGenerators(this, () => {
+      act();
+      this.#runCode(this.#flow.wallNow);
+    });
+  }
+
   #takeEvents(): void {
     const { history, handled } = this.#run;
     for (let event; (event = history[this.#position]) !== undefined; this.#position++) {
@@ -228,7 +273,8 @@ export class Execution implements Steps, GeneratorObserver {
   #requireCaught(): void {
     this.#hasUnintendedError = false;
     if (!this.#scheduler.awaitsUndo) return;
-    const trial = new Execution(this.#workflow, this.#run, this.#key);
+    const matching = this.#matching;
+    const trial = new Execution(this.#workflow, this.#run, this.#key, { matching });
     trial.#takeEvents();
     const scheduler = trial.#scheduler;
     const skip = () => scheduler.skipUndo((error) => this.#isUnintended(error));
@@ -266,21 +312,59 @@ export class Execution implements Steps, GeneratorObserver {
   }
 
   #take(event: RunEvent): void {
-    const scheduler = this.#scheduler;
-    this.#flow.wallNow = Math.max(this.#flow.wallNow, event[1]);
-    this.#turns = 0;
-    if (event[0] === "cancel") scheduler.cancel();
+    if (this.#events > 0 || event[0] === "start") this.#events++;
+    if (event[0] === "resumed") {
+      (this.#resumptions ??= []).push(event);
+      this.#resumeClock();
+    } else this.#moveClock(event[1]);
+    if (event[0] === "cancel") this.#cancel();
     else if (event[0] === "signal") this.inbox.add(event);
     else if (event[0] === "upgraded") this.#state.isFormat4 = false;
     else if (isStepEnd(event)) this.#endStep(event);
-    scheduler.run();
+    if (this.#events > 0) this.#runCode(event[1]);
+  }
+
+  #cancel(): void {
+    this.#cancels++;
+    this.#scheduler.cancel();
+  }
+
+  /** Runs the code until no task can go on. */
+  #runCode(at: number): void {
+    this.#turns = 0;
     // Signals are delivered only once all tasks wait. So the oldest signal wins a race, and a
     // losing task consumes none.
-    for (let match; !this.isOver && (match = this.inbox.take()) !== undefined; scheduler.run()) {
-      this.#close([match.step, "done"]);
-      const [, , , ...value] = match.signal;
-      this.#endStep(["done", event[1], match.step, ...value]);
-    }
+    do {
+      this.#scheduler.run();
+      this.#placeWaits();
+    } while (!this.isOver && (this.#takeSignal(at) || this.#takeEarlierEnd()));
+  }
+
+  #takeSignal(at: number): boolean {
+    const match = this.inbox.take();
+    if (match === undefined) return false;
+    this.#close([match.step, "done"]);
+    const [, , , ...value] = match.signal;
+    this.#endStep(["done", at, match.step, ...value]);
+    return true;
+  }
+
+  #takeEarlierEnd(): boolean {
+    const end = this.matcher?.takeEnd(this.#events, this.#cancels);
+    if (end === undefined) return false;
+    this.#moveClock(end[1]);
+    this.#endStep(end);
+    return true;
+  }
+
+  #moveClock(at: number): void {
+    this.#flow.wallNow = Math.max(this.#flow.wallNow, at);
+  }
+
+  #resumeClock(): void {
+    const isDue = ([, , { steps }]: Resumption) => steps <= this.#stepCount;
+    for (const [, at] of this.#resumptions?.filter(isDue) ?? []) this.#moveClock(at);
+    if (this.#resumptions?.every(isDue)) this.#resumptions = undefined;
   }
 
   #endStep(event: StepEnd): void {
@@ -324,11 +408,16 @@ export class Execution implements Steps, GeneratorObserver {
     return command;
   }
 
-  begin(instruction: Instruction): number {
+  begin(instruction: Instruction, previous: number): number {
     const command = instruction as Command;
     const step = this.#stepCount;
     if (command.trace !== undefined) this.#traces[step] = command.trace;
+    const { matcher } = this;
     const recorded = this.#run.steps[step];
+    if (isWait(command) && (recorded === undefined || matcher !== undefined)) {
+      (this.#newWaits ??= []).push({ number: step, command, previous, at: this.#flow.wallNow });
+    }
+    if (matcher?.begin(step, command, previous)) this.#dropRepeatedOutput();
     if (recorded === undefined) this.#addCommand(step, command);
     else if (recorded.kind !== command.kind || recorded.name !== command.name) {
       throw this.#divergenceAt(step, `has "${nameOfStep(command)}" in its place`);
@@ -336,13 +425,44 @@ export class Execution implements Steps, GeneratorObserver {
       throw this.#divergenceAt(step, "gives it other arguments");
     } else this.#onStep?.(step, command);
     this.#stepCount++;
+    if (this.#resumptions !== undefined) this.#resumeClock();
     if (command.kind === "child") command.isBegun = true;
     this.#open.set(step, command);
     if (command.kind === "signal") this.inbox.wait(command.name, step);
     return step;
   }
 
+  /** Places the waits that have begun since all tasks last waited, and finds their earlier ends. */
+  #placeWaits(): void {
+    const { matcher } = this;
+    const waits = this.#newWaits;
+    const first = this.#placedCount;
+    this.#placedCount = this.#stepCount;
+    if (waits === undefined) return;
+    this.#newWaits = undefined;
+    const kindOf = (step: number) => step >= first ? this.#open.get(step)?.kind : undefined;
+    for (const wait of withRivals(waits, kindOf)) {
+      if (matcher?.beginWait(wait)) this.#dropRepeatedOutput();
+      const { number, command } = wait;
+      command.place = placeOf(wait, (step) => matcher?.idOf(step) ?? step);
+      if (command.kind === "signal" && this.#hasEnded(number)) {
+        this.inbox.stopWaiting(command.name, number);
+      }
+    }
+  }
+
+  /** The code had come this far before a repair, and has published and reported as much then. */
+  #dropRepeatedOutput(): void {
+    this.events.length = this.notices.length = 0;
+  }
+
+  /** Whether a step had ended before a repair. Neither a signal nor the code can end it again. */
+  #hasEnded(step: number): boolean {
+    return this.matcher?.earlierEnds.has(step) === true;
+  }
+
   #addCommand(step: number, command: Command): void {
+    if (this.#isSupposing) return;
     const problem = this.#state.isReplaying
       ? `the code ${divergenceWords}, since the run had no such step at this point`
       : validateLimits(step, this.#run) ?? command.validate?.();
@@ -352,12 +472,13 @@ export class Execution implements Steps, GeneratorObserver {
   }
 
   abandon(step: number): void {
+    this.#placeWaits();
     this.#forget(step);
     this.#close([step, "cancelled"]);
   }
 
   #close(closing: Closing): void {
-    if (this.#run.steps[closing[0]]?.end?.[0] === closing[1]) return;
+    if (this.#run.steps[closing[0]]?.end?.[0] === closing[1] || this.#hasEnded(closing[0])) return;
     if (this.#state.isReplaying) throw this.#divergenceAt(closing[0], "no longer waits for it");
     this.closings.push(closing);
   }
@@ -400,7 +521,7 @@ export class Execution implements Steps, GeneratorObserver {
     const { steps } = this.#run;
     if (this.#stepCount < steps.length) throw this.#missingStepError();
     const ended = this.#open.keys().find((step) =>
-      this.awaits(step) && steps[step]?.end !== undefined
+      this.awaits(step) && steps[step]?.end !== undefined && !this.#hasEnded(step)
     );
     if (ended !== undefined) {
       throw this.#divergenceAt(ended, "still waits for it, though it has ended");
@@ -453,7 +574,8 @@ export class Execution implements Steps, GeneratorObserver {
   }
 
   #markDivergence(error: StuckError): StuckError {
-    return Object.assign(error, { divergence: { events: this.#position, steps: this.#stepCount } });
+    const divergence = { events: this.#position, steps: this.#stepCount };
+    return Object.assign(error, { divergence, needsRepair: true });
   }
 }
 

@@ -82,7 +82,10 @@ export interface Flow<
    * so that older runs keep their old path.
    */
   readonly version: number;
-  /** The wall-clock time, in milliseconds, at which the latest wait ended. Stable on replay. */
+  /**
+   * The wall-clock time, in milliseconds, at which the latest wait ended, or at which a stuck run
+   * went on. Stable on replay.
+   */
   readonly wallNow: number;
   /** Returns a uniform random number in [0, 1). A replay gets the same numbers. */
   random(): number;
@@ -211,6 +214,7 @@ export type OwnRequest =
   | "result"
   | "status"
   | "cancel"
+  | "workflow.repair"
   | "workflow.rewind"
   | "workflow.delete";
 
@@ -244,7 +248,7 @@ export interface Workflow<
   readonly signals?: Sig;
   /**
    * The requests and signals that clients and gateways may send; default: all but
-   * `workflow.delete`. An operator can send any.
+   * `workflow.repair` and `workflow.delete`. An operator can send any.
    */
   readonly fromClients?: readonly (OwnRequest | NoInfer<keyof Sig & string>)[];
   /** The schemas of the workflow's questions, their answers, and its events. */

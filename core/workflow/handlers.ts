@@ -12,8 +12,26 @@ import { failureOf } from "./ending.ts";
 import { CancelledError, type Workflow } from "./flow.ts";
 import { recordAttempts } from "./history.ts";
 import { notices, report, untakenSignals } from "./notices.ts";
-import { answerOf, childTypes, deleteType, rewindType, signalFieldsOf } from "./protocol.ts";
-import { isOpen, newRun, type Parsed, type Run, runLimits, type Waiter } from "./run.ts";
+import {
+  answerOf,
+  childTypes,
+  deleteType,
+  repairType,
+  rewindType,
+  signalFieldsOf,
+} from "./protocol.ts";
+import { noteAnswer } from "./repair.ts";
+import type { Named } from "./repair_words.ts";
+import {
+  isOpen,
+  newRun,
+  type Parsed,
+  type Run,
+  runLimits,
+  type RunStep,
+  type StepEnd,
+  type Waiter,
+} from "./run.ts";
 import type { Runner } from "./runner.ts";
 import { parseOnce, type Source } from "./values.ts";
 
@@ -52,6 +70,13 @@ export function clientHandlers(
         ...problem && { error: `Cannot rewind the run: ${problem}` },
       });
     },
+    [repairType]({ durable: run }, named, ctx) {
+      const problem = runner.repair(run, ctx, named as Named);
+      ctx.answer({
+        ...answerOf(run),
+        ...problem && { error: `Cannot repair the run: ${problem}` },
+      });
+    },
     [deleteType]({ durable: run }, _, ctx) {
       const problem = validateDeletion(run);
       if (problem !== undefined) {
@@ -79,7 +104,14 @@ export function clientHandlers(
 /** The handlers for messages from a parent workflow. */
 export function parentHandlers(workflow: Workflow, runner: Runner): Record<string, RequestHandler> {
   return {
-    [childTypes.start]({ durable: run }, { input, refusesOtherInput }, ctx) {
+    [childTypes.start](state, { input, refusesOtherInput, replacesEnded }, ctx) {
+      if (replacesEnded && state.durable.status !== "unknown" && !isOpen(state.durable)) {
+        // Throwing makes the parent retry.
+        const problem = validateDeletion(state.durable);
+        if (problem !== undefined) throw new RangeError(`Cannot redo the run: ${problem}`);
+        ctx.delete();
+      }
+      const { durable: run } = state;
       if (refusesOtherInput && runner.hasOtherInput(run, input)) {
         return ctx.answer(answerOf(run, "parents", true));
       }
@@ -137,7 +169,10 @@ function requireSignalFits({ size }: Run, signal: string): void {
 }
 
 function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter, otherInput = false): void {
-  if (!isOpen(run)) return ctx.answer(answerOf(run, waiter, otherInput));
+  if (!isOpen(run)) {
+    noteAnswer(run, ctx, waiter);
+    return ctx.answer(answerOf(run, waiter, otherInput));
+  }
   const { clients, parents } = run.waiting;
   if (waiter === "parents" && parents.length >= runLimits.waitingParents) {
     throw new RangeError(`Cannot wait for this run: ${parents.length} parents do`);
@@ -152,9 +187,17 @@ function answerAtEnd(run: Run, ctx: RunContext, waiter: Waiter, otherInput = fal
 
 type Result = ActivityResult<Json | undefined> & { readonly cause?: Cause };
 
-/** The number of the step whose work the handler completes; -1 if the run no longer waits for it. */
-const completedStep = (run: Run, ctx: RunContext): number =>
-  run.pending?.get(ctx.completed ?? "") ?? -1;
+/** A step with its number, or with its id if a repair has set it aside. */
+type Completed = { readonly step: RunStep; readonly number: number; readonly isSetAside: boolean };
+
+/** The step whose work the handler completes; undefined if the run no longer waits for it. */
+function completedStep(run: Run, { completed = "" }: RunContext): Completed | undefined {
+  const number = run.pending?.get(completed) ?? -1;
+  const step = run.steps[number];
+  if (step !== undefined) return { step, number, isSetAside: false };
+  const setAside = run.repair?.steps.find(({ work }) => work === completed);
+  return setAside && { step: setAside, number: setAside.id, isSetAside: true };
+}
 
 /** The handlers for results, answers and alarms. `asks` includes the questions to children. */
 export function stepHandlers(
@@ -162,18 +205,16 @@ export function stepHandlers(
   asks: Readonly<Record<string, unknown>>,
   runner: Runner,
 ): object {
-  const end = ({ durable: run }: State, result: Result, ctx: RunContext) => {
-    const number = completedStep(run, ctx);
-    const at = nowOf(ctx);
-    const step = run.steps[number];
-    if (step === undefined) return;
-    recordAttempts(run, ctx, number);
-    if (!result.ok) {
-      const cause: [Cause?] = result.cause === undefined || isFormat4(ctx) ? [] : [result.cause];
-      return runner.add(run, ctx, ["failed", at, number, result.error, ...cause]);
+  const end = ({ durable: run }: State, result: Result | "refused", ctx: RunContext) => {
+    const completed = completedStep(run, ctx);
+    if (completed === undefined) return;
+    const event = eventOf(workflow, ctx, completed, result);
+    if (completed.isSetAside) {
+      if (isOpen(run) || run.keptHistory !== undefined) ctx.append(["endedAside", event]);
+      return;
     }
-    if (result.value === undefined) return runner.add(run, ctx, ["done", at, number]);
-    runner.add(run, ctx, ["done", at, number, ...toStore(workflow, ctx, step, result.value)]);
+    if (result !== "refused") recordAttempts(run, ctx, completed.number);
+    runner.add(run, ctx, event);
   };
   const onAnswer = (
     state: State,
@@ -182,18 +223,17 @@ export function stepHandlers(
     { type, key }: AnyMessage,
   ) => {
     const { durable: run } = state;
-    const step = completedStep(state.durable, ctx);
-    if (type === childTypes.cancel && step < 0) report(run, ctx, noticesOfEnd(String(key), answer));
-    else if (type !== childTypes.start) end(state, { ok: true, value: answer as Json }, ctx);
-    else if (!answer.otherInput) end(state, resultOfChild(answer), ctx);
-    else if (step >= 0) runner.add(run, ctx, ["refused", nowOf(ctx), step]);
+    if (type === childTypes.cancel && completedStep(run, ctx) === undefined) {
+      report(run, ctx, noticesOfEnd(String(key), answer));
+    } else if (type !== childTypes.start) end(state, { ok: true, value: answer as Json }, ctx);
+    else end(state, answer.otherInput ? "refused" : resultOfChild(answer), ctx);
   };
   // Without `onFailure`, a question whose receiver throws is repeated. So a bug there ends no run.
   // A final failure, such as `taken` or `tooLarge`, comes here with a cause.
   const onTimeout = (state: State, _: AnyMessage, ctx: RunContext, why?: string, cause?: Cause) => {
     // A child step has no timeout. If it fails here, as when an operator cancels the question, the
     // child must be cancelled too.
-    const step = state.durable.steps[completedStep(state.durable, ctx)];
+    const step = completedStep(state.durable, ctx)?.step;
     if (step !== undefined) cancelChildren([step], ctx);
     end(state, { ok: false, error: why ?? "it got no answer in time", ...cause && { cause } }, ctx);
   };
@@ -208,6 +248,22 @@ export function stepHandlers(
       delete: ({ durable: run }: State, ctx: RunContext) => runner.expire(run, ctx),
     },
   };
+}
+
+function eventOf(
+  workflow: Workflow,
+  ctx: RunContext,
+  { step, number }: Completed,
+  result: Result | "refused",
+): StepEnd {
+  const at = nowOf(ctx);
+  if (result === "refused") return ["refused", at, number];
+  if (!result.ok) {
+    const cause: [Cause?] = result.cause === undefined || isFormat4(ctx) ? [] : [result.cause];
+    return ["failed", at, number, result.error, ...cause];
+  }
+  if (result.value === undefined) return ["done", at, number];
+  return ["done", at, number, ...toStore(workflow, ctx, step, result.value)];
 }
 
 function resultOfChild({ status, output, error, cause }: AnyMessage): Result {

@@ -34,9 +34,3 @@ export function recordAttempts({ steps }: Run, ctx: RunContext, step: number): v
   const retries = work && ctx.retriesOf(work);
   if (retries) ctx.append(["retried", step, retries]);
 }
-
-/** For an ended run that kept its history, a copy that can be replayed; otherwise the run. */
-export function withKeptHistory(run: Run): Run {
-  const { keptHistory: history } = run;
-  return history === undefined ? run : { ...run, history, handled: history.length };
-}

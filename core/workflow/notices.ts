@@ -58,6 +58,11 @@ export const notices = {
     status: "dropped",
     detail: "together with the output, it is too large for one answer",
   }),
+  redoSkipped: (name: string): Notice => ({
+    name,
+    status: "not redone",
+    detail: "the code cancelled it before it could begin again",
+  }),
   childEnded: (key: string, status: string, error: unknown): Notice => ({
     name: "cancelled child",
     status,
@@ -82,7 +87,9 @@ export function report(run: Run, ctx: RunContext, found: readonly Notice[]): voi
 export function untakenSignals({ history, steps, size }: Run): Notice[] {
   if (size.signals === 0) return [];
   const taken = Map.groupBy(
-    steps.filter(({ kind, end }) => kind === "signal" && end?.[0] === "done"),
+    steps.filter(({ kind, end, earlierEnd }) =>
+      kind === "signal" && end?.[0] === "done" && !earlierEnd
+    ),
     ({ name }) => name,
   );
   return history.flatMap((event) =>

@@ -35,7 +35,13 @@ export const childTypes = {
   answer: "workflow.run",
 } as const;
 
-/** The request that rewinds a run (rewind.ts). The prefix avoids clashes with users' signals. */
+/**
+ * The request that repairs a run (repair.ts). Clients may send it only if `fromClients` names it.
+ * The prefix avoids clashes with users' signals.
+ */
+export const repairType = "workflow.repair";
+
+/** The request that repairs a run even if steps then run twice. Clients may send it by default. */
 export const rewindType = "workflow.rewind";
 
 /** The request that deletes an ended run. Clients may send it only if `fromClients` names it. */
@@ -61,6 +67,7 @@ export type WorkflowProtocol<I, O, Sig extends Protocol, P extends Protocol, G> 
     result: Keyed;
     status: Keyed;
     cancel: Keyed<{ force?: boolean }>;
+    "workflow.repair": Keyed<{ keep?: (number | string)[]; redo?: (number | string)[] }>;
     "workflow.rewind": Keyed;
     "workflow.delete": Keyed;
     run: Schema<{
@@ -82,6 +89,7 @@ export const ownRequests: readonly string[] = [
   "result",
   "status",
   "cancel",
+  repairType,
   rewindType,
   deleteType,
 ];
@@ -233,6 +241,24 @@ function startSchema(input: Schema<unknown>): Schema<unknown> {
   });
 }
 
+/** Unknown fields are refused, since a misspelt `redo` would otherwise do nothing in silence. */
+function repairSchema(): Schema<unknown> {
+  const isStep = (step: unknown) => Number.isInteger(step) || typeof step === "string";
+  const issuesOf = (message: unknown): Issues => {
+    for (const [field, steps = []] of Object.entries(signalFieldsOf(message))) {
+      if (field !== "keep" && field !== "redo") {
+        return [{ path: [field], message: "it is unknown, expected keep or redo" }];
+      }
+      if (Array.isArray(steps) && steps.every(isStep)) continue;
+      return [{ path: [field], message: "expected an array with the numbers or names of steps" }];
+    }
+  };
+  const steps = { type: "array", items: { type: ["integer", "string"] } };
+  const keep = { ...steps, description: "The steps that stand, even for other arguments" };
+  const redo = { ...steps, description: "The steps that run again" };
+  return schemaOf(issuesOf, () => objectJsonSchema({ key, keep, redo }, ["key"], {}));
+}
+
 function signalSchema(schema: Schema<unknown>): Schema<unknown> {
   const issuesOf = (message: unknown): Issues => {
     const fields = signalFieldsOf(message);
@@ -317,6 +343,7 @@ export function ownProtocolOf(
       () => objectJsonSchema({ key }, ["key"], { force }),
       dropAllBut({ force: anything }),
     ),
+    [repairType]: repairSchema(),
     [rewindType]: keyed(dropAllBut({})),
     [deleteType]: keyed(dropAllBut({})),
     ...mapValues(signals, signalSchema),

@@ -1,13 +1,9 @@
-// The durable state of one run of a workflow, and its records. `apply` never calls the workflow's code, so a run can be
-// stored, replicated and shown whatever that code does.
+// The durable state of one run of a workflow. Only the records of records.ts change it.
 
 import type { Retries } from "../contract/timeline.ts";
-import { copyJson, type DeepReadonly, type Json } from "../data/data.ts";
-import { jsonLength, valueBytesMax } from "../data/lengths.ts";
-import { assert, type Cause } from "../error.ts";
-import { withQuickCheck } from "../schema/quick_check.ts";
-import { plainSchema, type Schema } from "../schema/schema.ts";
-import type { Divergence } from "./stuck.ts";
+import type { Json } from "../data/data.ts";
+import { valueBytesMax } from "../data/lengths.ts";
+import type { Cause } from "../error.ts";
 
 /** A run's status. A `stuck` run has hit a bug or changed code, and resumes once that is fixed. */
 export type RunStatus = "unknown" | "running" | "done" | "failed" | "cancelled" | "stuck";
@@ -36,7 +32,14 @@ export type RunEvent =
   /** From its `upgraded` event on, a run that began in format 4 follows format 5's rules. */
   | readonly [kind: "start" | "cancel" | "upgraded", at: number]
   | readonly [kind: "signal", at: number, name: string, fields: Json, parsed?: Parsed]
+  | Resumption
   | StepEnd;
+
+/**
+ * Moves the clock of a run that was stuck, or has been repaired, to `at`. That happens only once
+ * the code has begun `steps` steps, since the arguments of those may contain the earlier time.
+ */
+export type Resumption = readonly [kind: "resumed", at: number, { readonly steps: number }];
 
 export type StepEnd =
   | readonly [kind: "done", at: number, step: number, value?: Json, parsed?: Parsed]
@@ -49,8 +52,8 @@ export const isStepEnd = (event: RunEvent): event is StepEnd => typeof event[2] 
 /** A timeline entry for something that the run's code never sees; see notices.ts. */
 export type Notice = { readonly name: string; readonly status: string; readonly detail: string };
 
-/** A step that a rewind has removed, with its result, which a later equal step reuses. */
-export type SetAside = { readonly step: RunStep; readonly event?: StepEnd; isReused?: true };
+/** A step that a rewind has removed in format 5 or 6, with its result; see legacy/. */
+export type RewoundStep = { readonly step: RunStep; readonly event?: StepEnd; isReused?: true };
 
 /** A step: an activity, sleep, signal, question or child that a run waits or has waited for. */
 export type RunStep = {
@@ -65,8 +68,18 @@ export type RunStep = {
   work?: string | number | null;
   /** The child's key, or the error if the step has failed. */
   detail?: string;
-  /** If this step repeats one that a rewind has removed, that step's index in `Run.setAside`. */
+  /** In formats 5 and 6, the index in `Run.setAside` of the step that this one stands for. */
   readonly reuses?: number;
+  /** If this step stands for one that a repair has set aside, the id of that step. */
+  readonly id?: number;
+  /** Set if that step runs again. Otherwise this one takes over its end, or its pending work. */
+  readonly isRedone?: true;
+  /** Set if that step had other arguments. */
+  readonly isKept?: true;
+  /** How that step ended, unless it is redone or was still open. */
+  earlierEnd?: EarlierEnd;
+  /** Where a wait stands among the other steps. Stored since format 7. */
+  readonly place?: Place;
   /** The step's input, for operators. Stored only with `recover`, and only if it is small. */
   input?: Json;
   /** The step's attempts, for operators. Stored only with `recover`, and only if one has failed. */
@@ -74,6 +87,49 @@ export type RunStep = {
   /** How and when the step ended; missing while it is open. */
   end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
 };
+
+/** Whether a step is a wait: a sleep, or a wait for a signal. Any other step has an effect. */
+export const isWait = ({ kind }: Pick<RunStep, "kind">): boolean =>
+  kind === "sleep" || kind === "signal";
+
+/**
+ * What identifies a wait, which has no arguments: the id of the step that its task ended last, or
+ * -1; and the id of a step that began together with it, as in a race.
+ */
+export type Place = readonly [follows: number, rival?: number];
+
+/** How a step ended before a repair. The code gets these ends in the order in which they came. */
+export type EarlierEnd = {
+  /** Missing if the code cancelled the step. The number of the step in it has no meaning. */
+  readonly event?: StepEnd;
+  readonly order: number;
+  /** How many events came before it that the history still has, counted from `start`. */
+  readonly events: number;
+  /** How many cancels of the run came before it. */
+  readonly cancels: number;
+};
+
+/** A step that a repair has set aside, and that the code has not asked for again. */
+export type SetAsideStep = RunStep & {
+  readonly id: number;
+  /** For a wait without `place`, the id of the step that began just before it; or -1. */
+  readonly begunAfter?: number;
+  /** What an operator has said of the step. It is `redone` once the new attempt has begun. */
+  verdict?: "keep" | "redo" | "redone";
+};
+
+/** What the repairs of a run have left for its code to catch up with; see repair.ts. */
+export interface Repair {
+  steps: SetAsideStep[];
+  /** The times of the cancels that the code is yet to get. */
+  readonly cancels: number[];
+  /** A step without an `id` has this id plus its number. */
+  readonly firstId: number;
+  /** An end that is now in the history has this `order` plus its index. */
+  readonly firstOrder: number;
+  /** Set by `workflow.rewind`, which goes on where a repair would ask the operator. */
+  readonly isForced?: true;
+}
 
 export const nameOfStep = ({ kind, name }: Pick<RunStep, "kind" | "name">): string =>
   `${kind} ${name}`.trim();
@@ -145,65 +201,18 @@ export interface Run {
   otherInputs?: string[];
   /** What the run has dropped or skipped, oldest first, each with its latest time and count. */
   notices?: (Notice & { at: number; count: number })[];
-  setAside?: SetAside[];
+  setAside?: RewoundStep[];
+  repair?: Repair;
+  /**
+   * For a failed run with a kept history, whether a parent has been told of the failure. Missing
+   * if the run failed before format 7.
+   */
+  isFailureTaken?: boolean;
   /** The `retentionMs` with which the run's `delete` alarm was set. */
   keptMs?: number;
 }
 
 export type Waiter = "clients" | "parents";
-
-export type RunRecord =
-  | RunEvent
-  /** After a restart, `taken` says how many signals of each name the code has consumed. */
-  | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
-  | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
-  | readonly [kind: "stuck", at: number, error: string, line?: string]
-  | readonly [
-    kind: "ended",
-    at: number,
-    Ending & Pick<Run, "keptMs" | "progress">,
-    keepsHistory?: true,
-  ]
-  | readonly [kind: "retried", step: number, Retries]
-  | readonly [kind: "noticed", at: number, Notice, count: number]
-  | readonly [kind: "rewound", at: number, Divergence]
-  | readonly [kind: "kept", ms: number]
-  | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
-  | readonly [kind: "answered", Waiter, count: number];
-
-const recordKinds: readonly RunRecord[0][] = [
-  "stepped",
-  "done",
-  "began",
-  "ended",
-  "waits",
-  "answered",
-  "signal",
-  "due",
-  "failed",
-  "cancel",
-  "stuck",
-  "upgraded",
-  "refused",
-  "noticed",
-  "rewound",
-  "kept",
-  "retried",
-];
-
-const isRunRecord = (value: unknown): value is RunRecord =>
-  Array.isArray(value) && recordKinds.includes(value[0]);
-
-export const runRecord: Schema<RunRecord> = withQuickCheck(
-  plainSchema<RunRecord>(
-    (value) =>
-      isRunRecord(value)
-        ? { value }
-        : { issues: [{ message: "it was not written by a workflow" }] },
-    { type: "array" },
-  ),
-  () => isRunRecord,
-);
 
 export const newRun = (): Run => ({
   status: "unknown",
@@ -216,119 +225,8 @@ export const newRun = (): Run => ({
   waiting: { clients: [], parents: [] },
 });
 
-export const isOpen = ({ status }: DeepReadonly<Run>): boolean =>
+export const isOpen = ({ status }: Pick<Run, "status">): boolean =>
   status === "running" || status === "stuck";
-
-export function applyToRun(run: Run, record: RunRecord): void {
-  switch (record[0]) {
-    case "began":
-      return begin(run, record);
-    case "stepped":
-      return addSteps(run, record);
-    case "stuck":
-      setStatus(run, "stuck", record[1]);
-      if (record[3] === undefined) delete run.line;
-      else run.line = record[3];
-      return void (run.error = record[2]);
-    case "ended":
-      setStatus(run, record[2].status, record[1]);
-      run.steps.forEach(({ end }, step) => end ?? endStep(run, step, ["cancelled", record[1]]));
-      if (record[3]) run.keptHistory = run.history;
-      forgetHistory(run);
-      return void Object.assign(run, record[2]);
-    case "waits":
-      if (record[3]) (run.otherInputs ??= []).push(record[2]);
-      return void run.waiting[record[1]].push(record[2]);
-    case "answered":
-      return forgetWaiting(run, record);
-    case "noticed":
-      return addNotice(run, record);
-    case "rewound":
-      return setAside(run, record);
-    case "kept":
-      return void (run.keptMs = record[1]);
-    case "retried":
-      return void (stepOf(run, record[1]).retries = record[2]);
-    default:
-      return addEvent(run, record);
-  }
-}
-
-function setStatus(run: Run, status: RunStatus, at: number): void {
-  if (run.status === status) return;
-  if (run.status === "stuck") {
-    delete run.error;
-    delete run.line;
-  }
-  run.status = status;
-  run.since = at;
-}
-
-function forgetHistory(run: Run): void {
-  run.history = [];
-  run.handled = 0;
-  run.size = { signals: 0, length: 0 };
-}
-
-function begin(run: Run, [, at, beginning, taken]: RunRecord & { 0: "began" }): void {
-  const { history } = run;
-  if (beginning.format !== undefined) run.startedAt ??= (run.beginning && history[0]?.[1]) ?? at;
-  forgetHistory(run);
-  setStatus(run, "running", at);
-  run.beginning = beginning;
-  run.steps = [];
-  run.pending = null;
-  if (run.setAside !== undefined) delete run.setAside;
-  addEvent(run, ["start", at]);
-  const toSkip = new Map(taken);
-  for (const event of history) {
-    if (event[0] !== "signal") continue;
-    const count = toSkip.get(event[2]) ?? 0;
-    if (count > 0) toSkip.set(event[2], count - 1);
-    else addEvent(run, event);
-  }
-}
-
-function addSteps(run: Run, [, at, steps, closings, isAll]: RunRecord & { 0: "stepped" }): void {
-  for (const step of steps) {
-    if (step.work) (run.pending ??= new Map()).set(step.work, run.steps.length);
-    run.steps.push(step);
-  }
-  for (const [step, how] of closings) endStep(run, step, [how, at]);
-  if (isAll) {
-    run.handled = run.history.length;
-    setStatus(run, "running", at);
-  }
-  if (run.setAside === undefined) return;
-  steps.forEach(({ reuses = -1 }, index) => {
-    const earlier = run.setAside?.[reuses];
-    if (earlier === undefined) return;
-    earlier.isReused = true;
-    const [kind, , , ...result] = earlier.event ?? [];
-    const step = run.steps.length - steps.length + index;
-    if (kind !== undefined) addEvent(run, [kind, at, step, ...copyJson(result)] as StepEnd);
-  });
-}
-
-function setAside(run: Run, [, , { events, steps }]: RunRecord & { 0: "rewound" }): void {
-  const isKept = (event: RunEvent) => !isStepEnd(event) || event[2] < steps;
-  const ends = new Map(run.history.filter(isStepEnd).map((event) => [event[2], event]));
-  run.steps.splice(steps).forEach((step, index) => {
-    assert(!step.work, "no step is set aside while its work is pending");
-    const event = ends.get(steps + index);
-    // Neither has a result to reuse: a signal stays in the history, and a refused child never ran.
-    if (step.kind === "signal" || event?.[0] === "refused") return;
-    (run.setAside ??= []).push({ step, ...event && { event } });
-  });
-  run.handled = run.history.slice(0, Math.min(events, run.handled)).filter(isKept).length;
-  run.history = run.history.filter(isKept);
-}
-
-function forgetWaiting(run: Run, [, waiter, count]: RunRecord & { 0: "answered" }): void {
-  const answered = run.waiting[waiter].splice(0, count);
-  if (run.otherInputs === undefined) return;
-  run.otherInputs = run.otherInputs.filter((request) => !answered.includes(request));
-}
 
 export function findNotice(
   { notices = [] }: Run,
@@ -339,38 +237,8 @@ export function findNotice(
   );
 }
 
-function addNotice(run: Run, [, at, notice, count]: RunRecord & { 0: "noticed" }): void {
-  const known = findNotice(run, notice);
-  if (known !== undefined) Object.assign(known, { at, count: known.count + count });
-  else run.notices = [...run.notices ?? [], { ...notice, at, count }].slice(-runLimits.notices);
-}
-
-function addEvent(run: Run, event: RunEvent): void {
-  const [, at, , value] = event;
-  run.history.push(event);
-  if (value !== undefined) run.size.length += jsonLength(value);
-  if (event[0] === "signal") run.size.signals++;
-  else if (event[0] === "cancel") run.isCancelled = true;
-  else if (event[0] === "upgraded") run.isUpgraded = true;
-  else if (event[0] === "refused") endStep(run, event[2], ["failed", at]);
-  else if (event[0] === "done") endStep(run, event[2], ["done", at]);
-  else if (event[0] === "failed") endStep(run, event[2], ["failed", at]).detail = event[3];
-  else if (event[0] === "due") {
-    endStep(run, event[2], [run.steps[event[2]]?.kind === "sleep" ? "done" : "timed out", at]);
-  }
-}
-
-function stepOf({ steps }: Run, number: number): RunStep {
-  const step = steps[number];
-  assert(step !== undefined, "a step is recorded before its end");
-  return step;
-}
-
-function endStep(run: Run, number: number, end: NonNullable<RunStep["end"]>): RunStep {
-  const step = stepOf(run, number);
-  if (step.work) run.pending?.delete(step.work);
-  if (run.pending?.size === 0) run.pending = null;
-  if (step.work) step.work = null;
-  step.end = end;
-  return step;
+/** For an ended run that kept its history, a copy that can be replayed; otherwise the run. */
+export function withKeptHistory(run: Run): Run {
+  const { keptHistory: history } = run;
+  return history === undefined ? run : { ...run, history, handled: history.length };
 }

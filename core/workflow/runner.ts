@@ -1,6 +1,7 @@
 // Advances runs: executes their code, and performs its effects through the ordinary agent context.
 
 import { failedRunNote } from "../contract/is_workflow.ts";
+import { repairFormat } from "../contract/stored_format.ts";
 import type { Json } from "../data/data.ts";
 import { digestOf } from "../data/digest.ts";
 import { jsonLength } from "../data/lengths.ts";
@@ -13,10 +14,19 @@ import type { Workflow } from "./flow.ts";
 import { keepsHistory } from "./history.ts";
 import { notices, report, untakenSignals } from "./notices.ts";
 import { fitsBeside } from "./progress.ts";
-import { answerOf, rewindType } from "./protocol.ts";
-import { isAtRefusedChild, rewind, validateRewind } from "./rewind.ts";
+import { answerOf, repairType } from "./protocol.ts";
+import {
+  executionByPlan,
+  force,
+  isAtRefusedChild,
+  noteAnswer,
+  repair,
+  type RepairResult,
+  rewind,
+} from "./repair.ts";
+import type { Named } from "./repair_words.ts";
 import { type Ending, isOpen, type Parsed, type Run, type RunEvent } from "./run.ts";
-import { stopStep, takeSteps } from "./steps.ts";
+import { stopSetAside, stopStep, takeSteps } from "./steps.ts";
 import { StuckError } from "./stuck.ts";
 import { inputSource, parseOnce } from "./values.ts";
 
@@ -94,7 +104,7 @@ export class Runner {
   add(run: Run, ctx: RunContext, event: RunEvent): void {
     const isOld = isOpen(run) && run.beginning?.format === undefined && !run.isUpgraded;
     if (isOld && !hasFormat4Rules(ctx)) ctx.append(["upgraded", event[1]]);
-    ctx.append(event);
+    ctx.append(event[0] === "cancel" && run.repair ? ["cancelDeferred", event[1]] : event);
     if (!isOpen(run)) this.#scheduleDeletion(run, ctx, nowOf(ctx));
     else if (run.status !== "stuck" || this.#executions.get(run) !== "stuck") {
       this.#advance(run, ctx);
@@ -106,18 +116,19 @@ export class Runner {
     else this.#answerWaiting(run, ctx);
   }
 
-  /** Rewinds a run to where its code diverges, and resumes it. Returns the reason if it cannot. */
+  /** Handles `workflow.repair`. Returns the reason if it is refused. */
+  repair(run: Run, ctx: RunContext, named: Named): string | undefined {
+    return this.#goOnAfter(run, ctx, repair(this.#workflow, run, ctx, named));
+  }
+
+  /** Handles `workflow.rewind`. Returns the reason if it is refused. */
   rewind(run: Run, ctx: RunContext): string | undefined {
-    if (!isOpen(run)) return undefined;
-    const { divergence } = new Execution(this.#workflow, run, ctx.key).findTrouble() ?? {};
-    if (divergence !== undefined) {
-      const problem = isFormat4(ctx)
-        ? "not all boxes of the agent run this release yet"
-        : validateRewind(run, divergence);
-      if (problem !== undefined) return problem;
-      rewind(run, ctx, divergence);
-    }
-    if (divergence !== undefined || run.status === "stuck") this.#advance(run, ctx);
+    return this.#goOnAfter(run, ctx, rewind(this.#workflow, run, ctx));
+  }
+
+  #goOnAfter(run: Run, ctx: RunContext, result: RepairResult): string | undefined {
+    if (typeof result === "object") return result.refusal;
+    if (result === "done" || run.status === "stuck") this.#advance(run, ctx, 0, true);
   }
 
   /** Handles the `delete` alarm: deletes the run, unless `retentionMs` has been raised since. */
@@ -139,12 +150,15 @@ export class Runner {
     if (run.status === "stuck") ctx.clearAlarm("resume");
     for (const step of run.steps.keys()) stopStep(run, ctx, step);
     if (!ctx.instance.rules.keepsFormat4Runs) cancelChildren(run.steps, ctx);
+    if (run.repair !== undefined && ending.status === "cancelled") stopSetAside(run.repair, ctx);
     report(run, ctx, untakenSignals(run));
     const keptMs = this.#retentionOf(run);
     const hasRoom = progress !== undefined && fitsBeside(ending, progress);
     if (progress !== undefined && !hasRoom) report(run, ctx, [notices.progressDropped()]);
     const kept = { ...keptMs < Infinity && { keptMs }, ...hasRoom && { progress } };
-    const ended = ["ended", nowOf(ctx), { ...ending, ...kept }] as const;
+    const mayReopen = ending.status === "failed" && keepsHistory(ctx) && ctx.format >= repairFormat;
+    const fields = { ...ending, ...kept, ...mayReopen && { isFailureTaken: false } };
+    const ended = ["ended", nowOf(ctx), fields] as const;
     ctx.append(keepsHistory(ctx) ? [...ended, true] : ended);
     if (ending.status === "failed") ctx.note(failedRunNote, { key: ctx.key, error: ending.error });
     this.#answerWaiting(run, ctx);
@@ -183,23 +197,32 @@ export class Runner {
     ctx.append(["began", nowOf(ctx), { ...beginning, ...more }, taken]);
   }
 
-  #advance(run: Run, ctx: RunContext, restarts = 0): void {
+  /** @param isResumed Whether the run has stood still, so that its clock is behind. */
+  #advance(run: Run, ctx: RunContext, restarts = 0, isResumed = run.status === "stuck"): void {
     // All steps of a run belong to the trace of its start, whichever signal or alarm resumes it.
     const { tracing, self } = ctx;
     const trace = tracing.spans && tracing.ofWork(self, traceIdOf(run, ctx), "workflow run");
     const previous = tracing.enter(trace);
-    this.#execute(run, ctx, restarts);
+    this.#execute(run, ctx, restarts, isResumed);
     tracing.enter(previous);
   }
 
-  #execute(run: Run, ctx: RunContext, restarts: number): void {
+  #execute(run: Run, ctx: RunContext, restarts: number, isResumed: boolean): void {
     const known = this.#executions.get(run);
     this.#executions.set(run, undefined);
-    const execution = known instanceof Execution && known.follows(run)
+    let execution = known instanceof Execution && known.follows(run)
       ? known
       : new Execution(this.#workflow, run, ctx.key);
     let ending: Ending | undefined;
+    let isPlanned = false;
     try {
+      const movesClock = isResumed && run.handled < run.history.length &&
+        ctx.format >= repairFormat;
+      if (movesClock || run.repair !== undefined) {
+        const planned = executionByPlan(this.#workflow, run, ctx, execution, movesClock);
+        isPlanned = planned !== execution;
+        execution = planned;
+      }
       ending = execution.catchUp();
       takeSteps(run, ctx, execution);
     } catch (error) {
@@ -208,10 +231,10 @@ export class Runner {
       if (divergence === undefined || !isAtRefusedChild(run, divergence)) {
         return this.#markStuck(run, ctx, error);
       }
-      rewind(run, ctx, divergence);
-      return this.#advance(run, ctx);
+      force(this.#workflow, run, ctx, divergence);
+      return this.#advance(run, ctx, 0, true);
     }
-    // A step that repeats one from before a rewind gets the stored result at once, as a new event.
+    // After a rewind of format 5 or 6, a step gets its stored result at once, as a new event.
     const hasNewEvents = !execution.isOver && run.handled < run.history.length;
     if (!execution.isRecorded || hasNewEvents) ctx.setAlarm("resume", ctx.wallNow);
     else if (ending !== undefined) return this.end(run, ctx, ending, execution.findProgress());
@@ -227,6 +250,8 @@ export class Runner {
       }
       return ctx.setAlarm("resume", ctx.wallNow);
     }
+    // What a plan has decided holds only for the steps that are now recorded.
+    if (run.repair !== undefined && (isPlanned || !execution.isRecorded)) return;
     const isCheapToReplay = Math.max(run.history.length, run.steps.length) <= shortHistory;
     if (run.pending !== null || !isCheapToReplay) this.#executions.set(run, execution);
     else if (this.#workflow.progress && execution.knowsProgress && !hasNewEvents) {
@@ -236,7 +261,7 @@ export class Runner {
 
   #markStuck(run: Run, ctx: RunContext, stuck: StuckError): void {
     const error = stuck.message.slice(0, errorLengthMax);
-    const advice = stuck.divergence ? `. Keep the old path, or send the run "${rewindType}"` : "";
+    const advice = stuck.needsRepair ? `. Keep the old path, or send the run "${repairType}"` : "";
     const line = Execution.lineOf(stuck, this.#workflow, run, ctx.key);
     const stored = isFormat4(ctx) ? undefined : line;
     this.#executions.set(run, "stuck");
@@ -257,6 +282,7 @@ export class Runner {
       const requests = run.waiting[waiter].slice(0, most);
       for (const request of requests) {
         ctx.answer(answerOf(run, waiter, run.otherInputs?.includes(request)), request);
+        noteAnswer(run, ctx, waiter);
       }
       if (requests.length > 0) ctx.append(["answered", waiter, requests.length]);
     }

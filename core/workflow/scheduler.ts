@@ -33,6 +33,8 @@ interface Fiber {
   readonly onEnd: (outcome: Outcome) => void;
   /** The step number or the child tasks that the task waits for; undefined if ready or ended. */
   awaited: number | Join | undefined;
+  /** The number of the step that the task ended last, or its parent before it began; or -1. */
+  previous: number;
   /** The instruction of the task's current or latest wait. */
   wait: Wait | undefined;
   /**
@@ -77,8 +79,8 @@ interface Join {
 export interface Steps {
   /** Whether the current event was recorded in format 4, and must be replayed by its rules. */
   readonly isFormat4: boolean;
-  /** Starts a step, and returns its number. */
-  begin(instruction: Instruction): number;
+  /** Starts a step, and returns its number. `previous` is the step that its task ended last. */
+  begin(instruction: Instruction, previous: number): number;
   abandon(step: number): void;
   /**
    * Called when a task gets an error, a cancellation or a restart. The code may then skip tasks
@@ -120,6 +122,7 @@ export class Scheduler {
     this.#waiting.delete(step);
     if (fiber === undefined) return;
     if (signal !== undefined) fiber.signals.push(signal);
+    fiber.previous = step;
     this.#wake(fiber, outcome);
   }
 
@@ -160,6 +163,7 @@ export class Scheduler {
       iterator: task[Symbol.iterator](),
       onEnd,
       awaited: undefined,
+      previous: -1,
       wait: undefined,
       stop: undefined,
       inherited,
@@ -226,7 +230,7 @@ export class Scheduler {
     fiber.wait = instruction;
     this.#reportIgnoredStop(fiber, instruction);
     if (instruction.waitsFor === "step") {
-      this.#waiting.set(fiber.awaited = this.#steps.begin(instruction), fiber);
+      this.#waiting.set(fiber.awaited = this.#steps.begin(instruction, fiber.previous), fiber);
     } else this.#fork(fiber, instruction as Fork);
   }
 
@@ -271,10 +275,15 @@ export class Scheduler {
       const child = this.#spawn(task, inherited, (outcome) => {
         join.children.delete(child);
         if (!outcome.ok || child.signals.length > 0) ended.push([child, outcome]);
-        if (outcome.ok && outcome !== restarting && kind === "all") values[index] = outcome.value;
+        const isPart = outcome.ok && outcome !== restarting && kind === "all";
+        // The last task of `all` counts, so that the order in which they end makes no difference.
+        const decides = join.outcome === undefined && (!isPart || index === tasks.length - 1);
+        if (decides) parent.previous = child.previous;
+        if (isPart) values[index] = outcome.value;
         else this.#settle(join, child, outcome);
         wakeAtEnd();
       });
+      child.previous = parent.previous;
       join.children.add(child);
     });
     wakeAtEnd();

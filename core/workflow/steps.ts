@@ -1,14 +1,26 @@
 // Starts and stops the steps that an execution has requested, and records them.
 
 import type { AnyMessage } from "../contract/agent.ts";
+import { repairFormat } from "../contract/stored_format.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { messageOf } from "../error.ts";
-import { startOfChild } from "./children.ts";
+import { cancelChildren, startOfChild } from "./children.ts";
 import { atOnce, nowOf, type RunContext } from "./context.ts";
 import { cannotBegin, type Execution } from "./execution.ts";
 import { inputToStore, recordAttempts } from "./history.ts";
-import { report } from "./notices.ts";
-import type { Closing, Run, RunStep, SetAside } from "./run.ts";
+import { findRewound } from "./legacy/format6_rewind.ts";
+import type { Request } from "./matcher.ts";
+import { notices, report } from "./notices.ts";
+import {
+  type Closing,
+  isWait,
+  nameOfStep,
+  type Repair,
+  type Run,
+  type RunStep,
+  type SetAsideStep,
+} from "./run.ts";
+import { wasStarted } from "./set_aside.ts";
 import type { Command } from "./tasks.ts";
 
 export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void {
@@ -18,40 +30,35 @@ export function takeSteps(run: Run, ctx: RunContext, execution: Execution): void
   const due = closings.filter(([step]) => step < run.steps.length);
   if (due.length > atOnce.steps) return recordSteps(run, ctx, execution, []);
   const begun: RunStep[] = [];
+  let count = 0;
   let length = 0;
   for (const [command, at] of commands) {
-    if (begun.length === atOnce.steps || length > atOnce.length) break;
+    if (count === atOnce.steps || length > atOnce.length) break;
     const number = run.steps.length + begun.length;
+    const request = execution.matcher?.requests.get(number);
     try {
       const since = execution.awaits(number) ? at : undefined;
-      const reuses = since === undefined ? -1 : findSetAside(run, command, begun);
-      const step = beginStep(ctx, number, command, since, run.setAside?.[reuses]);
-      begun.push(reuses < 0 ? step : { ...step, reuses });
+      if (request?.earlier) begun.push(beginAgain(run, ctx, request, request.earlier, since));
+      else if (run.setAside && since !== undefined) {
+        begun.push(beginRewound(run, ctx, command, since, begun));
+      } else begun.push(beginStep(ctx, number, command, since));
     } catch (cause) {
       if (begun.length > 0) recordSteps(run, ctx, execution, begun);
       throw Object.assign(cannotBegin(number, command, messageOf(cause)), { cause });
     }
+    // A step that only takes over from a set-aside one starts no work.
+    if (request?.earlier && !request.isRedone) continue;
+    count++;
     if (commands.length > 1) length += jsonLength(command.body ?? 0);
   }
   recordSteps(run, ctx, execution, begun);
-}
-
-/** The index of an equal step that a rewind has removed, and whose result can be reused; or -1. */
-function findSetAside(
-  { setAside = [] }: Run,
-  { kind, name, digest }: Command,
-  begun: readonly RunStep[],
-): number {
-  return setAside.findIndex(({ step, isReused }, index) =>
-    !isReused && step.digest === digest && step.kind === kind && step.name === name &&
-    step.end?.[0] !== "cancelled" && !begun.some(({ reuses }) => reuses === index)
-  );
 }
 
 function recordSteps(run: Run, ctx: RunContext, execution: Execution, begun: RunStep[]): void {
   const { commands, isOver } = execution;
   commands.splice(0, begun.length);
   const count = run.steps.length + begun.length;
+  execution.matcher?.forgetRequests(count);
   const closings: Closing[] = [];
   for (const closing of execution.closings.splice(0)) {
     const isNow = closing[0] < count && closings.length < atOnce.steps + begun.length;
@@ -75,24 +82,77 @@ function beginStep(
   number: number,
   command: Command,
   at: number | undefined,
-  earlier: SetAside | undefined,
+  isRedone = false,
 ): RunStep {
-  const { kind, name, digest, detail, body, route, ms } = command;
+  const { kind, name, body, route, ms } = command;
+  const step = stepOf(ctx, command);
+  if (at === undefined) return step;
+  if (kind === "run") step.work = ctx.run(name, body);
+  else if (route !== undefined) {
+    const message = body as AnyMessage;
+    const question = kind === "child" ? startOfChild(ctx, message, isRedone) : message;
+    step.work = ctx.ask(route, question, { durable: true, timeoutMs: ms ?? Infinity });
+  } else if (ms !== undefined) return withAlarm(ctx, number, step, Math.ceil(at + ms));
+  return step;
+}
+
+function stepOf(ctx: RunContext, command: Command): RunStep {
+  const { kind, name, digest, detail, place } = command;
   const step: RunStep = { kind, name, digest, since: nowOf(ctx) };
   if (detail !== undefined) step.detail = detail;
   const input = inputToStore(ctx, command);
   if (input !== undefined) step.input = input;
-  if (at === undefined || earlier?.event !== undefined) return step;
-  if (kind === "run") step.work = ctx.run(name, body);
-  else if (route !== undefined) {
-    const question = kind === "child" ? startOfChild(ctx, body as AnyMessage) : body as AnyMessage;
-    step.work = ctx.ask(route, question, { durable: true, timeoutMs: ms ?? Infinity });
-  } else if (ms !== undefined) {
-    const dueAt = earlier?.step.dueAt ?? Math.ceil(at + ms);
-    ctx.setAlarm("step", dueAt, String(number + 1));
-    return { ...step, dueAt };
+  return place === undefined || ctx.format < repairFormat ? step : { ...step, place };
+}
+
+function withAlarm(ctx: RunContext, number: number, step: RunStep, dueAt: number): RunStep {
+  ctx.setAlarm("step", dueAt, String(number + 1));
+  return { ...step, dueAt };
+}
+
+/** Begins a step that stands for `earlier`, which a repair has set aside. */
+function beginAgain(
+  run: Run,
+  ctx: RunContext,
+  { number, command, isRedone }: Request,
+  earlier: SetAsideStep,
+  at: number | undefined,
+): RunStep {
+  const { id, work, earlierEnd, dueAt } = earlier;
+  if (isRedone) {
+    const isSkipped = at === undefined && earlier.verdict === "redo" && !isWait(earlier);
+    if (isSkipped) report(run, ctx, [notices.redoSkipped(nameOfStep(earlier))]);
+    return { ...beginStep(ctx, number, command, at, wasStarted(earlier)), id, isRedone };
   }
-  return step;
+  const isKept = !isWait(earlier) && earlier.digest !== command.digest;
+  // The input stays that of the earlier step, which is what the world has seen.
+  const { input: _, ...fields } = stepOf(ctx, command);
+  const step = { ...fields, id, ...isKept && { isKept } };
+  if (at === undefined && typeof work === "string") ctx.cancel(work);
+  const { ms } = command;
+  if (at === undefined || earlierEnd !== undefined || !isWait(earlier)) return step;
+  if (dueAt === undefined && ms === undefined) return step;
+  return withAlarm(ctx, number, step, dueAt ?? Math.ceil(nowOf(ctx) + (ms ?? 0)));
+}
+
+/** Begins a step of a run that was rewound in format 5 or 6, unless it has a stored result. */
+function beginRewound(
+  run: Run,
+  ctx: RunContext,
+  command: Command,
+  at: number,
+  begun: readonly RunStep[],
+): RunStep {
+  const number = run.steps.length + begun.length;
+  const reuses = findRewound(run, command, begun);
+  const earlier = run.setAside?.[reuses];
+  if (earlier === undefined) return beginStep(ctx, number, command, at);
+  const { dueAt } = earlier.step;
+  if (earlier.event !== undefined) return { ...stepOf(ctx, command), reuses };
+  if (dueAt === undefined || command.ms === undefined) {
+    return { ...beginStep(ctx, number, command, at), reuses };
+  }
+  return { ...withAlarm(ctx, number, stepOf(ctx, command), dueAt), reuses };
 }
 
 /** Cancels an open step's activity or alarm. A question stays sent, and its answer is ignored. */
@@ -102,4 +162,10 @@ export function stopStep(run: Run, ctx: RunContext, number: number): void {
   recordAttempts(run, ctx, number);
   if (typeof step.work === "string") ctx.cancel(step.work);
   if (step.dueAt !== undefined) ctx.clearAlarm("step", String(number + 1));
+}
+
+/** Cancels the activities and children that are still under way for set-aside steps. */
+export function stopSetAside({ steps }: Repair, ctx: RunContext): void {
+  for (const { work } of steps) if (typeof work === "string") ctx.cancel(work);
+  cancelChildren(steps, ctx);
 }

@@ -7,6 +7,8 @@ export class StuckError extends Error {
   step: number | undefined;
   /** Set if the code has diverged from the recorded steps. */
   divergence: Divergence | undefined;
+  /** Whether only `workflow.repair`, or the old code, can free the run. */
+  needsRepair = false;
 }
 
 export function stuckAt(step: number | undefined, message: string): StuckError {

@@ -16,15 +16,20 @@ import { runChild } from "./children.ts";
 import type { Instruction, Task, Workflow } from "./flow.ts";
 import { checkedProgress } from "./progress.ts";
 import { childTypes } from "./protocol.ts";
-import type { Beginning, Notice, RunStep } from "./run.ts";
+import type { Beginning, Notice, Place, RunStep } from "./run.ts";
 import type { Fork } from "./scheduler.ts";
 import { activityInputFor } from "../schema/absent.ts";
 import { bodyFor } from "../schema/fields/message.ts";
 
 /** A step that the code asks for. */
-export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "digest" | "detail"> {
+export interface Command extends Instruction, Pick<RunStep, "kind" | "name" | "detail"> {
+  digest: number;
   /** The input of an activity, or a question. */
-  readonly body?: Json;
+  body?: Json;
+  /** Whether Ovid has chosen the key of a child. */
+  readonly hasDefaultKey?: boolean;
+  /** Set for a wait once it has begun, and the other tasks have had their turn. */
+  place?: Place;
   readonly route?: string;
   /** The duration of a sleep, or the timeout of a signal or a question; undefined for no limit. */
   readonly ms?: number | undefined;
@@ -122,10 +127,12 @@ export function newFlow(
     child: (route: string, input: unknown, options?: { readonly key?: string }) =>
       task("child", () => {
         // The seed keeps a run from getting the child of an earlier run that had the same key.
-        const own = optionOf(options, "key") ?? `${key}/${seed.toString(36)}-${++children}`;
+        const given = optionOf(options, "key");
+        const own = given ?? `${key}/${seed.toString(36)}-${++children}`;
+        const command = { ...childOf(workflow, route, input, own), hasDefaultKey: own !== given };
         // Get the iterator through the hook in generators.ts, so that a restart continues after the
         // `finally` block of `runChild` has waited for the child.
-        return runChild(traced(childOf(workflow, route, input, own)), state)[Symbol.iterator]();
+        return runChild(traced(command), state)[Symbol.iterator]();
       }),
     all: (tasks: unknown) => fork("all", tasks),
     race: (tasks: unknown) => fork("race", tasks),
@@ -281,6 +288,16 @@ function childOf({ children }: Workflow, route: string, given: unknown, key: str
   const body = copyJson({ type: childTypes.start, key, input: given as Json });
   const validate = () => describeJsonMismatch(input, body.input, "input");
   return commandOf("child", route, body, { body, route, detail: key, validate });
+}
+
+/** The digest that the command of a child would have with another key. */
+export const digestUnderKey = ({ body }: Command, key: string | undefined): number =>
+  digestOf({ ...fieldsOf(body), key });
+
+export function setChildKey(command: Command, key: string): void {
+  command.digest = digestUnderKey(command, key);
+  command.body = { ...fieldsOf(command.body), key } as Json;
+  command.detail = key;
 }
 
 function forkOf(kind: Fork["waitsFor"], given: unknown, forked: WeakSet<object>): Fork {

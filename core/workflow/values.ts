@@ -120,6 +120,42 @@ export function readStored(
   return { ok: true, value };
 }
 
+/** A value of the type that a source gives, for a preview. It may break the schema's other rules. */
+export function sampleValue(workflow: Workflow, source: Source): unknown {
+  const schema = schemaFor(workflow, source);
+  return schema && sampleOf(types.getOrInsertComputed(schema, typeOf), sampleDepth);
+}
+
+const sampleDepth = 6;
+
+function sampleOf(type: ValueType, depth: number): unknown {
+  const inner = (each: ValueType | undefined) => each && depth > 0 && sampleOf(each, depth - 1);
+  switch (type.kind) {
+    case "string":
+      return "sample";
+    case "number":
+      return 1;
+    case "boolean":
+      return true;
+    case "literal":
+      return type.values[0];
+    case "array":
+      return type.items.map((item) => inner(item.type));
+    case "object":
+      return Object.fromEntries(
+        Array.from(type.fields, ([name, field]) => [name, inner(field.type)]),
+      );
+    case "union":
+      return inner(type.options[0]);
+    case "lazy":
+      return inner(type.resolve());
+    case "pipe":
+      return inner(typeof type.output === "function" ? type.input : type.output);
+    default:
+      return {};
+  }
+}
+
 function addMissing(stored: unknown, fresh: unknown): void {
   if (Array.isArray(stored) && Array.isArray(fresh) && stored.length === fresh.length) {
     return stored.forEach((each, at) => addMissing(each, fresh[at]));

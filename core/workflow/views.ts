@@ -1,26 +1,31 @@
 // Read-only views of a run's state, for operators, checks and activities.
 
 import type { Json } from "../data/data.ts";
-import { roughLength } from "../data/lengths.ts";
-import type { RunValues, TimelineEntry } from "../contract/timeline.ts";
+import type { TimelineEntry } from "../contract/timeline.ts";
 import { plural } from "../text/wording.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
-import { inputOf, withKeptHistory } from "./history.ts";
-import { isAtRefusedChild } from "./rewind.ts";
-import { isOpen, nameOfStep, type Run, type RunStep } from "./run.ts";
-import { StuckError } from "./stuck.ts";
+import { isAtRefusedChild } from "./repair.ts";
+import { planRepair } from "./repair_plan.ts";
+import { stuckWithDoubts } from "./repair_words.ts";
+import {
+  isOpen,
+  isStepEnd,
+  nameOfStep,
+  type Run,
+  type RunStep,
+  type SetAsideStep,
+  type StepEnd,
+} from "./run.ts";
+import { listedSteps } from "./set_aside.ts";
 
 /** A run's steps, set-aside steps, notices and cancel; then its end, or why it is stuck. */
 export function timelineOf(run: Run): TimelineEntry[] {
-  const { steps, setAside = [], notices = [] } = run;
+  const { steps, notices = [] } = run;
   return [
-    ...steps.map(entryOf),
-    ...setAside.filter(({ isReused }) => !isReused).map(({ step }) => ({
-      ...entryOf(step),
-      status: `${step.end?.[0] ?? "stopped"}, set aside`,
-      endedAt: step.end?.[1] ?? step.since,
-    })),
+    ...listedSteps(run).map((step, at) =>
+      at < steps.length ? entryOf(step) : setAsideEntryOf(step)
+    ),
     ...notices.map(({ name, status, detail, at, count }) => ({
       name,
       status,
@@ -45,23 +50,38 @@ function entryOf(step: RunStep): TimelineEntry {
   };
 }
 
-function detailOf({ detail, retries, reuses }: RunStep): string | undefined {
-  if (retries === undefined) {
-    return detail ?? (reuses === undefined ? undefined : "it began before the rewind");
-  }
+function setAsideEntryOf(step: RunStep & Pick<SetAsideStep, "verdict">): TimelineEntry {
+  const { end, work, since, verdict } = step;
+  const fate = verdict === "redone" ? "redone" : "set aside";
+  const status = `${end?.[0] ?? (work ? "under way" : "stopped")}, ${fate}`;
+  return { ...entryOf(step), status, endedAt: end?.[1] ?? since };
+}
+
+function repairOf({ reuses, isKept, isRedone }: RunStep): string | undefined {
+  if (isRedone) return "a repair has begun it again";
+  if (isKept) return "a repair has kept it for other arguments";
+  return reuses === undefined ? undefined : "it began before the rewind";
+}
+
+function detailOf(step: RunStep): string | undefined {
+  const { detail, retries } = step;
+  if (retries === undefined) return detail ?? repairOf(step);
   const { attempts, lastError } = retries;
   const count = plural(attempts, "attempt");
   if (detail === undefined || detail === lastError) return `${count}, last error: ${lastError}`;
   return `${detail}; ${count}, earlier error: ${lastError}`;
 }
 
-function cancelOf({ isCancelled, status, since, history }: Run): TimelineEntry[] {
+function cancelOf({ isCancelled, status, since, history, repair }: Run): TimelineEntry[] {
   if (isCancelled && status === "done") {
     const detail = "the code caught it, or had only shielded steps left";
     return [{ name: "cancel", status: "received", since, endedAt: since, detail }];
   }
-  const at = history.findLast(([kind]) => kind === "cancel")?.[1];
-  const detail = "a further cancel interrupts each step that has no shield";
+  const deferred = isOpen({ status }) ? repair?.cancels.at(-1) : undefined;
+  const at = deferred ?? history.findLast(([kind]) => kind === "cancel")?.[1];
+  const detail = deferred === undefined
+    ? "a further cancel interrupts each step that has no shield"
+    : "the code gets it once it has come to the steps that a repair has set aside";
   return at === undefined
     ? []
     : [{ name: "cancel", status: "pending", since: at, endedAt: at, detail }];
@@ -74,75 +94,12 @@ function endOf({ status, since, error, line }: Run): TimelineEntry[] {
   return [{ ...last, status, since, ...detail !== undefined && { detail } }];
 }
 
-/**
- * A replay that lists all values of a run stops at these limits, since the console asks for that
- * list every second.
- */
-const overviewMax = { steps: 2000, length: 2_000_000 };
-
-/**
- * The values of a run and of its steps. Results are in its history. A replay finds the inputs that
- * are not stored, as far as the code still repeats the recorded steps.
- *
- * @param wanted The id of the only value that the caller needs; undefined for an overview.
- */
-export function valuesOf(workflow: Workflow, stored: Run, key: string, wanted?: string): RunValues {
-  const run = withKeptHistory(stored);
-  const values = new Map(storedValuesOf(run).filter(([, value]) => value !== undefined));
-  // Replay an ended run only up to the last step whose input is not stored. Its code may loop for
-  // ever after that, if the run was cancelled by force.
-  const last = isOpen(run)
-    ? Infinity
-    : run.steps.findLastIndex((step) => hasInput(step) && step.input === undefined);
-  if (last < 0 || run.history.length === 0 || values.has(wanted ?? "")) return values;
-  let length = 0;
-  let isStopped = wanted === undefined && roughLength(values.get("input")) > overviewMax.length;
-  const execution = new Execution(workflow, run, key, {
-    onStep(step, command) {
-      const input = inputOf(command);
-      if (input !== undefined) values.set(`${step + 1}.input`, input);
-      length += roughLength([input, values.get(`${step + 1}.result`)]);
-      isStopped = wanted === undefined
-        ? step >= overviewMax.steps || length > overviewMax.length
-        : values.has(wanted);
-      if (isStopped || step === last) throw new StuckError("The replay has gone far enough");
-    },
-  });
-  if (!isStopped) execution.findTrouble();
-  if (isStopped) {
-    run.steps.forEach((step, index) => {
-      if (hasInput(step)) values.getOrInsert(`${index + 1}.input`, undefined);
-    });
-  }
-  if (!isOpen(run)) return values;
-  if (isStopped) return workflow.progress ? values.set("progress", undefined) : values;
-  const progress = execution.findProgress();
-  return progress === undefined ? values : values.set("progress", progress);
-}
-
-const hasInput = ({ kind }: RunStep): boolean => kind !== "sleep" && kind !== "signal";
-
-function* storedValuesOf(run: Run): Generator<[id: string, value: Json | undefined]> {
-  const { beginning, progress, output, history, steps, setAside = [] } = run;
-  yield* Object.entries({ input: beginning?.input, progress, output });
-  for (const event of history) if (event[0] === "done") yield [`${event[2] + 1}.result`, event[3]];
-  // The oldest signal of a name has gone to the oldest step that waited for it (inbox.ts).
-  const newestFirst = history.filter((event) => event[0] === "signal").reverse();
-  const signals = Map.groupBy(newestFirst, ([, , name]) => name);
-  for (const [step, { kind, name, end, input }] of steps.entries()) {
-    yield [`${step + 1}.input`, input];
-    if (kind !== "signal" || end?.[0] !== "done") continue;
-    yield [`${step + 1}.result`, signals.get(name)?.pop()?.[3]];
-  }
-  for (const [index, { step, event }] of setAside.filter(({ isReused }) => !isReused).entries()) {
-    yield [`${steps.length + index + 1}.input`, step.input];
-    if (event?.[0] === "done") yield [`${steps.length + index + 1}.result`, event[3]];
-  }
-}
-
 /** Why a run would be stuck with this code; undefined if it would not. */
 export function verifyRun(workflow: Workflow, run: Run, key: string): string | undefined {
-  const trouble = isOpen(run) ? new Execution(workflow, run, key).findTrouble() : undefined;
+  if (!isOpen(run)) return undefined;
+  const plan = run.repair && planRepair(workflow, run, key);
+  if (plan && plan.doubts.size > 0) return stuckWithDoubts(run, plan.doubts).message;
+  const trouble = plan ? plan.preview.trouble : new Execution(workflow, run, key).findTrouble();
   return trouble?.divergence && isAtRefusedChild(run, trouble.divergence)
     ? undefined
     : trouble?.message;
@@ -170,15 +127,21 @@ export interface RunHistory {
  */
 export function historyOf(state: unknown): RunHistory {
   const { beginning, history, steps } = asRun(state);
-  const results = history.flatMap((event): RunHistory["results"] => {
+  const earlier = steps.filter(({ earlierEnd }) => earlierEnd?.event)
+    .sort((a, b) => (a.earlierEnd?.order ?? 0) - (b.earlierEnd?.order ?? 0))
+    .flatMap((step) => resultOf(step, step.earlierEnd?.event));
+  const later = history.flatMap((event): RunHistory["results"] => {
     if (event[0] === "signal") return [{ kind: "signal", name: event[2], value: event[3] }];
-    if (event[0] !== "done" && event[0] !== "failed") return [];
-    const { kind = "sleep", name = "" } = steps[event[2]] ?? {};
-    if (kind === "sleep") return [];
-    if (event[0] === "done") return [{ kind, name, value: event[3] }];
-    return [{ kind, name, value: undefined, error: event[3] }];
+    return isStepEnd(event) ? resultOf(steps[event[2]], event) : [];
   });
-  return { input: beginning?.input, results };
+  return { input: beginning?.input, results: [...earlier, ...later] };
+}
+
+function resultOf(step: RunStep | undefined, end: StepEnd | undefined): RunHistory["results"] {
+  if (step === undefined || step.kind === "sleep") return [];
+  const { kind, name } = step;
+  if (end?.[0] === "done") return [{ kind, name, value: end[3] }];
+  return end?.[0] === "failed" ? [{ kind, name, value: undefined, error: end[3] }] : [];
 }
 
 /** @throws {TypeError} if the state is not that of a run. */

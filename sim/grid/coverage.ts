@@ -15,7 +15,8 @@ import { waitingMark } from "../workload/open_requests.ts";
 import { sentMark } from "../workload/request_sender.ts";
 import { wrappedList } from "./wrapped_list.ts";
 import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
-import { nameOfStep, type Run, type RunRecord } from "../../core/workflow/run.ts";
+import type { RunRecord } from "../../core/workflow/records.ts";
+import { nameOfStep, type Run } from "../../core/workflow/run.ts";
 
 interface Simulated extends Program {
   readonly simulation: Simulation;

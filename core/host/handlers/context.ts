@@ -23,6 +23,7 @@ import {
   takeDurableAnswer,
   takeDurableFailure,
   takeDurableReceipt,
+  withdrawQuestion,
 } from "../work/durable_questions.ts";
 import {
   dropVolatile,
@@ -517,6 +518,10 @@ export class RecordingContext implements Step {
 
   retriesOf(work: string | number): Retries | undefined {
     return retriesOf(this, work);
+  }
+
+  withdraw(question: number): void {
+    withdrawQuestion(this, question);
   }
 
   isClient(agent: AgentId): boolean {

@@ -29,6 +29,7 @@ import {
   beginWork,
   clockCheckMs,
   completeWork,
+  endWork,
   findWork,
   isDue,
   isHeld,
@@ -160,6 +161,13 @@ export function askAnew(step: Step, question: DurableQuestion): void {
   agendaOf(step).tries.delete(question.number);
   unwatch(agendaOf(step).losses, question.number);
   step.armTimer(workTimer, 0, questionId(question.number));
+}
+
+/** Ends a question without running a handler. A copy that is on its way may still arrive. */
+export function withdrawQuestion(step: Step, number: number): void {
+  if (findWork(step, questionId(number)) === undefined) return;
+  forgetTaken(step, number);
+  endWork(step, questionId(number));
 }
 
 /** Ends a question that an operator has resolved or cancelled. */

@@ -29,7 +29,8 @@ import {
   type Use,
 } from "./tape.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { nameOfStep, type RunRecord } from "../../../core/workflow/run.ts";
+import type { RunRecord } from "../../../core/workflow/records.ts";
+import { nameOfStep } from "../../../core/workflow/run.ts";
 import { digestOf } from "../../../core/data/digest.ts";
 
 /** How many steps of each handler a run repeats. */

@@ -1,12 +1,8 @@
 // Tells the handlers of a workflow as its steps. Its records and alarms are Ovid's, and its author has never seen them.
 
 import { formatSpan } from "../../../core/text/span.ts";
-import {
-  nameOfStep,
-  type Run,
-  type RunRecord,
-  type RunStatus,
-} from "../../../core/workflow/run.ts";
+import type { RunRecord } from "../../../core/workflow/records.ts";
+import { nameOfStep, type Run, type RunStatus } from "../../../core/workflow/run.ts";
 import { type Entry, formatValue } from "./entry.ts";
 import type { ContextCall } from "./traced.ts";
 

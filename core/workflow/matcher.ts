@@ -1,0 +1,197 @@
+// Finds the set-aside step that each step of a repaired run stands for, and gives the code the ends
+// of those steps in their old order. An activity, a question or a child is known by its name and
+// arguments. A wait has no arguments, and is known by its place (waits.ts).
+
+import { popHeap, pushHeap } from "../heap.ts";
+import { type EarlierEnd, isWait, nameOfStep, type Run, type SetAsideStep } from "./run.ts";
+import { idOf } from "./set_aside.ts";
+import { type Command, digestUnderKey, setChildKey } from "./tasks.ts";
+import type { Wait } from "./waits.ts";
+
+/** The exceptions that a plan makes, by the ids of set-aside steps; see repair_plan.ts. */
+export interface Matching {
+  /** These steps stand for the next step of their name that has no equal one. */
+  readonly loose: ReadonlySet<number>;
+  /** These cancelled steps begin again, since the code would wait for them for ever. */
+  readonly restarted: ReadonlySet<number>;
+}
+
+/** A step that the code has asked for, and that is not recorded yet. */
+export interface Request {
+  readonly number: number;
+  readonly command: Command;
+  /** The set-aside step that it stands for; undefined if it is new. */
+  readonly earlier: SetAsideStep | undefined;
+  readonly isRedone: boolean;
+}
+
+type Due = readonly [EarlierEnd, step: number];
+
+const isEarlier = ([a, first]: Due, [b, second]: Due): boolean =>
+  a.order < b.order || (a.order === b.order && first < second);
+
+export class Matcher {
+  /** The steps that are not recorded yet, by their numbers. */
+  readonly requests = new Map<number, Request>();
+  /** The set-aside steps that no step stands for yet. */
+  readonly unmatched: Set<SetAsideStep>;
+  /** The steps that take over an earlier end, by their numbers. */
+  readonly earlierEnds = new Map<number, EarlierEnd>();
+  readonly #run: Readonly<Run>;
+  readonly #matching: Matching | undefined;
+  /** The unmatched steps, under each of the keys by which a command may find them. */
+  readonly #index = new Map<string, Set<SetAsideStep>>();
+  readonly #ids: number[] = [];
+  /** For each step, the id of the latest step of its task that is older than the repair. */
+  readonly #anchors: number[] = [];
+  readonly #childKeys = new Set<string | undefined>();
+  readonly #due: Due[] = [];
+
+  constructor(run: Readonly<Run>, matching?: Matching) {
+    const { steps, repair: { steps: setAside = [] } = {} } = run;
+    this.#run = run;
+    this.#matching = matching;
+    this.unmatched = new Set(setAside.filter(({ verdict }) => verdict !== "redone"));
+    for (const step of this.unmatched) {
+      for (const key of this.#keysOf(step)) this.#index.getOrInsert(key, new Set()).add(step);
+    }
+    for (const { kind, detail } of [...steps, ...setAside]) {
+      if (kind === "child") this.#childKeys.add(detail);
+    }
+  }
+
+  /** The id of a step that has begun; -1 for -1. */
+  idOf(step: number): number {
+    return this.#ids[step] ?? -1;
+  }
+
+  /** Whether a set-aside step of the same kind and name is unmatched. */
+  hasAlike(command: Command): boolean {
+    return this.#first(nameOfStep(command)) !== undefined;
+  }
+
+  /**
+   * Notes a step that the code begins. Returns whether it stands for one from before the repair.
+   * A wait counts as new until {@linkcode beginWait}.
+   *
+   * @param previous The number of the step that its task ended last; or -1.
+   */
+  begin(number: number, command: Command, previous: number): boolean {
+    this.#ids[number] = idOf(this.#run, number);
+    this.#anchors[number] = this.#anchors[previous] ?? -1;
+    if (number >= this.#run.steps.length) {
+      this.requests.set(number, { number, command, earlier: undefined, isRedone: false });
+    }
+    return !isWait(command) && this.#match(number, command, () => this.#findEqual(command));
+  }
+
+  /** Like {@linkcode begin}, for a wait whose rival is known. */
+  beginWait(wait: Wait): boolean {
+    return this.#match(wait.number, wait.command, () => this.#findWait(wait));
+  }
+
+  /** Notes that the run now has this many recorded steps. */
+  forgetRequests(recorded: number): void {
+    for (const number of this.requests.keys()) if (number < recorded) this.requests.delete(number);
+  }
+
+  /** Removes the oldest end that the code may get after so many events and cancels. */
+  takeEnd(events: number, cancels: number): EarlierEnd["event"] {
+    const [[end, step] = []] = this.#due;
+    if (end?.event === undefined || end.events > events || end.cancels > cancels) return undefined;
+    popHeap(this.#due, isEarlier);
+    return (end.event as readonly unknown[]).with(2, step) as unknown as typeof end.event;
+  }
+
+  #match(number: number, command: Command, find: () => SetAsideStep | undefined): boolean {
+    const recorded = this.#run.steps[number];
+    const earlier = recorded ? undefined : find() ?? this.#findLoose(command);
+    const known = recorded ?? earlier;
+    if (command.hasDefaultKey) this.#chooseKey(command, known?.detail);
+    if (known?.id === undefined) return false;
+    this.#ids[number] = this.#anchors[number] = known.id;
+    const isRedone = earlier !== undefined && this.#take(number, command, earlier);
+    const end = isRedone ? undefined : known.earlierEnd;
+    if (end !== undefined) this.earlierEnds.set(number, end);
+    if (end?.event !== undefined) pushHeap(this.#due, [end, number], isEarlier);
+    return true;
+  }
+
+  /** Lets a step stand for a set-aside one. Returns whether it runs again. */
+  #take(number: number, command: Command, earlier: SetAsideStep): boolean {
+    const isRedone = earlier.verdict === "redo" ||
+      this.#matching?.restarted.has(earlier.id) === true;
+    this.unmatched.delete(earlier);
+    for (const key of this.#keysOf(earlier)) this.#index.get(key)?.delete(earlier);
+    this.requests.set(number, { number, command, earlier, isRedone });
+    return isRedone;
+  }
+
+  #findLoose(command: Command): SetAsideStep | undefined {
+    return this.#first(`${nameOfStep(command)} loose`, (step) => canEnd(step, command));
+  }
+
+  #findEqual(command: Command): SetAsideStep | undefined {
+    const name = nameOfStep(command);
+    const equal = this.#first(`${name} with ${command.digest}`);
+    if (equal !== undefined || !command.hasDefaultKey) return equal;
+    // Default keys count the children, so they change if the code adds or removes a child.
+    return this.#first(name, ({ digest, detail }) => digest === digestUnderKey(command, detail));
+  }
+
+  #findWait({ number, command, previous, rival, at }: Wait): SetAsideStep | undefined {
+    const isSignal = command.kind === "signal";
+    const find = (place: string, id: number | undefined) =>
+      this.#first(
+        `${nameOfStep(command)} ${place} ${id}`,
+        (step) => isSignal ? canEnd(step, command) : hasSameTime(step, command, at),
+      );
+    const findWithoutPlace = () => find("begun after", this.idOf(number - 1));
+    if (rival !== undefined) {
+      const isOld = this.#anchors[rival] === this.idOf(rival);
+      return isOld ? find("beside", this.idOf(rival)) ?? findWithoutPlace() : undefined;
+    }
+    // A signal that a step has prompted goes to the next wait for it, even after new steps. But
+    // the time of a sleep counts from the step just before it.
+    return find("follows", this.idOf(previous)) ??
+      (isSignal ? find("follows", this.#anchors[previous] ?? -1) : undefined) ?? findWithoutPlace();
+  }
+
+  /** A child keeps its key through a repair, and a new child must not get the key of an old one. */
+  #chooseKey(command: Command, known: string | undefined): void {
+    let key = known ?? command.detail;
+    while (known === undefined && this.#childKeys.has(key)) key += "+";
+    this.#childKeys.add(key);
+    if (key !== undefined && key !== command.detail) setChildKey(command, key);
+  }
+
+  #first(
+    key: string,
+    fits: (step: SetAsideStep) => boolean = () => true,
+  ): SetAsideStep | undefined {
+    return this.#index.get(key)?.values().find(fits);
+  }
+
+  #keysOf(step: SetAsideStep): string[] {
+    const name = nameOfStep(step);
+    const isLoose = this.#matching?.loose.has(step.id);
+    return [name, `${name} ${identityOf(step)}`, ...isLoose ? [`${name} loose`] : []];
+  }
+}
+
+function identityOf(step: SetAsideStep): string {
+  if (!isWait(step)) return `with ${step.digest}`;
+  if (step.place === undefined) return `begun after ${step.begunAfter}`;
+  const [follows, rival] = step.place;
+  return rival === undefined ? `follows ${follows}` : `beside ${rival}`;
+}
+
+/** A wait without a timeout cannot stand for one that has timed out, unless that one is redone. */
+const canEnd = ({ kind, end, verdict }: SetAsideStep, { ms }: Command): boolean =>
+  kind !== "signal" || end?.[0] !== "timed out" || ms !== undefined || verdict === "redo";
+
+/** Whether two sleeps are equally long, or end at the same time. */
+function hasSameTime({ since, dueAt }: SetAsideStep, { ms }: Command, wallNow: number): boolean {
+  if (dueAt === undefined || ms === undefined) return dueAt === ms;
+  return dueAt - since === Math.ceil(ms) || Math.max(dueAt, wallNow) === Math.ceil(wallNow + ms);
+}

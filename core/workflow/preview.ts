@@ -1,0 +1,107 @@
+// Shows which set-aside steps the code of a repaired run will come to. The steps that have no
+// result yet get made-up ones, which are never stored. So a preview can be wrong, and it is made
+// again before each step that really begins.
+
+import { unlessThrown } from "../error.ts";
+import { Execution } from "./execution.ts";
+import { StepFailedError, type Workflow } from "./flow.ts";
+import { Matcher, type Matching, type Request } from "./matcher.ts";
+import type { Outcome } from "./outcome.ts";
+import { type Ending, isWait, type Run, type SetAsideStep } from "./run.ts";
+import type { StuckError } from "./stuck.ts";
+import type { Command } from "./tasks.ts";
+import { readStored, sampleValue } from "./values.ts";
+
+/** How many further steps a preview ends with made-up results. The code may loop for ever. */
+const stepsMax = 256;
+
+export interface Preview {
+  /** Why the run would be stuck now, before any result is made up. */
+  readonly trouble: StuckError | undefined;
+  /** How the run would end now. */
+  readonly ending: Ending | undefined;
+  /** The steps that the code asks for now. */
+  readonly certain: readonly Request[];
+  /** The numbers of the steps that it then waits for. */
+  readonly awaited: ReadonlySet<number>;
+  /** The steps that it asks for after those. */
+  readonly later: readonly Request[];
+  /** How many of the later steps come before the next deferred cancel. */
+  readonly beforeCancel: number;
+  readonly unmatched: readonly SetAsideStep[];
+  /** The numbers of the steps that were cancelled before, and that the code now waits for in vain. */
+  readonly stalled: readonly number[];
+}
+
+/** @param fails Whether the new steps that the code asks for now fail. */
+export function preview(
+  workflow: Workflow,
+  run: Run,
+  key: string,
+  matching: Matching,
+  fails = false,
+): Preview {
+  const execution = new Execution(workflow, run, key, { matching });
+  let ending: Ending | undefined;
+  let trouble: StuckError | undefined;
+  try {
+    ending = execution.catchUp();
+  } catch (error) {
+    trouble = error as StuckError;
+  }
+  const matcher = execution.matcher ?? new Matcher(run);
+  const certain = [...matcher.requests.values()];
+  const awaited = new Set(execution.isOver ? [] : execution.open.keys());
+  const failing = fails ? certain.filter(({ earlier }) => earlier === undefined) : [];
+  const cancelledAt: number[] = [];
+  const play = () => {
+    for (const { number, command } of failing) {
+      execution.suppose(number, { ok: false, error: new StepFailedError(command.name, "") });
+    }
+    const cancels = fails ? 0 : run.repair?.cancels.length ?? 0;
+    for (let left = stepsMax + awaited.size; left > 0 && !execution.isOver; left--) {
+      if (matcher.unmatched.size === 0 && cancelledSteps(execution).length === 0) break;
+      const [step, command] = nextToEnd(execution) ?? [];
+      if (step !== undefined && command !== undefined) {
+        execution.suppose(step, madeUpEnd(workflow, command, matcher.requests.get(step)));
+      } else if (cancelledAt.length < cancels) {
+        cancelledAt.push(matcher.requests.size);
+        execution.supposeCancel();
+      } else break;
+    }
+    return execution.isOver ? [] : cancelledSteps(execution);
+  };
+  const stalled = trouble === undefined ? unlessThrown(play) : undefined;
+  const later = [...matcher.requests.values()].slice(certain.length);
+  return {
+    trouble,
+    ending,
+    certain,
+    awaited,
+    later,
+    beforeCancel: (cancelledAt[0] ?? matcher.requests.size) - certain.length,
+    unmatched: [...matcher.unmatched],
+    stalled: stalled ?? [],
+  };
+}
+
+/** The steps that the code waits for, although it had cancelled them before the repair. */
+export function cancelledSteps({ open, matcher }: Execution): number[] {
+  return [...open.keys()].filter((step) => {
+    const end = matcher?.earlierEnds.get(step);
+    return end !== undefined && end.event === undefined;
+  });
+}
+
+/** The next step to get a made-up end. Waits come last, since they are often time limits. */
+function nextToEnd({ open, matcher }: Execution): [number, Command] | undefined {
+  const live = () => open.entries().filter(([step]) => !matcher?.earlierEnds.has(step));
+  return live().find(([, command]) => !isWait(command)) ?? live().next().value;
+}
+
+/** A redone step gets its old result, with which the code has come to the later steps before. */
+function madeUpEnd(workflow: Workflow, command: Command, request: Request | undefined): Outcome {
+  const event = request?.earlier?.earlierEnd?.event;
+  const old = event?.[0] === "done" ? readStored(workflow, command, event[3], event[4]) : undefined;
+  return { ok: true, value: old?.ok ? old.value : sampleValue(workflow, command) };
+}

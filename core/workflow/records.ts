@@ -1,0 +1,264 @@
+// The records of a run, and what each does to its state. Applying one never calls the workflow's
+// code, so a run can be stored, replicated and shown whatever that code does.
+
+import type { Retries } from "../contract/timeline.ts";
+import { jsonLength } from "../data/lengths.ts";
+import { assert } from "../error.ts";
+import { withQuickCheck } from "../schema/quick_check.ts";
+import { plainSchema, type Schema } from "../schema/schema.ts";
+import { applyRewind, reuseRewound } from "./legacy/format6_rewind.ts";
+import {
+  type Beginning,
+  type Closing,
+  type Ending,
+  findNotice,
+  type Notice,
+  type Repair,
+  type Run,
+  type RunEvent,
+  runLimits,
+  type RunStatus,
+  type RunStep,
+  type StepEnd,
+  type Waiter,
+} from "./run.ts";
+import { repairedRun, resumedHistory, takeOverSetAside, type Verdicts } from "./set_aside.ts";
+import type { Divergence } from "./stuck.ts";
+
+export type RunRecord =
+  | RunEvent
+  /** After a restart, `taken` says how many signals of each name the code has consumed. */
+  | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
+  | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
+  | readonly [kind: "stuck", at: number, error: string, line?: string]
+  | readonly [
+    kind: "ended",
+    at: number,
+    Ending & Pick<Run, "keptMs" | "progress" | "isFailureTaken">,
+    keepsHistory?: true,
+  ]
+  | readonly [kind: "retried", step: number, Retries]
+  | readonly [kind: "noticed", at: number, Notice, count: number]
+  | readonly [kind: "rewound", at: number, Divergence]
+  | readonly [kind: "repaired", at: number, Verdicts]
+  /** The end of a step that is set aside, with the step's id in place of its number. */
+  | readonly [kind: "endedAside", StepEnd]
+  /** A cancel that must wait for a repaired run to catch up, and the end of the oldest such wait. */
+  | readonly [kind: "cancelDeferred", at: number]
+  | readonly [kind: "cancelReleased"]
+  | readonly [kind: "failureTaken"]
+  | readonly [kind: "kept", ms: number]
+  | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
+  | readonly [kind: "answered", Waiter, count: number];
+
+const recordKinds: readonly RunRecord[0][] = [
+  "stepped",
+  "done",
+  "began",
+  "ended",
+  "waits",
+  "answered",
+  "signal",
+  "due",
+  "failed",
+  "cancel",
+  "stuck",
+  "upgraded",
+  "refused",
+  "noticed",
+  "rewound",
+  "kept",
+  "retried",
+  "resumed",
+  "repaired",
+  "endedAside",
+  "cancelDeferred",
+  "cancelReleased",
+  "failureTaken",
+];
+
+const isRunRecord = (value: unknown): value is RunRecord =>
+  Array.isArray(value) && recordKinds.includes(value[0]);
+
+export const runRecord: Schema<RunRecord> = withQuickCheck(
+  plainSchema<RunRecord>(
+    (value) =>
+      isRunRecord(value)
+        ? { value }
+        : { issues: [{ message: "it was not written by a workflow" }] },
+    { type: "array" },
+  ),
+  () => isRunRecord,
+);
+
+export function applyToRun(run: Run, record: RunRecord): void {
+  switch (record[0]) {
+    case "began":
+      return begin(run, record);
+    case "stepped":
+      return addSteps(run, record);
+    case "stuck":
+      setStatus(run, "stuck", record[1]);
+      if (record[3] === undefined) delete run.line;
+      else run.line = record[3];
+      return void (run.error = record[2]);
+    case "ended":
+      setStatus(run, record[2].status, record[1]);
+      run.steps.forEach(({ end }, step) => end ?? endStep(run, step, ["cancelled", record[1]]));
+      if (record[3]) run.keptHistory = run.history;
+      else if (run.repair !== undefined) forgetEarlierEnds(run);
+      forgetHistory(run);
+      return void Object.assign(run, record[2]);
+    case "waits":
+      if (record[3]) (run.otherInputs ??= []).push(record[2]);
+      return void run.waiting[record[1]].push(record[2]);
+    case "answered":
+      return forgetWaiting(run, record);
+    case "noticed":
+      return addNotice(run, record);
+    case "rewound":
+      return applyRewind(run, record[2]);
+    case "repaired":
+      return applyRepair(run, record);
+    case "resumed":
+      // Without `startedAt`, the index of a run from format 4 has the time of its first event.
+      run.startedAt ??= run.history[0]?.[1] ?? record[1];
+      return void (run.history = resumedHistory(run, record));
+    case "endedAside":
+      return endSetAside(run, record[1]);
+    case "cancelDeferred":
+      run.isCancelled = true;
+      return void repairOf(run).cancels.push(record[1]);
+    case "cancelReleased":
+      return addEvent(run, ["cancel", repairOf(run).cancels.shift() ?? run.since]);
+    case "failureTaken":
+      return void (run.isFailureTaken = true);
+    case "kept":
+      return void (run.keptMs = record[1]);
+    case "retried":
+      return void (stepOf(run, record[1]).retries = record[2]);
+    default:
+      return addEvent(run, record);
+  }
+}
+
+function setStatus(run: Run, status: RunStatus, at: number): void {
+  if (run.status === status) return;
+  if (run.status === "stuck") {
+    delete run.error;
+    delete run.line;
+  }
+  run.status = status;
+  run.since = at;
+}
+
+function forgetHistory(run: Run): void {
+  run.history = [];
+  run.handled = 0;
+  run.size = { signals: 0, length: 0 };
+}
+
+function begin(run: Run, [, at, beginning, taken]: RunRecord & { 0: "began" }): void {
+  const { history } = run;
+  if (beginning.format !== undefined) run.startedAt ??= (run.beginning && history[0]?.[1]) ?? at;
+  forgetHistory(run);
+  setStatus(run, "running", at);
+  run.beginning = beginning;
+  run.steps = [];
+  run.pending = null;
+  if (run.setAside !== undefined) delete run.setAside;
+  if (run.repair !== undefined) delete run.repair;
+  addEvent(run, ["start", at]);
+  const toSkip = new Map(taken);
+  for (const event of history) {
+    if (event[0] !== "signal") continue;
+    const count = toSkip.get(event[2]) ?? 0;
+    if (count > 0) toSkip.set(event[2], count - 1);
+    else addEvent(run, event);
+  }
+}
+
+function addSteps(run: Run, [, at, begun, closings, isAll]: RunRecord & { 0: "stepped" }): void {
+  const steps = run.repair === undefined ? begun : takeOverSetAside(run.repair, begun);
+  for (const step of steps) {
+    if (step.work) (run.pending ??= new Map()).set(step.work, run.steps.length);
+    run.steps.push(step);
+  }
+  for (const [step, how] of closings) endStep(run, step, [how, at]);
+  if (isAll) {
+    run.handled = run.history.length;
+    setStatus(run, "running", at);
+  }
+  if (run.setAside === undefined) return;
+  for (const event of reuseRewound(run, steps, at)) addEvent(run, event);
+}
+
+function applyRepair(run: Run, [, at, verdicts]: RunRecord & { 0: "repaired" }): void {
+  const repaired = repairedRun(run, at, verdicts);
+  for (const field of Object.keys(run)) {
+    if (!(field in repaired)) Reflect.deleteProperty(run, field);
+  }
+  Object.assign(run, repaired);
+}
+
+function endSetAside(run: Run, event: StepEnd): void {
+  const repair = repairOf(run);
+  const step = repair.steps.find(({ id, work }) => id === event[2] && work);
+  assert(step !== undefined, "only a set-aside step with pending work ends");
+  step.work = null;
+  step.end = [event[0] === "done" ? "done" : "failed", event[1]];
+  if (event[0] === "failed") step.detail = event[3];
+  if (event[3] !== undefined) run.size.length += jsonLength(event[3]);
+  step.earlierEnd = { event, order: repair.firstOrder + run.history.length, events: 0, cancels: 0 };
+}
+
+function forgetEarlierEnds(run: Run): void {
+  for (const step of [...run.steps, ...repairOf(run).steps]) delete step.earlierEnd;
+}
+
+function repairOf({ repair }: Run): Repair {
+  assert(repair !== undefined, "the run has been repaired");
+  return repair;
+}
+
+function forgetWaiting(run: Run, [, waiter, count]: RunRecord & { 0: "answered" }): void {
+  const answered = run.waiting[waiter].splice(0, count);
+  if (run.otherInputs === undefined) return;
+  run.otherInputs = run.otherInputs.filter((request) => !answered.includes(request));
+}
+
+function addNotice(run: Run, [, at, notice, count]: RunRecord & { 0: "noticed" }): void {
+  const known = findNotice(run, notice);
+  if (known !== undefined) Object.assign(known, { at, count: known.count + count });
+  else run.notices = [...run.notices ?? [], { ...notice, at, count }].slice(-runLimits.notices);
+}
+
+function addEvent(run: Run, event: RunEvent): void {
+  const [, at, , value] = event;
+  run.history.push(event);
+  if (value !== undefined) run.size.length += jsonLength(value);
+  if (event[0] === "signal") run.size.signals++;
+  else if (event[0] === "cancel") run.isCancelled = true;
+  else if (event[0] === "upgraded") run.isUpgraded = true;
+  else if (event[0] === "refused") endStep(run, event[2], ["failed", at]);
+  else if (event[0] === "done") endStep(run, event[2], ["done", at]);
+  else if (event[0] === "failed") endStep(run, event[2], ["failed", at]).detail = event[3];
+  else if (event[0] === "due") {
+    endStep(run, event[2], [run.steps[event[2]]?.kind === "sleep" ? "done" : "timed out", at]);
+  }
+}
+
+function stepOf({ steps }: Run, number: number): RunStep {
+  const step = steps[number];
+  assert(step !== undefined, "a step is recorded before its end");
+  return step;
+}
+
+function endStep(run: Run, number: number, end: NonNullable<RunStep["end"]>): RunStep {
+  const step = stepOf(run, number);
+  if (step.work) run.pending?.delete(step.work);
+  if (run.pending?.size === 0) run.pending = null;
+  if (step.work) step.work = null;
+  step.end = end;
+  return step;
+}

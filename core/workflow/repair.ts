@@ -1,0 +1,235 @@
+// A repair frees a run whose code no longer repeats its recorded steps, or has a step run again.
+// It sets aside all steps, and the code begins anew. Each step that the code asks for again gets
+// its earlier end (matcher.ts), and only new steps run.
+//
+// The rule: a repair changes nothing that the world has seen, unless the operator names the step.
+// So the code must come to each set-aside step again, with the same arguments. Where a preview
+// cannot show that (repair_plan.ts), the repair is refused, or the run becomes stuck, before any
+// new step begins. A rewind is a repair that goes on in those cases, and logs them.
+
+import { repairFormat } from "../contract/stored_format.ts";
+import { isFormat4, nowOf, type RunContext } from "./context.ts";
+import { Execution } from "./execution.ts";
+import type { Workflow } from "./flow.ts";
+import { noticeNote } from "./notices.ts";
+import { needsPlan, type Plan, planRepair, type Reason } from "./repair_plan.ts";
+import {
+  describeDoubts,
+  describeFailure,
+  type Named,
+  readVerdicts,
+  stuckWithDoubts,
+} from "./repair_words.ts";
+import {
+  isOpen,
+  isWait,
+  nameOfStep,
+  type Run,
+  type RunStep,
+  type SetAsideStep,
+  type Waiter,
+} from "./run.ts";
+import { listedIds, listedSteps, matters, repairedRun, type Verdicts } from "./set_aside.ts";
+import { stopStep } from "./steps.ts";
+import type { Divergence } from "./stuck.ts";
+
+/** What became of a repair or a rewind. Unless it is `done`, nothing has changed. */
+export type RepairResult = "done" | "needless" | { readonly refusal: string };
+
+/** The log event for a repair that was accepted, with the fields `key`, `keep` and `redo`. */
+export const repairedNote = "workflow.repaired";
+
+export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Named): RepairResult {
+  if (ctx.format < repairFormat) {
+    return { refusal: "not all boxes of the agent run Ovid 0.6.0 or later. Upgrade them first" };
+  }
+  if (run.status === "unknown") return { refusal: "there is no run with this key" };
+  const verdicts = readVerdicts(run, named);
+  if (typeof verdicts === "string") return { refusal: verdicts };
+  const { keep, redo } = verdicts;
+  const isNeeded = redo.length > 0 || run.status === "failed" ||
+    (isOpen(run) && isBlocked(workflow, run, ctx.key));
+  if (!isNeeded) return "needless";
+  const problem = validateReopening(run, ctx) ?? validateRedo(run, redo);
+  if (problem !== undefined) return { refusal: problem };
+  const repaired = repairedRun(run, nowOf(ctx), verdicts);
+  const { doubts, preview: { trouble, ending } } = planRepair(
+    workflow,
+    repaired,
+    ctx.key,
+    nowOf(ctx),
+  );
+  if (trouble !== undefined) return { refusal: `it would be stuck again: ${trouble.message}` };
+  const context = { workflow, run, ctx, named };
+  if (
+    run.status === "failed" && redo.length === 0 && (ending?.status === "failed" || !keep.length)
+  ) {
+    return { refusal: describeFailure(context) };
+  }
+  const all = new Map([...stepsAfterRedo(repaired.repair?.steps ?? [], run, redo), ...doubts]);
+  if (all.size > 0) return { refusal: describeDoubts(context, all) };
+  setAside(run, ctx, verdicts);
+  const numbers = (steps: readonly number[]) => steps.map((step) => step + 1).join(",");
+  ctx.note(repairedNote, { key: ctx.key, keep: numbers(keep), redo: numbers(redo) });
+  return "done";
+}
+
+export function rewind(workflow: Workflow, run: Run, ctx: RunContext): RepairResult {
+  if (!isOpen(run)) return "needless";
+  const { divergence } = new Execution(workflow, run, ctx.key).findTrouble() ?? {};
+  if (divergence === undefined) {
+    if (!hasDoubts(workflow, run, ctx.key)) return "needless";
+  } else {
+    const problem = isFormat4(ctx)
+      ? "not all boxes of the agent run this release yet"
+      : validateRewind(run, divergence);
+    if (problem !== undefined) return { refusal: problem };
+  }
+  force(workflow, run, ctx, divergence);
+  return "done";
+}
+
+/** Sets aside a run's steps without asking an operator, and logs those that the code leaves out. */
+export function force(workflow: Workflow, run: Run, ctx: RunContext, from?: Divergence): void {
+  const log = (steps: readonly RunStep[]) =>
+    logSteps(ctx, steps.filter(matters), "a rewind has set it aside, and it keeps its effect");
+  if (ctx.format < repairFormat && from !== undefined) {
+    log(run.steps.slice(from.steps));
+    for (let step = from.steps; step < run.steps.length; step++) stopStep(run, ctx, step);
+    return ctx.append(["rewound", nowOf(ctx), from]);
+  }
+  setAside(run, ctx, { keep: [], redo: [], isForced: true });
+  log(planRepair(workflow, run, ctx.key, nowOf(ctx)).preview.unmatched);
+}
+
+/**
+ * The execution by which a run goes on that was stuck or has been repaired: `known` itself, unless
+ * the run needs a plan. Appends the records of that plan.
+ *
+ * @throws {StuckError} if the run cannot go on.
+ */
+export function executionByPlan(
+  workflow: Workflow,
+  run: Run,
+  ctx: RunContext,
+  known: Execution,
+  movesClock: boolean,
+): Execution {
+  if (!movesClock && known.findTrouble() === undefined && !needsPlan(run, known)) return known;
+  const plan = planRepair(workflow, run, ctx.key, movesClock ? nowOf(ctx) : undefined);
+  const { preview, doubts, records, matching } = plan;
+  if (preview.trouble !== undefined) throw preview.trouble;
+  if (doubts.size > 0) throw stuckWithDoubts(run, doubts);
+  for (const record of records) ctx.append(record);
+  logRepeats(run, ctx, plan);
+  const execution = new Execution(workflow, run, ctx.key, { matching });
+  // The code has yet to come as far as before the repair, and has published its events then.
+  if (preview.later.some(({ earlier }) => earlier !== undefined)) {
+    execution.catchUp();
+    execution.events.length = 0;
+  }
+  return execution;
+}
+
+/** Records that a parent knows of a run's failure, so that no repair reopens the run. */
+export function noteAnswer({ isFailureTaken }: Run, ctx: RunContext, waiter: Waiter): void {
+  if (waiter === "parents" && isFailureTaken === false) ctx.append(["failureTaken"]);
+}
+
+/** Logs the steps that a rewound run is about to take a second time. */
+function logRepeats({ repair }: Run, ctx: RunContext, { preview }: Plan): void {
+  if (!repair?.isForced) return;
+  const seen = (step: SetAsideStep) => !isWait(step) && matters(step) && step.verdict !== "redo";
+  const names = new Set(preview.unmatched.filter(seen).map(nameOfStep));
+  const repeats = preview.certain.filter(({ number, command, earlier, isRedone }) =>
+    preview.awaited.has(number) &&
+    (earlier === undefined ? names.has(nameOfStep(command)) : isRedone && seen(earlier))
+  );
+  const why = "a rewind runs it again, with a new idempotency key";
+  logSteps(ctx, repeats.map(({ command }) => command), why);
+}
+
+function logSteps(ctx: RunContext, steps: readonly Pick<RunStep, "kind" | "name">[], what: string) {
+  for (const [name, { length }] of Map.groupBy(steps, nameOfStep)) {
+    const notice = `${name}: ${what}${length === 1 ? "" : ` (${length} times)`}`;
+    ctx.note(noticeNote, { key: ctx.key, notice });
+  }
+}
+
+/**
+ * Whether the code first differs from the history at a child whose start was refused. That child
+ * never ran, so the run can be rewound without an operator.
+ */
+export function isAtRefusedChild(run: Run, divergence: Divergence): boolean {
+  return validateRewind(run, divergence) === undefined &&
+    run.history.some((event) => event[0] === "refused" && event[2] === divergence.steps);
+}
+
+function isBlocked(workflow: Workflow, run: Run, key: string): boolean {
+  return new Execution(workflow, run, key).findTrouble()?.divergence !== undefined ||
+    hasDoubts(workflow, run, key);
+}
+
+const hasDoubts = (workflow: Workflow, run: Run, key: string): boolean =>
+  run.repair !== undefined && planRepair(workflow, run, key).doubts.size > 0;
+
+function validateRewind({ steps }: Run, divergence: Divergence): string | undefined {
+  const at = steps.findIndex(({ work }, at) => at >= divergence.steps && work);
+  const step = steps[at];
+  return step &&
+    `step ${at + 1} (${nameOfStep(step)}) still runs. Wait for its end, or end it with ovid work`;
+}
+
+function validateReopening(run: Run, ctx: RunContext): string | undefined {
+  if (isOpen(run)) return undefined;
+  if (run.status !== "failed") {
+    return `it has ended as ${run.status}, and only a failed run can be reopened`;
+  }
+  if (run.keptHistory === undefined || ctx.instance.definition["~recover"] !== true) {
+    return "it has failed, and only a workflow with recover: true keeps the history to reopen it";
+  }
+  if (run.isFailureTaken === undefined) {
+    return "it failed before the upgrade to 0.6.0, so Ovid cannot tell whether a parent has acted on that";
+  }
+  if (run.isFailureTaken || run.waiting.parents.length > 0) {
+    return "its parent has been told of the failure, and may have acted on it. Repair the parent";
+  }
+}
+
+function validateRedo(run: Run, redo: readonly number[]): string | undefined {
+  const listed = listedSteps(run);
+  const busy = new Set(listed.filter(({ work }) => work).map(({ detail }) => detail));
+  const at = redo.find((at) => listed[at]?.kind === "child" && busy.has(listed[at].detail));
+  if (at === undefined) return undefined;
+  const key = JSON.stringify(listed[at]?.detail);
+  return `the child of step ${at + 1} still runs. Repair or cancel that run, whose key is ${key}`;
+}
+
+/** The unnamed steps that began after a step to redo had ended. They may depend on what it did. */
+function stepsAfterRedo(
+  setAside: readonly SetAsideStep[],
+  run: Run,
+  redo: readonly number[],
+): [id: number, Reason][] {
+  const [listed, ids] = [listedSteps(run), listedIds(run)];
+  const endsById = new Map(redo.map((at) => [ids[at], listed[at]?.end?.[1]]));
+  let firstEnd = Infinity;
+  return setAside.flatMap((step) => {
+    firstEnd = Math.min(firstEnd, endsById.get(step.id) ?? Infinity);
+    const isAfter = step.since >= firstEnd && step.verdict === undefined && matters(step);
+    return isAfter ? [[step.id, "afterRedo"]] : [];
+  });
+}
+
+/** Stops the alarms of all steps, and the work of those to redo. Other work goes on. */
+function setAside(run: Run, ctx: RunContext, verdicts: Verdicts): void {
+  const listed = listedSteps(run);
+  run.steps.forEach((step, number) => isWait(step) && stopStep(run, ctx, number));
+  for (const number of verdicts.redo) {
+    const { work } = listed[number] ?? {};
+    if (typeof work === "string") ctx.cancel(work);
+    else if (typeof work === "number") ctx.withdraw(work);
+  }
+  ctx.clearAlarm(isOpen(run) ? "resume" : "delete");
+  ctx.append(["repaired", nowOf(ctx), verdicts]);
+}

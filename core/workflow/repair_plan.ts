@@ -1,0 +1,155 @@
+// Plans how a run goes on that was stuck, or has set-aside steps. The rule of repair.ts is checked
+// here: before a repair is accepted, and again before each step that begins while the code has yet
+// to catch up.
+
+import type { Execution } from "./execution.ts";
+import type { Workflow } from "./flow.ts";
+import type { Matching, Request } from "./matcher.ts";
+import { cancelledSteps, type Preview, preview } from "./preview.ts";
+import type { RunRecord } from "./records.ts";
+import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
+import { idOf, matters, resumedHistory, wasStarted } from "./set_aside.ts";
+
+/** Why an operator must name a step. */
+export type Reason =
+  | "otherArguments"
+  | "otherWait"
+  | "missing"
+  | "undo"
+  | "earlierSignal"
+  | "afterRedo"
+  | "noResult";
+
+export interface Plan {
+  /** The records to append before the code runs. */
+  readonly records: readonly RunRecord[];
+  readonly matching: Matching;
+  readonly preview: Preview;
+  /** The steps that an operator must name first, by their ids. */
+  readonly doubts: ReadonlyMap<number, Reason>;
+}
+
+/** Whether an execution that has matched only equal steps may have done so wrongly, or too soon. */
+export function needsPlan({ repair }: Run, execution: Execution): boolean {
+  const { matcher } = execution;
+  if (repair === undefined || matcher === undefined) return false;
+  return repair.cancels.length > 0 || cancelledSteps(execution).length > 0 ||
+    (!repair.isForced && matcher.unmatched.values().some(isUnnamed)) ||
+    matcher.requests.values().some(({ command, earlier }) => !earlier && matcher.hasAlike(command));
+}
+
+/** @param resumedAt The present, if the clock of the run must move there. */
+export function planRepair(workflow: Workflow, run: Run, key: string, resumedAt?: number): Plan {
+  const plan = () => planMatching(workflow, run, key, []);
+  if (resumedAt === undefined) return withDoubts(workflow, key, plan());
+  const certain = run.repair === undefined ? [] : plan().preview.certain;
+  const firstNew = certain.find(({ earlier, isRedone }) => earlier === undefined || isRedone);
+  const steps = firstNew?.number ?? run.steps.length + certain.length;
+  const resumption: Resumption = ["resumed", resumedAt, { steps }];
+  const resumed = { ...run, history: resumedHistory(run, resumption) };
+  return withDoubts(workflow, key, planMatching(workflow, resumed, key, [resumption]));
+}
+
+type Draft = Omit<Plan, "doubts"> & { readonly run: Run };
+
+/** Adds exceptions to the matching, and releases cancels, until a preview calls for no more. */
+function planMatching(workflow: Workflow, given: Run, key: string, records: RunRecord[]): Draft {
+  const matching = { loose: new Set<number>(), restarted: new Set<number>() };
+  const isForced = given.repair?.isForced === true;
+  for (let run = given;;) {
+    const seen = preview(workflow, run, key, matching);
+    const loose = nextLoose(seen, isForced).filter(({ id }) => !matching.loose.has(id));
+    const restarted = stalledOf(seen).filter((step) => isForced || !wasStarted(step));
+    if (loose.length > 0) loose.forEach(({ id }) => matching.loose.add(id));
+    else if (isCancelDue(run, seen)) {
+      run = withCancelReleased(run);
+      records.push(["cancelReleased"]);
+    } else if (restarted.length > 0) restarted.forEach(({ id }) => matching.restarted.add(id));
+    else return { run, records, matching, preview: seen };
+  }
+}
+
+const requestsOf = ({ certain, later }: Preview): Request[] => [...certain, ...later];
+
+/** The kinds and names of the new steps. */
+const newNamesOf = (requests: readonly Request[]): Set<string> =>
+  new Set(requests.filter(({ earlier }) => !earlier).map(({ command }) => nameOfStep(command)));
+
+/**
+ * The unmatched steps that may stand for a step with other arguments. Only those of one name are
+ * returned, since their results may make the arguments of later steps equal again.
+ */
+function nextLoose(seen: Preview, isForced: boolean): SetAsideStep[] {
+  const mayBeLoose = (step: SetAsideStep) =>
+    step.verdict !== undefined || (isForced && isKeptByRewind(step));
+  const byName = Map.groupBy(seen.unmatched.filter(mayBeLoose), nameOfStep);
+  const name = newNamesOf(requestsOf(seen)).values().find((name) => byName.has(name));
+  return byName.get(name ?? "") ?? [];
+}
+
+/** A rewind repeats a changed step. But it must neither lose a signal, nor prolong a plain sleep. */
+function isKeptByRewind({ kind, end, place }: SetAsideStep): boolean {
+  if (kind === "signal") return end?.[0] === "done";
+  return kind === "sleep" && end?.[0] !== "cancelled" && place?.[1] === undefined;
+}
+
+/**
+ * Whether the code has caught up with where it stood at the next deferred cancel. Before that, the
+ * cancel would end the run without the undo of the steps that it has yet to come to.
+ */
+function isCancelDue({ repair }: Run, { later, beforeCancel, trouble }: Preview): boolean {
+  return trouble === undefined && repair !== undefined && repair.cancels.length > 0 &&
+    !later.slice(0, beforeCancel).some(({ earlier, isRedone }) => earlier && !isRedone);
+}
+
+function withCancelReleased(run: Run): Run {
+  const [at = run.since, ...cancels] = run.repair?.cancels ?? [];
+  const repair = run.repair && { ...run.repair, cancels };
+  return { ...run, history: [...run.history, ["cancel", at]], ...repair && { repair } };
+}
+
+/** The stalled steps that are not recorded yet. */
+function stalledOf(seen: Preview): SetAsideStep[] {
+  const stalled = new Set(seen.stalled);
+  return requestsOf(seen).flatMap(({ number, earlier }) => stalled.has(number) && earlier || []);
+}
+
+const isUnnamed = (step: SetAsideStep): boolean => step.verdict === undefined && matters(step);
+
+function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): Plan {
+  const seen = plan.preview;
+  const doubts = new Map<number, Reason>();
+  if (seen.trouble !== undefined) return { ...plan, doubts };
+  for (const { id } of stalledOf(seen)) doubts.set(id, "noResult");
+  for (const step of seen.stalled) {
+    if (step < run.steps.length) doubts.set(idOf(run, step), "noResult");
+  }
+  if (run.repair?.isForced) return { ...plan, doubts };
+  const doubt = ({ id }: SetAsideStep, reason: Reason) => doubts.getOrInsert(id, reason);
+  const newNames = newNamesOf(requestsOf(seen));
+  for (const step of seen.unmatched.filter(isUnnamed)) {
+    if (newNames.has(nameOfStep(step))) doubt(step, isWait(step) ? "otherWait" : "otherArguments");
+  }
+  // A step that the code takes when a new step fails protects that new step, as the release of a
+  // lock does. It has already run, so the new step would go without that protection.
+  const isAhead = seen.unmatched.length + seen.later.length > 0;
+  if (isAhead && seen.certain.some(({ earlier }) => earlier === undefined)) {
+    for (const { earlier } of preview(workflow, run, key, plan.matching, true).later) {
+      if (earlier && !isWait(earlier) && isUnnamed(earlier)) doubt(earlier, "undo");
+    }
+  }
+  for (const step of seen.unmatched.filter(isUnnamed)) doubt(step, "missing");
+  for (const step of afterNewSignalWaits(requestsOf(seen))) doubt(step, "earlierSignal");
+  return { ...plan, doubts };
+}
+
+/** The unnamed steps whose signals a new wait might take, since the code has put it before them. */
+function* afterNewSignalWaits(requests: readonly Request[]): Generator<SetAsideStep> {
+  const signals = new Set<string>();
+  for (const { command, earlier } of requests) {
+    if (earlier === undefined && command.kind === "signal") signals.add(command.name);
+    if (earlier === undefined || earlier.verdict !== undefined || signals.size === 0) continue;
+    const isOpenWait = earlier.kind === "signal" && !earlier.end && signals.has(earlier.name);
+    if (isOpenWait || (!isWait(earlier) && matters(earlier))) yield earlier;
+  }
+}

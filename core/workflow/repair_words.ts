@@ -1,0 +1,216 @@
+// Reads the steps that an operator names in a repair, and words the refusals that ask for names.
+
+import type { Json } from "../data/data.ts";
+import { oneOf, quote, shellLiteral, shellWord } from "../text/wording.ts";
+import type { RunContext } from "./context.ts";
+import type { Workflow } from "./flow.ts";
+import { repairType } from "./protocol.ts";
+import type { Reason } from "./repair_plan.ts";
+import { isWait, nameOfStep, type Run, type RunStep, type SetAsideStep } from "./run.ts";
+import { listedIds, listedSteps, type Verdicts } from "./set_aside.ts";
+import { divergenceWords, StuckError } from "./stuck.ts";
+import { valuesOf } from "./step_values.ts";
+
+/** Steps by their numbers in the timeline, or by their names. */
+type Names = readonly (number | string)[];
+
+/** The fields of `workflow.repair`. */
+export type Named = { readonly keep?: Names | undefined; readonly redo?: Names | undefined };
+
+/** How many steps a refusal lists, and how many characters of each value. */
+const shownMax = { steps: 20, valueLength: 80 };
+
+const reasons: Readonly<Record<Reason, string>> = {
+  otherArguments: "the code gives it other arguments",
+  otherWait: "Ovid cannot tell whether the code waits here for the same thing",
+  missing: "the code may not come to it again",
+  undo: "the code takes it when a new step fails, so it may be an undo that came too soon",
+  earlierSignal: "a new wait comes before it, and might take a signal that belongs here",
+  afterRedo: "it came after a step that you redo",
+  noResult: "it was cancelled, and the code now needs its result",
+};
+
+const shortNameOf = ({ kind, name }: RunStep): string => name || kind;
+
+const isRedone = (step: RunStep): boolean => (step as SetAsideStep).verdict === "redone";
+
+/** The steps that an operator has named; or why the names cannot be used. */
+export function readVerdicts(run: Run, { keep = [], redo = [] }: Named): Verdicts | string {
+  const listed = listedSteps(run);
+  const byName = new Map<string, number[]>();
+  listed.forEach((step, at) => {
+    if (isRedone(step)) return;
+    for (const name of new Set([shortNameOf(step), nameOfStep(step)])) {
+      byName.getOrInsert(name, []).push(at);
+    }
+  });
+  const isStray = (last: number) => (each: number | string) =>
+    typeof each === "string" ? !byName.has(each) : each < 1 || each > last;
+  // The timeline goes on with the notices. Keeping one of them changes nothing.
+  const stray = keep.find(isStray(listed.length + (run.notices?.length ?? 0))) ??
+    redo.find(isStray(listed.length));
+  if (stray !== undefined) {
+    if (listed.length === 0) return `it has no steps, so it has no step ${JSON.stringify(stray)}`;
+    return typeof stray === "string"
+      ? `it has no step ${quote(stray)}, expected ${oneOf([...new Set(listed.map(shortNameOf))])}`
+      : `it has no step ${stray}, expected a number from 1 to ${listed.length}`;
+  }
+  const numbered = (names: Names) =>
+    new Set(names.flatMap((at) => typeof at === "number" ? at - 1 : []));
+  // A number is an exception to a name in the other list.
+  const stepsOf = (names: Names, exceptions: Set<number>) =>
+    new Set([
+      ...numbered(names),
+      ...names.flatMap((name) => byName.get(String(name)) ?? []).filter((at) =>
+        !exceptions.has(at)
+      ),
+    ]);
+  const [kept, redone] = [stepsOf(keep, numbered(redo)), stepsOf(redo, numbered(keep))];
+  const [both] = kept.intersection(redone);
+  if (both !== undefined) return `${describeStep(listed, both)} is in both keep and redo`;
+  const sorted = (steps: Set<number>) =>
+    [...steps].filter((at) => at < listed.length && !isRedone(listed[at] as RunStep)).sort((a, b) =>
+      a - b
+    );
+  return { keep: sorted(kept), redo: sorted(redone) };
+}
+
+const describeStep = (listed: readonly RunStep[], at: number): string =>
+  `step ${at + 1} (${nameOfStep(listed[at] as RunStep)})`;
+
+/** The doubts about a run, by the indexes of their steps in its timeline, in that order. */
+function placed(run: Run, doubts: ReadonlyMap<number, Reason>): (readonly [number, Reason])[] {
+  const listed = listedSteps(run);
+  return listedIds(run).flatMap((id, at) => {
+    const reason = doubts.get(id);
+    return reason === undefined || isRedone(listed[at] as RunStep) ? [] : [[at, reason] as const];
+  });
+}
+
+/** The error of a repaired run that cannot go on until an operator names further steps. */
+export function stuckWithDoubts(run: Run, doubts: ReadonlyMap<number, Reason>): StuckError {
+  const [[at, reason] = [0, "missing" as const]] = placed(run, doubts);
+  const step = describeStep(listedSteps(run), at);
+  const error = new StuckError(`The code ${divergenceWords} at ${step}: ${reasons[reason]}`);
+  return Object.assign(error, { needsRepair: true });
+}
+
+/** A repair that is about to be refused. */
+export interface Refused {
+  readonly workflow: Workflow;
+  readonly run: Run;
+  readonly ctx: Pick<RunContext, "self" | "key">;
+  readonly named: Named;
+}
+
+export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Reason>): string {
+  const { run } = refused;
+  const found = placed(run, doubts);
+  const steps = found.map(([at]) => at);
+  const withResult = found.filter(([, reason]) => reason !== "noResult").map(([at]) => at);
+  const [these, them] = steps.length === 1 ? ["this step", "it"] : ["these steps", "them"];
+  const mayBeUndo = found.some(([, reason]) => reason === "undo" || reason === "missing");
+  const listed = listedSteps(run);
+  const earlier = [...run.steps.keys()].filter((at) =>
+    at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep)
+  );
+  return [
+    `name ${these} in "keep" or in "redo"`,
+    ...linesOf(refused, found.map(([at, reason]) => [at, reasons[reason]])),
+    ...withResult.length === 0 ? [] : [
+      `To let ${them} stand, even for other arguments:`,
+      commandOf(refused, withResult, steps.filter((at) => !withResult.includes(at))),
+    ],
+    `To run ${them} again if the code asks for ${them}${childAdvice(listed, steps)}:`,
+    commandOf(refused, [], steps),
+    ...mayBeUndo && earlier.length > 0
+      ? [
+        `If ${
+          steps.length === 1 ? "it" : "one of them"
+        } has undone an earlier step, redo both. The earlier steps are:`,
+        ...linesOf(refused, earlier.slice(-shownMax.steps).map((at) => [at])),
+      ]
+      : [],
+  ].join("\n");
+}
+
+/** The refusal for a failed run in which the operator has named no step that would reopen it. */
+export function describeFailure(refused: Refused): string {
+  const listed = listedSteps(refused.run);
+  const failed = [...refused.run.steps.keys()].filter((at) => listed[at]?.end?.[0] === "failed");
+  if (failed.length === 0) {
+    return 'its code has failed it. To reopen it, fix the code, and name its last step in "keep", or a step with a wrong result in "redo"';
+  }
+  return [
+    'it has failed. To reopen it, name the steps to run again in "redo"',
+    ...linesOf(refused, failed.map((at) => [at])),
+    `To run ${failed.length === 1 ? "it" : "them"} again${childAdvice(listed, failed)}:`,
+    commandOf(refused, [], failed),
+  ].join("\n");
+}
+
+const childAdvice = (listed: readonly RunStep[], steps: readonly number[]): string =>
+  steps.some((at) => listed[at]?.kind === "child") ? ", a child from its first step" : "";
+
+function linesOf(
+  { workflow, run, ctx }: Refused,
+  steps: readonly (readonly [at: number, why?: string])[],
+): string[] {
+  const listed = listedSteps(run);
+  const values = valuesOf(workflow, run, ctx.key);
+  const lines = steps.slice(0, shownMax.steps).map(([at, why]) => {
+    const { end, detail } = listed[at] as RunStep;
+    const facts = [
+      end?.[0] ?? "under way",
+      ...shownValue("input", values.get(`${at + 1}.input`)),
+      ...shownValue("result", values.get(`${at + 1}.result`)),
+      ...shownValue("error", end?.[0] === "failed" ? detail : undefined),
+    ];
+    return `  ${describeStep(listed, at)}, ${facts.join(", ")}${
+      why === undefined ? "" : `: ${why}`
+    }`;
+  });
+  const more = steps.length - lines.length;
+  return more === 0 ? lines : [...lines, `  and ${more} more`];
+}
+
+function shownValue(label: string, value: Json | undefined): string[] {
+  if (value === undefined) return [];
+  const text = JSON.stringify(value);
+  const { valueLength } = shownMax;
+  return [
+    `${label} ${
+      text.length > valueLength ? `${text.slice(0, valueLength).toWellFormed()}...` : text
+    }`,
+  ];
+}
+
+/** The refused command, with further steps in `keep` and `redo`. */
+function commandOf(
+  { run, ctx: { self, key }, named }: Refused,
+  keep: readonly number[],
+  redo: readonly number[],
+): string {
+  const listed = listedSteps(run);
+  const redone = namesOf(listed, redo);
+  const stays = (name: number | string) => !redone.includes(name);
+  const lists = {
+    keep: [...new Set([...named.keep?.filter(stays) ?? [], ...namesOf(listed, keep)])],
+    redo: [...new Set([...named.redo ?? [], ...redone])],
+  };
+  const given = Object.entries(lists).filter(([, names]) => names.length > 0);
+  const message = { type: repairType, key, ...Object.fromEntries(given) };
+  return `  ovid send GRID ${shellWord(self)} ${shellLiteral(JSON.stringify(message))}`;
+}
+
+/** A name where it means just these steps, since it also serves other runs; otherwise numbers. */
+function namesOf(listed: readonly RunStep[], steps: readonly number[]): (number | string)[] {
+  const chosen = new Set(steps);
+  const others = new Set(
+    listed.filter((step, at) => !chosen.has(at) && !isRedone(step)).map(shortNameOf),
+  );
+  const names = steps.map((at) => shortNameOf(listed[at] as RunStep));
+  return [
+    ...new Set(names.map((name, index) => others.has(name) ? (steps[index] ?? 0) + 1 : name)),
+  ];
+}

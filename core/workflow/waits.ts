@@ -1,0 +1,39 @@
+// Gives each wait a place among the steps of its run. A repair finds the wait again by that place.
+
+import type { Place, RunStep } from "./run.ts";
+import type { Command } from "./tasks.ts";
+
+/** A sleep or a wait for a signal that the code has begun. All numbers are those of steps. */
+export interface Wait {
+  readonly number: number;
+  readonly command: Command;
+  /** The step that its task ended last; or -1. */
+  readonly previous: number;
+  /** A step that began together with it, as in a race. */
+  readonly rival?: number | undefined;
+  /** The run's clock when it began. */
+  readonly at: number;
+}
+
+/**
+ * Finds the rival of each wait among its two neighbours. A sleep may have a wait for a signal as
+ * its rival, so the sleeps come last.
+ *
+ * @param kindOf The kind of a step that began together with these; undefined for any other.
+ */
+export function withRivals(
+  waits: readonly Wait[],
+  kindOf: (step: number) => RunStep["kind"] | undefined,
+): Wait[] {
+  const isSleep = ({ command }: Wait) => Number(command.kind === "sleep");
+  return waits.toSorted((a, b) => isSleep(a) - isSleep(b)).map((wait) => {
+    const { number, command } = wait;
+    const others = [undefined, "sleep", command.kind];
+    const rival = [number - 1, number + 1].find((step) => !others.includes(kindOf(step)));
+    return { ...wait, rival };
+  });
+}
+
+export function placeOf({ previous, rival }: Wait, idOf: (step: number) => number): Place {
+  return rival === undefined ? [idOf(previous)] : [idOf(previous), idOf(rival)];
+}
