@@ -55,7 +55,9 @@ export class Matcher {
     for (const step of this.unmatched) {
       for (const key of this.#keysOf(step)) this.#index.getOrInsert(key, new Set()).add(step);
     }
-    for (const { kind, detail } of [...steps, ...setAside]) {
+    // After a rewind, a child with a changed input keeps its key. That child then refuses to start,
+    // and so does not run twice.
+    for (const { kind, detail } of run.repair?.isForced ? steps : [...steps, ...setAside]) {
       if (kind === "child") this.#childKeys.add(detail);
     }
   }

@@ -211,7 +211,8 @@ function stepsAfterRedo(
   run: Run,
   redo: readonly number[],
 ): [id: number, Reason][] {
-  const [listed, ids] = [listedSteps(run), listedIds(run)];
+  const listed = listedSteps(run);
+  const ids = listedIds(run);
   const endsById = new Map(redo.map((at) => [ids[at], listed[at]?.end?.[1]]));
   let firstEnd = Infinity;
   return setAside.flatMap((step) => {

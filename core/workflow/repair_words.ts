@@ -65,7 +65,8 @@ export function readVerdicts(run: Run, { keep = [], redo = [] }: Named): Verdict
         !exceptions.has(at)
       ),
     ]);
-  const [kept, redone] = [stepsOf(keep, numbered(redo)), stepsOf(redo, numbered(keep))];
+  const kept = stepsOf(keep, numbered(redo));
+  const redone = stepsOf(redo, numbered(keep));
   const [both] = kept.intersection(redone);
   if (both !== undefined) return `${describeStep(listed, both)} is in both keep and redo`;
   const sorted = (steps: Set<number>) =>

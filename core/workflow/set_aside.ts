@@ -83,7 +83,8 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
   const stays = (event: RunEvent, index: number) =>
     !isStepEnd(event) && event[0] !== "cancel" && !taken.has(index);
   const earlierEndOf = earlierEndsOf(run, ends, stays);
-  const [keep, redo] = [new Set(verdicts.keep), new Set(verdicts.redo)];
+  const keep = new Set(verdicts.keep);
+  const redo = new Set(verdicts.redo);
   const ids = listedIds(run);
   const steps = listed.flatMap((old, number): SetAsideStep[] => {
     // A child whose start was refused never ran.
