@@ -26,8 +26,6 @@ export interface Preview {
   readonly awaited: ReadonlySet<number>;
   /** The steps that it asks for after those. */
   readonly later: readonly Request[];
-  /** How many of the later steps come before the next deferred cancel. */
-  readonly beforeCancel: number;
   readonly unmatched: readonly SetAsideStep[];
   /** The numbers of the steps that were cancelled before, and that the code now waits for in vain. */
   readonly stalled: readonly number[];
@@ -53,21 +51,18 @@ export function preview(
   const certain = [...matcher.requests.values()];
   const awaited = new Set(execution.isOver ? [] : execution.open.keys());
   const failing = fails ? certain.filter(({ earlier }) => earlier === undefined) : [];
-  const cancelledAt: number[] = [];
   const play = () => {
     for (const { number, command } of failing) {
       execution.suppose(number, { ok: false, error: new StepFailedError(command.name, "") });
     }
-    const cancels = fails ? 0 : run.repair?.cancels.length ?? 0;
+    let cancels = fails ? 0 : run.repair?.cancels.length ?? 0;
     for (let left = stepsMax + awaited.size; left > 0 && !execution.isOver; left--) {
       if (matcher.unmatched.size === 0 && cancelledSteps(execution).length === 0) break;
       const [step, command] = nextToEnd(execution) ?? [];
       if (step !== undefined && command !== undefined) {
         execution.suppose(step, madeUpEnd(workflow, command, matcher.requests.get(step)));
-      } else if (cancelledAt.length < cancels) {
-        cancelledAt.push(matcher.requests.size);
-        execution.supposeCancel();
-      } else break;
+      } else if (cancels-- > 0) execution.supposeCancel();
+      else break;
     }
     return execution.isOver ? [] : cancelledSteps(execution);
   };
@@ -79,7 +74,6 @@ export function preview(
     certain,
     awaited,
     later,
-    beforeCancel: (cancelledAt[0] ?? matcher.requests.size) - certain.length,
     unmatched: [...matcher.unmatched],
     stalled: stalled ?? [],
   };

@@ -42,12 +42,18 @@ export function needsPlan({ repair }: Run, execution: Execution): boolean {
 export function planRepair(workflow: Workflow, run: Run, key: string, resumedAt?: number): Plan {
   const plan = () => planMatching(workflow, run, key, []);
   if (resumedAt === undefined) return withDoubts(workflow, key, plan());
-  const certain = run.repair === undefined ? [] : plan().preview.certain;
+  const resumedAfter = (steps: number) => {
+    const resumption: Resumption = ["resumed", resumedAt, { steps }];
+    const resumed = { ...run, history: resumedHistory(run, resumption) };
+    return planMatching(workflow, resumed, key, [resumption]);
+  };
+  const { certain = [], unmatched = [] } = run.repair === undefined ? {} : plan().preview;
+  const afterAll = run.steps.length + certain.length;
   const firstNew = certain.find(({ earlier, isRedone }) => earlier === undefined || isRedone);
-  const steps = firstNew?.number ?? run.steps.length + certain.length;
-  const resumption: Resumption = ["resumed", resumedAt, { steps }];
-  const resumed = { ...run, history: resumedHistory(run, resumption) };
-  return withDoubts(workflow, key, planMatching(workflow, resumed, key, [resumption]));
+  const draft = resumedAfter(firstNew?.number ?? afterAll);
+  // A rewind must not repeat a step only because the step has the old time in its arguments.
+  const repeatsMore = run.repair?.isForced && draft.preview.unmatched.length > unmatched.length;
+  return withDoubts(workflow, key, repeatsMore ? resumedAfter(afterAll) : draft);
 }
 
 type Draft = Omit<Plan, "doubts"> & { readonly run: Run };
@@ -61,7 +67,7 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
     const loose = nextLoose(seen, isForced).filter(({ id }) => !matching.loose.has(id));
     const restarted = stalledOf(seen).filter((step) => isForced || !wasStarted(step));
     if (loose.length > 0) loose.forEach(({ id }) => matching.loose.add(id));
-    else if (isCancelDue(run, seen)) {
+    else if (isCancelDue(run, seen, (run) => preview(workflow, run, key, matching))) {
       run = withCancelReleased(run);
       records.push(["cancelReleased"]);
     } else if (restarted.length > 0) restarted.forEach(({ id }) => matching.restarted.add(id));
@@ -80,26 +86,43 @@ const newNamesOf = (requests: readonly Request[]): Set<string> =>
  * returned, since their results may make the arguments of later steps equal again.
  */
 function nextLoose(seen: Preview, isForced: boolean): SetAsideStep[] {
-  const mayBeLoose = (step: SetAsideStep) =>
-    step.verdict !== undefined || (isForced && isKeptByRewind(step));
+  const isKept = isForced ? keptByRewind(seen) : () => false;
+  const mayBeLoose = (step: SetAsideStep) => step.verdict !== undefined || isKept(step);
   const byName = Map.groupBy(seen.unmatched.filter(mayBeLoose), nameOfStep);
   const name = newNamesOf(requestsOf(seen)).values().find((name) => byName.has(name));
   return byName.get(name ?? "") ?? [];
 }
 
-/** A rewind repeats a changed step. But it must neither lose a signal, nor prolong a plain sleep. */
-function isKeptByRewind({ kind, end, place }: SetAsideStep): boolean {
-  if (kind === "signal") return end?.[0] === "done";
-  return kind === "sleep" && end?.[0] !== "cancelled" && place?.[1] === undefined;
+/**
+ * Tells which unmatched waits a rewind keeps. It repeats a changed step. But it neither loses a
+ * signal nor prolongs a sleep, and a timeout that has led to further steps stays one.
+ */
+function keptByRewind(seen: Preview): (step: SetAsideStep) => boolean {
+  const requests = requestsOf(seen);
+  const names = newNamesOf(requests);
+  const repeated = new Set(
+    seen.unmatched.filter((step) => names.has(nameOfStep(step))).map(({ id }) => id),
+  );
+  const setAside = [...seen.unmatched, ...requests.flatMap(({ earlier }) => earlier ?? [])];
+  const latest = setAside.reduce((at, { since }) => Math.max(at, since), -Infinity);
+  return ({ kind, end, place, begunAfter = -1 }) => {
+    const [how, at = Infinity] = end ?? [];
+    if (kind !== "signal") return kind === "sleep" && how !== "cancelled";
+    return how === "done" ||
+      (how === "timed out" && at <= latest && repeated.has(place?.[0] ?? begunAfter));
+  };
 }
 
 /**
- * Whether the code has caught up with where it stood at the next deferred cancel. Before that, the
- * cancel would end the run without the undo of the steps that it has yet to come to.
+ * Whether the code may get the next deferred cancel. Not if it would then miss a set-aside step,
+ * since the run would end without the undo of that step.
  */
-function isCancelDue({ repair }: Run, { later, beforeCancel, trouble }: Preview): boolean {
-  return trouble === undefined && repair !== undefined && repair.cancels.length > 0 &&
-    !later.slice(0, beforeCancel).some(({ earlier, isRedone }) => earlier && !isRedone);
+function isCancelDue(run: Run, seen: Preview, previewOf: (run: Run) => Preview): boolean {
+  if (seen.trouble !== undefined || !run.repair?.cancels.length) return false;
+  const unmatched = new Set(seen.unmatched);
+  return previewOf(withCancelReleased(run)).unmatched.every((step) =>
+    unmatched.has(step) || step.verdict === "redo" || !matters(step)
+  );
 }
 
 function withCancelReleased(run: Run): Run {
