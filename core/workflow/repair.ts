@@ -12,7 +12,7 @@ import { isFormat4, nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { noticeNote } from "./notices.ts";
-import { needsPlan, type Plan, planRepair, type Reason } from "./repair_plan.ts";
+import { needsPlan, type Plan, planRepair, type Reason, repeatsOf } from "./repair_plan.ts";
 import {
   describeDoubts,
   describeFailure,
@@ -139,14 +139,8 @@ export function noteAnswer({ isFailureTaken }: Run, ctx: RunContext, waiter: Wai
 /** Logs the steps that a rewound run is about to take a second time. */
 function logRepeats({ repair }: Run, ctx: RunContext, { preview }: Plan): void {
   if (!repair?.isForced) return;
-  const seen = (step: SetAsideStep) => !isWait(step) && matters(step) && step.verdict !== "redo";
-  const names = new Set(preview.unmatched.filter(seen).map(nameOfStep));
-  const repeats = preview.certain.filter(({ number, command, earlier, isRedone }) =>
-    preview.awaited.has(number) &&
-    (earlier === undefined ? names.has(nameOfStep(command)) : isRedone && seen(earlier))
-  );
   const why = "a rewind runs it again, with a new idempotency key";
-  logSteps(ctx, repeats.map(({ command }) => command), why);
+  logSteps(ctx, repeatsOf(preview).map(({ command }) => command), why);
 }
 
 function logSteps(ctx: RunContext, steps: readonly Pick<RunStep, "kind" | "name">[], what: string) {

@@ -75,6 +75,16 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
   }
 }
 
+/** The steps that would begin now, although an unnamed step of their name has had its effect. */
+export function repeatsOf({ certain, awaited, unmatched }: Preview): Request[] {
+  const hasRun = (step: SetAsideStep) => !isWait(step) && isUnnamed(step);
+  const names = new Set(unmatched.filter(hasRun).map(nameOfStep));
+  return certain.filter(({ number, command, earlier, isRedone }) =>
+    awaited.has(number) &&
+    (earlier === undefined ? names.has(nameOfStep(command)) : isRedone && hasRun(earlier))
+  );
+}
+
 const requestsOf = ({ certain, later }: Preview): Request[] => [...certain, ...later];
 
 /** The kinds and names of the new steps. */
@@ -115,10 +125,11 @@ function keptByRewind(seen: Preview): (step: SetAsideStep) => boolean {
 
 /**
  * Whether the code may get the next deferred cancel. Not if it would then miss a set-aside step,
- * since the run would end without the undo of that step.
+ * since the run would end without the undo of that step. But a rewind repeats no step for that.
  */
 function isCancelDue(run: Run, seen: Preview, previewOf: (run: Run) => Preview): boolean {
   if (seen.trouble !== undefined || !run.repair?.cancels.length) return false;
+  if (run.repair.isForced && repeatsOf(seen).length > 0) return true;
   const unmatched = new Set(seen.unmatched);
   return previewOf(withCancelReleased(run)).unmatched.every((step) =>
     unmatched.has(step) || step.verdict === "redo" || !matters(step)
