@@ -141,7 +141,8 @@ function cancel(runner: Runner, run: Run, ctx: RunContext, isForced: boolean): v
   // A forced cancel must end even a run whose code loops, so it does not replay for the progress.
   if (isForced) return runner.end(run, ctx, failureOf(new CancelledError()), undefined);
   if (run.isCancelled && hasFormat4Rules(ctx)) return;
-  if (run.history.filter(([kind]) => kind === "cancel").length >= runLimits.cancels) {
+  const delivered = run.history.filter(([kind]) => kind === "cancel");
+  if (delivered.length + (run.repair?.cancels.length ?? 0) >= runLimits.cancels) {
     throw new RangeError(
       `Cannot cancel a run more than ${runLimits.cancels} times. End it with "force": true`,
     );

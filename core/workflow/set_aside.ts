@@ -50,8 +50,9 @@ export const wasStarted = ({ work, reuses }: RunStep): boolean =>
 export function matters(step: RunStep): boolean {
   if (step.kind === "sleep") return step.end?.[0] !== "cancelled";
   if (step.kind === "signal") return step.end !== undefined || step.dueAt !== undefined;
-  // The cancel of a child is part of the child's step.
-  return wasStarted(step) && step.name !== childTypes.cancel;
+  // The cancel of a child is part of the child's step, and a refused child never ran.
+  return wasStarted(step) && step.name !== childTypes.cancel &&
+    step.earlierEnd?.event?.[0] !== "refused";
 }
 
 /** The end of each step that has a result or a signal in the history, with its index there. */

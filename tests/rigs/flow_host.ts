@@ -13,6 +13,8 @@ export class FlowHost {
   readonly effects: { key: string; kind: string; detail }[] = [];
   /** What can happen next: the end of an activity, an alarm, or the arrival of a question or an answer. */
   readonly pending = new Map<string, (fails: boolean) => void>();
+  /** The answers to clients. */
+  readonly answers = [];
   readonly #askers = new Map();
   #ids = 0;
 
@@ -88,7 +90,7 @@ export class FlowHost {
   }
 
   #answer(message, request: string): void {
-    if (!this.#askers.has(request)) return;
+    if (!this.#askers.has(request)) return void this.answers.push(message);
     const { key, completed, question } = this.#askers.get(request);
     const take = (state, ctx) =>
       this.definition.onAnswer[question.type](state, [message], ctx, question);

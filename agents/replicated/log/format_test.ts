@@ -51,10 +51,11 @@ Deno.test("a checkpoint of a later format is refused", () => {
 for (const consensus of ["vr", "paxos"]) {
   const replicas = [1, 2, 3].map((number) => `probe/${consensus === "vr" ? "r" : "p"}${number}of3`);
 
-  Deno.test(`${consensus}: format 6 begins once all members have recover, and stays`, () => {
+  Deno.test(`${consensus}: format 7 begins once all members want it, and stays`, () => {
     const { grid, code, format } = open({ boxes, consensus }, { keyedBy: "key" });
-    const recovering = probeWith({ keyedBy: "key", "~recover": true });
-    const formats = [recovering, code].flatMap((next) =>
+    // A workflow wants format 7, and is known by this request.
+    const requests = { "workflow.start": "workflow.run" };
+    const formats = [{ ...code, requests }, code].flatMap((next) =>
       boxes.map((box) => {
         const before = format();
         grid.world.crash(box);
@@ -62,7 +63,7 @@ for (const consensus of ["vr", "paxos"]) {
         return before;
       })
     );
-    assertEquals([...formats, format()], [5, 5, 5, 6, 6, 6, 6]);
+    assertEquals([...formats, format()], [5, 5, 5, 7, 7, 7, 7]);
     assertEquals([grid.noted("replicas.differ"), grid.world.failures], [[], []]);
   });
 

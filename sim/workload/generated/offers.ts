@@ -2,7 +2,7 @@
 
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
-import { rewindType } from "../../../core/workflow/protocol.ts";
+import { repairType, rewindType } from "../../../core/workflow/protocol.ts";
 import { type Drawer, drawerOf, fieldsIn } from "../values/drawer.ts";
 import type { Field } from "../values/scalars.ts";
 
@@ -37,9 +37,10 @@ export const namesOf = (agent: string, type: string): string[] => [type, `${agen
 export function offersOf(agent: string, versions: readonly AgentDefinition[]): Offer[] {
   const [first] = versions;
   if (first === undefined) return [];
+  // Only operators repair a run.
   const isOfWorkflow = isWorkflow(first);
   return offeredBy(first)
-    .filter((type) => !(isOfWorkflow && type === rewindType)) // Only operators rewind a run.
+    .filter((type) => !(isOfWorkflow && [repairType, rewindType].includes(type)))
     .filter((type) => versions.every((each) => offeredBy(each).includes(type)))
     .map((type, order) => ({
       agent,

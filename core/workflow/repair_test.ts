@@ -1,0 +1,358 @@
+// A repair changes nothing that the world has seen, unless the operator names the step.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { z } from "zod";
+import { FlowHost } from "../../tests/rigs/flow_host.ts";
+import { flowRig } from "../../tests/rigs/flows.ts";
+import { agentOf } from "./define.ts";
+import { historyOf } from "./views.ts";
+
+function started(code, parts = {}) {
+  const run = flowRig(code, { recover: true, ...parts });
+  run.request("start", { input: null });
+  return Object.assign(run, {
+    repair: (named = {}) => run.request("workflow.repair", named).answer,
+    /** The text of a refusal, which must leave the run as it is. */
+    refusal(named = {}) {
+      const before = structuredClone(run.state());
+      const { error = "" } = run.request("workflow.repair", named).answer;
+      assertMatch(error, /^Cannot repair the run: /);
+      assertEquals(run.state(), before);
+      return error;
+    },
+    logged: (event) =>
+      run.agent.notes.filter((note) => note.event === event).map(({ detail }) => detail),
+  });
+}
+
+/** Runs the activity `a` for each text, and then waits. */
+const steps = (...inputs) =>
+  function* (flow) {
+    const results = [];
+    for (const input of inputs) results.push(yield* flow.run("a", input));
+    yield* flow.signal("no");
+    return results;
+  };
+
+const saga = (read, block = "catch") =>
+  function* (flow) {
+    const receipt = yield* flow.run("a", "charge");
+    try {
+      return yield* flow.run("b", read(receipt));
+    } catch (error) {
+      if (block === "catch") yield* flow.run("undo", "refund");
+      throw error;
+    } finally {
+      if (block === "finally") yield* flow.run("undo", "refund");
+    }
+  };
+
+for (const replays of [false, true]) {
+  const test = (name, body) =>
+    Deno.test(
+      `${name}${replays ? ", with a restart after each event" : ""}`,
+      () => body((code, parts) => started(code, { replays, ...parts })),
+    );
+
+  test("a repair runs only the step that the code has added", (start) => {
+    const run = start(steps("charge", "ship"));
+    run.finish("charge", 1);
+    run.finish("ship", 2);
+    run.deploy(steps("audit", "charge", "ship"));
+    assertEquals(run.repair().status, "running");
+    assertEquals(run.running(), ["a audit"]);
+    run.finish("audit", 0);
+    assertEquals(historyOf(run.state()).results.map(({ value }) => value), [1, 2, 0]);
+    run.request("no");
+    assertEquals(run.status(), { status: "done", output: [0, 1, 2] });
+  });
+
+  test("a changed input is refused, with what the step did and both commands", (start) => {
+    const run = start(steps("30 euros"));
+    run.finish("30 euros", "paid");
+    run.deploy(steps("30,000 euros"));
+    const lines = run.refusal().split("\n");
+    assertEquals(
+      lines[1],
+      '  step 1 (run a), done, input "30 euros", result "paid": the code gives it other arguments',
+    );
+    assertEquals(lines.flatMap((line) => /'(.*)'$/.exec(line)?.[1] ?? []).map(JSON.parse), [
+      { type: "workflow.repair", key: "k", keep: ["a"] },
+      { type: "workflow.repair", key: "k", redo: ["a"] },
+    ]);
+    run.repair({ keep: ["a"] });
+    assertEquals(run.definition["~values"](run.state(), "k").get("1.input"), "30 euros");
+    run.request("no");
+    assertEquals(run.status(), { status: "done", output: ["paid"] });
+  });
+
+  test("a renamed step does not run a second time", (start) => {
+    const run = start(steps("charge"));
+    run.finish("charge");
+    run.deploy((flow) => flow.run("b", "charge"));
+    assertMatch(run.refusal(), /step 1 \(run a\).*may not come to it again/);
+  });
+
+  test("a redone step runs again, and the steps after it must be named", (start) => {
+    const run = start(steps("charge", "sign", "post"));
+    for (const name of ["charge", "sign", "post"]) {
+      run.advance(1);
+      run.finish(name, `old ${name}`);
+    }
+    assertMatch(run.refusal({ redo: [2] }), /step 3 \(run a\).*after a step that you redo/);
+    run.repair({ redo: [2], keep: ["a"] });
+    assertEquals(run.running(), ["a sign"]);
+    run.finish("sign", "new");
+    run.request("no");
+    assertEquals(run.status().output, ["old charge", "new", "old post"]);
+    assert(run.steps().includes("run a: done, redone"));
+    assertEquals(run.logged("workflow.repaired"), [{ key: "k", keep: "1,3", redo: "2" }]);
+  });
+
+  for (const block of ["catch", "finally"]) {
+    for (const hasEnded of [true, false]) {
+      test(`an undo in ${block} that ${hasEnded ? "has run" : "still runs"} after a bug must be named`, (start) => {
+        const run = start(saga((receipt) => receipt.payment.id, block));
+        run.finish("charge", { id: "p1" });
+        if (hasEnded) run.finish("refund");
+        run.deploy(saga((receipt) => receipt.id, block));
+        assertMatch(run.refusal(), /step 2 \(run undo\).*may be an undo[^]*redo both/);
+        run.repair({ redo: ["a", "undo"] });
+        assertEquals(run.running(), ["a charge"]);
+        run.finish("charge", { id: "p2" });
+        run.fail("p2", "sold out");
+        assertEquals(run.running(), ["undo refund"]);
+      });
+    }
+  }
+
+  test("a run is stuck if a real result gives an old step other arguments", (start) => {
+    const run = start(steps("charge"));
+    run.finish("charge", "paid");
+    run.deploy(function* (flow) {
+      const isLarge = (yield* flow.run("b", "size")) === "large";
+      return yield* steps(isLarge ? "charge more" : "charge")(flow);
+    });
+    run.repair();
+    run.finish("size", "large");
+    assertMatch(run.status().error, /another path at step 2 \(run a\).*other arguments/);
+    assertEquals(run.running(), []);
+    run.repair({ keep: [2] });
+    run.request("no");
+    assertEquals(run.status().output, ["paid"]);
+  });
+
+  test("a timeout stays one, and an open sleep keeps its end", (start) => {
+    const code = (audits) =>
+      function* (flow) {
+        if (audits) yield* flow.run("b", "audit");
+        yield* flow.run("a", "ask");
+        const answer = yield* flow.signal("yes", { timeoutMs: 1000 });
+        yield* flow.sleep(5000);
+        return answer ? "shipped" : "refunded";
+      };
+    const run = start(code(false));
+    run.finish("ask");
+    run.advance(1000);
+    run.request("yes");
+    run.advance(2000);
+    run.deploy(code(true));
+    run.repair();
+    run.finish("audit");
+    run.advance(2999);
+    assertEquals(run.status().status, "running");
+    run.advance(1);
+    assertEquals(run.status().output, "refunded");
+  });
+
+  test("a new race does not get the timeout of an old one", (start) => {
+    const code = (...calls) =>
+      function* (flow) {
+        const won = [];
+        for (const call of calls) {
+          won.push(yield* flow.race([flow.sleep(1000), flow.run("a", call)]) ?? null);
+        }
+        yield* flow.signal("no");
+        return won.map(Boolean);
+      };
+    const run = start(code("old"));
+    run.advance(1000);
+    run.deploy(code("new", "old"));
+    run.repair();
+    run.advance(999);
+    run.finish("new", "in time");
+    run.request("no");
+    assertEquals(run.status().output, [true, false]);
+  });
+
+  test("a deploy alone moves the clock, so the next wait is whole", (start) => {
+    const code = (read) =>
+      function* (flow) {
+        read(yield* flow.run("a", flow.wallNow));
+        const resumedAt = flow.wallNow;
+        yield* flow.sleep(1e6);
+        return flow.wallNow - resumedAt;
+      };
+    const run = start(code((got) => got.no.n));
+    run.finish("a", {});
+    run.advance(5e6);
+    run.deploy(code(() => {}));
+    run.advance(60_000);
+    run.advance(1e6 - 60_001);
+    assertEquals(run.status().status, "running");
+    run.advance(60_001);
+    assertEquals(run.status(), { status: "done", output: 1e6 });
+  });
+
+  test("a cancel waits until the code has come to the step that it must undo", (start) => {
+    const code = (logs) =>
+      function* (flow) {
+        if (logs) yield* flow.run("b", "log");
+        yield* flow.run("a", "lease");
+        try {
+          yield* flow.signal("no");
+        } finally {
+          yield* flow.run("undo", "surrender");
+        }
+      };
+    const run = start(code(false));
+    run.finish("lease");
+    run.deploy(code(true));
+    run.repair();
+    run.request("cancel");
+    assert(run.steps().includes("cancel: pending"));
+    run.finish("log");
+    run.finish("surrender");
+    assertEquals(run.status().status, "cancelled");
+  });
+
+  test("a redo reopens a failed run, unless a parent has its failure", (start) => {
+    const failed = () => {
+      const run = start(steps("charge", "issue"), { retentionMs: 1000 });
+      run.finish("charge", 1);
+      run.fail("issue", "a slip");
+      return run;
+    };
+    const run = failed();
+    assertMatch(run.refusal(), /step 2 \(run a\), failed.*"a slip"[^]*"redo":\[2\]/);
+    run.repair({ redo: [2] });
+    run.advance(2000);
+    run.finish("issue", 2);
+    run.request("no");
+    assertEquals(run.status(), { status: "done", output: [1, 2] });
+    assertMatch(run.refusal({ redo: [2] }), /only a failed run can be reopened/);
+    const child = failed();
+    child.request("workflow.start", { input: null });
+    assertMatch(child.refusal({ redo: [2] }), /its parent has been told/);
+  });
+
+  test("a redone child replaces its ended run", (start) => {
+    const run = start(steps("charge"));
+    run.fail("charge", "a slip");
+    const asked = run.request("workflow.start", { input: null, replacesEnded: true });
+    run.finish("charge", "paid");
+    run.request("no");
+    assertEquals([asked.answer.status, asked.answer.output], ["done", ["paid"]]);
+    assertEquals(run.state().error, undefined);
+  });
+
+  test("a rewind repeats a changed step, and logs what it repeats and sets aside", (start) => {
+    const run = start(steps("charge"));
+    run.finish("charge");
+    run.deploy(steps("charge, with a note"));
+    assertEquals(run.request("workflow.rewind").answer.status, "running");
+    assertEquals(run.running(), ["a charge, with a note"]);
+    assertEquals(run.logged("workflow.notice").map(({ notice }) => notice), [
+      "run a: a rewind has set it aside, and it keeps its effect",
+      "run a: a rewind runs it again, with a new idempotency key",
+    ]);
+  });
+}
+
+Deno.test("a step under way goes on, whether it ends before or after the code comes to it", () => {
+  for (const order of [["audit", "charge"], ["charge", "audit"]]) {
+    const run = started(steps("charge"));
+    const [{ id }] = run.agent.activities;
+    run.deploy(steps("audit", "charge"));
+    run.repair();
+    assertEquals(run.agent.activities.find(({ input }) => input === "charge").id, id);
+    for (const name of order) run.finish(name, name);
+    run.request("no");
+    assertEquals([run.status().output, run.running()], [["audit", "charge"], []]);
+  }
+});
+
+Deno.test("a redone question is no longer repeated", () => {
+  const protocol = { book: z.object({ seat: z.string() }), booked: z.object({}) };
+  const code = (seat) => (flow) => flow.ask("other", { type: "book", seat });
+  const run = started(code("wrong"), { protocol, asks: { book: "booked" } });
+  run.deploy(code("right"));
+  run.repair({ redo: ["book"] });
+  run.agent.take();
+  run.advance(60_000);
+  const seats = run.agent.take().sent.filter(({ to }) => to === "other");
+  assertEquals(new Set(seats.map(({ message }) => message.seat)), new Set(["right"]));
+});
+
+Deno.test("a name that fits no step is refused, and so is a step in both lists", () => {
+  const run = started(steps("charge"));
+  assertMatch(run.refusal({ redo: ["chrage"] }), /no step "chrage", expected a$/);
+  assertMatch(run.refusal({ keep: [2] }), /no step 2, expected a number from 1 to 1/);
+  assertMatch(run.refusal({ keep: [1], redo: [1] }), /step 1 \(run a\) is in both/);
+  const { validate } = run.definition.protocol["workflow.repair"]["~standard"];
+  assertMatch(validate({ key: "k", reod: [1] }).issues[0].message, /expected keep or redo/);
+  assertMatch(validate({ key: "k", redo: "a" }).issues[0].message, /expected an array/);
+});
+
+Deno.test("a run without recover is repaired too, and keeps no result after its end", () => {
+  const run = started(steps("charge"), { recover: false });
+  run.finish("charge", "secret");
+  run.deploy(function* (flow) {
+    yield* steps("audit", "charge")(flow);
+  });
+  run.repair();
+  run.finish("audit");
+  run.request("no");
+  assertEquals(run.status().status, "done");
+  assert(!JSON.stringify(run.state()).includes("secret"));
+});
+
+Deno.test("in format 6 a repair is refused, and a rewind writes only the old records", () => {
+  let code = steps("charge");
+  const any = { input: z.any(), output: z.any() };
+  const host = new FlowHost(
+    agentOf({
+      type: "flow",
+      ...any,
+      activities: { a: any },
+      signals: { no: z.object({}) },
+      run: (flow) => code(flow),
+    }),
+    6,
+  );
+  host.request({ type: "start", key: "k" });
+  host.complete([...host.pending.keys()][0], false);
+  code = steps("audit", "charge");
+  host.crash();
+  host.request({ type: "workflow.repair", key: "k" });
+  assertMatch(host.answers.at(-1).error, /not all boxes of the agent run Ovid 0\.6\.0/);
+  host.request({ type: "workflow.rewind", key: "k" });
+  const kinds = new Set(host.records.map(({ record }) => record[0]));
+  assertEquals(kinds, new Set(["began", "stepped", "done", "rewound"]));
+  assert(!JSON.stringify(host.records).includes("place"));
+});
+
+Deno.test("a run of 10,000 steps is repaired in one record of steps", () => {
+  const inputs = Array.from({ length: 10_000 }, (_, at) => at);
+  const code = (note) =>
+    function* (flow) {
+      for (const at of inputs) yield* flow.run("a", `${note} ${at}`);
+      yield* flow.signal("no");
+    };
+  const run = started(code("old"));
+  for (const _ of inputs) run.agent.finish("a", null);
+  run.deploy(code("new"));
+  assertMatch(run.refusal(), /and 9980 more/);
+  run.agent.request("ann", { type: "workflow.repair", key: "k", keep: ["a"] });
+  assertEquals([run.state().steps.length, run.running()], [10_001, []]);
+});
