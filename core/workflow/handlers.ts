@@ -71,10 +71,11 @@ export function clientHandlers(
       });
     },
     [repairType]({ durable: run }, named, ctx) {
-      const problem = runner.repair(run, ctx, named as Named);
+      const { refusal, choices } = runner.repair(run, ctx, named as Named) ?? {};
       ctx.answer({
         ...answerOf(run),
-        ...problem && { error: `Cannot repair the run: ${problem}` },
+        ...refusal && { error: `Cannot repair the run: ${refusal}` },
+        ...choices && { choices },
       });
     },
     [deleteType]({ durable: run }, _, ctx) {

@@ -18,6 +18,7 @@ import {
   describeFailure,
   type Named,
   readVerdicts,
+  type Refusal,
   stuckWithDoubts,
 } from "./repair_words.ts";
 import {
@@ -34,7 +35,7 @@ import { stopStep } from "./steps.ts";
 import type { Divergence } from "./stuck.ts";
 
 /** What became of a repair or a rewind. Unless it is `done`, nothing has changed. */
-export type RepairResult = "done" | "needless" | { readonly refusal: string };
+export type RepairResult = "done" | "needless" | Refusal;
 
 /** The log event for a repair that was accepted, with the fields `key`, `keep` and `redo`. */
 export const repairedNote = "workflow.repaired";
@@ -64,10 +65,10 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
   if (
     run.status === "failed" && redo.length === 0 && (ending?.status === "failed" || !keep.length)
   ) {
-    return { refusal: describeFailure(context) };
+    return describeFailure(context);
   }
   const all = new Map([...stepsAfterRedo(repaired.repair?.steps ?? [], run, redo), ...doubts]);
-  if (all.size > 0) return { refusal: describeDoubts(context, all) };
+  if (all.size > 0) return describeDoubts(context, all);
   setAside(run, ctx, verdicts);
   const numbers = (steps: readonly number[]) => steps.map((step) => step + 1).join(",");
   ctx.note(repairedNote, { key: ctx.key, keep: numbers(keep), redo: numbers(redo) });

@@ -1,5 +1,6 @@
 // Reads the steps that an operator names in a repair, and words the refusals that ask for names.
 
+import { commandStart, type RepairChoice, type StepNames } from "../contract/repair_choices.ts";
 import type { Json } from "../data/data.ts";
 import { oneOf, quote, shellLiteral, shellWord } from "../text/wording.ts";
 import type { RunContext } from "./context.ts";
@@ -11,11 +12,14 @@ import { listedIds, listedSteps, type Verdicts } from "./set_aside.ts";
 import { divergenceWords, StuckError } from "./stuck.ts";
 import { valuesOf } from "./step_values.ts";
 
-/** Steps by their numbers in the timeline, or by their names. */
-type Names = readonly (number | string)[];
-
 /** The fields of `workflow.repair`. */
-export type Named = { readonly keep?: Names | undefined; readonly redo?: Names | undefined };
+export type Named = {
+  readonly keep?: StepNames | undefined;
+  readonly redo?: StepNames | undefined;
+};
+
+/** Why a repair is refused, and the choices whose commands that text shows. */
+export type Refusal = { readonly refusal: string; readonly choices?: readonly RepairChoice[] };
 
 /** How many steps a refusal lists, and how many characters of each value. */
 const shownMax = { steps: 20, valueLength: 80 };
@@ -55,10 +59,10 @@ export function readVerdicts(run: Run, { keep = [], redo = [] }: Named): Verdict
       ? `it has no step ${quote(stray)}, expected ${oneOf([...new Set(listed.map(shortNameOf))])}`
       : `it has no step ${stray}, expected a number from 1 to ${listed.length}`;
   }
-  const numbered = (names: Names) =>
+  const numbered = (names: StepNames) =>
     new Set(names.flatMap((at) => typeof at === "number" ? at - 1 : []));
   // A number is an exception to a name in the other list.
-  const stepsOf = (names: Names, exceptions: Set<number>) =>
+  const stepsOf = (names: StepNames, exceptions: Set<number>) =>
     new Set([
       ...numbered(names),
       ...names.flatMap((name) => byName.get(String(name)) ?? []).filter((at) =>
@@ -104,7 +108,7 @@ export interface Refused {
   readonly named: Named;
 }
 
-export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Reason>): string {
+export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Reason>): Refusal {
   const { run } = refused;
   const found = placed(run, doubts);
   const steps = found.map(([at]) => at);
@@ -115,15 +119,15 @@ export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Rea
   const earlier = [...run.steps.keys()].filter((at) =>
     at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep)
   );
-  return [
+  return refusalOf(refused, [
     `name ${these} in "keep" or in "redo"`,
     ...linesOf(refused, found.map(([at, reason]) => [at, reasons[reason]])),
     ...withResult.length === 0 ? [] : [
       `To let ${them} stand, even for other arguments:`,
-      commandOf(refused, withResult, steps.filter((at) => !withResult.includes(at))),
+      choiceOf(refused, withResult, steps.filter((at) => !withResult.includes(at))),
     ],
     `To run ${them} again if the code asks for ${them}${childAdvice(listed, steps)}:`,
-    commandOf(refused, [], steps),
+    choiceOf(refused, [], steps),
     ...mayBeUndo && earlier.length > 0
       ? [
         `If ${
@@ -132,22 +136,40 @@ export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Rea
         ...linesOf(refused, earlier.slice(-shownMax.steps).map((at) => [at])),
       ]
       : [],
-  ].join("\n");
+  ]);
 }
 
 /** The refusal for a failed run in which the operator has named no step that would reopen it. */
-export function describeFailure(refused: Refused): string {
+export function describeFailure(refused: Refused): Refusal {
   const listed = listedSteps(refused.run);
   const failed = [...refused.run.steps.keys()].filter((at) => listed[at]?.end?.[0] === "failed");
   if (failed.length === 0) {
-    return 'its code has failed it. To reopen it, fix the code, and name its last step in "keep", or a step with a wrong result in "redo"';
+    return {
+      refusal:
+        'its code has failed it. To reopen it, fix the code, and name its last step in "keep", or a step with a wrong result in "redo"',
+    };
   }
-  return [
+  return refusalOf(refused, [
     'it has failed. To reopen it, name the steps to run again in "redo"',
     ...linesOf(refused, failed.map((at) => [at])),
     `To run ${failed.length === 1 ? "it" : "them"} again${childAdvice(listed, failed)}:`,
-    commandOf(refused, [], failed),
-  ].join("\n");
+    choiceOf(refused, [], failed),
+  ]);
+}
+
+/** Joins the lines of a refusal, with a command for each choice among them. */
+function refusalOf(
+  { ctx: { self, key } }: Refused,
+  lines: readonly (string | RepairChoice)[],
+): Refusal {
+  const commandOf = (choice: RepairChoice): string => {
+    const message = JSON.stringify({ type: repairType, key, ...choice });
+    return `${commandStart}${shellWord(self)} ${shellLiteral(message)}`;
+  };
+  return {
+    refusal: lines.map((line) => typeof line === "string" ? line : commandOf(line)).join("\n"),
+    choices: lines.filter((line) => typeof line !== "string"),
+  };
 }
 
 const childAdvice = (listed: readonly RunStep[], steps: readonly number[]): string =>
@@ -186,12 +208,12 @@ function shownValue(label: string, value: Json | undefined): string[] {
   ];
 }
 
-/** The refused command, with further steps in `keep` and `redo`. */
-function commandOf(
-  { run, ctx: { self, key }, named }: Refused,
+/** The refused choice, with further steps in `keep` and `redo`. */
+function choiceOf(
+  { run, named }: Refused,
   keep: readonly number[],
   redo: readonly number[],
-): string {
+): RepairChoice {
   const listed = listedSteps(run);
   const redone = namesOf(listed, redo);
   const stays = (name: number | string) => !redone.includes(name);
@@ -199,9 +221,7 @@ function commandOf(
     keep: [...new Set([...named.keep?.filter(stays) ?? [], ...namesOf(listed, keep)])],
     redo: [...new Set([...named.redo ?? [], ...redone])],
   };
-  const given = Object.entries(lists).filter(([, names]) => names.length > 0);
-  const message = { type: repairType, key, ...Object.fromEntries(given) };
-  return `  ovid send GRID ${shellWord(self)} ${shellLiteral(JSON.stringify(message))}`;
+  return Object.fromEntries(Object.entries(lists).filter(([, names]) => names.length > 0));
 }
 
 /** A name where it means just these steps, since it also serves other runs; otherwise numbers. */

@@ -24,7 +24,7 @@ import {
   type RepairResult,
   rewind,
 } from "./repair.ts";
-import type { Named } from "./repair_words.ts";
+import type { Named, Refusal } from "./repair_words.ts";
 import { type Ending, isOpen, type Parsed, type Run, type RunEvent } from "./run.ts";
 import { stopSetAside, stopStep, takeSteps } from "./steps.ts";
 import { StuckError } from "./stuck.ts";
@@ -117,17 +117,17 @@ export class Runner {
   }
 
   /** Handles `workflow.repair`. Returns the reason if it is refused. */
-  repair(run: Run, ctx: RunContext, named: Named): string | undefined {
+  repair(run: Run, ctx: RunContext, named: Named): Refusal | undefined {
     return this.#goOnAfter(run, ctx, repair(this.#workflow, run, ctx, named));
   }
 
   /** Handles `workflow.rewind`. Returns the reason if it is refused. */
   rewind(run: Run, ctx: RunContext): string | undefined {
-    return this.#goOnAfter(run, ctx, rewind(this.#workflow, run, ctx));
+    return this.#goOnAfter(run, ctx, rewind(this.#workflow, run, ctx))?.refusal;
   }
 
-  #goOnAfter(run: Run, ctx: RunContext, result: RepairResult): string | undefined {
-    if (typeof result === "object") return result.refusal;
+  #goOnAfter(run: Run, ctx: RunContext, result: RepairResult): Refusal | undefined {
+    if (typeof result === "object") return result;
     if (result === "done" || run.status === "stuck") this.#advance(run, ctx, 0, true);
   }
 

@@ -1,0 +1,26 @@
+// The choices in a refusal of `workflow.repair`. Its `error` shows a command for each, and its
+// `choices` has the same as data, so that the CLI and the console can offer them in their own form.
+
+/** Steps by their numbers in the timeline, or by their names. */
+export type StepNames = readonly (number | string)[];
+
+/** The fields of `workflow.repair`, without the run's key. */
+export type RepairChoice = { readonly keep?: StepNames; readonly redo?: StepNames };
+
+/** `error` has one line that begins with {@linkcode commandStart} for each of `choices`, in order. */
+export type RepairRefusal = { readonly error: string; readonly choices: readonly RepairChoice[] };
+
+/** A run does not know the path of its grid file, so its commands have a placeholder. */
+export const commandStart = "  ovid send GRID ";
+
+/** The choices in a run's answer. Many refusals offer none. */
+export const choicesOf = ({ choices }: Readonly<Record<string, unknown>>): RepairChoice[] =>
+  Array.isArray(choices) ? choices : [];
+
+/** The lines of a refusal, with each choice in place of its command. */
+export function linesOfRefusal({ error, choices }: RepairRefusal): (string | RepairChoice)[] {
+  const left = choices.values();
+  return error.split("\n").map((line) =>
+    line.startsWith(commandStart) ? left.next().value ?? line : line
+  );
+}
