@@ -1,7 +1,10 @@
 // `ovid send`: sends one message to an agent of a running grid, and prints the answer.
 
 import { text as textOf } from "node:stream/consumers";
-import { isRepair } from "../../core/contract/is_workflow.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { isRepair, refusalOfRepair } from "../../core/contract/is_workflow.ts";
+import { choicesOf } from "../../core/contract/repair_choices.ts";
+import { repairType } from "../../core/workflow/protocol.ts";
 import { printable } from "../../core/text/escape.ts";
 import { type AgentId, agentId, isToken } from "../../core/id.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
@@ -22,6 +25,7 @@ import { print, printError } from "../shell/output.ts";
 import { userName } from "../shell/user_name.ts";
 import { exchange } from "./exchange.ts";
 import { checkKeyless, checkMessage, readMessage } from "./message.ts";
+import { describeRefusal } from "./refusal.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { accessAs } from "../grid/access.ts";
 import { validateRequestSize } from "../../core/data/lengths.ts";
@@ -41,8 +45,12 @@ Any other message is sent once, and its answer is the first message that the age
 Exit code 1 if no answer arrives in time.
 ovid agents TYPE --plugins FOLDER lists the messages that an agent of that type accepts.
 
-An operator can always send cancel, workflow.rewind and workflow.delete to a run. With --operator, the same holds for
-every request and query that fromClients does not name. The box logs who sent which type to which key.
+An operator can always send cancel, workflow.repair, workflow.rewind and workflow.delete to a run. With --operator, the
+same holds for every request and query that fromClients does not name. The box logs who sent which type to which key.
+
+workflow.repair frees a stuck run or reopens a failed one. Its fields keep and redo list steps, by number or name.
+If the run refuses it, nothing changes: the command prints the reason and a command for each choice, and exits with code 1.
+With --where, it prints one refusal for all runs that have the same choices.
 
 With --where, MESSAGE is a request without the entity's key. The command counts the entities that match, sends the request
 to each, and prints a summary. That needs the right to control, and is logged. Exit code 1 if any refuses or fails.
@@ -126,13 +134,19 @@ for 23 hours, for the same user and machine; with --key KEY, it holds anywhere. 
       refusal,
       timeoutMs,
     });
-    const { type, ...fields } = answer;
-    print(
-      call.has("json") ? JSON.stringify(answer) : `${printable(type)} ${JSON.stringify(fields)}`,
-    );
-    return exitCodes.fine;
+    return printAnswer(call, message, answer);
   },
 };
+
+/** Returns the exit code. Scripts rely on code 0 for a refused cancel, rewind or deletion. */
+function printAnswer(call: Call, message: AnyMessage, answer: AnyMessage): number {
+  const { type, ...fields } = answer;
+  const error = message.type === repairType ? refusalOfRepair(repairType, answer) : undefined;
+  if (call.has("json")) print(JSON.stringify(answer));
+  else if (error === undefined) print(`${printable(type)} ${JSON.stringify(fields)}`);
+  else print(describeRefusal({ error, choices: choicesOf(answer) }, call, message.key).join("\n"));
+  return error === undefined ? exitCodes.fine : exitCodes.failure;
+}
 
 /** A sender may have the grid file alone. The box checks the message anyway. */
 async function readForSender(path: string, call: Call): Promise<GridFile> {

@@ -5,12 +5,14 @@ import { realOf } from "../../admin/folders.ts";
 import { countAll, fillPage } from "../../client/pages.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isWorkflow, refusalOfRepair } from "../../core/contract/is_workflow.ts";
+import { choicesOf } from "../../core/contract/repair_choices.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Filter } from "../../core/messages/list_query.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { messageOf } from "../../core/error.ts";
+import { repairType } from "../../core/workflow/protocol.ts";
 import { describeStrayCharacters, readEntityQuery } from "../repair/entity_query.ts";
 import { type Inspector, openInspector } from "../repair/inspector.ts";
 import { type Call, exitCodes } from "../shell/command.ts";
@@ -60,10 +62,11 @@ export async function sendWhere(
   // A run's refusal is a stored answer, which the same key would only get again.
   const finished = !stop && !interruption.signal.aborted && counts.failed + counts.unknown === 0;
   const continued = batch.begunAt !== undefined;
+  const refusals = message.type === repairType ? tally.refusals.list() : undefined;
   print(
     call.has("json")
-      ? JSON.stringify({ matched, ...counts, statuses, problems, continued, finished })
-      : [`${printable(message.type)}: ${tally.describe()}`, ...tally.details()].join("\n"),
+      ? JSON.stringify({ matched, ...counts, statuses, problems, refusals, continued, finished })
+      : [`${printable(message.type)}: ${tally.describe()}`, ...tally.details(call)].join("\n"),
   );
   if (stop) printError(`ovid: ${messageOf(stop.reason)}`);
   if (finished) batch.end();
@@ -152,7 +155,9 @@ async function sendTo(
     if (!isWorkflow(definition) || answer.status === "unknown") return tally.addDone();
     const why = refusalOfRepair(message.type, answer);
     if (why === undefined) tally.addDone(String(answer.status));
-    else tally.addProblem({ key, outcome: "refused", why });
+    else if (message.type === repairType) {
+      tally.addRefusal(key, { error: why, choices: choicesOf(answer) });
+    } else tally.addProblem({ key, outcome: "refused", why });
   } catch (cause) {
     if (!(cause instanceof OperationError)) throw cause;
     const { why, refusal } = cause.reasons;

@@ -1,7 +1,10 @@
 // Counts the outcomes of `ovid send --where`, in bounded memory.
 
+import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { printable } from "../../core/text/escape.ts";
 import { pastable } from "../grid/next_command.ts";
+import type { Call } from "../shell/command.ts";
+import { RefusalGroups } from "./refusal_groups.ts";
 
 /** How many entities with a problem are named. */
 export const problemsMax = 20;
@@ -17,7 +20,11 @@ export class Tally {
   readonly counts = { done: 0, refused: 0, failed: 0, unknown: 0 };
   /** How many of the runs that are done have answered with each status. */
   readonly statuses: Record<string, number> = {};
+  /** The first problems of all kinds. */
   readonly problems: Problem[] = [];
+  readonly refusals: RefusalGroups = new RefusalGroups();
+  /** The problems that are not in `refusals`: the first of them, and their number. */
+  readonly #others: { readonly first: Problem[]; count: number } = { first: [], count: 0 };
 
   addDone(status?: string): void {
     this.counts.done++;
@@ -25,6 +32,17 @@ export class Tally {
   }
 
   addProblem(problem: Problem): void {
+    this.#count(problem);
+    if (this.#others.count++ < problemsMax) this.#others.first.push(problem);
+  }
+
+  /** Adds a refusal of `workflow.repair`, which is too long to print for each run. */
+  addRefusal(key: string, refusal: RepairRefusal): void {
+    this.#count({ key, outcome: "refused", why: refusal.error });
+    this.refusals.add(key, refusal);
+  }
+
+  #count(problem: Problem): void {
     this.counts[problem.outcome]++;
     if (this.problems.length < problemsMax) this.problems.push(problem);
   }
@@ -37,16 +55,16 @@ export class Tally {
   }
 
   /** The lines below the summary. */
-  details(): string[] {
-    const { refused, failed, unknown } = this.counts;
-    const unnamed = refused + failed + unknown - this.problems.length;
+  details(call: Call): string[] {
+    const { done, refused, failed, unknown } = this.counts;
+    const { first, count } = this.#others;
+    const unnamed = count - first.length;
     const statuses = listCounts(Object.entries(this.statuses));
     return [
       ...statuses === "" ? [] : [`status in the answers: ${statuses}`],
-      ...this.problems.map(({ key, outcome, why }) =>
-        `${outcome} ${pastable(key)}: ${printable(why)}`
-      ),
+      ...first.map(({ key, outcome, why }) => `${outcome} ${pastable(key)}: ${printable(why)}`),
       ...unnamed > 0 ? [`and ${unnamed} more`] : [],
+      ...this.refusals.describe(call, done + refused + failed + unknown),
     ];
   }
 }
