@@ -5,34 +5,23 @@
 // The rule: a repair changes nothing that the world has seen, unless the operator names the step.
 // So the code must come to each set-aside step again, with the same arguments. Where a preview
 // cannot show that (repair_plan.ts), the repair is refused, or the run becomes stuck, before any
-// new step begins. A rewind is a repair that goes on in those cases, and logs them.
+// new step begins.
 
 import { repairFormat } from "../contract/stored_format.ts";
-import { isFormat4, nowOf, type RunContext } from "./context.ts";
+import { nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
-import { noticeNote } from "./notices.ts";
-import { needsPlan, type Plan, planRepair, type Reason, repeatsOf } from "./repair_plan.ts";
+import { planRepair, type Reason } from "./repair_plan.ts";
 import {
   describeDoubts,
   describeFailure,
   type Named,
   readVerdicts,
   type Refusal,
-  stuckWithDoubts,
 } from "./repair_words.ts";
-import {
-  isOpen,
-  isWait,
-  nameOfStep,
-  type Run,
-  type RunStep,
-  type SetAsideStep,
-  type Waiter,
-} from "./run.ts";
+import { isOpen, isWait, type Run, type SetAsideStep, type Waiter } from "./run.ts";
 import { listedIds, listedSteps, matters, repairedRun, type Verdicts } from "./set_aside.ts";
 import { stopStep } from "./steps.ts";
-import type { Divergence } from "./stuck.ts";
 
 /** What became of a repair or a rewind. Unless it is `done`, nothing has changed. */
 export type RepairResult = "done" | "needless" | Refusal;
@@ -75,89 +64,9 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
   return "done";
 }
 
-export function rewind(workflow: Workflow, run: Run, ctx: RunContext): RepairResult {
-  if (!isOpen(run)) return "needless";
-  const { divergence } = new Execution(workflow, run, ctx.key).findTrouble() ?? {};
-  if (divergence === undefined) {
-    if (!hasDoubts(workflow, run, ctx.key)) return "needless";
-  } else {
-    const problem = isFormat4(ctx)
-      ? "not all boxes of the agent run this release yet"
-      : validateRewind(run, divergence);
-    if (problem !== undefined) return { refusal: problem };
-  }
-  force(workflow, run, ctx, divergence);
-  return "done";
-}
-
-/** Sets aside a run's steps without asking an operator, and logs those that the code leaves out. */
-export function force(workflow: Workflow, run: Run, ctx: RunContext, from?: Divergence): void {
-  const log = (steps: readonly RunStep[]) =>
-    logSteps(ctx, steps.filter(matters), "a rewind has set it aside, and it keeps its effect");
-  if (ctx.format < repairFormat && from !== undefined) {
-    log(run.steps.slice(from.steps));
-    for (let step = from.steps; step < run.steps.length; step++) stopStep(run, ctx, step);
-    return ctx.append(["rewound", nowOf(ctx), from]);
-  }
-  setAside(run, ctx, { keep: [], redo: [], isForced: true });
-  log(planRepair(workflow, run, ctx.key, nowOf(ctx)).preview.unmatched);
-}
-
-/**
- * The execution by which a run goes on that was stuck or has been repaired: `known` itself, unless
- * the run needs a plan. Appends the records of that plan.
- *
- * @throws {StuckError} if the run cannot go on.
- */
-export function executionByPlan(
-  workflow: Workflow,
-  run: Run,
-  ctx: RunContext,
-  known: Execution,
-  movesClock: boolean,
-): Execution {
-  if (!movesClock && known.findTrouble() === undefined && !needsPlan(run, known)) return known;
-  const plan = planRepair(workflow, run, ctx.key, movesClock ? nowOf(ctx) : undefined);
-  const { preview, doubts, records, matching } = plan;
-  if (preview.trouble !== undefined) throw preview.trouble;
-  if (doubts.size > 0) throw stuckWithDoubts(run, doubts);
-  for (const record of records) ctx.append(record);
-  logRepeats(run, ctx, plan);
-  const execution = new Execution(workflow, run, ctx.key, { matching });
-  // The code has yet to come as far as before the repair, and has published its events then.
-  if (preview.later.some(({ earlier }) => earlier !== undefined)) {
-    execution.catchUp();
-    execution.events.length = 0;
-  }
-  return execution;
-}
-
 /** Records that a parent knows of a run's failure, so that no repair reopens the run. */
 export function noteAnswer({ isFailureTaken }: Run, ctx: RunContext, waiter: Waiter): void {
   if (waiter === "parents" && isFailureTaken === false) ctx.append(["failureTaken"]);
-}
-
-/** Logs the steps that a rewound run is about to take a second time. */
-function logRepeats({ repair }: Run, ctx: RunContext, { preview }: Plan): void {
-  if (!repair?.isForced) return;
-  const why = "a rewind runs it again, with a new idempotency key";
-  logSteps(ctx, repeatsOf(preview).map(({ command }) => command), why);
-}
-
-function logSteps(ctx: RunContext, steps: readonly Pick<RunStep, "kind" | "name">[], what: string) {
-  for (const [name, { length }] of Map.groupBy(steps, nameOfStep)) {
-    const notice = `${name}: ${what}${length === 1 ? "" : ` (${length} times)`}`;
-    ctx.note(noticeNote, { key: ctx.key, notice });
-  }
-}
-
-/**
- * Whether the code first differs from the history at a child whose start was refused. That child
- * never ran, so the run can be rewound without an operator.
- */
-export function isAtRefusedChild(run: Run, divergence: Divergence): boolean {
-  return validateRewind(run, divergence) === undefined &&
-    run.history.some((event) => event[0] === "refused" && event[2] === divergence.steps);
 }
 
 function isBlocked(workflow: Workflow, run: Run, key: string): boolean {
@@ -165,15 +74,9 @@ function isBlocked(workflow: Workflow, run: Run, key: string): boolean {
     hasDoubts(workflow, run, key);
 }
 
-const hasDoubts = (workflow: Workflow, run: Run, key: string): boolean =>
+/** Whether a repaired run waits for an operator to name further steps. */
+export const hasDoubts = (workflow: Workflow, run: Run, key: string): boolean =>
   run.repair !== undefined && planRepair(workflow, run, key).doubts.size > 0;
-
-function validateRewind({ steps }: Run, divergence: Divergence): string | undefined {
-  const at = steps.findIndex(({ work }, at) => at >= divergence.steps && work);
-  const step = steps[at];
-  return step &&
-    `step ${at + 1} (${nameOfStep(step)}) still runs. Wait for its end, or end it with ovid work`;
-}
 
 function validateReopening(run: Run, ctx: RunContext): string | undefined {
   if (isOpen(run)) return undefined;
@@ -218,7 +121,7 @@ function stepsAfterRedo(
 }
 
 /** Stops the alarms of all steps, and the work of those to redo. Other work goes on. */
-function setAside(run: Run, ctx: RunContext, verdicts: Verdicts): void {
+export function setAside(run: Run, ctx: RunContext, verdicts: Verdicts): void {
   const listed = listedSteps(run);
   run.steps.forEach((step, number) => isWait(step) && stopStep(run, ctx, number));
   for (const number of verdicts.redo) {

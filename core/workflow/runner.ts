@@ -15,16 +15,10 @@ import { keepsHistory } from "./history.ts";
 import { notices, report, untakenSignals } from "./notices.ts";
 import { fitsBeside } from "./progress.ts";
 import { answerOf, repairType } from "./protocol.ts";
-import {
-  executionByPlan,
-  force,
-  isAtRefusedChild,
-  noteAnswer,
-  repair,
-  type RepairResult,
-  rewind,
-} from "./repair.ts";
+import { noteAnswer, repair, type RepairResult } from "./repair.ts";
 import type { Named, Refusal } from "./repair_words.ts";
+import { executionByPlan } from "./resume.ts";
+import { forceRepair, isAtRefusedChild, rewind } from "./rewind.ts";
 import { type Ending, isOpen, type Parsed, type Run, type RunEvent } from "./run.ts";
 import { stopSetAside, stopStep, takeSteps } from "./steps.ts";
 import { StuckError } from "./stuck.ts";
@@ -231,7 +225,7 @@ export class Runner {
       if (divergence === undefined || !isAtRefusedChild(run, divergence)) {
         return this.#markStuck(run, ctx, error);
       }
-      force(this.#workflow, run, ctx, divergence);
+      forceRepair(this.#workflow, run, ctx, divergence);
       return this.#advance(run, ctx, 0, true);
     }
     // After a rewind of format 5 or 6, a step gets its stored result at once, as a new event.

@@ -5,9 +5,9 @@ import type { TimelineEntry } from "../contract/timeline.ts";
 import { plural } from "../text/wording.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
-import { isAtRefusedChild } from "./repair.ts";
 import { planRepair } from "./repair_plan.ts";
 import { stuckWithDoubts } from "./repair_words.ts";
+import { isAtRefusedChild } from "./rewind.ts";
 import {
   isOpen,
   isStepEnd,

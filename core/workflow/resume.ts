@@ -1,0 +1,38 @@
+// Carries out the plan by which a run goes on that was stuck, or has been repaired.
+
+import { nowOf, type RunContext } from "./context.ts";
+import { Execution } from "./execution.ts";
+import type { Workflow } from "./flow.ts";
+import { needsPlan, planRepair } from "./repair_plan.ts";
+import { stuckWithDoubts } from "./repair_words.ts";
+import { logRepeats } from "./rewind.ts";
+import type { Run } from "./run.ts";
+
+/**
+ * The execution by which a run goes on: `known` itself, unless the run needs a plan. Appends the
+ * records of that plan.
+ *
+ * @throws {StuckError} if the run cannot go on.
+ */
+export function executionByPlan(
+  workflow: Workflow,
+  run: Run,
+  ctx: RunContext,
+  known: Execution,
+  movesClock: boolean,
+): Execution {
+  if (!movesClock && known.findTrouble() === undefined && !needsPlan(run, known)) return known;
+  const plan = planRepair(workflow, run, ctx.key, movesClock ? nowOf(ctx) : undefined);
+  const { preview, doubts, records, matching } = plan;
+  if (preview.trouble !== undefined) throw preview.trouble;
+  if (doubts.size > 0) throw stuckWithDoubts(run, doubts);
+  for (const record of records) ctx.append(record);
+  logRepeats(run, ctx, plan);
+  const execution = new Execution(workflow, run, ctx.key, { matching });
+  // The code has yet to come as far as before the repair, and has published its events then.
+  if (preview.later.some(({ earlier }) => earlier !== undefined)) {
+    execution.catchUp();
+    execution.events.length = 0;
+  }
+  return execution;
+}
