@@ -119,16 +119,21 @@ export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Rea
   const earlier = [...run.steps.keys()].filter((at) =>
     at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep)
   );
+  const mayHaveUndone = mayBeUndo && earlier.length > 0;
   return refusalOf(refused, [
     `name ${these} in "keep" or in "redo"`,
     ...linesOf(refused, found.map(([at, reason]) => [at, reasons[reason]])),
+    // After a refund, either command alone would finish the order unpaid.
+    ...mayHaveUndone
+      ? ["Careful: for an undo, such as a refund, no choice below is enough by itself."]
+      : [],
     ...withResult.length === 0 ? [] : [
       `To let ${them} stand, even for other arguments:`,
       choiceOf(refused, withResult, steps.filter((at) => !withResult.includes(at))),
     ],
     `To run ${them} again if the code asks for ${them}${childAdvice(listed, steps)}:`,
     choiceOf(refused, [], steps),
-    ...mayBeUndo && earlier.length > 0
+    ...mayHaveUndone
       ? [
         `If ${
           steps.length === 1 ? "it" : "one of them"
