@@ -27,7 +27,7 @@ Under "Messages" it shows messages as they are delivered, and the state of each 
 "Show internals" adds replicas and their heartbeats. Boxes may start later, end and return. Boxes on other machines are
 shown if the grid has "security".
 
-With --control the page can retry, hold, cancel and resolve pending work, and cancel and rewind runs.
+With --control the page can retry, hold, cancel and resolve pending work, and cancel and repair runs.
 It can also kill, pause and start boxes on this machine. It starts a box as ovid box GRID BOX does, with the flags of
 this command. Such a box ends together with this command.`,
   operands: [1, 1],

@@ -1,4 +1,4 @@
-// Cancelling and rewinding runs on the page of `ovid watch`: a real browser, and a closed workflow on three boxes.
+// Cancelling and repairing runs on the page of `ovid watch`: a real browser, and a closed workflow on three boxes.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { AgentClient } from "ovid/client";
@@ -34,7 +34,7 @@ async function repair(page: Page, verb: string, status: string): Promise<void> {
   });
 }
 
-browserTest("ovid watch: cancels and rewinds runs, only with --control", async () => {
+browserTest("ovid watch: cancels and repairs runs, only with --control", async () => {
   await using boxes = new RealBoxes();
   boxes.writeFile(
     "g.json",
@@ -47,12 +47,12 @@ browserTest("ovid watch: cancels and rewinds runs, only with --control", async (
     boxes: boxes.addresses,
     deadlineMs: 60_000,
   });
-  for (const key of ["a", "b"]) await client.ask({ type: "start", key, input: null });
+  for (const key of ["a", "b", "old"]) await client.ask({ type: "start", key, input: null });
   first.kill("SIGTERM");
   await first.end();
   boxes.writeFile("flow.ts", workflow("pay"));
   await using grid = boxes.run("box", "g.json");
-  for (const key of ["a", "b"]) await client.ask({ type: "pay", key });
+  for (const key of ["a", "b", "old"]) await client.ask({ type: "pay", key });
   await client.ask({ type: "start", key: "<b>c", input: null });
 
   const looking = await addressOf(boxes.run("watch", "g.json"));
@@ -70,9 +70,15 @@ browserTest("ovid watch: cancels and rewinds runs, only with --control", async (
     "Cannot repair a run: start ovid watch with --control",
   ]);
   await withPage(looking + viewOf("a"), async (page) => {
-    await page.getByText("To cancel or rewind the run").waitFor();
+    await page.getByText("To cancel or repair the run").waitFor();
+    await page.goto(controlling + viewOf("<b>c"));
+    await page.getByRole("button", { name: "Repair run…" }).click();
+    await page.getByLabel("1. signal pay").selectOption("redo");
+    await page.getByRole("button", { name: "Repair it" }).click();
+    await page.getByText('The run answered with the status "running"').waitFor();
+    assertEquals(await page.getByRole("button", { name: "Rewind" }).count(), 0);
     for (
-      const [key, verb, status] of [["a", "Rewind", "done"], ["b", "Force-cancel", "cancelled"], [
+      const [key, verb, status] of [["a", "Repair", "done"], ["b", "Force-cancel", "cancelled"], [
         "<b>c",
         "Cancel",
         "cancelled",
@@ -82,5 +88,10 @@ browserTest("ovid watch: cancels and rewinds runs, only with --control", async (
       await repair(page, verb, status);
     }
   });
-  assertMatch(grid.stderr, /operator\.send .*"type":"workflow.rewind","key":"a"/);
+  assertMatch(grid.stderr, /operator\.send .*"type":"workflow.repair","key":"a"/);
+
+  // A page of 0.5.0 may still be open.
+  const rewind = JSON.stringify({ ...JSON.parse(body), key: "old", repair: "rewind" });
+  const rewound = await fetch(`${controlling}ask`, { method: "POST", body: rewind });
+  assertEquals(await rewound.json(), { status: "done" });
 });

@@ -32,6 +32,9 @@ export async function ask<Q extends Question>(
   return await answer.json();
 }
 
+/** A page on plain HTTP may lack `crypto.randomUUID`. */
+export const newIdempotencyKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
 export interface Followed<Answer> {
   /** The last answer. With a `problem` it is out of date. */
   readonly answer?: Answer | undefined;

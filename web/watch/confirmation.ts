@@ -16,13 +16,15 @@ interface ConfirmationProps {
   readonly label: string;
   /** The label of a field for JSON, if the action takes a value. */
   readonly valueLabel?: string | undefined;
-  /** Returns the problem if nothing was accepted, so that the value can be corrected. */
+  /** Returns the problem if nothing was accepted, so that the value can be corrected; "" if `children` show it. */
   readonly run: (value?: Json) => Promise<string | undefined>;
   readonly close: () => void;
+  /** Further controls, below the consequence. */
+  readonly children?: ComponentChild;
 }
 
 export function Confirmation(
-  { question, consequence, label, valueLabel, run, close }: ConfirmationProps,
+  { question, consequence, label, valueLabel, run, close, children }: ConfirmationProps,
 ): ComponentChild {
   const dialog = useRef<HTMLDialogElement>(null);
   const [problem, setProblem] = useState<string>();
@@ -48,9 +50,10 @@ export function Confirmation(
     { ref: dialog, onClose: close, "aria-labelledby": "question" },
     h("h2", { id: "question" }, userText(question, 300), "?"),
     h("p", null, consequence, " This cannot be undone."),
+    children,
     valueLabel !== undefined &&
       h("label", null, valueLabel, h("textarea", { rows: 4, spellcheck: false })),
-    problem !== undefined && h("p", { role: "alert", class: "failed" }, userText(problem, 1000)),
+    problem && h("p", { role: "alert", class: "failed" }, userText(problem, 1000)),
     h(
       "div",
       { class: "buttons" },

@@ -1,5 +1,6 @@
 // What the server of `ovid watch` tells its page. question.ts has what the page asks.
 
+import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import type { RunsByStatus } from "../../core/contract/run_statuses.ts";
 import type { Results } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
@@ -35,8 +36,8 @@ export interface Answers {
   readonly entity: Results["ovid.entity"];
   readonly failing: Results["ovid.failing"];
   readonly work: ActionResult;
-  /** The status with which the run has answered. */
-  readonly repair: { readonly status: string };
+  /** The status with which the run has answered, and why it has refused `workflow.repair`. */
+  readonly repair: { readonly status: string; readonly refusal?: RepairRefusal };
 }
 
 /** How many items an action has changed, how many had ended before, and why the first of the others has failed. */

@@ -9,9 +9,7 @@ import type { Json } from "../../core/data/data.ts";
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
 const conditions = z.array(z.tuple([text, z.enum(textOperators), text]).readonly()).readonly();
-const runRepair = z.enum(["cancel", "forceCancel", "rewind"]);
-
-export type RunRepair = z.infer<typeof runRepair>;
+const stepNames = z.array(z.union([z.int(), text])).readonly();
 
 export const questionSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("health") }),
@@ -54,7 +52,11 @@ export const questionSchema = z.discriminatedUnion("type", [
     type: z.literal("repair"),
     agent: text,
     key: text,
-    repair: runRepair,
+    /** The page offers no `rewind`, but that of 0.5.0 did. */
+    repair: z.enum(["cancel", "forceCancel", "repair", "rewind"]),
+    /** Only for `repair`. */
+    choice: z.object({ keep: stepNames.exactOptional(), redo: stepNames.exactOptional() })
+      .exactOptional(),
     idempotencyKey: text,
   }),
 ]);

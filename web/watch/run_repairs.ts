@@ -1,37 +1,31 @@
-// The buttons that cancel and rewind an open run, and the question that each asks first.
+// The buttons that repair and cancel a run, and the question that a cancel asks first.
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
 import { messageOf } from "../../core/error.ts";
 import type { EntityView } from "../../core/messages/inspection.ts";
 import { button } from "../viewer/view.ts";
-import { ask } from "./ask.ts";
+import { ask, newIdempotencyKey } from "./ask.ts";
 import { Confirmation } from "./confirmation.ts";
 import { quiet, userText } from "./elements.ts";
-import type { RunRepair } from "./question.ts";
+import { RepairDialog } from "./repair_dialog.ts";
 import type { AgentProps } from "./work.ts";
 
-const wording: Record<RunRepair, { readonly verb: string; readonly consequence: string }> = {
-  rewind: {
-    verb: "Rewind",
-    consequence:
-      "The run goes on from the first step that its code does not repeat. Later steps are set aside, and keep their effects.",
-  },
-  cancel: {
-    verb: "Cancel",
-    consequence:
-      "The run's code gets a CancelledError, and can undo its steps. A stuck run takes the cancel once its code is fixed.",
-  },
-  forceCancel: {
-    verb: "Force-cancel",
-    consequence: "The run ends at once. None of its code runs, so its steps keep their effects.",
-  },
-};
+const verbs = { repair: "Repair", cancel: "Cancel", forceCancel: "Force-cancel" } as const;
+
+type RunRepair = keyof typeof verbs;
+
+const consequences = {
+  cancel:
+    "The run's code gets a CancelledError, and can undo its steps. A stuck run takes the cancel once its code is fixed.",
+  forceCancel: "The run ends at once. None of its code runs, so its steps keep their effects.",
+} as const;
 
 function repairsOf({ isRun, index }: EntityView): RunRepair[] {
   if (!isRun) return [];
-  if (index?.status === "stuck") return ["rewind", "cancel", "forceCancel"];
-  return index?.status === "running" ? ["cancel", "forceCancel"] : [];
+  if (index?.status === "failed") return ["repair"];
+  const isOpen = index?.status === "stuck" || index?.status === "running";
+  return isOpen ? ["repair", "cancel", "forceCancel"] : [];
 }
 
 export function RunRepairs(
@@ -43,40 +37,48 @@ export function RunRepairs(
   if (act === undefined) {
     return repairs.length > 0 &&
       quiet(
-        "To cancel or rewind the run, start ",
+        `To ${repairs.includes("cancel") ? "cancel or " : ""}repair the run, start `,
         h("code", null, "ovid watch"),
         " with ",
         h("code", null, controlFlag),
         ".",
       );
   }
-  async function send(request: NonNullable<typeof asked>): Promise<string | undefined> {
-    const { verb } = wording[request.repair];
+  const showStatus = (repair: RunRepair, status: string): void =>
+    setOutcome(`${verbs[repair]} was sent. The run answered with the status "${status}".`);
+  async function cancel(request: NonNullable<typeof asked>): Promise<string | undefined> {
     try {
       const { status } = await ask({ type: "repair", agent, key: entity.key, ...request });
-      setOutcome(`${verb} was sent. The run answered with the status "${status}".`);
+      showStatus(request.repair, status);
     } catch (error) {
       setOutcome(messageOf(error));
       return messageOf(error);
     }
   }
-  // One key serves all tries within a dialog, since a second cancel would interrupt the steps that undo the run.
-  const open = (repair: RunRepair) =>
-    setAsked({ repair, idempotencyKey: crypto.getRandomValues(new Uint32Array(4)).join("-") });
+  // One key serves all tries of a cancel, since a second one would interrupt the steps that undo the run.
+  const open = (repair: RunRepair) => setAsked({ repair, idempotencyKey: newIdempotencyKey() });
+  const close = () => setAsked(undefined);
   return [
     repairs.length > 0 &&
     h(
       "p",
       { class: "buttons" },
-      repairs.map((repair) => button(`${wording[repair].verb} run…`, () => open(repair))),
+      repairs.map((repair) => button(`${verbs[repair]} run…`, () => open(repair))),
     ),
     outcome !== undefined && h("p", { role: "status", class: "note" }, userText(outcome, 1000)),
-    asked && h(Confirmation, {
-      question: `${wording[asked.repair].verb} run ${entity.key}`,
-      consequence: wording[asked.repair].consequence,
-      label: `${wording[asked.repair].verb} it`,
-      run: () => send(asked),
-      close: () => setAsked(undefined),
+    asked?.repair === "repair" && h(RepairDialog, {
+      agent,
+      entity,
+      onAccepted: (status) => showStatus("repair", status),
+      onProblem: setOutcome,
+      close,
+    }),
+    asked && asked.repair !== "repair" && h(Confirmation, {
+      question: `${verbs[asked.repair]} run ${entity.key}`,
+      consequence: consequences[asked.repair],
+      label: `${verbs[asked.repair]} it`,
+      run: () => cancel(asked),
+      close,
     }),
   ];
 }

@@ -1,0 +1,52 @@
+// Reads and edits the choice of a repair step by step. A choice that a refusal has offered may have
+// names, each of which stands for all steps of that name, also for those that the page does not list.
+
+import type { RepairChoice } from "../../core/contract/repair_choices.ts";
+import type { NumberedEntry } from "../../core/messages/inspection.ts";
+
+export const verdicts = ["keep", "redo"] as const;
+
+export type Verdict = typeof verdicts[number];
+
+type Step = Pick<NumberedEntry, "number" | "name">;
+
+/** Whether a repair can name an entry. A timeline also has notices, redone steps and the run's end. */
+export const isStep = ({ name, status }: Pick<NumberedEntry, "name" | "status">): boolean =>
+  /^(run|ask|child|signal|sleep)( |$)/.test(name) &&
+  /^(waiting|done|failed|cancelled|due|refused|.*, set aside)$/.test(status);
+
+/** The timeline calls a step `run charge`, and a repair may also call it `charge`. */
+const hasName = ({ name }: Step, given: number | string): boolean =>
+  given === name || given === name.slice(name.indexOf(" ") + 1);
+
+/** A number is an exception to a name in the other list. */
+export const verdictOf = (choice: RepairChoice, step: Step): Verdict | undefined =>
+  verdicts.find((each) => choice[each]?.includes(step.number)) ??
+    verdicts.find((each) => choice[each]?.some((given) => hasName(step, given)));
+
+/** The choice with another verdict for `step`. A name of that step gives way to the numbers of the other `steps` that have it. */
+export function withVerdict(
+  choice: RepairChoice,
+  steps: readonly Step[],
+  step: Step,
+  verdict: Verdict | undefined,
+): RepairChoice {
+  const numbersOf = (name: number | string, list: Verdict): number[] =>
+    steps.filter((each) => hasName(each, name) && verdictOf(choice, each) === list)
+      .map(({ number }) => number);
+  return Object.fromEntries(verdicts.flatMap((list) => {
+    const names = new Set(
+      choice[list]?.flatMap((given) => hasName(step, given) ? numbersOf(given, list) : given),
+    );
+    names.delete(step.number);
+    if (list === verdict) names.add(step.number);
+    return names.size === 0 ? [] : [[list, [...names]]];
+  }));
+}
+
+/** Such as `keep charge; redo step 1, issue`. */
+export const describeChoice = (choice: RepairChoice): string =>
+  verdicts.flatMap((list) => {
+    const names = choice[list]?.map((given) => typeof given === "number" ? `step ${given}` : given);
+    return names === undefined ? [] : `${list} ${names.join(", ")}`;
+  }).join("; ");
