@@ -1,15 +1,15 @@
 // Plays the incidents of docs/operations/incidents.md on three real boxes, by that page's commands.
+// Those that need `workflow.repair` are in repairs_test.ts.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { eventually } from "../../eventually.ts";
 import { browserTest, withPage } from "../browser.ts";
 import { RealBoxes } from "../real_boxes.ts";
-import { projectPath } from "../support.ts";
+import { commandsWithoutRepairs, wordsOf } from "./manual.ts";
 import { filesOf, Provider } from "./ticket_shop.ts";
 
-const manual = Deno.readTextFileSync(projectPath("docs/operations/incidents.md"));
-const commands = [...new Set(manual.match(/^ovid .*/gm))];
+const commands = commandsWithoutRepairs();
 const orders = Array.from({ length: 200 }, (_, index) => `o${index}`);
 
 browserTest("after seven incidents, each order has one charge and one ticket", async () => {
@@ -22,7 +22,7 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
     const command = commands.find((each) => each.endsWith(ending));
     assert(command, `the page has no command that ends with ${ending}`);
     untried.delete(command);
-    return site.fine(...command.replaceAll("'", "").split(" ").slice(1));
+    return site.fine(...wordsOf(command));
   }
   const shows = async (ending, pattern) => assertMatch(await operate(ending), pattern);
   const willShow = (ending, pattern) =>
