@@ -50,7 +50,7 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
     nowOf(ctx),
   );
   if (trouble !== undefined) return { refusal: `it would be stuck again: ${trouble.message}` };
-  const context = { workflow, run, ctx, named };
+  const context = { workflow, run, ctx, named, redo };
   if (
     run.status === "failed" && redo.length === 0 && (ending?.status === "failed" || !keep.length)
   ) {

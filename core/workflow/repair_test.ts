@@ -116,7 +116,10 @@ for (const replays of [false, true]) {
         run.finish("charge", { id: "p1" });
         if (hasEnded) run.finish("refund");
         run.deploy(saga((receipt) => receipt.id, block));
-        assertMatch(run.refusal(), /step 2 \(run undo\).*may be an undo[^]*redo both/);
+        assertMatch(
+          run.refusal(),
+          /step 2 \(run undo\).*may be an undo.*\n.*redo both:\n.*"charge".*\n.*"redo":\["a","undo"\]/,
+        );
         run.repair({ redo: ["a", "undo"] });
         assertEquals(run.running(), ["a charge"]);
         run.finish("charge", { id: "p2" });

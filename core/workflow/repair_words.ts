@@ -21,8 +21,8 @@ export type Named = {
 /** Why a repair is refused, and the choices whose commands that text shows. */
 export type Refusal = { readonly refusal: string; readonly choices?: readonly RepairChoice[] };
 
-/** How many steps a refusal lists, and how many characters of each value. */
-const shownMax = { steps: 20, valueLength: 80 };
+/** How many steps a refusal lists, how many that an undo may have undone, and how many characters of a value. */
+const shownMax = { steps: 20, undone: 3, valueLength: 80 };
 
 const reasons: Readonly<Record<Reason, string>> = {
   otherArguments: "the code gives it other arguments",
@@ -106,6 +106,8 @@ export interface Refused {
   readonly run: Run;
   readonly ctx: Pick<RunContext, "self" | "key">;
   readonly named: Named;
+  /** The steps that it would redo, by their indexes in the timeline. */
+  readonly redo: readonly number[];
 }
 
 export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Reason>): Refusal {
@@ -116,31 +118,30 @@ export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Rea
   const [these, them] = steps.length === 1 ? ["this step", "it"] : ["these steps", "them"];
   const mayBeUndo = found.some(([, reason]) => reason === "undo" || reason === "missing");
   const listed = listedSteps(run);
-  const earlier = [...run.steps.keys()].filter((at) =>
-    at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep)
-  );
-  const mayHaveUndone = mayBeUndo && earlier.length > 0;
+  const redone = new Set(refused.redo);
+  const undone = [...run.steps.keys()].filter((at) =>
+    mayBeUndo && at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep) && !redone.has(at)
+  ).slice(-shownMax.undone).reverse();
   return refusalOf(refused, [
     `name ${these} in "keep" or in "redo"`,
     ...linesOf(refused, found.map(([at, reason]) => [at, reasons[reason]])),
-    // After a refund, either command alone would finish the order unpaid.
-    ...mayHaveUndone
-      ? ["Careful: for an undo, such as a refund, no choice below is enough by itself."]
-      : [],
+    // These choices come first. After a refund, the others would finish the order unpaid.
+    ...undone.length === 0 ? [] : [
+      `If ${steps.length === 1 ? "it" : "one of them"} has undone an earlier step, redo both:`,
+      ...undone.flatMap((
+        at,
+      ) => [...linesOf(refused, [[at]]), choiceOf(refused, [], [at, ...steps])]),
+    ],
     ...withResult.length === 0 ? [] : [
-      `To let ${them} stand, even for other arguments:`,
+      `${
+        undone.length === 0 ? "To" : "Otherwise, to"
+      } let ${them} stand, even for other arguments:`,
       choiceOf(refused, withResult, steps.filter((at) => !withResult.includes(at))),
     ],
-    `To run ${them} again if the code asks for ${them}${childAdvice(listed, steps)}:`,
+    `To run ${undone.length === 0 ? "" : "only "}${them} again if the code asks for ${them}${
+      childAdvice(listed, steps)
+    }:`,
     choiceOf(refused, [], steps),
-    ...mayHaveUndone
-      ? [
-        `If ${
-          steps.length === 1 ? "it" : "one of them"
-        } has undone an earlier step, redo both. The earlier steps are:`,
-        ...linesOf(refused, earlier.slice(-shownMax.steps).map((at) => [at])),
-      ]
-      : [],
   ]);
 }
 

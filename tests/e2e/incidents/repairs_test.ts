@@ -178,9 +178,8 @@ browserTest("after a bug in a saga, a repair redoes the charge and the refund", 
   await incident.repairInConsole("o17", async (page, press) => {
     await press("Repair it");
     await page.getByRole("alert").getByText("step 3 (run refund), done").waitFor();
-    await press("Choose: redo refund");
+    await press("Choose: redo charge, refund");
     assertEquals(await page.getByLabel("3. run refund").inputValue(), "redo");
-    await page.getByLabel("2. run charge").selectOption("redo");
   });
   assertMatch(await incident.runNext(), /199 done/);
   await incident.checkBooks(2);
