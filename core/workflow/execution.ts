@@ -334,10 +334,12 @@ export class Execution implements Steps, GeneratorObserver {
     this.#turns = 0;
     // Signals are delivered only once all tasks wait. So the oldest signal wins a race, and a
     // losing task consumes none.
-    do {
-      this.#scheduler.run();
-      this.#placeWaits();
-    } while (!this.isOver && (this.#takeSignal(at) || this.#takeEarlierEnd()));
+    do this.#runTasks(); while (!this.isOver && (this.#takeSignal(at) || this.#takeEarlierEnd()));
+  }
+
+  #runTasks(): void {
+    this.#scheduler.run();
+    this.#placeWaits();
   }
 
   #takeSignal(at: number): boolean {
@@ -353,7 +355,11 @@ export class Execution implements Steps, GeneratorObserver {
     const end = this.matcher?.takeEnd(this.#events, this.#cancels);
     if (end === undefined) return false;
     this.#moveClock(end[1]);
+    const published = this.events.length;
     this.#endStep(end);
+    this.#runTasks();
+    // The code has got this end before the repair, and has published what follows from it then.
+    if (!this.matcher?.earlierEnds.get(end[2])?.isUnhandled) this.events.splice(published);
     return true;
   }
 

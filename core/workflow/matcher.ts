@@ -3,7 +3,14 @@
 // arguments. A wait has no arguments, and is known by its place (waits.ts).
 
 import { popHeap, pushHeap } from "../heap.ts";
-import { type EarlierEnd, isWait, nameOfStep, type Run, type SetAsideStep } from "./run.ts";
+import {
+  childKeyOf,
+  type EarlierEnd,
+  isWait,
+  nameOfStep,
+  type Run,
+  type SetAsideStep,
+} from "./run.ts";
 import { idOf } from "./set_aside.ts";
 import { type Command, digestUnderKey, setChildKey } from "./tasks.ts";
 import type { Wait } from "./waits.ts";
@@ -45,6 +52,7 @@ export class Matcher {
   /** For each step, the id of the latest step of its task that is older than the repair. */
   readonly #anchors: number[] = [];
   readonly #childKeys = new Set<string | undefined>();
+  readonly #sleeps = new Set<number>();
   readonly #due: Due[] = [];
 
   constructor(run: Readonly<Run>, matching?: Matching) {
@@ -57,8 +65,8 @@ export class Matcher {
     }
     // After a rewind, a child with a changed input keeps its key. That child then refuses to start,
     // and so does not run twice.
-    for (const { kind, detail } of run.repair?.isForced ? steps : [...steps, ...setAside]) {
-      if (kind === "child") this.#childKeys.add(detail);
+    for (const step of run.repair?.isForced ? steps : [...steps, ...setAside]) {
+      if (step.kind === "child") this.#childKeys.add(childKeyOf(step));
     }
   }
 
@@ -81,6 +89,7 @@ export class Matcher {
   begin(number: number, command: Command, previous: number): boolean {
     this.#ids[number] = idOf(this.#run, number);
     this.#anchors[number] = this.#anchors[previous] ?? -1;
+    if (command.kind === "sleep") this.#sleeps.add(number);
     if (number >= this.#run.steps.length) {
       this.requests.set(number, { number, command, earlier: undefined, isRedone: false });
     }
@@ -109,7 +118,7 @@ export class Matcher {
     const recorded = this.#run.steps[number];
     const earlier = recorded ? undefined : find() ?? this.#findLoose(command);
     const known = recorded ?? earlier;
-    if (command.hasDefaultKey) this.#chooseKey(command, known?.detail);
+    if (command.hasDefaultKey) this.#chooseKey(command, known && childKeyOf(known));
     if (known?.id === undefined) return false;
     this.#ids[number] = this.#anchors[number] = known.id;
     const isRedone = earlier !== undefined && this.#take(number, command, earlier);
@@ -138,7 +147,7 @@ export class Matcher {
     const equal = this.#first(`${name} with ${command.digest}`);
     if (equal !== undefined || !command.hasDefaultKey) return equal;
     // Default keys count the children, so they change if the code adds or removes a child.
-    return this.#first(name, ({ digest, detail }) => digest === digestUnderKey(command, detail));
+    return this.#first(name, (step) => step.digest === digestUnderKey(command, childKeyOf(step)));
   }
 
   #findWait({ number, command, previous, rival, at }: Wait): SetAsideStep | undefined {
@@ -148,10 +157,15 @@ export class Matcher {
         `${nameOfStep(command)} ${place} ${id}`,
         (step) => isSignal ? canEnd(step, command) : hasSameTime(step, command, at),
       );
-    const findWithoutPlace = () => find("begun after", this.idOf(number - 1));
+    // A sleep is matched after the signal that it races, so it cannot identify that one.
+    let before = number - 1;
+    while (isSignal && this.#sleeps.has(before)) before--;
+    const findWithoutPlace = () => find("begun after", this.idOf(before));
     if (rival !== undefined) {
       const isOld = this.#anchors[rival] === this.idOf(rival);
-      return isOld ? find("beside", this.idOf(rival)) ?? findWithoutPlace() : undefined;
+      if (!isOld) return undefined;
+      const id = this.idOf(rival);
+      return find("beside", id) ?? find("begun before", id) ?? findWithoutPlace();
     }
     // A signal that a step has prompted goes to the next wait for it, even after new steps. But
     // the time of a sleep counts from the step just before it.
@@ -177,7 +191,12 @@ export class Matcher {
   #keysOf(step: SetAsideStep): string[] {
     const name = nameOfStep(step);
     const isLoose = this.#matching?.loose.has(step.id);
-    return [name, `${name} ${identityOf(step)}`, ...isLoose ? [`${name} loose`] : []];
+    return [
+      name,
+      `${name} ${identityOf(step)}`,
+      ...step.begunBefore === undefined ? [] : [`${name} begun before ${step.begunBefore}`],
+      ...isLoose ? [`${name} loose`] : [],
+    ];
   }
 }
 

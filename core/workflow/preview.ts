@@ -31,7 +31,11 @@ export interface Preview {
   readonly stalled: readonly number[];
 }
 
-/** @param fails Whether the new steps that the code asks for now fail. */
+/** Whether a step is new, or does its work again. */
+export const mayFail = ({ command, earlier, isRedone }: Request): boolean =>
+  earlier === undefined || (isRedone && !isWait(command));
+
+/** @param fails Whether the new and redone steps that the code asks for now fail. */
 export function preview(
   workflow: Workflow,
   run: Run,
@@ -50,7 +54,7 @@ export function preview(
   const matcher = execution.matcher ?? new Matcher(run);
   const certain = [...matcher.requests.values()];
   const awaited = new Set(execution.isOver ? [] : execution.open.keys());
-  const failing = fails ? certain.filter(({ earlier }) => earlier === undefined) : [];
+  const failing = fails ? certain.filter(mayFail) : [];
   const play = () => {
     for (const { number, command } of failing) {
       execution.suppose(number, { ok: false, error: new StepFailedError(command.name, "") });

@@ -209,7 +209,8 @@ function endSetAside(run: Run, event: StepEnd): void {
   step.end = [event[0] === "done" ? "done" : "failed", event[1]];
   if (event[0] === "failed") step.detail = event[3];
   if (event[3] !== undefined) run.size.length += jsonLength(event[3]);
-  step.earlierEnd = { event, order: repair.firstOrder + run.history.length, events: 0, cancels: 0 };
+  const order = repair.firstOrder + run.history.length;
+  step.earlierEnd = { event, order, events: 0, cancels: 0, isUnhandled: true };
 }
 
 function forgetEarlierEnds(run: Run): void {

@@ -5,7 +5,7 @@
 import type { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import type { Matching, Request } from "./matcher.ts";
-import { cancelledSteps, type Preview, preview } from "./preview.ts";
+import { cancelledSteps, mayFail, type Preview, preview } from "./preview.ts";
 import type { RunRecord } from "./records.ts";
 import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
 import { idOf, matters, resumedHistory, wasStarted } from "./set_aside.ts";
@@ -65,7 +65,7 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
   for (let run = given;;) {
     const seen = preview(workflow, run, key, matching);
     const loose = nextLoose(seen, isForced).filter(({ id }) => !matching.loose.has(id));
-    const restarted = stalledOf(seen).filter((step) => isForced || !wasStarted(step));
+    const restarted = nextRestarted(seen, isForced);
     if (loose.length > 0) loose.forEach(({ id }) => matching.loose.add(id));
     else if (isCancelDue(run, seen, (run) => preview(workflow, run, key, matching))) {
       run = withCancelReleased(run);
@@ -148,13 +148,31 @@ function stalledOf(seen: Preview): SetAsideStep[] {
   return requestsOf(seen).flatMap(({ number, earlier }) => stalled.has(number) && earlier || []);
 }
 
+/**
+ * The cancelled steps that begin again without being named. A wait does so together with its rival
+ * in a race: alone it would win, and without it the rival would have no time limit.
+ */
+function nextRestarted(seen: Preview, isForced: boolean): SetAsideStep[] {
+  const requests = requestsOf(seen);
+  const redone = new Set(
+    requests.flatMap(({ earlier, isRedone }) => isRedone && earlier ? earlier.id : []),
+  );
+  const limits = requests.flatMap(({ earlier, isRedone }) =>
+    !isRedone && earlier?.end?.[0] === "cancelled" && redone.has(earlier.place?.[1] ?? -1)
+      ? earlier
+      : []
+  );
+  const stalled = stalledOf(seen);
+  return isForced || !stalled.some(wasStarted) ? [...limits, ...stalled] : limits;
+}
+
 const isUnnamed = (step: SetAsideStep): boolean => step.verdict === undefined && matters(step);
 
 function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): Plan {
   const seen = plan.preview;
   const doubts = new Map<number, Reason>();
   if (seen.trouble !== undefined) return { ...plan, doubts };
-  for (const { id } of stalledOf(seen)) doubts.set(id, "noResult");
+  for (const { id } of stalledOf(seen).filter(wasStarted)) doubts.set(id, "noResult");
   for (const step of seen.stalled) {
     if (step < run.steps.length) doubts.set(idOf(run, step), "noResult");
   }
@@ -167,7 +185,7 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
   // A step that the code takes when a new step fails protects that new step, as the release of a
   // lock does. It has already run, so the new step would go without that protection.
   const isAhead = seen.unmatched.length + seen.later.length > 0;
-  if (isAhead && seen.certain.some(({ earlier }) => earlier === undefined)) {
+  if (isAhead && seen.certain.some(mayFail)) {
     for (const { earlier } of preview(workflow, run, key, plan.matching, true).later) {
       if (earlier && !isWait(earlier) && isUnnamed(earlier)) doubt(earlier, "undo");
     }

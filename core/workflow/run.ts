@@ -68,6 +68,8 @@ export type RunStep = {
   work?: string | number | null;
   /** The child's key, or the error if the step has failed. */
   detail?: string;
+  /** A child's key if it is a default one, which a repair must know after a failure too. Stored since format 7. */
+  readonly defaultKey?: string;
   /** In formats 5 and 6, the index in `Run.setAside` of the step that this one stands for. */
   readonly reuses?: number;
   /** If this step stands for one that a repair has set aside, the id of that step. */
@@ -107,13 +109,17 @@ export type EarlierEnd = {
   readonly events: number;
   /** How many cancels of the run came before it. */
   readonly cancels: number;
+  /** Set if the code had not got it yet, so that what the code publishes after it is new. */
+  readonly isUnhandled?: true;
 };
 
 /** A step that a repair has set aside, and that the code has not asked for again. */
 export type SetAsideStep = RunStep & {
   readonly id: number;
-  /** For a wait without `place`, the id of the step that began just before it; or -1. */
+  /** For a wait without `place`, the id of the step that began just before it; or -1. A wait for a signal skips sleeps. */
   readonly begunAfter?: number;
+  /** For such a wait, the id of the next step if that began at the same time, as a rival does. */
+  readonly begunBefore?: number;
   /** What an operator has said of the step. It is `redone` once the new attempt has begun. */
   verdict?: "keep" | "redo" | "redone";
 };
@@ -130,6 +136,10 @@ export interface Repair {
   /** Set by `workflow.rewind`, which goes on where a repair would ask the operator. */
   readonly isForced?: true;
 }
+
+/** The key of a step's child; undefined if its error has replaced the only copy. */
+export const childKeyOf = ({ defaultKey, detail, end }: RunStep): string | undefined =>
+  defaultKey ?? (end?.[0] === "failed" ? undefined : detail);
 
 export const nameOfStep = ({ kind, name }: Pick<RunStep, "kind" | "name">): string =>
   `${kind} ${name}`.trim();

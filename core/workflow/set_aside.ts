@@ -92,7 +92,7 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
     if ((old.earlierEnd ?? ends.get(number))?.event?.[0] === "refused") return [];
     const step = withoutEnd(old, ids[number] ?? -1);
     if (isWait(old) && old.place === undefined && number < run.steps.length) {
-      Object.assign(step, { begunAfter: ids[number - 1] ?? -1 });
+      Object.assign(step, neighboursOf(run.steps, ids, number));
     }
     const earlierEnd = earlierEndOf(old, number);
     if (earlierEnd !== undefined) Object.assign(step, { end: old.end, earlierEnd });
@@ -124,6 +124,15 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
   };
 }
 
+/** What identifies a wait that was stored without a place, before format 7. */
+function neighboursOf(steps: readonly RunStep[], ids: readonly number[], number: number) {
+  const { kind, since } = steps[number] as RunStep;
+  let before = number - 1;
+  while (kind === "signal" && steps[before]?.kind === "sleep") before--;
+  const isTogether = steps[number + 1]?.since === since;
+  return { begunAfter: ids[before] ?? -1, ...isTogether && { begunBefore: ids[number + 1] } };
+}
+
 function withoutEnd(old: RunStep, id: number): SetAsideStep {
   const { end: _, earlierEnd: _end, reuses: _reuses, isRedone: _isRedone, ...step } = old;
   return { ...step, id, ...wasStarted(old) && !isWait(old) && { work: old.work ?? null } };
@@ -138,7 +147,7 @@ function withoutTrouble(run: Run): Run {
 
 /** Gives the end of a listed step, placed among the events that stay; undefined if it is open. */
 function earlierEndsOf(
-  { history, handled, repair }: Run,
+  { history, handled, repair, steps }: Run,
   ends: ReturnType<typeof endsInHistory>,
   stays: (event: RunEvent, index: number) => boolean,
 ): (step: RunStep, number: number) => EarlierEnd | undefined {
@@ -159,7 +168,9 @@ function earlierEndsOf(
   );
   return ({ kind, name, end, earlierEnd }, number) => {
     if (earlierEnd !== undefined) {
-      return { ...earlierEnd, events: before[start + earlierEnd.events]?.events ?? 0 };
+      const { isUnhandled: _, ...handledEnd } = earlierEnd;
+      const events = before[start + earlierEnd.events]?.events ?? 0;
+      return { ...number < steps.length ? handledEnd : earlierEnd, events };
     }
     if (end === undefined) return undefined;
     const found = end[0] === "cancelled" ? undefined : ends.get(number);
@@ -170,7 +181,8 @@ function earlierEndsOf(
       (firstSignals.get(name) ?? Infinity) < index;
     const { events = 0, cancels = 0 } = before[index] ?? {};
     const order = (repair?.firstOrder ?? 0) + index;
-    return isInTime ? undefined : { event, order, events, cancels };
+    if (isInTime) return undefined;
+    return { event, order, events, cancels, ...index >= handled && { isUnhandled: true } };
   };
 }
 
@@ -188,7 +200,8 @@ export function takeOverSetAside(repair: Repair, begun: readonly RunStep[]): rea
     if (step.isRedone && matters(earlier)) earlier.verdict = "redone";
     else gone.add(earlier);
     if (step.isRedone) return step;
-    const { verdict: _, begunAfter: _after, place: _place, ...taken } = earlier;
+    const { verdict: _, begunAfter: _after, begunBefore: _before, place: _place, ...taken } =
+      earlier;
     return { ...step, ...taken, digest: step.digest };
   });
   repair.steps = repair.steps.filter((step) => !gone.has(step));

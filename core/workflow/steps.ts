@@ -102,7 +102,9 @@ function stepOf(ctx: RunContext, command: Command): RunStep {
   if (detail !== undefined) step.detail = detail;
   const input = inputToStore(ctx, command);
   if (input !== undefined) step.input = input;
-  return place === undefined || ctx.format < repairFormat ? step : { ...step, place };
+  if (ctx.format < repairFormat) return step;
+  if (command.hasDefaultKey && detail !== undefined) return { ...step, defaultKey: detail };
+  return place === undefined ? step : { ...step, place };
 }
 
 function withAlarm(ctx: RunContext, number: number, step: RunStep, dueAt: number): RunStep {
