@@ -1,0 +1,147 @@
+// Plays one seed: a run, the deploys that go wrong under it, and its repairs. Then judges it.
+
+import { repairFormat } from "../../core/contract/stored_format.ts";
+import { drawScript, type Incident, type Script } from "./draw.ts";
+import { type Harm, judge } from "./judge.ts";
+import { type Habit, Operator } from "./operator.ts";
+import { Outside } from "./outside.ts";
+import type { Override } from "./overriding.ts";
+import { partsOf, type Program } from "./program.ts";
+import { Service } from "./service.ts";
+
+export interface PlayOptions {
+  /** Whether the workflows run on three boxes, so that a crash is a failover. */
+  readonly isReplicated?: boolean;
+  /** Changes the drawn script, or replaces it. */
+  readonly edit?: (script: Script) => Script;
+  readonly habit?: Habit;
+  readonly override?: Override;
+  /** Gets the story, line by line. */
+  readonly tell?: (line: string) => void;
+}
+
+export interface Verdict {
+  readonly harms: ReadonlyMap<Harm, unknown>;
+  /** What has happened at least once. */
+  readonly marks: ReadonlySet<string>;
+}
+
+/** The operator looks at the run once a round. The longest program needs about half of these. */
+const rounds = { count: 70, ticks: 4 };
+
+export function play(seed: number, options: PlayOptions = {}): Verdict {
+  const { edit = (script) => script } = options;
+  return new Play(seed, edit(drawScript(seed)), options).toEnd();
+}
+
+class Play {
+  readonly #script: Script;
+  readonly #outside: Outside;
+  readonly #service: Service;
+  readonly #operator: Operator;
+  readonly #tell: (line: string) => void;
+  readonly #programs: Program[];
+  readonly #beyondRepair = new Set<number>();
+  #isCancelled = false;
+
+  constructor(seed: number, script: Script, options: PlayOptions) {
+    const { isReplicated = false, habit, override } = options;
+    const { program, incidents, upgrade } = script;
+    const all = [program, ...incidents.map(({ program }) => program)].flatMap(partsOf);
+    const parts = new Map(all.map((part) => [part.id, part]));
+    const tell = this.#tell = (line: string) =>
+      options.tell?.(`${((this.#service.now - startedAt) / 1000).toFixed(1).padStart(7)} ${line}`);
+    const format = upgrade === undefined ? repairFormat : repairFormat - 1;
+    this.#script = script;
+    this.#programs = [program];
+    this.#outside = new Outside(parts, tell);
+    this.#service = new Service(this.#outside, { seed, isReplicated, program, format, override });
+    const startedAt = this.#service.now;
+    const deploy = (program: Program) => this.#deploy("a rollback", program);
+    this.#operator = new Operator(this.#service, parts, { seed, habit, tell, deploy });
+  }
+
+  toEnd(): Verdict {
+    const service = this.#service;
+    const { marks, redone, refusalsThatChanged, reopenedChildren } = this.#operator;
+    this.#tell(`start in format ${service.format}: ${JSON.stringify(service.program)}`);
+    service.send({ type: "start", input: 0 });
+    service.settle();
+    for (const incident of this.#script.incidents) this.#suffer(incident);
+    for (let round = 0; round < rounds.count && !this.#hasEnded(); round++) {
+      this.#wait(rounds.ticks);
+    }
+    // Work that the run has left behind shows now.
+    for (let tick = 0; tick < 2; tick++) service.tick();
+    const { status, error } = service.status();
+    this.#tell(`the run is ${status} ${error}`);
+    const [fault] = service.faults;
+    if (fault !== undefined) throw new Error(`A handler has thrown: ${fault}`);
+    if (service.crashesInRepairs > 0) marks.add("a crash during a repair");
+    const { ledger, events } = this.#outside;
+    const harms = judge({
+      ledger,
+      events,
+      status,
+      programs: this.#programs,
+      redone,
+      refusalsThatChanged,
+      reopenedChildren,
+      isCancelled: this.#isCancelled,
+      beyondRepair: this.#beyondRepair,
+    });
+    return { harms, marks };
+  }
+
+  #suffer({ change, program, defect, fix, calmTicks, badTicks, cancel }: Incident): void {
+    const service = this.#service;
+    const cancelIf = (moment: Incident["cancel"]) => {
+      if (cancel !== moment) return;
+      this.#isCancelled = true;
+      this.#operator.cancel();
+    };
+    this.#wait(calmTicks);
+    if (this.#hasEnded()) return;
+    // No repair reopens a run that has failed in format 6.
+    if (this.#script.upgrade === "withDeploy" || change === "fatal") service.format = repairFormat;
+    if (fix === undefined) this.#operator.fallbacks.push(service.program);
+    this.#deploy(`${change} ${JSON.stringify(defect) ?? ""}`, program, defect);
+    for (let tick = 0; tick < badTicks; tick++) service.tick();
+    cancelIf("beforeFix");
+    service.format = repairFormat;
+    if (fix !== undefined) this.#deploy("the fix", fix);
+    if (defect?.kind === "wrong" && this.#hasLeft(defect.id)) this.#beyondRepair.add(defect.id);
+    cancelIf("beforeRepair");
+    this.#operator.attend(true);
+    cancelIf("afterRepair");
+    service.tick();
+    cancelIf("tickAfterRepair");
+  }
+
+  #deploy(what: string, program: Program, defect?: Incident["defect"]): void {
+    this.#service.settle();
+    if (!this.#hasEnded()) this.#programs.push(program);
+    this.#tell(`deploy ${what}: ${JSON.stringify(program)}`);
+    this.#service.deploy(program, defect);
+  }
+
+  #wait(ticks: number): void {
+    for (let tick = 1; tick <= ticks; tick++) {
+      this.#service.tick();
+      if (tick % rounds.ticks === 0) this.#operator.attend(false);
+    }
+  }
+
+  /** A failed run has not ended for good, since a repair can reopen it. */
+  #hasEnded(): boolean {
+    return ["done", "cancelled"].includes(this.#service.status().status);
+  }
+
+  /** Whether the run has ended, or has restarted after this part. */
+  #hasLeft(id: number): boolean {
+    const { program } = this.#service;
+    const phase = program.findIndex((list) => partsOf([list]).some((part) => part.id === id));
+    const { previews } = this.#service.view();
+    return this.#hasEnded() || Number(previews?.input?.text) > phase;
+  }
+}

@@ -1,0 +1,46 @@
+// The model of repairs in tests/repairs/, with few seeds, and its canaries.
+
+import { assert, assertEquals } from "@std/assert";
+import { canaries, seedThatCatches } from "../repairs/canaries.ts";
+import { harms } from "../repairs/judge.ts";
+import { search } from "../repairs/search.ts";
+
+Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () => {
+  const { problems, marks } = search({ from: 1, seeds: 200 });
+  assertEquals(problems, []);
+  const wanted = [
+    "keep",
+    "redo act",
+    "redo child",
+    "redo post",
+    "redo undo",
+    "rollback",
+    "a child stays failed",
+    "a crash during a repair",
+    "a refusal is compared",
+  ];
+  assertEquals(wanted.filter((mark) => !marks.has(mark)), []);
+});
+
+Deno.test("workflow.repair does no harm if a failover interrupts it", () => {
+  const { problems, marks } = search({ from: 1, seeds: 4 }, { isReplicated: true });
+  assertEquals(problems, []);
+  assert(marks.has("a crash during a repair"));
+});
+
+Deno.test("the judge of repairs finds no harm in runs without an incident", () => {
+  const { problems } = search({ from: 1, seeds: 30 }, {
+    edit: (script) => ({ ...script, incidents: [] }),
+  });
+  assertEquals(problems, []);
+});
+
+for (const harm of harms) {
+  for (const canary of canaries[harm]) {
+    Deno.test(`the judge of repairs finds "${harm}" if ${canary.bug}`, () => {
+      const seed = seedThatCatches(harm, canary);
+      assert(seed !== undefined, "No seed catches this canary");
+      if (seed !== canary.seed) console.log(`Record the seed ${seed} for "${canary.bug}"`);
+    });
+  }
+}
