@@ -64,7 +64,9 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
   const isForced = given.repair?.isForced === true;
   for (let run = given;;) {
     const seen = preview(workflow, run, key, matching);
-    const loose = nextLoose(seen, isForced).filter(({ id }) => !matching.loose.has(id));
+    const isKept = isForced ? keptByRewind(seen) : () => false;
+    const mayBeLoose = (step: SetAsideStep) => step.verdict !== undefined || isKept(step);
+    const loose = nextLoose(seen, mayBeLoose, matching.loose);
     const restarted = nextRestarted(seen, isForced);
     if (loose.length > 0) loose.forEach(({ id }) => matching.loose.add(id));
     else if (isCancelDue(run, seen, (run) => preview(workflow, run, key, matching))) {
@@ -95,10 +97,13 @@ const newNamesOf = (requests: readonly Request[]): Set<string> =>
  * The unmatched steps that may stand for a step with other arguments. Only those of one name are
  * returned, since their results may make the arguments of later steps equal again.
  */
-function nextLoose(seen: Preview, isForced: boolean): SetAsideStep[] {
-  const isKept = isForced ? keptByRewind(seen) : () => false;
-  const mayBeLoose = (step: SetAsideStep) => step.verdict !== undefined || isKept(step);
-  const byName = Map.groupBy(seen.unmatched.filter(mayBeLoose), nameOfStep);
+function nextLoose(
+  seen: Preview,
+  mayBeLoose: (step: SetAsideStep) => boolean,
+  loose: ReadonlySet<number>,
+): SetAsideStep[] {
+  const candidates = seen.unmatched.filter((step) => mayBeLoose(step) && !loose.has(step.id));
+  const byName = Map.groupBy(candidates, nameOfStep);
   const name = newNamesOf(requestsOf(seen)).values().find((name) => byName.has(name));
   return byName.get(name ?? "") ?? [];
 }
@@ -178,9 +183,12 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
   }
   if (run.repair?.isForced) return { ...plan, doubts };
   const doubt = ({ id }: SetAsideStep, reason: Reason) => doubts.getOrInsert(id, reason);
-  const newNames = newNamesOf(requestsOf(seen));
-  for (const step of seen.unmatched.filter(isUnnamed)) {
-    if (newNames.has(nameOfStep(step))) doubt(step, isWait(step) ? "otherWait" : "otherArguments");
+  const ifKept = previewIfKept(seen, plan.matching, (each) => preview(workflow, run, key, each));
+  const unmatched = new Set(seen.unmatched.filter(isUnnamed));
+  for (const { command, earlier } of requestsOf(ifKept)) {
+    if (earlier === undefined || !unmatched.has(earlier)) continue;
+    if (!isWait(earlier) && earlier.digest !== command.digest) doubt(earlier, "otherArguments");
+    if (isWait(earlier) && ifKept.loose.has(earlier.id)) doubt(earlier, "otherWait");
   }
   // A step that the code takes when a new step fails protects that new step, as the release of a
   // lock does. It has already run, so the new step would go without that protection.
@@ -190,9 +198,26 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
       if (earlier && !isWait(earlier) && isUnnamed(earlier)) doubt(earlier, "undo");
     }
   }
-  for (const step of seen.unmatched.filter(isUnnamed)) doubt(step, "missing");
+  for (const step of ifKept.unmatched.filter(isUnnamed)) doubt(step, "missing");
   for (const step of afterNewSignalWaits(requestsOf(seen))) doubt(step, "earlierSignal");
   return { ...plan, doubts };
+}
+
+/**
+ * The preview if the operator kept each changed step. A later step whose arguments come from the
+ * result of such a step is equal again then, and needs no name.
+ */
+function previewIfKept(
+  first: Preview,
+  { loose: named, restarted }: Matching,
+  previewWith: (matching: Matching) => Preview,
+): Preview & Pick<Matching, "loose"> {
+  const loose = new Set(named);
+  for (let seen = first;; seen = previewWith({ loose, restarted })) {
+    const more = nextLoose(seen, isUnnamed, loose);
+    if (more.length === 0) return { ...seen, loose };
+    for (const { id } of more) loose.add(id);
+  }
 }
 
 /** The unnamed steps whose signals a new wait might take, since the code has put it before them. */

@@ -86,6 +86,20 @@ for (const replays of [false, true]) {
     assertEquals(run.status(), { status: "done", output: ["paid"] });
   });
 
+  test("a step that only uses the result of a changed one needs no name", (start) => {
+    const code = (note) =>
+      function* (flow) {
+        yield* flow.run("b", yield* flow.run("a", note));
+        yield* flow.signal("no");
+      };
+    const run = start(code("old"));
+    run.finish("old", "receipt");
+    run.finish("receipt");
+    run.deploy(code("new"));
+    assert(!run.refusal().includes("step 2"));
+    assertEquals(run.repair({ keep: ["a"] }).error, undefined);
+  });
+
   test("a renamed step does not run a second time", (start) => {
     const run = start(steps("charge"));
     run.finish("charge");
