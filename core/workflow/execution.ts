@@ -79,6 +79,8 @@ export class Execution implements Steps, GeneratorObserver {
   /** How many of those came from `start` on, and how many were cancels. */
   #events = 0;
   #cancels = 0;
+  /** In a repaired run, the value of `#events` at each buffered signal, by its name. */
+  #arrivals: Map<string, number[]> | undefined;
   /** The resumptions that wait for further steps to begin. */
   #resumptions: Resumption[] | undefined;
   /** Whether the code has got a made-up result, so that the arguments of its steps mean nothing. */
@@ -318,10 +320,15 @@ export class Execution implements Steps, GeneratorObserver {
       this.#resumeClock();
     } else this.#moveClock(event[1]);
     if (event[0] === "cancel") this.#cancel();
-    else if (event[0] === "signal") this.inbox.add(event);
+    else if (event[0] === "signal") this.#addSignal(event);
     else if (event[0] === "upgraded") this.#state.isFormat4 = false;
     else if (isStepEnd(event)) this.#endStep(event);
     if (this.#events > 0) this.#runCode(event[1]);
+  }
+
+  #addSignal(event: Parameters<Inbox["add"]>[0]): void {
+    this.inbox.add(event);
+    if (this.matcher) (this.#arrivals ??= new Map()).getOrInsert(event[2], []).push(this.#events);
   }
 
   #cancel(): void {
@@ -334,7 +341,10 @@ export class Execution implements Steps, GeneratorObserver {
     this.#turns = 0;
     // Signals are delivered only once all tasks wait. So the oldest signal wins a race, and a
     // losing task consumes none.
-    do this.#runTasks(); while (!this.isOver && (this.#takeSignal(at) || this.#takeEarlierEnd()));
+    do this.#runTasks(); while (
+      !this.isOver &&
+      (this.#takeEndBeforeSignals() || this.#takeSignal(at) || this.#takeEarlierEnd(this.#events))
+    );
   }
 
   #runTasks(): void {
@@ -345,14 +355,26 @@ export class Execution implements Steps, GeneratorObserver {
   #takeSignal(at: number): boolean {
     const match = this.inbox.take();
     if (match === undefined) return false;
+    this.#arrivals?.get(match.signal[2])?.shift();
     this.#close([match.step, "done"]);
     const [, , , ...value] = match.signal;
     this.#endStep(["done", at, match.step, ...value]);
     return true;
   }
 
-  #takeEarlierEnd(): boolean {
-    const end = this.matcher?.takeEnd(this.#events, this.#cancels);
+  /** A timeout from before a repair still beats a signal that came after it. */
+  #takeEndBeforeSignals(): boolean {
+    if (this.#arrivals === undefined) return false;
+    let first = Infinity;
+    for (const [step, { kind, name }] of this.#open) {
+      if (kind !== "signal" || this.#hasEnded(step)) continue;
+      first = Math.min(first, this.#arrivals.get(name)?.[0] ?? Infinity);
+    }
+    return first < Infinity && this.#takeEarlierEnd(first - 1);
+  }
+
+  #takeEarlierEnd(events: number): boolean {
+    const end = this.matcher?.takeEnd(events, this.#cancels);
     if (end === undefined) return false;
     this.#moveClock(end[1]);
     const published = this.events.length;

@@ -159,14 +159,17 @@ function stalledOf(seen: Preview): SetAsideStep[] {
  */
 function nextRestarted(seen: Preview, isForced: boolean): SetAsideStep[] {
   const requests = requestsOf(seen);
-  const redone = new Set(
-    requests.flatMap(({ earlier, isRedone }) => isRedone && earlier ? earlier.id : []),
-  );
-  const limits = requests.flatMap(({ earlier, isRedone }) =>
-    !isRedone && earlier?.end?.[0] === "cancelled" && redone.has(earlier.place?.[1] ?? -1)
-      ? earlier
-      : []
-  );
+  const isCancelled = ({ earlier, isRedone }: Request) =>
+    !isRedone && earlier?.end?.[0] === "cancelled";
+  const limits = requests.flatMap((request, at) => {
+    // Either neighbour may be the rival.
+    const rivals = [requests[at - 1], requests[at + 1]].flatMap((each) =>
+      each && !isWait(each.command) ? each : []
+    );
+    const isDue = isCancelled(request) && rivals.some(({ isRedone }) => isRedone) &&
+      !rivals.some(isCancelled);
+    return isDue && request.earlier?.place?.[1] !== undefined ? request.earlier : [];
+  });
   const stalled = stalledOf(seen);
   return isForced || !stalled.some(wasStarted) ? [...limits, ...stalled] : limits;
 }

@@ -97,12 +97,29 @@ Deno.test("a repair publishes the event after a step that ended while the run wa
   assertEquals(run.agent.published.length, 1);
 });
 
+Deno.test("a sleep that has won while the run was stuck beats a later signal", () => {
+  const racing = (...inputs: string[]): Code =>
+    function* (flow) {
+      for (const input of inputs) yield* flow.run("step", input);
+      const answer = yield* flow.race([flow.sleep(60_000), flow.signal("approve")]);
+      yield* flow.run("step", answer ? "pay" : "reject");
+    };
+  const run = started(racing("request"));
+  run.finish("request");
+  run.deploy(racing("audit", "request"));
+  run.agent.advance(70_000);
+  run.agent.request("ann", { type: "approve", key: "k" });
+  assertEquals(run.repair(), "accepted");
+  run.finish("audit");
+  assertEquals(run.running(), ["reject"]);
+});
+
 Deno.test("a race that a failure has cancelled begins again only as a whole", () => {
   const run = started((flow) =>
     flow.all([
       flow.run("step", "pay"),
       (function* () {
-        const answer = yield* flow.race([flow.run("step", "call"), flow.sleep(60_000)]);
+        const answer = yield* flow.race([flow.sleep(60_000), flow.run("step", "call")]);
         yield* flow.run("step", answer ? "won" : "lost");
       })(),
     ])

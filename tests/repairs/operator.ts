@@ -155,7 +155,8 @@ export class Operator {
 
   /**
    * Whether `keep` might give a step's result to another step. It goes to the first one of that name
-   * that has no equal, and the code may now have a new one before the one that she means.
+   * that has no equal, and the code may now have a new one before the one that she means. Or
+   * the code has dropped an earlier step of that name, which would be matched first.
    */
   #hasDouble({ id, role, name }: Step, reason: string, steps: readonly Step[]): boolean {
     const groups = this.service.program.flat().map((part) => partsOf([[part]]));
@@ -163,6 +164,10 @@ export class Operator {
     const own = upTo.flat().find((each) => each.id === id);
     const mayDiffer = reason.includes("other arguments") || own?.note !== undefined ||
       (own?.kind === "act" && (own.isStamped || own.isQuoted));
+    const hasGoneTwin = steps.some((step) =>
+      step.role === role && step.name === name && this.#isGone(step)
+    );
+    if (mayDiffer && hasGoneTwin) return true;
     return own !== undefined && mayDiffer === true &&
       upTo.flat().some((other) =>
         other !== own && other.kind === own.kind && (other.kind !== "act" || other.name === name) &&
