@@ -35,14 +35,18 @@ export interface Preview {
 export const mayFail = ({ command, earlier, isRedone }: Request): boolean =>
   earlier === undefined || (isRedone && !isWait(command));
 
-/** @param fails Whether the new and redone steps that the code asks for now fail. */
+/**
+ * @param mode A preview stops once the code has caught up, unless it goes `toEnd`. If it is
+ *   `failing`, the new and redone steps that the code asks for now fail.
+ */
 export function preview(
   workflow: Workflow,
   run: Run,
   key: string,
   matching: Matching,
-  fails = false,
+  mode?: "failing" | "toEnd",
 ): Preview {
+  const fails = mode === "failing";
   const execution = new Execution(workflow, run, key, { matching });
   let ending: Ending | undefined;
   let trouble: StuckError | undefined;
@@ -61,7 +65,8 @@ export function preview(
     }
     let cancels = fails ? 0 : run.repair?.cancels.length ?? 0;
     for (let left = stepsMax + awaited.size; left > 0 && !execution.isOver; left--) {
-      if (matcher.unmatched.size === 0 && cancelledSteps(execution).length === 0) break;
+      const hasCaughtUp = matcher.unmatched.size === 0 && cancelledSteps(execution).length === 0;
+      if (hasCaughtUp && mode !== "toEnd") break;
       const [step, command] = nextToEnd(execution) ?? [];
       if (step !== undefined && command !== undefined) {
         execution.suppose(step, madeUpEnd(workflow, command, matcher.requests.get(step)));

@@ -22,7 +22,13 @@ import {
   type StepEnd,
   type Waiter,
 } from "./run.ts";
-import { repairedRun, resumedHistory, takeOverSetAside, type Verdicts } from "./set_aside.ts";
+import {
+  repairedRun,
+  resumedHistory,
+  takeOverSetAside,
+  type Verdicts,
+  withCancelFirst,
+} from "./set_aside.ts";
 import type { Divergence } from "./stuck.ts";
 
 export type RunRecord =
@@ -46,6 +52,8 @@ export type RunRecord =
   /** A cancel that must wait for a repaired run to catch up, and the end of the oldest such wait. */
   | readonly [kind: "cancelDeferred", at: number]
   | readonly [kind: "cancelReleased"]
+  /** See cancel_order.ts. */
+  | readonly [kind: "cancelFirst"]
   | readonly [kind: "failureTaken"]
   | readonly [kind: "kept", ms: number]
   | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
@@ -74,6 +82,7 @@ const recordKinds: readonly RunRecord[0][] = [
   "endedAside",
   "cancelDeferred",
   "cancelReleased",
+  "cancelFirst",
   "failureTaken",
 ];
 
@@ -131,6 +140,8 @@ export function applyToRun(run: Run, record: RunRecord): void {
       return void repairOf(run).cancels.push(record[1]);
     case "cancelReleased":
       return addEvent(run, ["cancel", repairOf(run).cancels.shift() ?? run.since]);
+    case "cancelFirst":
+      return void Object.assign(run, withCancelFirst(run));
     case "failureTaken":
       return void (run.isFailureTaken = true);
     case "kept":

@@ -43,7 +43,7 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
   const problem = validateReopening(run, ctx) ?? validateRedo(run, redo);
   if (problem !== undefined) return { refusal: problem };
   const repaired = repairedRun(run, nowOf(ctx), verdicts);
-  const { doubts, preview: { trouble, ending } } = planRepair(
+  const { doubts, newInputs, preview: { trouble, ending } } = planRepair(
     workflow,
     repaired,
     ctx.key,
@@ -57,7 +57,7 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
     return describeFailure(context);
   }
   const all = new Map([...stepsAfterRedo(repaired.repair?.steps ?? [], run, redo), ...doubts]);
-  if (all.size > 0) return describeDoubts(context, all);
+  if (all.size > 0) return describeDoubts(context, all, newInputs);
   setAside(run, ctx, verdicts);
   const numbers = (steps: readonly number[]) => steps.map((step) => step + 1).join(",");
   ctx.note(repairedNote, { key: ctx.key, keep: numbers(keep), redo: numbers(redo) });

@@ -2,13 +2,16 @@
 // here: before a repair is accepted, and again before each step that begins while the code has yet
 // to catch up.
 
+import type { Json } from "../data/data.ts";
+import { mustCancelFirst } from "./cancel_order.ts";
 import type { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
+import { inputOf } from "./history.ts";
 import type { Matching, Request } from "./matcher.ts";
 import { cancelledSteps, mayFail, type Preview, preview } from "./preview.ts";
 import type { RunRecord } from "./records.ts";
 import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
-import { idOf, matters, resumedHistory, wasStarted } from "./set_aside.ts";
+import { idOf, matters, resumedHistory, wasStarted, withCancelFirst } from "./set_aside.ts";
 
 /** Why an operator must name a step. */
 export type Reason =
@@ -27,6 +30,8 @@ export interface Plan {
   readonly preview: Preview;
   /** The steps that an operator must name first, by their ids. */
   readonly doubts: ReadonlyMap<number, Reason>;
+  /** The other inputs that the code now gives those steps, where no made-up result is involved. */
+  readonly newInputs?: ReadonlyMap<number, Json | undefined>;
 }
 
 /** Whether an execution that has matched only equal steps may have done so wrongly, or too soon. */
@@ -73,7 +78,11 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
       run = withCancelReleased(run);
       records.push(["cancelReleased"]);
     } else if (restarted.length > 0) restarted.forEach(({ id }) => matching.restarted.add(id));
-    else return { run, records, matching, preview: seen };
+    else if (seen.trouble === undefined && mustCancelFirst(workflow, run, key, matching)) {
+      const first = withCancelFirst(run);
+      records.push(["cancelFirst"]);
+      return { run: first, records, matching, preview: preview(workflow, first, key, matching) };
+    } else return { run, records, matching, preview: seen };
   }
 }
 
@@ -197,13 +206,18 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
   // lock does. It has already run, so the new step would go without that protection.
   const isAhead = seen.unmatched.length + seen.later.length > 0;
   if (isAhead && seen.certain.some(mayFail)) {
-    for (const { earlier } of preview(workflow, run, key, plan.matching, true).later) {
+    for (const { earlier } of preview(workflow, run, key, plan.matching, "failing").later) {
       if (earlier && !isWait(earlier) && isUnnamed(earlier)) doubt(earlier, "undo");
     }
   }
   for (const step of ifKept.unmatched.filter(isUnnamed)) doubt(step, "missing");
   for (const step of afterNewSignalWaits(requestsOf(seen))) doubt(step, "earlierSignal");
-  return { ...plan, doubts };
+  const newInputs = new Map(
+    ifKept.certain.flatMap(({ command, earlier }) =>
+      earlier && doubts.get(earlier.id) === "otherArguments" ? [[earlier.id, inputOf(command)]] : []
+    ),
+  );
+  return { ...plan, doubts, newInputs };
 }
 
 /**

@@ -74,7 +74,7 @@ for (const replays of [false, true]) {
     const lines = run.refusal().split("\n");
     assertEquals(
       lines[1],
-      '  step 1 (run a), done, input "30 euros", result "paid": the code gives it other arguments',
+      '  step 1 (run a), done, input "30 euros", result "paid": the code gives it other arguments, now "30,000 euros"',
     );
     assertEquals(lines.flatMap((line) => /'(.*)'$/.exec(line)?.[1] ?? []).map(JSON.parse), [
       { type: "workflow.repair", key: "k", keep: ["a"] },
@@ -242,6 +242,29 @@ for (const replays of [false, true]) {
     run.finish("surrender");
     assertEquals(run.status().status, "cancelled");
   });
+
+  for (const isRepaired of [false, true]) {
+    test(`a cancel of a stuck run does not stop an undo that has yet to begin, ${isRepaired ? "after a repair" : "after a deploy"}`, (start) => {
+      const code = (lock) =>
+        function* (flow) {
+          yield* flow.run("a", lock);
+          try {
+            yield* flow.run("b", "work");
+          } finally {
+            yield* flow.run("undo", "unlock");
+          }
+        };
+      const run = start(code("lock"));
+      run.finish("lock");
+      run.deploy(code("other lock"));
+      run.finish("work");
+      run.request("cancel");
+      if (!isRepaired) run.deploy(code("lock"));
+      run.repair({ keep: ["a"] });
+      run.finish("unlock");
+      assertEquals(run.status().status, "cancelled");
+    });
+  }
 
   test("a redo reopens a failed run, unless a parent has its failure", (start) => {
     const failed = () => {

@@ -6,7 +6,7 @@ import { oneOf, quote, shellLiteral, shellWord } from "../text/wording.ts";
 import type { RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
 import { repairType } from "./protocol.ts";
-import type { Reason } from "./repair_plan.ts";
+import type { Plan, Reason } from "./repair_plan.ts";
 import { isWait, nameOfStep, type Run, type RunStep, type SetAsideStep } from "./run.ts";
 import { listedIds, listedSteps, type Verdicts } from "./set_aside.ts";
 import { divergenceWords, StuckError } from "./stuck.ts";
@@ -110,7 +110,11 @@ export interface Refused {
   readonly redo: readonly number[];
 }
 
-export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Reason>): Refusal {
+export function describeDoubts(
+  refused: Refused,
+  doubts: Plan["doubts"],
+  newInputs: Plan["newInputs"],
+): Refusal {
   const { run } = refused;
   const found = placed(run, doubts);
   const steps = found.map(([at]) => at);
@@ -118,13 +122,19 @@ export function describeDoubts(refused: Refused, doubts: ReadonlyMap<number, Rea
   const [these, them] = steps.length === 1 ? ["this step", "it"] : ["these steps", "them"];
   const mayBeUndo = found.some(([, reason]) => reason === "undo" || reason === "missing");
   const listed = listedSteps(run);
+  const ids = listedIds(run);
   const redone = new Set(refused.redo);
   const undone = [...run.steps.keys()].filter((at) =>
     mayBeUndo && at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep) && !redone.has(at)
   ).slice(-shownMax.undone).reverse();
   return refusalOf(refused, [
     `name ${these} in "keep" or in "redo"`,
-    ...linesOf(refused, found.map(([at, reason]) => [at, reasons[reason]])),
+    ...linesOf(
+      refused,
+      found.map((
+        [at, reason],
+      ) => [at, [reasons[reason], ...shownValue("now", newInputs?.get(ids[at] ?? -1))].join(", ")]),
+    ),
     // These choices come first. After a refund, the others would finish the order unpaid.
     ...undone.length === 0 ? [] : [
       `If ${steps.length === 1 ? "it" : "one of them"} has undone an earlier step, redo both:`,

@@ -215,3 +215,25 @@ export function resumedHistory({ history, handled }: Run, resumption: Resumption
   const isRetry = next?.[0] === "resumed" && next[2].steps === resumption[2].steps;
   return history.toSpliced(handled, Number(isRetry), resumption);
 }
+
+/** A run whose oldest unhandled cancel comes before the ends that its code has not got yet. */
+export function withCancelFirst(run: Run): Run {
+  const { history, handled, repair } = run;
+  const from = history.findIndex(([kind], index) => index >= handled && kind === "cancel");
+  const cancel = history[from];
+  assert(cancel !== undefined, "the code has yet to get a cancel");
+  const to = history.findIndex((event, index) =>
+    index === from || (index >= handled && isStepEnd(event))
+  );
+  const cancels = history.slice(0, from + 1).filter(([kind]) => kind === "cancel").length;
+  const steps = repair?.steps.map((step) => {
+    const { earlierEnd } = step;
+    const isLater = earlierEnd?.isUnhandled && earlierEnd.cancels < cancels;
+    return isLater ? { ...step, earlierEnd: { ...earlierEnd, cancels } } : step;
+  });
+  return {
+    ...run,
+    history: history.toSpliced(from, 1).toSpliced(to, 0, cancel),
+    ...repair && steps && { repair: { ...repair, steps } },
+  };
+}

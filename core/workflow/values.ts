@@ -123,7 +123,9 @@ export function readStored(
 /** A value of the type that a source gives, for a preview. It may break the schema's other rules. */
 export function sampleValue(workflow: Workflow, source: Source): unknown {
   const schema = schemaFor(workflow, source);
-  return schema && sampleOf(types.getOrInsertComputed(schema, typeOf), sampleDepth);
+  // The cancel of a child is a question whose answer has no schema.
+  if (schema === undefined) return source.kind === "ask" ? {} : undefined;
+  return sampleOf(types.getOrInsertComputed(schema, typeOf), sampleDepth);
 }
 
 const sampleDepth = 6;
