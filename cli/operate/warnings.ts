@@ -104,7 +104,7 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
   add("unhandled", `${has} ${count(unhandled, "unhandled activity failure")}`, retry, unhandled);
   add("stuck", `has ${count(stuck, "stuck run")}`, `deploy corrected code; ${seeWork}`, stuck);
   for (const name of new Set(parts.flatMap(({ says }) => heldActivitiesIn(says)))) {
-    const release = `${lineOf("work", agent, "retry")} --all ${pastable(name)}`;
+    const release = `${lineOf("work", agent, "release")} --all ${pastable(name)}`;
     add("held", `holds activity ${name}`, `end the hold with ${release}`);
   }
   // Each replica counts them too, but only the running agent tells its `entities`.

@@ -43,6 +43,7 @@ const concurrency = 100;
 const pastOf = {
   retry: "retried",
   hold: "held",
+  release: "released",
   cancel: "cancelled",
   resolve: "resolved",
 } satisfies Record<WorkAction, string>;
@@ -51,25 +52,27 @@ type Action = Pick<Inspections["ovid.work"], "action" | "value" | "by">;
 
 export const command: Command = {
   name: "work",
-  synopsis: "GRID AGENT [retry|hold|cancel ID | resolve ID JSON]",
+  synopsis: "GRID AGENT [retry|hold|release|cancel ID | resolve ID JSON]",
   doc:
     `Without an action, lists the activities, alarms and durable questions that fail, or have given up lately.
 Above the list, it names each activity whose work waits for a hold, for concurrency or for perSecond.
-retry tries again now, and ends a hold. hold starts no further attempt. cancel ends the work: an alarm is cleared, and
-for other work the handler gets a failure. resolve gives the handler JSON as the result, if the schema accepts it.
+hold starts no further attempt. release ends that hold, and keeps the time of the next attempt. retry tries again now,
+also if the work is held. cancel ends the work: an alarm is cleared, and for other work the handler gets a failure.
+resolve gives the handler JSON as the result, if the schema accepts it.
 An alarm that has not failed keeps its time after retry; resolve ID null fires it now.
 It also lists the requests that nothing can answer: resolve answers one with JSON, and cancel gives its caller an error.
 An activity without onResult that has given up can be retried, or dismissed with cancel.
 With --failing NAME in place of ID, it acts on all work of that name which fails. It then skips failures that a handler
 got, and neither cancels nor resolves what has its result already.
-hold --all NAME holds all work of an activity, also new work, while running attempts finish. retry --all NAME ends
-that hold, and retries what has failed.
+hold --all NAME holds all work of an activity, also new work, while running attempts finish. release --all NAME ends
+that hold and no other. retry --all NAME ends it too, and retries all that has failed, even what is held by its id.
 It needs the right to control, and the box logs who took each action. Exit code 1 if there is no such work.`,
   operands: [2, 5],
   alternatives: [["failing", "all"]],
   flags: {
     "--failing NAME": "List, or act on, all failing work of this name",
-    "--all NAME": "Hold all present and future work of this activity, or end that hold with retry",
+    "--all NAME":
+      "Hold all present and future work of this activity, or end that hold with release",
     ...pagingFlags,
     ...inspectorFlags,
   },
@@ -85,7 +88,9 @@ It needs the right to control, and the box logs who took each action. Exit code 
     const [, , verb, id = ""] = call.operands;
     const name = call.value("failing");
     const activity = call.value("all");
-    if (verb !== "hold" && verb !== "retry") refuseFlags(call, ["all"], "without hold or retry");
+    if (verb !== "hold" && verb !== "release" && verb !== "retry") {
+      refuseFlags(call, ["all"], "without hold, release or retry");
+    }
     const action = verb === undefined ? undefined : readAction(verb, call);
     await using inspector = await openInspector(call, `${verb ?? "list"} the work of`);
     const { json, lines } = action === undefined
@@ -182,7 +187,7 @@ async function actOnOne(
   asked: Action,
   id: string,
 ): Promise<Report> {
-  const { work } = await ask("ovid.work", { ...asked, work: id });
+  const { work, wasHeld } = await ask("ovid.work", { ...asked, work: id });
   const toList = `To list what fails: ${lineOf("work")}`;
   if (work === undefined) {
     throw new Error(
@@ -195,8 +200,8 @@ async function actOnOne(
   const next = keepsTime
     ? `To fire it now: ${lineOf("work", ["resolve", id, "null"])}`
     : action === "hold"
-    ? `To let it go on: ${lineOf("work", ["retry", id])}`
-    : action === "retry" && work.isActivityHeld
+    ? `To let it go on: ${lineOf("work", ["release", id])}`
+    : (action === "retry" || action === "release") && work.isActivityHeld
     ? toEndHold(lineOf, work.name)
     : key === undefined
     ? toList
@@ -204,8 +209,10 @@ async function actOnOne(
   const which = `${nameWork(work)}${key === undefined ? "" : ` of ${pastable(key)}`}`;
   const done = keepsTime
     ? `${which} has not failed, so it fires at the time that it was set for`
+    : wasHeld === false
+    ? `${which} has no hold of its own, so nothing has changed`
     : `${pastOf[action]} ${which}`;
-  return { json: { action, work }, lines: [done, next] };
+  return { json: { action, work, wasHeld }, lines: [done, next] };
 }
 
 /** Begins or ends the hold on all work of an activity. */
@@ -220,13 +227,11 @@ async function actOnActivity(inspector: Inspector, asked: Action, name: string):
   if (action === "hold") {
     return { json, lines: [`${name}: held, including new work`, toEndHold(lineOf, name)] };
   }
+  const ended = `${name}: ${wasHeld ? "the hold has ended" : "new work was not held"}`;
+  const toList = `To list what fails: ${lineOf("work")}`;
+  if (action === "release") return { json, lines: [ended, toList] };
   const { counts } = await actOnEach(inspector, asked, name);
-  const lines = [
-    `${name}: ${wasHeld ? "the hold has ended" : "new work was not held"}`,
-    summarize(action, name, counts),
-    `To list what fails: ${lineOf("work")}`,
-  ];
-  return { json: { ...json, ...counts }, lines };
+  return { json: { ...json, ...counts }, lines: [ended, summarize(action, name, counts), toList] };
 }
 
 type Counts = { readonly done: number; readonly skipped: number };

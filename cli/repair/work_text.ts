@@ -31,7 +31,7 @@ export const describeWaiting = (limit: ActivityLimit): string =>
   `Activity ${limit.name} has ${limit.waiting} waiting for its limit, ${describeLimit(limit)}`;
 
 export const toEndHold = (lineOf: Inspector["lineOf"], name: string): string =>
-  `No attempt starts until you end the hold: ${lineOf("work", ["retry"], ["--all", name])}`;
+  `No attempt starts until you end the hold: ${lineOf("work", ["release"], ["--all", name])}`;
 
 /** The beginning of the last error, and where it was thrown. */
 export const errorCell = ({ error = "-", thrownAt }: WorkView): string =>

@@ -61,10 +61,10 @@ export type EntityList<Index = IndexFields> = {
   readonly next?: string | undefined;
 };
 
-export const workActions = ["retry", "hold", "cancel", "resolve"] as const;
+export const workActions = ["retry", "hold", "release", "cancel", "resolve"] as const;
 
 /** What an operator can do with pending work. */
-export type WorkAction = "retry" | "hold" | "cancel" | "resolve";
+export type WorkAction = "retry" | "hold" | "release" | "cancel" | "resolve";
 
 /** The fields of each question. */
 export interface Inspections {
@@ -100,7 +100,7 @@ export interface Inspections {
     readonly value?: Json;
     /** Skips work that no longer fails or whose handler got its failure, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;
-    /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `retry`. */
+    /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `release` or `retry`. */
     readonly isAll?: boolean;
     /** Who takes the action. The box of a client replaces it by what the client has proved. */
     readonly by?: string;
@@ -127,7 +127,10 @@ export interface Results {
   "ovid.work": {
     readonly work?: WorkView;
     readonly isSkipped?: true;
-    /** With `isAll`: whether the activity was held before. Missing if a shard runs a release before 0.5.0. */
+    /**
+     * With `isAll`: whether the activity was held before; missing if a shard runs a release before 0.5.0.
+     * For `release` of one item: whether it had a hold of its own.
+     */
     readonly wasHeld?: boolean;
   };
 }

@@ -339,7 +339,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   }
 
   /**
-   * Retries, holds, cancels or resolves some pending work, as `ovid work` does. What is due then happens at once.
+   * Retries, holds, releases, cancels or resolves some pending work, as `ovid work` does. What is due then happens at once.
    *
    * @param id That of one of {@linkcode activities}, or of the work of an {@linkcode entity}.
    * @throws {Error} if there is no such work, or its schema refuses the value.

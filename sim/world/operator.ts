@@ -85,7 +85,7 @@ export class Operator {
     return this.#inspectorOf(agent).entity(key);
   }
 
-  /** Retries, holds, cancels or resolves some pending work, as `ovid work` does. */
+  /** Retries, holds, releases, cancels or resolves some pending work, as `ovid work` does. */
   work(agent: string, action: WorkAction, id: string, value?: Json): void {
     this.#inspectorOf(agent).work(action, id, value);
   }

@@ -117,7 +117,7 @@ Deno.test("a hold outlasts a resharding, a restart and a failover", async () => 
   await site.order("club", "ghijkl");
   assertMatch(
     await site.ovid("work"),
-    /issue has been held since .* 12 pending\n.*retry --all issue/,
+    /issue has been held since .* 12 pending\n.*release --all issue/,
   );
   assertEquals(await site.count("status=running"), 12);
   assertMatch(await site.ovid("work", "retry", "--all", "issue"), /the hold has ended/);

@@ -23,13 +23,16 @@ const itemsMax = 100_000;
 export const asksFirst = ({ action }: Intent): boolean =>
   action === "cancel" || action === "resolve";
 
-export function verbOf({ action, work, isAll }: Intent): string {
+export function verbOf({ action, work }: Intent): string {
   if (work.status === "givenUp" && action === "cancel") return "Dismiss";
-  if (action === "retry" && work.status === "held" && work.error === undefined && !isAll) {
-    return "Release";
-  }
   if (action === "resolve" && work.kind === "alarm") return "Fire";
-  return { retry: "Retry", hold: "Hold", cancel: "Cancel", resolve: "Resolve" }[action];
+  return {
+    retry: "Retry",
+    hold: "Hold",
+    release: "Release",
+    cancel: "Cancel",
+    resolve: "Resolve",
+  }[action];
 }
 
 /** Such as `Retry charge of o-17`. */

@@ -114,6 +114,7 @@ export function actionButtons(
     // An alarm that has not failed keeps its time.
     retry: kind === "alarm" ? error !== undefined || status === "held" : kind !== "request",
     hold: kind !== "request",
+    release: status === "held",
     cancel: true,
     resolve: kind !== "alarm" || error === undefined,
   };

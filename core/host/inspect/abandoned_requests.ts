@@ -38,9 +38,9 @@ export function actOnRequest(
   const report = findAbandoned(step, id);
   if (report === undefined) return undefined;
   const work = viewOfRequest(report);
-  // A bulk retry or hold skips the request instead of failing. It selects work by name, and may be
-  // meant for an activity of the same name.
-  if (ifFailing && (action === "retry" || action === "hold")) return { work, isSkipped: true };
+  // A bulk retry, hold or release skips the request instead of failing. It selects work by name,
+  // and may be meant for an activity of the same name.
+  if (ifFailing && action !== "cancel" && action !== "resolve") return { work, isSkipped: true };
   endWait(step, report, action, value);
   return { work };
 }

@@ -1,6 +1,6 @@
-// An operator's actions on pending work: hold, retry, resolve and cancel. Each only changes the
-// ledger. A result then reaches its handler in the usual way, so it takes effect once, whatever a
-// running attempt reports meanwhile.
+// An operator's actions on pending work: hold, release, retry, resolve and cancel. Each only changes
+// the ledger. A result then reaches its handler in the usual way, so it takes effect once, whatever
+// a running attempt reports meanwhile.
 
 import { cancelledResult } from "../../contract/activity.ts";
 import type { Json } from "../../data/data.ts";
@@ -36,6 +36,7 @@ export function actOnWork(
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
   const problem = validateGivenUp(step, action, work);
   if (problem !== undefined) throw new Refusal(`${problem}; cancel takes it off the list`);
+  if (action === "release") return { work: before, wasHeld: endHold(step, id, work) };
   if (action === "hold") step.appendToLedger(["amended", id, { isHeld: true }]);
   else if (action === "cancel") cancel(step, id, work);
   else if (work.kind === "activity" && work.isGivenUp) retryGivenUp(step, id, work);
@@ -48,8 +49,8 @@ export function actOnWork(
 
 /** Holds or releases all work of an activity. Returns whether it was held before. */
 export function actOnActivity(step: Step, action: WorkAction, name: string): boolean {
-  if (action !== "hold" && action !== "retry") {
-    throw new Refusal("only hold and retry apply to all work of an activity");
+  if (action === "cancel" || action === "resolve") {
+    throw new Refusal("only hold, release and retry apply to all work of an activity");
   }
   const wasHeld = isActivityHeld(step, name);
   const declared = Object.keys(step.instance.definition.activities ?? {});
@@ -59,7 +60,7 @@ export function actOnActivity(step: Step, action: WorkAction, name: string): boo
     throw new Refusal(`it has no activity ${JSON.stringify(name.slice(0, 100))}, ${known}`);
   }
   if (action === "hold" && !wasHeld) holdActivity(step, name);
-  if (action === "retry" && wasHeld) releaseActivity(step, name);
+  if (action !== "hold" && wasHeld) releaseActivity(step, name);
   return wasHeld;
 }
 
@@ -68,6 +69,7 @@ function isSkipped(step: Step, action: WorkAction, work: Work): boolean {
   if (work.isGivenUp) {
     return !isUnhandled(step, work) || validateGivenUp(step, action, work) !== undefined;
   }
+  if (action === "release" && (!work.isHeld || hasLostResult(work))) return true;
   const replacesResult = hasOutcome(work) && (action === "cancel" || action === "resolve");
   return work.error === undefined || replacesResult;
 }
@@ -81,6 +83,25 @@ function validateGivenUp(step: Step, action: WorkAction, work: Work): string | u
   if (!work.retryOrigin) return "ovid compact has erased its input, or Ovid 0.3.0 did not keep it";
   return action === "retry" ? undefined : "it has given up; retry runs it again";
 }
+
+/**
+ * Ends the hold on one piece of work, and returns whether it had one. Its due time stays, and so
+ * does a hold on its whole activity or box.
+ */
+function endHold(step: Step, id: string, work: Work): boolean {
+  if (hasLostResult(work)) {
+    throw new Refusal(
+      "it has succeeded, and its result could not be stored; resolve it, or retry runs it again",
+    );
+  }
+  if (!work.isHeld) return false;
+  step.appendToLedger(["amended", id, { isHeld: null }]);
+  if (work.kind === "question") askAnew(step, work);
+  return true;
+}
+
+/** Whether work is held because it has succeeded with a result that could not be stored. */
+const hasLostResult = (work: Work): boolean => hasOutcome(work) && work.result === undefined;
 
 function retryGivenUp(step: Step, id: string, work: Activity): void {
   let pending: Activity;

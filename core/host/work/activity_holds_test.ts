@@ -53,5 +53,5 @@ Deno.test("a hold needs a declared activity, and no key", () => {
   const agent = new Accounts(accountOf(), null);
   assertMatch(actOnAll(agent, "hold", { work: "cal" }).why, /no activity "cal", expected .*call/);
   assertMatch(actOnAll(agent, "hold", { key: "a" }).why, /takes no key/);
-  assertMatch(actOnAll(agent, "cancel").why, /only hold and retry/);
+  assertMatch(actOnAll(agent, "cancel").why, /only hold, release and retry/);
 });
