@@ -29,7 +29,7 @@ export interface AttemptRequest {
   /** Called when the code has begun; only with `start.wantsStarted`. */
   readonly started?: () => void;
   /** Called a second time if a success follows a timeout. */
-  readonly end: (outcome: AttemptOutcome) => void;
+  readonly end: (outcome: AttemptOutcome | { readonly type: "interrupted" }) => void;
 }
 
 export type RemoteStarter = (request: AttemptRequest) => RunningAttempt;

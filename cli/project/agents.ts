@@ -1,7 +1,7 @@
 // `ovid agents`: lists the agent types, or describes one of them in full, from their definitions.
 
 import { builtIns } from "../../agents/registry.ts";
-import { type ActivityDeclaration, activityDefaults } from "../../core/contract/activity.ts";
+import { type ActivityDeclaration, defaultsOf } from "../../core/contract/activity.ts";
 import { inColumns } from "../../core/text/wording.ts";
 import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import {
@@ -97,7 +97,12 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Index", indexed?.length === 0 ? ["(its fields depend on the state)"] : indexed ?? []);
   section("Sortable", definition.sortable ?? []);
   section("Unique", definition.unique ?? []);
-  section("Activities", Object.entries(definition.activities ?? {}).flatMap(describeActivity));
+  section(
+    "Activities",
+    Object.entries(definition.activities ?? {}).flatMap(([name, declared]) =>
+      describeActivity(name, { ...defaultsOf(definition), ...declared })
+    ),
+  );
   section("Timers", timers);
   section("Devices", devices);
   if (definition.record !== undefined) section("Durable", fieldRows(definition.record, "records"));
@@ -107,8 +112,8 @@ function describe({ name, definition, file }: KnownAgent): string {
 const titled = (title: string, rows: readonly string[]): string[] =>
   [title].concat(rows.map((row) => `  ${row}`));
 
-function describeActivity([name, declared]: [string, ActivityDeclaration]): string[] {
-  const { input, output, queue, ...options } = { ...activityDefaults, ...declared };
+function describeActivity(name: string, declared: ActivityDeclaration): string[] {
+  const { input, output, queue, ...options } = declared;
   const parts = [...titled("input", fieldRows(input)), ...titled("output", fieldRows(output))];
   const limits = Object.entries(options).map(([option, value]) => `${option} ${value}`);
   if (queue !== undefined) limits.push(`queue.concurrency ${queue.concurrency ?? 1}`);
@@ -167,7 +172,7 @@ function asJson({ name, definition, file }: KnownAgent) {
     activities: mapValues(definition.activities ?? {}, ({ input, output, ...options }) => ({
       input: jsonOf(input),
       output: jsonOf(output),
-      ...activityDefaults,
+      ...defaultsOf(definition),
       ...options,
       ...options.queue && { queue: { concurrency: options.queue.concurrency ?? 1 } },
     })),

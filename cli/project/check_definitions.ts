@@ -6,6 +6,7 @@ import { withOwners } from "../../core/config/check.ts";
 import { type Problem, Problems } from "../../core/config/problem.ts";
 import type { AgentShape } from "../../core/config/shape.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { perhaps, quote } from "../../core/text/wording.ts";
 import { rewindType } from "../../core/workflow/protocol.ts";
 import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
@@ -14,7 +15,7 @@ import { printable } from "../../core/text/escape.ts";
 import type { Finding } from "../../core/config/field.ts";
 import { unusableNames } from "./check_names.ts";
 
-/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent, of workflows without `recover`, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
+/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent, of workflows and agents that may give up work for lack of `recover`, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = new Problems(source.file);
@@ -75,12 +76,17 @@ function unsendableParts(type: string, shape: AgentShape): Finding[] {
 }
 
 function missingRecover(type: string, shape: AgentShape): Finding[] {
-  if (!isWorkflow(shape) || shape["~recover"] !== undefined) return [];
-  return [{
-    found: `is ${quote(type)}, a workflow that does not set recover`,
-    wanted: "recover: true in its definition, or false to keep it as it is",
-    hint: "without it, a minute's outage or an unexpected error makes a run fail for good",
-  }];
+  if (shape.recover !== undefined) return [];
+  const wanted = "recover: true in its definition, or false to keep it as it is";
+  if (isWorkflow(shape)) {
+    const hint = "without it, a minute's outage or an unexpected error makes a run fail for good";
+    return [{ found: `is ${quote(type)}, a workflow that does not set recover`, wanted, hint }];
+  }
+  const [name] = Object.entries(shape.activities ?? {})
+    .find(([, declared]) => fieldsOf(declared).attempts === undefined) ?? [];
+  if (name === undefined) return [];
+  const hint = `without it, a minute's outage makes its activity ${quote(name)} give up`;
+  return [{ found: `is ${quote(type)}, an agent that does not set recover`, wanted, hint }];
 }
 
 function misspeltOptions(type: string, shape: AgentShape): Finding[] {

@@ -171,5 +171,6 @@ function errorsIn(error: unknown): unknown[] {
 export function timeoutOf(
   { timeoutMs }: Pick<ActivityStart, "timeoutMs">,
 ): AttemptOutcome & { readonly type: "failed" } {
-  return { type: "failed", error: `it did not end within ${timeoutMs} ms`, isFinal: false };
+  const error = `it did not end within ${timeoutMs} ms`;
+  return { type: "failed", error, isFinal: false, isTimeout: true };
 }

@@ -40,6 +40,8 @@ export interface Emitter {
   readonly requests?: Readonly<Record<string, string>> | undefined;
   /** The schemas of its activities. */
   readonly activities?: ActivityDeclarations;
+  /** Whether its activities have the defaults of `recover`. */
+  readonly recover?: boolean;
 }
 
 /**

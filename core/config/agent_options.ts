@@ -13,6 +13,7 @@ const options: Readonly<Record<keyof Agent, true>> = {
   attrs: true,
   protocol: true,
   strict: true,
+  recover: true,
   unknownFields: true,
   ports: true,
   routes: true,

@@ -42,12 +42,8 @@ export interface AgentShape
    * @internal
    */
   readonly "~unsendable"?: readonly Unsendable[];
-  /**
-   * For a workflow: its option `recover`.
-   *
-   * @internal
-   */
-  readonly "~recover"?: boolean;
+  /** Its option `recover`. */
+  readonly recover?: boolean;
   /** Set if its entities can be listed. */
   readonly index?: unknown;
   /** The fields of the index in which no two entities may have the same value. */

@@ -12,9 +12,9 @@ export interface ActivityDeclaration {
   readonly input: Schema<unknown>;
   /** The schema of what it returns, of which the fields that it keeps must be JSON. Any other result waits for repair. */
   readonly output: Schema<unknown>;
-  /** After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default 30,000. */
+  /** After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default 30,000. With `recover`, that default doubles after each timeout, up to an hour. */
   readonly timeoutMs?: number;
-  /** How many attempts may fail before the activity does; default 10, or in a workflow with `recover` no limit. `Infinity` never gives up. */
+  /** How many attempts may fail before the activity does; default 10, or with `recover` no limit. `Infinity` never gives up. */
   readonly attempts?: number;
   /** The wait after the first failed attempt, in milliseconds; default 100. It doubles, and is up to half longer at random. */
   readonly retryMs?: number;
@@ -65,7 +65,16 @@ export const activityDefaults = {
   concurrency: 100,
 } as const;
 
-type Declaring = { readonly activities?: ActivityDeclarations };
+/** The bound of a default timeout that doubles. */
+const timeoutMsMax = 3_600_000;
+
+type Declaring = { readonly activities?: ActivityDeclarations; readonly recover?: boolean };
+
+/** The defaults of an agent's activities. */
+export const defaultsOf = ({ recover }: Declaring): Record<keyof typeof activityDefaults, number> =>
+  recover ? recoveringDefaults : activityDefaults;
+
+const recoveringDefaults = { ...activityDefaults, attempts: Infinity };
 
 /** Undefined for an activity that only an earlier version of the agent had. */
 export function declarationOf(agent: Declaring, name: string): ActivityDeclaration | undefined {
@@ -77,7 +86,17 @@ export function optionOf(
   name: string,
   option: keyof typeof activityDefaults,
 ): number {
-  return declarationOf(agent, name)?.[option] ?? activityDefaults[option];
+  return declarationOf(agent, name)?.[option] ?? defaultsOf(agent)[option];
+}
+
+/** Whether an activity's timeout doubles. Otherwise endless attempts could all be cut off. */
+export const hasGrowingTimeout = (agent: Declaring, name: string): boolean =>
+  agent.recover === true && declarationOf(agent, name)?.timeoutMs === undefined;
+
+/** The timeout of an activity's next attempt, after so many of its attempts have timed out. */
+export function timeoutMsOf(agent: Declaring, name: string, timeouts = 0): number {
+  const ms = optionOf(agent, name, "timeoutMs");
+  return hasGrowingTimeout(agent, name) ? Math.min(ms * 2 ** timeouts, timeoutMsMax) : ms;
 }
 
 /** What became of an activity. After a failure it may or may not have acted. */
@@ -169,6 +188,8 @@ export type OverdueAttempt =
 export type ActivityEvent =
   | ActivityEnd
   | ActivityCall
+  /** The attempt was cut short by no fault of its own. It may have acted. The host starts it again. */
+  | { readonly type: "interrupted"; readonly id: string; readonly run: number }
   /** The code of this attempt has begun. */
   | { readonly type: "started"; readonly id: string; readonly run: number }
   /**
@@ -189,6 +210,8 @@ export type ActivityEnd =
       /** The error with its secrets, for the handler alone. */
       readonly verbatim?: string;
       readonly isFinal: boolean;
+      /** Set if the attempt has not ended within its `timeoutMs`. */
+      readonly isTimeout?: true;
       readonly retryAfter?: RetryAfter;
       readonly cause?: { readonly name?: string; readonly code?: string | number };
       /** For operators alone. It is not stored, and no handler gets it. */

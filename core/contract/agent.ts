@@ -396,6 +396,11 @@ export interface Agent<
    */
   readonly strict?: boolean;
   /**
+   * Lets an activity fail only on purpose, as in a workflow; default false. `attempts` has no default
+   * limit, and a default `timeoutMs` doubles after each timeout, so work outlasts any outage.
+   */
+  readonly recover?: boolean;
+  /**
    * What becomes of fields that a schema does not name, at any depth, in all that the agent takes and sends.
    * Default: `"drop"` with `strict`; otherwise they are kept, with a warning.
    */

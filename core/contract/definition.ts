@@ -21,6 +21,7 @@ type PlainParts = Pick<
   Agent<unknown, unknown, object, Protocol, string, string, string, unknown, DeviceName>,
   | "type"
   | "strict"
+  | "recover"
   | "unknownFields"
   | "ports"
   | "routes"
@@ -259,12 +260,6 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~values"?: (run: object, key: string, id?: string) => RunValues;
-  /**
-   * For a workflow: its option `recover`.
-   *
-   * @internal
-   */
-  readonly "~recover"?: boolean;
   /**
    * Whether an entity is unlikely to be used again, so that it leaves the cache once its row is encoded.
    *

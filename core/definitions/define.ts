@@ -186,7 +186,12 @@ function validateQuestions(definition: AgentDefinition): string | undefined {
   if (both !== undefined) return `${both} is in requests and in queries, expected one of them`;
 }
 
-function validateActivities({ activities = {} }: AgentDefinition): string | undefined {
+function validateActivities(
+  { activities = {}, recover = false }: AgentDefinition,
+): string | undefined {
+  if (typeof recover !== "boolean") {
+    return `recover is ${JSON.stringify(recover)}, expected true or false`;
+  }
   for (const [name, declared] of Object.entries(activities)) {
     const { input, output, queue, perSecond, ...options } = fieldsOf(declared);
     if (!isToken(name)) return `activities names ${JSON.stringify(name)}, expected no white space`;

@@ -183,6 +183,8 @@ export interface WorkAgenda {
    * activity.
    */
   followQueue(work: Activity): void;
+  /** Notes that an activity of this name waits to start again. */
+  resume(activity: string): void;
   scanQueues(step: Step): void;
   continueRound(step: Step): void;
   sweepOn(step: Step): void;

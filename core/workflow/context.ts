@@ -47,7 +47,7 @@ export interface RunContext extends
   readonly format: number;
   readonly instance: {
     readonly rules: Rules;
-    readonly definition: Pick<AgentDefinition, "~recover">;
+    readonly definition: Pick<AgentDefinition, "recover">;
   };
   readonly tracing: TraceContext;
   append(record: RunRecord): void;

@@ -120,7 +120,7 @@ export function agentOf(workflow: Workflow): object {
     output,
     ...workflow.strict !== undefined && { strict: workflow.strict },
     ...workflow.unknownFields !== undefined && { unknownFields: workflow.unknownFields },
-    ...workflow.recover !== undefined && { "~recover": workflow.recover },
+    ...workflow.recover !== undefined && { recover: workflow.recover },
     ...workflow.recover && { "~isCold": (run: Run) => run.keptHistory !== undefined },
     keyedBy: "key",
     protocol: { ...own, ...otherProtocolOf(workflow, own) },
@@ -135,7 +135,6 @@ export function agentOf(workflow: Workflow): object {
     ...activities && {
       activities: mapValues(activities, (each) => ({
         ...each,
-        ...workflow.recover && { attempts: each.attempts ?? Infinity },
         output: asSent(each.output),
       })),
     },

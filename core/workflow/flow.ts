@@ -262,7 +262,8 @@ export interface Workflow<
   /** Turns on the strict rules for services, which drop unknown fields; default false. */
   readonly strict?: boolean;
   /**
-   * Lets a run fail only on purpose; default false. Activities default to unlimited `attempts`. An
+   * Lets a run fail only on purpose; default false. Activities default to unlimited `attempts`, and
+   * a default `timeoutMs` doubles after each timeout. An
    * error that escapes from `run` makes the run stuck until the code is fixed, unless it is a
    * `NonRetryableError`, a `StepFailedError` or a cancellation. An ended run keeps its steps'
    * values for `retentionMs`.

@@ -17,7 +17,7 @@ import type { Command } from "./tasks.ts";
 const storedInputBytesMax = 1024;
 
 export const keepsHistory = (ctx: RunContext): boolean =>
-  ctx.instance.definition["~recover"] === true && ctx.format >= historyFormat;
+  ctx.instance.definition.recover === true && ctx.format >= historyFormat;
 
 /** A step's input as an operator sees it; undefined for a sleep or a signal. */
 export const inputOf = ({ kind, body }: Command): Json | undefined =>

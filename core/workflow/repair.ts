@@ -83,7 +83,7 @@ function validateReopening(run: Run, ctx: RunContext): string | undefined {
   if (run.status !== "failed") {
     return `it has ended as ${run.status}, and only a failed run can be reopened`;
   }
-  if (run.keptHistory === undefined || ctx.instance.definition["~recover"] !== true) {
+  if (run.keptHistory === undefined || ctx.instance.definition.recover !== true) {
     return "it has failed, and only a workflow with recover: true keeps the history to reopen it";
   }
   if (run.isFailureTaken === undefined) {

@@ -40,9 +40,6 @@ export function validateWorkflow(workflow: Workflow): string | undefined {
   if (workflow.progress !== undefined && !isSchema(workflow.progress)) {
     return "progress is not a schema";
   }
-  if (![undefined, true, false].includes(workflow.recover)) {
-    return `recover is ${JSON.stringify(workflow.recover)}, expected true or false`;
-  }
   if (typeof retentionMs !== "number" || !(retentionMs >= 0)) {
     return `retentionMs is ${retentionMs}, expected a number from 0`;
   }

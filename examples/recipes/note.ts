@@ -10,13 +10,13 @@ export default defineAgent({
   type: "note",
   keyedBy: "note",
   strict: true,
+  recover: true,
   protocol: { save: z.object({ note, contents }), saved: z.object({}) },
   requests: { save: "saved" },
   activities: {
     reindex: {
       input: z.object({ contents, revision: z.int() }),
       output: z.null(),
-      attempts: Infinity,
       queue: { by: (_input, key) => key },
     },
   },

@@ -10,6 +10,7 @@ export default defineAgent({
   type: "meter",
   keyedBy: "customer", // Each customer has a state of its own, which this field of a message picks.
   strict: true, // Selects the safe defaults for a service.
+  recover: true, // An activity is retried until it succeeds, however long an outage lasts.
   // The messages that it receives and sends.
   protocol: {
     add: z.object({ customer, amount: z.int().min(1).max(1000) }),
@@ -22,7 +23,7 @@ export default defineAgent({
   timers: ["bill"],
   // Calls to other systems. Their code is in activities.ts, and for tests in stand_in.ts.
   activities: {
-    charge: { input: z.object({ amount: z.int() }), output: z.string(), attempts: Infinity },
+    charge: { input: z.object({ amount: z.int() }), output: z.string() },
   },
 
   // The durable state survives crashes. It begins with these defaults, and `ctx.update` changes it.

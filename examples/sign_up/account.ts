@@ -12,6 +12,7 @@ export default defineAgent({
   type: "account",
   keyedBy: "user",
   strict: true,
+  recover: true,
   protocol: {
     signUp: keyed.extend({ email: z.email() }),
     confirm: keyed.extend({ code: z.string() }),
@@ -25,7 +26,6 @@ export default defineAgent({
     mail: {
       input: z.object({ email: z.email(), code: z.string() }),
       output: z.null(),
-      attempts: Infinity,
     },
   },
   durable: z.object({

@@ -151,6 +151,8 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
       return `${shortId(told.id)} has started`;
     case "timed":
       return `${shortId(told.id)} is timed by its process`;
+    case "interrupted":
+      return `${shortId(told.id)} is interrupted`;
     case "stopping":
       return `${shortId(told.id)} waits for the next start`;
     case "done":

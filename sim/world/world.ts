@@ -170,6 +170,10 @@ export class World {
       timeline: this.#timeline,
       network: this.#network,
       output: (output) => this.#devices.take(this.#timeline.nowUs, box, output),
+      // Without stand-ins, a test plays the attempts itself, and the host times them.
+      overdue: Object.keys(options.standIns ?? {}).length === 0
+        ? undefined
+        : (agent, attempt) => this.#activities.onOverdue(box, agent, attempt),
       transcript: this.transcript,
       fault: (fault) => this.failures.push({ atMs: this.now, box, fault }),
       crashed: () => this.#network.takeBack(this.nowUs, box, this.#packets()),

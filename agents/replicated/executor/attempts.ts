@@ -18,16 +18,15 @@ export const runningOf = ({ state, ctx }: ExecutorStep) =>
 
 /**
  * Buffers an attempt's result for the agent's next host. Keeps at most one result for each running
- * activity, and prefers a success to a failure.
+ * activity, and prefers a success to a failure or an interruption.
  */
 export function keepAttemptEnd(step: ExecutorStep, event: ActivityEvent): void {
   const { ended } = step.state.attempts;
   const run = runningOf(step)?.get(event.id);
   const isEnd = event.type !== "call" && event.type !== "started" && event.type !== "timed";
   if (run === undefined || !isEnd) return;
-  if (event.type !== "failed" || (event.run === run && !ended.has(event.id))) {
-    ended.set(event.id, event);
-  }
+  const hasNoResult = event.type === "failed" || event.type === "interrupted";
+  if (!hasNoResult || (event.run === run && !ended.has(event.id))) ended.set(event.id, event);
 }
 
 /**

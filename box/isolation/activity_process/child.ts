@@ -25,13 +25,16 @@ export interface Quarantine {
   readonly kind: "suspect" | "guilty";
 }
 
-/** An attempt, through all the processes that it is given to. */
+/** One start of an attempt. It goes to another process only if its code has not begun. */
 export interface Job {
   readonly request: AttemptRequest;
   readonly program: Program;
   quarantine: Quarantine | undefined;
-  /** Whether a process has ended while it had this job. */
-  wasInterrupted: boolean;
+  /** Whether a process has ended while it had an earlier start of this attempt. */
+  readonly wasInterrupted: boolean;
+  /** Whether an earlier start went back to its host, since it had waited too long for a process. */
+  readonly wasReturned: boolean;
+  waitedSeconds: number;
   place: { readonly child: Child; readonly ticket: number; blockedMs: number } | undefined;
 }
 

@@ -1,8 +1,9 @@
 // The activity processes of a box. There is one while the box leads an agent with activities, and more only in trouble:
 //
 //   - While a process is blocked, the attempts that have not begun go to another.
-//   - If a process ends and no attempt is known to be guilty, each half of its attempts runs again in a process of its
-//     own. An attempt that then ends a process alone is guilty.
+//   - If a process ends, its attempts are reported as interrupted. Only their hosts start them again, so that holds,
+//     rates and queues apply. If no attempt is known to be guilty, each half of them then runs in a process of its own.
+//     An attempt that ends such a process alone is guilty.
 //   - A module that has failed to load is tried again in a new process.
 //   - Only a guilty attempt fails, and its retries run alone.
 
@@ -10,6 +11,7 @@ import { messageOf, OvidError } from "../../../core/error.ts";
 import { startTimer, stopTimer, type Timer } from "../../../transport/timer.ts";
 import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
 import type { AttemptRequest, RunningAttempt } from "../../devices/attempt.ts";
+import { RecentMap } from "../../recent_map.ts";
 import { Child, type ChildEnd, type ChildOptions, type Job, type Quarantine } from "./child.ts";
 import { activityBytesMax } from "./memory.ts";
 import type { Program } from "./protocol.ts";
@@ -26,8 +28,16 @@ const loadingSecondsMax = 20;
 /** The longest wait before a program that has failed to load is tried again. */
 const retrySecondsMax = 16;
 
-/** How many guilty activities are remembered. */
-const guiltyMax = 10_000;
+/** How many guilty and interrupted activities are remembered, at least. */
+const rememberedMax = 10_000;
+
+/** A job that has waited this long for a process goes back to its host, which may have been told to hold it. */
+const waitedSecondsMax = 3;
+
+/** What the next attempt of an activity inherits from one that was interrupted or guilty. */
+type Past = Pick<Job, "quarantine" | "wasInterrupted" | "wasReturned">;
+
+const noPast: Past = { quarantine: undefined, wasInterrupted: false, wasReturned: false };
 
 export type PoolOptions = Pick<ChildOptions, "command" | "listens" | "log">;
 
@@ -41,8 +51,9 @@ export class Pool {
   readonly #closing = new Map<Child, Promise<void>>();
   /** The jobs that have no process yet. Their timeouts have not begun. */
   #waiting = new Set<Job>();
-  /** By activity id. */
-  readonly #guilty = new Set<string>();
+  /** By activity id; the interrupted ones also by the number of the attempt. */
+  readonly #guilty = new RecentMap<string, true>(rememberedMax);
+  readonly #interrupted = new RecentMap<string, Past>(rememberedMax);
   /** The programs that have failed to load, with the last wait and what is left of it. */
   readonly #failing = new Map<
     Program,
@@ -82,8 +93,10 @@ export class Pool {
   }
 
   start(program: Program, request: AttemptRequest): RunningAttempt {
-    const quarantine = this.#guilty.has(request.start.id) ? { kind: "guilty" } as const : undefined;
-    const job: Job = { request, program, quarantine, wasInterrupted: false, place: undefined };
+    const { id, attempt } = request.start;
+    const quarantine = this.#guilty.get(id) && { kind: "guilty" } as const;
+    const past = this.#interrupted.get(`${id} ${attempt}`) ?? { ...noPast, quarantine };
+    const job: Job = { request, program, ...past, waitedSeconds: 0, place: undefined };
     this.#place(job);
     return {
       takeReply: (reply) =>
@@ -158,7 +171,11 @@ export class Pool {
     const { program, quarantine } = job;
     if (quarantine === undefined && this.#blocksTooMany(job)) return void this.#waiting.add(job);
     let child = this.#freeChild(program, quarantine);
-    if (child?.programs.has(program.id)) return child.start(job);
+    if (child?.programs.has(program.id)) {
+      // A job goes back only once, or it would never start where each new process is slow.
+      if (job.waitedSeconds < waitedSecondsMax || job.wasReturned) return child.start(job);
+      return this.#interrupt({ ...job, wasReturned: true });
+    }
     this.#waiting.add(job);
     if (child?.isLoading(program) || (this.#failing.get(program)?.secondsLeft ?? 0) > 0) return;
     try {
@@ -203,7 +220,7 @@ export class Pool {
     const culprit = interrupted.find((job) =>
       end.culprit
         ? job === end.culprit
-        : interrupted.length === 1 && (job.wasInterrupted || this.#guilty.has(job.request.start.id))
+        : interrupted.length === 1 && (job.wasInterrupted || this.#guilty.get(job.request.start.id))
     );
     const others = interrupted.filter((job) => job !== culprit);
     this.#options.log.warn(describeEnd(end, culprit, others.length));
@@ -212,16 +229,21 @@ export class Pool {
       if (end.culprit === undefined) job.quarantine = halves[index < others.length / 2 ? 0 : 1];
       // Otherwise a series of guilty attempts could keep a long one from ever ending.
       else if (job.wasInterrupted) job.quarantine = halves[0];
-      job.wasInterrupted = true;
+      this.#interrupt({ ...job, wasInterrupted: true, wasReturned: false });
     }
-    this.#placeAll(others);
+    this.#placeAll();
     if (culprit !== undefined) this.#fail(culprit, end);
   }
 
+  #interrupt({ request, quarantine, wasInterrupted, wasReturned }: Job): void {
+    const { id, attempt } = request.start;
+    this.#interrupted.set(`${id} ${attempt}`, { quarantine, wasInterrupted, wasReturned });
+    // The caller may be in the middle of starting this attempt, or of placing others.
+    queueMicrotask(() => request.end({ type: "interrupted" }));
+  }
+
   #fail({ request }: Job, { why, wasBlocked }: ChildEnd): void {
-    if (this.#guilty.add(request.start.id).size > guiltyMax) {
-      this.#guilty.delete(this.#guilty.values().next().value ?? "");
-    }
+    this.#guilty.set(request.start.id, true);
     request.end(
       wasBlocked
         ? timeoutOf(request.start)
@@ -243,6 +265,7 @@ export class Pool {
       if (child.idleSeconds >= (isReusable ? sharedSeconds : 1)) this.#retire(child, "SIGTERM");
     }
     for (const wait of this.#failing.values()) wait.secondsLeft--;
+    for (const job of this.#waiting) job.waitedSeconds++;
     this.#placeAll();
     if (this.#children.length > 0 || this.#waiting.size > 0) return;
     this.#failing.clear();

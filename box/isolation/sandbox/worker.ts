@@ -153,7 +153,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     unique: definition.unique,
     unsendable: unsendableIn(definition),
     keyChange: keyChangeOf(definition),
-    "~recover": definition["~recover"],
+    recover: definition.recover,
     unknownFields: definition.unknownFields,
     unknownOptions: unknownOptionsOf(definition),
     stops: definition.onStop !== undefined,

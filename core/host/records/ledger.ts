@@ -103,6 +103,8 @@ export type Progress = {
    * How many attempts of an activity have failed, or how often a question's receiver has failed.
    */
   failures?: number;
+  /** How many of those attempts have timed out, if that makes the activity's timeout grow. */
+  timeouts?: number;
   /**
    * How often the work's completion handler has thrown, or the deployed code could not handle the
    * work.

@@ -9,10 +9,11 @@ import { MapStores } from "../rows/map_store.ts";
 const dayMs = 86_400_000;
 const keyed = z.object({ job: z.string() });
 
-const jobsOf = ({ throws = false, ...options } = {}) =>
+const jobsOf = ({ throws = false, recover = false, ...options } = {}) =>
   defineAgent({
     type: "job",
     keyedBy: "job",
+    recover,
     protocol: { begin: keyed, break: keyed, wake: keyed },
     activities: {
       work: {
@@ -176,5 +177,67 @@ test(
       agent.advance(5000);
     }
     assertEquals([errorOf(agent), agent.durable.size], [undefined, 0]);
+  },
+);
+
+test("with recover, they outlast any outage", { recover: true }, (agent, first, startedIn) => {
+  let latest = first;
+  for (let round = 0; round < 30; round++) {
+    agent.end(failure(latest));
+    [latest] = startedIn(1000);
+  }
+  assertEquals([latest.attempt, latest.timeoutMs], [31, 30_000]);
+  agent.end(success(latest));
+  assertEquals(agent.durable.get("a"), done);
+});
+
+/** The timeouts of so many attempts that all time out, with a restart before each. */
+function timeoutsOf(agent, first, count) {
+  const seconds = [];
+  for (let latest = first; seconds.length < count; latest = agent.started().at(-1)) {
+    seconds.push(latest.timeoutMs / 1000);
+    agent.advance(latest.timeoutMs);
+    agent.restart();
+    agent.advance(1000);
+  }
+  return seconds;
+}
+
+test("with recover, a default timeout doubles up to an hour", { recover: true }, (agent, first) => {
+  assertEquals(timeoutsOf(agent, first, 9), [30, 60, 120, 240, 480, 960, 1920, 3600, 3600]);
+  assertMatch(errorOf(agent), /within 3600000 ms; set timeoutMs of activity work/);
+});
+
+for (const options of [{ recover: true, timeoutMs: 30_000 }, {}]) {
+  test(`the timeout stays with ${JSON.stringify(options)}`, options, (agent, first) => {
+    assertEquals(timeoutsOf(agent, first, 3), [30, 30, 30]);
+    assertEquals(errorOf(agent), "it did not end within 30000 ms");
+  });
+}
+
+test("an interruption is neither a failure nor a crash", { attempts: 1 }, (agent, _, startedIn) => {
+  agent.restart();
+  let [latest] = startedIn(1);
+  for (let round = 0; round < 10; round++) {
+    const { id, run } = latest;
+    agent.end({ type: "interrupted", id, run });
+    [latest] = startedIn(0);
+    agent.end({ type: "interrupted", id, run });
+    assertEquals([latest.attempt, startedIn(0)], [1, []]);
+  }
+  agent.end(success(latest));
+  assertEquals(agent.durable.get("a"), done);
+});
+
+test(
+  "interrupted attempts start again at their rate",
+  { perSecond: 1 },
+  (agent, first, startedIn) => {
+    for (const job of ["b", "c"]) agent.deliver("ann", { type: "begin", job });
+    const running = [first, ...startedIn(1100), ...startedIn(1100)];
+    assertEquals(running.length, 3);
+    agent.advance(5000);
+    for (const { id, run } of running) agent.end({ type: "interrupted", id, run });
+    assertEquals([0, 1030, 1030, 5000].map((ms) => startedIn(ms).length), [1, 1, 1, 0]);
   },
 );

@@ -176,6 +176,11 @@ export class Agenda implements WorkAgenda {
     this.#hasNews = true;
   }
 
+  resume(activity: string): void {
+    this.#activities.add(activity);
+    this.#hasNews = true;
+  }
+
   scanQueues(step: Step): void {
     this.#isScanSet = false;
     this.#hasNews = true;

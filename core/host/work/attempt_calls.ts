@@ -8,7 +8,7 @@ import { fieldsOf } from "../../data/record.ts";
 import { keepShared } from "../../data/sharing.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import { messageOf } from "../../error.ts";
-import { attemptTimer, onAttemptEnd, onAttemptStart } from "./activities.ts";
+import { attemptTimer, onAttemptEnd, onAttemptInterrupted, onAttemptStart } from "./activities.ts";
 import type { Published } from "../subscriber_table.ts";
 import type { Step } from "../step.ts";
 import { findWork, traceOfWork } from "./work.ts";
@@ -22,9 +22,12 @@ type CallStep = Step & { published: Published[] | undefined };
 /** Handles every event that the driver reports about an activity's attempt. */
 export function takeAttemptEvent(_state: object, event: ActivityEvent, step: CallStep): unknown {
   if (event.type === "call") return onCall(step, event);
-  if (event.type !== "timed" && event.type !== "started") return onAttemptEnd(step, event);
+  if (event.type !== "timed" && event.type !== "started" && event.type !== "interrupted") {
+    return onAttemptEnd(step, event);
+  }
   if (step.attempts.get(event.id) !== event.run) return;
   if (event.type === "started") onAttemptStart(step, event.id);
+  else if (event.type === "interrupted") onAttemptInterrupted(step, event.id);
   else step.disarmTimer(attemptTimer, event.id);
 }
 

@@ -42,3 +42,8 @@ export function admitAttempt(step: Step, id: string, work: Activity): boolean {
   });
   return false;
 }
+
+/** Takes back the recorded start of an attempt that was cut short, but not by a crash of its box. */
+export function excuseStart(step: Step, id: string, { starts }: Activity): void {
+  if (starts) step.appendToLedger(["amended", id, { starts: starts - 1 }]);
+}

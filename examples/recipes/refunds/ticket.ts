@@ -13,10 +13,11 @@ export default defineAgent({
   type: "ticket",
   keyedBy: "ticket",
   strict: true,
+  recover: true,
   protocol,
   requests: { sell: "ok", refund: "ok" },
   activities: {
-    payBack: { input: z.int(), output: z.null(), perSecond: 25, attempts: Infinity },
+    payBack: { input: z.int(), output: z.null(), perSecond: 25 },
   },
   durable: z.object({
     concert: z.string().optional(),

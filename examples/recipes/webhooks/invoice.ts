@@ -19,6 +19,7 @@ export default defineAgent({
   type: "invoice",
   keyedBy: "invoice",
   strict: true,
+  recover: true,
   protocol: {
     issue: z.object({ invoice, cents }),
     report,
@@ -27,7 +28,7 @@ export default defineAgent({
   },
   requests: { issue: "state", report: "state" },
   queries: { get: "state" },
-  activities: { collect: { input: z.object({ cents }), output: z.null(), attempts: Infinity } },
+  activities: { collect: { input: z.object({ cents }), output: z.null() } },
   durable: z.object({ status: status.default("draft"), sequence: z.int().default(0) }),
   on: {
     issue({ durable }, { cents }, ctx) {

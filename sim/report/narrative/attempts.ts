@@ -91,8 +91,14 @@ export class Attempts {
       activity.life?.volatile.set(told.id, { entity, what, isRepeated: true });
     } else if (activity.isOver) return;
     else if (told.type === "failed") {
-      this.#add(told.id, activity, `an attempt fails: ${told.error}`);
-    } else if (told.type === "cancel") this.#add(told.id, activity, "an attempt times out");
+      this.#add(
+        told.id,
+        activity,
+        `an attempt ${told.isTimeout ? "times out" : `fails: ${told.error}`}`,
+      );
+    } else if (told.type === "interrupted") {
+      this.#add(told.id, activity, "an attempt is interrupted");
+    }
   }
 
   #onNote(note: Note): void {

@@ -1,5 +1,6 @@
 // A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
 
+import type { OverdueAttempt } from "../../../core/contract/activity.ts";
 import { drain } from "../../../core/host/drain.ts";
 import { type AgentStatus, stopMsMax } from "../../../core/contract/agent.ts";
 import type { CommitPath } from "../../../core/host/commit.ts";
@@ -67,6 +68,8 @@ export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code
   readonly timeline: SimulatedTime;
   readonly network: Network;
   readonly output: (output: Output) => void;
+  /** Times the attempts of activities, if given. Observers of the world never see this command. */
+  readonly overdue?: ((agent: AgentId, attempt: OverdueAttempt) => void) | undefined;
   readonly transcript: { record(event: WorldEvent): void };
   readonly fault: (fault: Fault) => void;
   readonly crashed: () => void;
@@ -218,6 +221,7 @@ export class SimulatedBox {
       seed: lifeSeed,
       reuseBatch: true,
       confirmsStarts: true,
+      timesAttempts: this.#options.overdue !== undefined,
       room: capacity && (() => ignoresRoom ? "enough" : capacity.room),
       storage: {
         stores: this.disk.stores,
@@ -548,6 +552,8 @@ export class SimulatedBox {
           ? this.visit(outgoing)
           : network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
       output: (output) => {
+        const overdue = overdueIn(output);
+        if (overdue !== undefined) return this.#options.overdue?.(output.agent, overdue);
         this.#emitEvent({ kind: "output", output });
         this.#options.output(output);
       },
@@ -567,4 +573,12 @@ export class SimulatedBox {
     told.box = this.id;
     this.#options.transcript.record(told as BoxEvent);
   }
+}
+
+/** The public type of an output omits this command, which only drivers that time attempts get. */
+function overdueIn({ output: { device, output } }: Output): OverdueAttempt | undefined {
+  const command = output as { readonly type: string };
+  return device === "activity" && command.type === "overdue"
+    ? command as OverdueAttempt
+    : undefined;
 }

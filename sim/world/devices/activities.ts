@@ -1,7 +1,7 @@
 // The device "activity" of a simulated world: stand-ins play the attempts that hosts start. They are outside the boxes,
 // so an attempt that has begun may act after it was cancelled, or after its box has died.
 //
-// A stand-in cannot wait for the committed state. So the first attempt of an activity that reads it is interrupted and
+// A stand-in cannot wait for the committed state. So the first attempt of an activity that reads it is cut short and
 // played again, and all later ones ask their host before they act.
 
 import type { Code } from "../upgrade.ts";
@@ -10,8 +10,10 @@ import type {
   ActivityOutput,
   ActivityReply,
   ActivityStart,
+  OverdueAttempt,
 } from "../../../core/contract/activity.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
 import { type Emitter, markEmitted } from "../../../core/activities/emitted.ts";
 import type { ActivityFault } from "../../../core/config/fault_kinds.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -45,6 +47,9 @@ const late: Delay = { minUs: 10_000, maxUs: 3_000_000, heavyTail: true };
 /** The share of late attempts that wait until their host has given them up. */
 const hangingShare = 0.25;
 
+/** The share of the attempts that act twice because they are interrupted, and started again. */
+const interruptedShare = 0.5;
+
 /** What attempts need of their world. */
 export interface ActivityWorld extends HttpWorld {
   /** See `World.grid`. */
@@ -75,6 +80,8 @@ export interface Trouble {
   readonly error?: string;
   /** Whether that error is not retried. */
   readonly isFinal?: boolean;
+  /** Or its process ends, as when another attempt crashes it. */
+  readonly isInterrupted?: boolean;
   /** Or it waits for `goOn`, acts if it has not, and answers. Its host may have given it up by then. */
   hold?(goOn: () => void, isAwaited: () => boolean): void;
 }
@@ -87,12 +94,14 @@ export interface Attempt {
   readonly life: number;
   readonly standIn: StandIn | undefined;
   readonly start: ActivityStart;
+  /** The world's time of day when its box got the command, from which its timeout counts. */
+  readonly begunAt: number;
   readonly emitter: Emitter | undefined;
   /** The number of its call for the state, and the reply. */
   call?: number;
   reply?: ActivityReply;
   /** Whether it has wanted the state without that. */
-  isInterrupted?: boolean;
+  isReplayed?: boolean;
 }
 
 /** The agents that a grid file names, with their definitions. */
@@ -128,6 +137,12 @@ export function requireStandIns(
   }
 }
 
+const interruptionOf = ({ start: { id, run } }: Attempt): ActivityEvent => ({
+  type: "interrupted",
+  id,
+  run,
+});
+
 /** Runs the attempts of all agents of a world. */
 export class SimulatedActivities {
   /** The faults of the attempts that start from now on. */
@@ -141,6 +156,8 @@ export class SimulatedActivities {
   readonly #world: ActivityWorld;
   readonly #standIns: StandIns;
   readonly #random: Random;
+  /** Draws which attempts are interrupted. */
+  readonly #interrupts: Random;
   readonly #lives = new Map<string, number>();
   /** The attempts that go on only once their hosts have given them up. */
   readonly #hanging = new Map<Attempt, () => void>();
@@ -160,6 +177,7 @@ export class SimulatedActivities {
     this.callbacks = new Callbacks(world);
     this.states = statesOf(standIns);
     this.#random = seededRandom(deriveSeed(world.seed, "activities"));
+    this.#interrupts = seededRandom(deriveSeed(world.seed, "interruptions"));
     if (this.states.size === 0) return;
     world.observe((event) => {
       if (event.kind === "crash") {
@@ -188,6 +206,25 @@ export class SimulatedActivities {
     return [...this.#running].some((attempt) => attempt.box === box);
   }
 
+  /**
+   * Times an attempt that its host expects to be over, as a box does. The host's timer began before
+   * the commit, so the attempt may have some time left.
+   *
+   * @internal
+   */
+  onOverdue(box: BoxId, agent: AgentId, overdue: OverdueAttempt): void {
+    const { id, run, timeoutMs } = overdue;
+    const life = this.#lifeOf({ box, agent });
+    const isIt = (each: Attempt) =>
+      each.agent === agent && each.start.id === id && each.start.run === run;
+    const { begunAt = -Infinity } = this.#running.values().find(isIt) ?? {};
+    this.#afterMs(Math.max(0, begunAt + timeoutMs - this.#world.wallNow), () => {
+      if (begunAt > -Infinity && !this.#running.values().some(isIt)) return;
+      this.#release(isIt);
+      this.#tell({ box, agent, life }, { id, run, ...timeoutOf(overdue) });
+    });
+  }
+
   #lifeOf({ box, agent }: Pick<Attempt, "box" | "agent">): number {
     return (this.#lives.get(box) ?? 0) + (this.#lives.get(`${box} ${agent}`) ?? 0);
   }
@@ -206,7 +243,15 @@ export class SimulatedActivities {
       const standIn = entry && this.#standIns[ownNameOf(entry)];
       const emitter = entry && this.#world.hostOf?.(agent)?.declaredBy(agent);
       const life = this.#lifeOf({ box, agent });
-      const attempt = { box, emitter, agent, life, standIn, start: output };
+      const attempt = {
+        box,
+        emitter,
+        agent,
+        life,
+        standIn,
+        start: output,
+        begunAt: this.#world.wallNow,
+      };
       const { id, run, wantsStarted } = output;
       if (wantsStarted) this.#after(usual, () => this.#tell(attempt, { type: "started", id, run }));
       if (this.#admitted.get(box)?.includes(agent) ?? true) return this.#begin(attempt);
@@ -261,8 +306,13 @@ export class SimulatedActivities {
     this.#travel(attempt, actsLate, () => {
       let end = failsBefore ? fail("failBefore", "it failed before it acted") : this.#act(attempt);
       if (failsAfter && !failsBefore) end = fail("failAfter", "it failed after it acted");
+      const isInterrupted = runsTwice && !failsBefore && this.#interrupts() < interruptedShare;
+      if (isInterrupted) {
+        this.#note(attempt, "fault.runTwice");
+        end = interruptionOf(attempt);
+      }
       this.#travel(attempt, isLate && !actsLate, () => this.#answer(attempt, end));
-      if (!runsTwice || failsBefore) return;
+      if (!runsTwice || failsBefore || isInterrupted) return;
       this.#after(this.#random() < 0.5 ? usual : late, () => {
         this.#note(attempt, "fault.runTwice");
         this.#act(attempt, { isHeard: false });
@@ -270,10 +320,11 @@ export class SimulatedActivities {
     });
   }
 
-  #suffer(attempt: Attempt, { acts, error, isFinal, hold }: Trouble): void {
+  #suffer(attempt: Attempt, { acts, error, isFinal, isInterrupted, hold }: Trouble): void {
     const end = acts ? this.#act(attempt) : undefined;
     const answer = (event: ActivityEvent) => this.#after(usual, () => this.#answer(attempt, event));
     if (error !== undefined) answer(failed(attempt.start, error, isFinal));
+    if (isInterrupted) answer(interruptionOf(attempt));
     hold?.(() => answer(end ?? this.#act(attempt)), () => this.#running.has(attempt));
   }
 
@@ -288,8 +339,12 @@ export class SimulatedActivities {
   }
 
   #after(delay: Delay, act: () => void): void {
+    this.#afterMs(drawDelay(this.#random, delay) / 1000, act);
+  }
+
+  #afterMs(ms: number, act: () => void): void {
     this.#underWay++;
-    this.#world.at((this.#world.nowUs + drawDelay(this.#random, delay)) / 1000, () => {
+    this.#world.at((this.#world.nowUs + Math.round(ms * 1000)) / 1000, () => {
       this.#underWay--;
       act();
     });
@@ -306,28 +361,28 @@ export class SimulatedActivities {
       agent: attempt.emitter,
       clock: this.#world,
       callBack: (callback) => {
-        if (!attempt.isInterrupted) {
+        if (!attempt.isReplayed) {
           this.callbacks.add(callback, { from: standIn.name, cause: start.key });
         }
       },
       emit: (event) => events.push(markEmitted(event, start, { begunAt, index: events.length })),
       read: () => {
         this.#readers.add(standIn.activities[start.name]);
-        attempt.isInterrupted ||= isHeard && !attempt.reply;
+        attempt.isReplayed ||= isHeard && !attempt.reply;
         return attempt.reply ?? { error: "the simulator plays this attempt again" };
       },
     });
-    if (isHeard && events.length > 0 && !attempt.isInterrupted) this.#call(attempt, events);
+    if (isHeard && events.length > 0 && !attempt.isReplayed) this.#call(attempt, events);
     return end;
   }
 
   #answer(attempt: Attempt, event: ActivityEvent): void {
     const isAwaited = this.#running.delete(attempt);
-    if (!attempt.isInterrupted) this.#tell(attempt, event);
-    else if (isAwaited) this.#begin({ ...attempt, isInterrupted: false });
+    if (!attempt.isReplayed) this.#tell(attempt, event);
+    else if (isAwaited) this.#begin({ ...attempt, isReplayed: false });
   }
 
-  #tell(attempt: Attempt, event: ActivityEvent): void {
+  #tell(attempt: Pick<Attempt, "box" | "agent" | "life">, event: ActivityEvent): void {
     const { box, agent, life } = attempt;
     if (life !== this.#lifeOf(attempt) || this.#world.grid.agents.get(agent)?.box !== box) return;
     this.#world.tell(agent, { device: "activity", event });
