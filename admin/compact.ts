@@ -3,7 +3,7 @@
 // A box closes the link of a client that it has not heard for two seconds, which happens under load. The compaction then
 // begins again with its first phase, since the box may also have restarted, and lost the work of the earlier ones.
 
-import { compactionPhases } from "../core/contract/compaction.ts";
+import { compactionPhases, type FailureCount } from "../core/contract/compaction.ts";
 import type { BoxId } from "../core/id.ts";
 import type { Transport } from "../transport/transport.ts";
 import {
@@ -33,6 +33,8 @@ export interface Compaction {
   readonly boxes: readonly Pick<BoxLink, "box" | "bytes" | "missed">[];
   /** What the agents have to keep, each with the time of day at which it expires, if it has one. */
   readonly kept: ReadonlyMap<string, number | undefined>;
+  /** The given-up activities that were erased or kept, with one total for all shards. */
+  readonly failures: readonly FailureCount[];
 }
 
 /** @param boxes Those of the grid file. If the grid has changed since, those of the running version count. */
@@ -40,19 +42,36 @@ export async function compactBoxes(
   boxes: readonly BoxId[],
   options: CompactOptions,
 ): Promise<Compaction> {
+  let failures: FailureCount[] = [];
   for (let count = 1;; count++) {
-    const compaction = await attempt(boxes, options, count === attemptsMax);
-    if (compaction !== undefined) return compaction;
+    const compaction = await attempt(boxes, options, count === attemptsMax, failures);
+    if (compaction !== undefined) return { ...compaction, failures: totalsOf(failures) };
+    // The next attempt counts again what is kept, but does not see what is erased.
+    failures = failures.filter(({ verdict }) => verdict === "erased");
     options.onProgress?.("lost the link to a box; starting again");
   }
 }
 
-/** Resolves to undefined once a link has broken, unless this attempt is the last. */
+function totalsOf(failures: readonly FailureCount[]): FailureCount[] {
+  const totals = new Map<string, FailureCount>();
+  for (const each of failures) {
+    const key = JSON.stringify([each.agent, each.name, each.verdict]);
+    totals.set(key, { ...each, count: each.count + (totals.get(key)?.count ?? 0) });
+  }
+  return [...totals.values()];
+}
+
+/**
+ * Resolves to undefined once a link has broken, unless this attempt is the last.
+ *
+ * @param failures Gets the counts that the boxes report.
+ */
 async function attempt(
   boxes: readonly BoxId[],
   options: CompactOptions,
   isLast: boolean,
-): Promise<Compaction | undefined> {
+  failures: FailureCount[],
+): Promise<Omit<Compaction, "failures"> | undefined> {
   await using stack = new AsyncDisposableStack();
   const known = new Map<BoxId, BoxLink>();
   const linkTo = async (wanted: readonly BoxId[]) => {
@@ -71,6 +90,7 @@ async function attempt(
     if (isAbandoned()) return;
     const report = await link.ask(phase, [...positions]);
     for (const [replica, position] of report?.positions ?? []) positions.set(replica, position);
+    failures.push(...report?.failures ?? []);
     for (const { text, until } of report?.kept ?? []) {
       kept.set(text, until && Math.max(until, kept.get(text) ?? 0));
     }
@@ -119,8 +139,15 @@ class BoxLink implements AsyncDisposable {
       },
     });
     this.linked = this.#unlessSilent(this.#link.hello(Infinity)).then((hello) => {
-      if (Array.isArray(hello?.compacts)) this.running = hello.compacts as BoxId[];
-      else this.#fail("its Ovid is too old to compact; upgrade it");
+      if (!Array.isArray(hello?.compacts)) {
+        return this.#fail("its Ovid is too old to compact; upgrade it");
+      }
+      this.running = hello.compacts as BoxId[];
+      // Only 0.5.0 has `beats` without `countsFailures`. Earlier releases erase no work.
+      if (hello.beats !== true || hello.countsFailures === true) return;
+      this.#fail(
+        "it runs Ovid 0.5.0, which also erases the failed work of a deleting step; upgrade it",
+      );
     });
   }
 

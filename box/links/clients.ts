@@ -139,7 +139,7 @@ export class Clients {
         running: stageDriver.running.version,
         addresses: Object.fromEntries(boxes.map((each) => [each, addressOf(each)])),
       },
-      ...compact === true && { compacts: boxes },
+      ...compact === true && { compacts: boxes, countsFailures: true },
       ...backsUp === true && { backsUp },
       ...backup === true && isMember &&
         { boxes, changes: stageDriver.progress?.change.number ?? 0 },

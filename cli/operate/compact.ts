@@ -7,6 +7,7 @@ import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 import { accessAs } from "../grid/access.ts";
+import { describeFailures } from "./compact_failures.ts";
 
 const sizeOf = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
 
@@ -16,8 +17,9 @@ export const command: Command = {
   doc:
     `Removes all that was deleted or overwritten before the call from the journals, snapshots, logs and stores of all boxes,
 and gives the room back. The service goes on meanwhile. A box needs room for a copy of its largest store. Gobby drops its
-history of events. The command lists what has to stay, such as remembered answers and pending work. It exits with 1 if it
-could not compact something, such as a box that is down. You can interrupt it, and run it again, at any time.
+history of events. It erases the activities of a deleted entity that have given up, unless the deleting step began them,
+or the key is in use again. It lists what it has erased, and what has to stay, such as remembered answers and pending work.
+It exits with 1 if it could not compact something, such as a box that is down. You can interrupt it, and run it again.
 With certificates, the client must have the right to control.`,
   operands: [1, 1],
   flags: { ...clientFlags, ...gridFlags },
@@ -30,12 +32,16 @@ With certificates, the client must have the right to control.`,
   async run(call) {
     const { grid } = await checkGridFile("compact", call.operands[0] ?? "", readGridOptions(call));
     const access = await accessAs("operator", call, grid);
-    const { boxes, kept } = await compactBoxes(grid.boxes, { ...access, onProgress: printError });
+    const { boxes, kept, failures } = await compactBoxes(grid.boxes, {
+      ...access,
+      onProgress: printError,
+    });
     for (const { box, bytes, missed } of boxes) {
       if (bytes === undefined) continue;
       const verdict = missed.size === 0 ? "compacted" : "partly compacted";
       print(`${box}: ${verdict}, from ${sizeOf(bytes.before)} to ${sizeOf(bytes.after)}`);
     }
+    for (const line of describeFailures(call, failures)) print(line);
     if (boxes.some(({ bytes }) => bytes !== undefined)) {
       print("Deleted text may remain here:");
       for (const text of [...kept.keys()].sort()) {

@@ -10,6 +10,27 @@
 export const compactionPhases = ["expire", "mark", "catchUp", "truncate"] as const;
 
 /**
+ * What a compaction does with an activity that has given up. It keeps all but the first kind.
+ *
+ * - `erased`: an earlier step than the deletion of its entity began it, and the entity is gone.
+ * - `outlives`: a deleting step began it, or a handler of work that went on after a deletion.
+ * - `inUse`: its entity was deleted, and is stored again.
+ * - `unknown`: its entity is gone, and the release that began it did not record in which step.
+ * - `notAbandoned`: no deletion has followed it.
+ */
+export const verdicts = ["erased", "outlives", "inUse", "unknown", "notAbandoned"] as const;
+
+export type Verdict = typeof verdicts[number];
+
+/** How many given-up activities of one name have one verdict, in one shard of an agent. */
+export interface FailureCount {
+  readonly agent: string;
+  readonly name: string;
+  readonly verdict: Verdict;
+  readonly count: number;
+}
+
+/**
  * One pass over the agents of a box. The texts name their agent, and are for the operator.
  *
  * @internal
@@ -26,4 +47,6 @@ export interface CompactionPass {
   waits(text: string, progress?: string | number): void;
   /** Names data that have to stay, and may have deleted text; `until` is the time of day at which they expire. */
   keeps(text: string, until?: number): void;
+  /** Reports a total of this compaction so far. Each pass reports all totals again. */
+  counts(failures: FailureCount): void;
 }

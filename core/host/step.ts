@@ -110,8 +110,10 @@ export interface Scope {
    * The callers whose requests may have been waiting on the entity. Set once the entity is deleted.
    */
   orphans?: Caller[];
-  /** Set if the handler has deleted its entity, or completes an activity of a deleted one. */
+  /** Set once the handler has deleted its entity. */
   isDeleted?: true;
+  /** The ids of the activities and durable questions that the handler has begun for its entity. */
+  begunForEntity?: string[];
   /** Set once the handler has read `ctx.request`, the token by which a later step can answer. */
   isNamed?: true;
   /** Whether the durable state had the caller's `ctx.request` before this later step changed it. */

@@ -1,6 +1,6 @@
 // A host whose driver is the test: it has a journal, a time of day, and clients, and shows all that leaves.
 
-import type { CompactionPass } from "../../core/contract/compaction.ts";
+import type { CompactionPass, FailureCount } from "../../core/contract/compaction.ts";
 import type { ActivityEvent, ActivityOutput, ActivityStart } from "../../core/contract/activity.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -153,16 +153,18 @@ export class Stepper {
     }
   }
 
-  /** Runs one pass of `ovid compact`. Returns what the agent waits for, and what it keeps until when. */
-  pass(phase: CompactionPass["phase"], at = this.wallNow) {
+  /** Runs one pass of `ovid compact`. Returns what the agent waits for, what it keeps until when, and its counts. */
+  pass(phase: CompactionPass["phase"], at = this.wallNow, id = "test") {
     const waits: string[] = [];
     const kept = new Map<string, number>();
+    const failures: FailureCount[] = [];
     this.#carryOut(this.host.compact(this.#now, {
-      ...{ id: "test", phase, at, positions: new Map() },
+      ...{ id, phase, at, positions: new Map() },
       waits: (text) => waits.push(text),
       keeps: (text, until = Infinity) => kept.set(text, Math.max(until, kept.get(text) ?? 0)),
+      counts: (each) => failures.push(each),
     }));
-    return { waits, kept };
+    return { waits, kept, failures };
   }
 
   #step(input: Input): void {

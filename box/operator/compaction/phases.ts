@@ -1,7 +1,7 @@
 // What a box does in each phase of `ovid compact`.
 
 import { dirname, join } from "@std/path";
-import type { CompactionPass } from "../../../core/contract/compaction.ts";
+import type { CompactionPass, FailureCount } from "../../../core/contract/compaction.ts";
 import { messageOf } from "../../../core/error.ts";
 import { entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
 import { agentsOf } from "../../../core/grid/grid.ts";
@@ -38,23 +38,25 @@ async function rest({ clock, signal }: Job): Promise<void> {
 /** Repeats passes over the agents until none waits, or they make no progress. */
 export async function runPasses(
   job: Job,
-  phase: Omit<CompactionPass, "waits" | "keeps">,
+  phase: Omit<CompactionPass, "waits" | "keeps" | "counts">,
 ): Promise<PhaseReport> {
   const { host, clock } = job;
   for (let last = { waits: "", at: clock.now() };; await rest(job)) {
     const waits: [text: string, progress: unknown][] = [];
     const kept: PhaseReport["kept"] = [];
+    const failures: FailureCount[] = [];
     await job.driver().between((now) =>
       host.compact(now, {
         ...phase,
         waits: (text, progress) => waits.push([text, progress]),
         keeps: (text, until) => kept.push(until === undefined ? { text } : { text, until }),
+        counts: (each) => failures.push(each),
       })
     );
     if (String(waits) !== last.waits) last = { waits: String(waits), at: clock.now() };
     const missed = waits.map(([text]) => text);
     if (missed[0] === undefined || clock.now() >= last.at + stallMsMax) {
-      return { missed, kept, positions: [...phase.positions] };
+      return { missed, kept, failures, positions: [...phase.positions] };
     }
     job.progress = missed[0];
   }

@@ -2,7 +2,7 @@
 // core/contract/compaction.ts, and then `rewrite`. The schemas are made on demand, since few boxes ever need them.
 
 import { z } from "zod";
-import { compactionPhases } from "../../../core/contract/compaction.ts";
+import { compactionPhases, verdicts } from "../../../core/contract/compaction.ts";
 
 const makePositions = () => z.array(z.tuple([z.string(), z.int().nonnegative()]));
 
@@ -25,6 +25,14 @@ export function makeAnswerSchema() {
       missed: z.array(z.string()),
       /** See `CompactionPass`. */
       kept: z.array(z.object({ text: z.string(), until: z.number().optional() })),
+      failures: z.array(
+        z.object({
+          agent: z.string(),
+          name: z.string(),
+          verdict: z.enum(verdicts),
+          count: z.int(),
+        }),
+      ).optional(),
       positions: makePositions().optional(),
       /** The size of the journal's folder. */
       bytes: z.object({ before: z.number(), after: z.number() }).optional(),

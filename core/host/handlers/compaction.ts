@@ -8,6 +8,7 @@ import { isStoreError, sortable } from "../../store.ts";
 import type { RecordingContext } from "./context.ts";
 import type { Session } from "../records/answer_table.ts";
 import { expireAnswers, requestLimits } from "../requests/retention.ts";
+import { givenUpQueue } from "../rows/queues.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { type AgentData, baseOf } from "../store/overlay.ts";
 import { eraseGivenUp } from "../work/erasure.ts";
@@ -20,8 +21,12 @@ export function compactAgent(state: object, context: RecordingContext, pass: Com
   if (pass.phase === "expire") expireAnswers(context, pass.at);
   try {
     if (pass.phase === "expire" && data !== undefined) {
-      if (definition.keyedBy !== undefined) eraseGivenUp(context, pass);
+      const keepsFailures = eraseGivenUp(context, pass);
       reportLedger(self, data, pass);
+      // An erased failure stays in its queue, without key and input.
+      if (keepsFailures || data.ledger.queues.keys().some((queue) => queue !== givenUpQueue)) {
+        pass.keeps(`${self} has pending work, which keeps its keys and inputs until it ends`);
+      }
     }
     if (pass.phase !== "truncate") return;
     for (const each of instance.stores) awaitSweep(entryOfData(self), each, pass);
@@ -35,7 +40,7 @@ const hasAnswers = (sessions: ReadonlyMap<string, Session>): boolean =>
   sessions.values().some(({ answers }) => answers.size > 0);
 
 function reportLedger(agent: string, data: AgentData, pass: CompactionPass): void {
-  const { ledger, generations, queues } = data.ledger;
+  const { ledger, generations } = data.ledger;
   if (ledger === undefined) return;
   const committed = baseOf(data).ledger.generations;
   if (committed.keys < generations.keys || committed.sessions < generations.sessions) {
@@ -59,9 +64,6 @@ function reportLedger(agent: string, data: AgentData, pass: CompactionPass): voi
   }
   if (hasAnswers(peers)) {
     pass.keeps(`${agent} remembers its last answers to other agents, until they ask again`);
-  }
-  if (queues.size > 0) {
-    pass.keeps(`${agent} has pending work, which keeps its keys and inputs until it ends`);
   }
 }
 

@@ -140,8 +140,17 @@ export type Progress = {
   isRetried?: true;
   /** Set if the work's entity was deleted while the work served a request. */
   isOrphan?: true;
-  /** Set for an activity whose entity was deleted. If it gives up, a compaction erases it. */
+  /**
+   * Set for an activity whose entity was deleted. If it gives up, a compaction may erase it: see
+   * ../work/erasure.ts. 0.5.0 also set it for what the deleting step began.
+   */
   isErasable?: true;
+  /**
+   * True if no deletion abandons the work: a deleting step began it, or a handler of work that went
+   * on after a deletion. Otherwise false for an entity's activity without `onResult`, and missing
+   * for other work. Releases up to 0.5.0 never set it, and drop it when an activity gives up.
+   */
+  outlivesEntity?: boolean;
   /**
    * Set if the completion handler need not answer the request, since `ctx.request` was passed on.
    * Only the check for abandoned requests reads this.

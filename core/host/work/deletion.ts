@@ -6,6 +6,7 @@
 
 import { clearAlarm } from "./alarms.ts";
 import { dropVolatile, valuesIn } from "./entities.ts";
+import type { Work } from "../records/ledger.ts";
 import { failCaller, readCaller } from "../requests/requests.ts";
 import { dataOf, type Step } from "../step.ts";
 import { workOfEntity } from "./work.ts";
@@ -23,18 +24,28 @@ export function deleteEntity(step: Step, key: string): boolean {
     if (caller !== undefined) orphans.push(caller);
   }
   for (const [name, own] of dropVolatile(step, key)) step.disarmTimer(name, own);
+  const begun = new Set(scope.begunForEntity);
   for (const [id, work] of [...workOfEntity(step, key)]) {
-    // The mark lets a compaction erase the failure even if the key is in use again: see erasure.ts.
-    if (work.kind === "activity" && !work.isErasable) {
-      step.appendToLedger(["amended", id, { isErasable: true }]);
+    if (work.kind !== "alarm") {
+      markForErasure(step, id, work, begun.has(id));
+      continue;
     }
-    if (work.kind !== "alarm") continue;
     const caller = clearAlarm(step, work.name, work.key)?.origin.caller;
     if (caller !== undefined) orphans.push(caller);
   }
   const { definition, attrs } = step.instance;
   if (scope.entity !== undefined) scope.entity.durable = definition["~entity"]?.durable(attrs);
   return dataOf(step).entities.has(key);
+}
+
+/**
+ * A deletion abandons only the activities of earlier steps, which erasure.ts erases if they give
+ * up. What a deleting step begins, such as the shipping of a cart, survives later deletions too.
+ */
+function markForErasure(step: Step, id: string, work: Work, isOfThisStep: boolean): void {
+  if (work.outlivesEntity || work.isErasable) return;
+  if (isOfThisStep) step.appendToLedger(["amended", id, { outlivesEntity: true }]);
+  else if (work.kind === "activity") step.appendToLedger(["amended", id, { isErasable: true }]);
 }
 
 /**

@@ -1,11 +1,11 @@
-// Erases what given-up activities (given_up.ts) keep of deleted entities, for `ovid compact`. The
-// key, the input and the error can all be personal data.
+// Erases what given-up activities (given_up.ts) keep of deleted entities, for `ovid compact`, and
+// counts those that stay. The key, the input and the error can all be personal data.
 //
 // The deletion itself erases nothing: an activity may give up later, and until the compaction an
-// operator can still retry it. It only marks the activity, since a key without data need not have
-// been deleted: its agent may store nothing.
+// operator can still retry it. It only marks the activity (deletion.ts), since a key without data
+// need not have been deleted: its agent may store nothing.
 
-import type { CompactionPass } from "../../contract/compaction.ts";
+import type { CompactionPass, FailureCount, Verdict } from "../../contract/compaction.ts";
 import type { Activity, Work } from "../records/ledger.ts";
 import { givenUpQueue, parseQueueKey, prefixOf, queueKeysIn } from "../rows/queues.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
@@ -16,39 +16,69 @@ import { endWork, findWork } from "./work.ts";
 /** How many activities one pass reads, so that requests can run in between. */
 const readAtOnce = 256;
 
+/** How many compactions can run at once. A further one makes the oldest begin its scan again. */
+const scansMax = 8;
+
 const erasedError = "ovid compact has erased its key, input and error, since its entity is gone";
 
 const isErased = (work?: Work): boolean => work === undefined || work.error === erasedError;
 
 /** How far a compaction has come through the given-up activities. */
 interface Scan {
-  readonly compaction: string;
-  /** The index key at which the next pass begins. */
-  from: string;
+  /** The index key that was read last. */
+  last?: string;
   lastErasedId?: string;
+  /** By verdict and name. */
+  readonly counts: Map<string, FailureCount>;
 }
 
-/** Erases the next batch, and asks for further passes until all erasures are committed. */
-export function eraseGivenUp(step: Step, pass: CompactionPass): void {
+function scanOf(step: Step, compaction: string): Scan {
+  const scans = volatilePart(step, "ovid.erasure", () => new Map<string, Scan>());
+  const scan = scans.getOrInsertComputed(compaction, () => ({ counts: new Map() }));
+  for (const oldest of [...scans.keys()].slice(0, -scansMax)) scans.delete(oldest);
+  return scan;
+}
+
+/**
+ * Erases the next batch, and asks for further passes until all erasures are committed. Returns
+ * whether the compaction has kept any activity so far.
+ */
+export function eraseGivenUp(step: Step, pass: CompactionPass): boolean {
   const data = dataOf(step);
-  const prefix = prefixOf(givenUpQueue);
-  const kept = volatilePart(step, "ovid.erasure", (): { scan?: Scan } => ({}));
-  if (kept.scan?.compaction !== pass.id) kept.scan = { compaction: pass.id, from: prefix };
-  const { scan } = kept;
-  const keys = queueKeysIn(data.rows, prefix, readAtOnce, scan.from);
+  const scan = scanOf(step, pass.id);
+  const keys = queueKeysIn(data.rows, prefixOf(givenUpQueue), readAtOnce, scan.last);
   for (const key of keys) {
-    scan.from = key;
+    if (key === scan.last) continue;
     const { id } = parseQueueKey(key);
     const work = findWork(step, id);
-    if (work?.kind !== "activity" || !work.isErasable) continue;
-    erase(step, id, work);
-    scan.lastErasedId = id;
+    if (work?.kind === "activity" && !isErased(work)) {
+      const verdict = verdictOn(step, work);
+      if (verdict === "erased") {
+        erase(step, id, work);
+        scan.lastErasedId = id;
+      }
+      const { name } = work;
+      const count = (scan.counts.get(`${verdict} ${name}`)?.count ?? 0) + 1;
+      scan.counts.set(`${verdict} ${name}`, { agent: step.self, name, verdict, count });
+    }
+    scan.last = key;
   }
+  for (const count of scan.counts.values()) pass.counts(count);
   const isCommitted = scan.lastErasedId === undefined ||
     isErased(baseOf(data).ledger.findWork(scan.lastErasedId));
   if (keys.length === readAtOnce || !isCommitted) {
-    pass.waits(`${step.self} is erasing the failed activities of deleted entities`, scan.from);
+    pass.waits(`${step.self} is erasing the failed activities of deleted entities`, scan.last);
   }
+  return scan.counts.values().some(({ verdict }) => verdict !== "erased");
+}
+
+function verdictOn(step: Step, work: Activity): Verdict {
+  if (work.outlivesEntity) return "outlives";
+  if (!work.isErasable) return "notAbandoned";
+  if (dataOf(step).entities.has(work.origin.entity ?? "")) return "inUse";
+  // Releases up to 0.5.0 do not record whether a deleting step began the work. That matters only
+  // if the failure is unhandled, since no other can be retried.
+  return work.outlivesEntity === undefined && isUnhandled(step, work) ? "unknown" : "erased";
 }
 
 /** An unhandled failure stays listed by its name, so that a compaction silences no warning. */

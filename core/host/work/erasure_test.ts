@@ -15,7 +15,7 @@ function failAll(agent: Accounts): void {
   }
 }
 
-const orders = [["fail", "delete"], ["delete", "fail"], ["fail", "delete", "note:again"]];
+const orders = [["fail", "delete"], ["delete", "fail"], ["fail", "delete", "note:again", "delete"]];
 
 for (const limits of [null, {}]) {
   const where = limits ? "in a store" : "in memory";
@@ -39,23 +39,60 @@ for (const limits of [null, {}]) {
   }
 }
 
-Deno.test("a compaction erases what a deleting step began, and nothing of a key that stores no data", () => {
-  const agent = new Accounts(definition);
-  agent.act("ann", "note:a");
-  agent.act("ann", "delete", "call:secret");
-  agent.act("bob", "call:kept");
+const stories = {
+  "what a step began before it deleted": ["outlives", ["note:a"], ["call:order", "delete"]],
+  "what a step began after it deleted": ["outlives", ["note:a"], ["delete", "call:order"]],
+  "an order through a second deletion": ["outlives", ["call:order", "delete"], ["note:a"], [
+    "delete",
+  ]],
+  "the work of a key that is in use again": ["inUse", ["call:order"], ["delete"], ["note:a"]],
+  "the work of a key that stores no data": ["notAbandoned", ["call:order"]],
+};
+
+for (const [what, [verdict, ...steps]] of Object.entries(stories)) {
+  Deno.test(`a compaction keeps ${what}`, () => {
+    const agent = new Accounts(definition);
+    for (const acts of steps) agent.act("ann", ...acts);
+    failAll(agent);
+    assertEquals(agent.pass("expire").failures, [{
+      agent: "agent",
+      name: "call",
+      verdict,
+      count: 1,
+    }]);
+    assertObjectMatch(agent.inspect("failing").items[0], {
+      key: "ann",
+      input: "order",
+      canRetry: true,
+    });
+  });
+}
+
+Deno.test("a cancelled failure is gone once the answer to the operator has expired", () => {
+  const agent = new Accounts(definition, null);
+  agent.act("secret key", "call:secret input", "delete");
   failAll(agent);
-  assertEquals(agent.pass("expire").waits, []);
-  const inputs = agent.inspect("failing").items.map(({ input }) => input);
-  assertEquals(new Set(inputs), new Set([undefined, "kept"]));
+  agent.inspect("work", { action: "cancel", work: agent.inspect("failing").items[0].id });
+  const { failures, kept } = agent.pass("expire");
+  assertEquals(failures, []);
+  agent.advance(Math.max(...kept.values()) - agent.wallNow);
+  assertEquals(agent.pass("expire").kept.size, 0);
+  agent.compact();
+  assertNotMatch(JSON.stringify(agent.image), /secret/);
 });
 
-Deno.test("a compaction erases many failed activities in several passes", () => {
+Deno.test("two compactions at once erase and count many failed activities in several passes", () => {
   const agent = new Accounts(definition);
   for (let user = 0; user < 600; user++) {
-    agent.act(`user ${user}`, "note:a", "other:x", ...user < 300 ? [] : ["delete"]);
+    agent.act(`user ${user}`, "note:a", "other:x");
+    if (user >= 300) agent.act(`user ${user}`, "delete");
     failAll(agent);
   }
-  assertEquals([1, 2, 3].map(() => agent.pass("expire").waits.length), [1, 1, 0]);
+  const passes = [..."ababab"].map((id) => agent.pass("expire", agent.wallNow, id));
+  assertEquals([passes[0].waits.length, passes[4].waits, passes[5].waits], [1, [], []]);
+  const countOf = (pass: number, wanted: string) =>
+    passes[pass].failures.find(({ verdict }) => verdict === wanted)?.count ?? 0;
+  assertEquals(countOf(4, "erased") + countOf(5, "erased"), 300);
+  assertEquals([countOf(4, "notAbandoned"), countOf(5, "notAbandoned")], [300, 300]);
   assertEquals(agent.status["ovid.pending"].givenUp, 300);
 });

@@ -22,13 +22,22 @@ const listedMs = { handled: dayMs, unhandled: 365 * dayMs };
 /** How many unhandled failures a status counts. */
 export const unhandledCountMax = 1000;
 
+/** The fields by which erasure.ts judges an activity. They last through failures and retries. */
+const erasureMarksOf = (
+  { isErasable, outlivesEntity }: Activity,
+): Pick<Activity, "isErasable" | "outlivesEntity"> => ({
+  ...isErasable && { isErasable },
+  ...outlivesEntity !== undefined && { outlivesEntity },
+});
+
 /** Keeps a ledger entry for operators about an activity that has just failed for good. */
 export function keepGivenUp(
   step: Step,
   id: string,
-  { name, input, since, failures = 0, origin, isErasable }: Activity,
+  work: Activity,
   result: KeptResult & { ok: false },
 ): void {
+  const { name, input, since, failures = 0, origin } = work;
   const isHandled = ownValue(step.instance.definition.onResult, name) !== undefined;
   step.appendToLedger(["begun", id, {
     kind: "activity",
@@ -41,7 +50,7 @@ export function keepGivenUp(
     error: result.error,
     result,
     isGivenUp: true,
-    ...isErasable && { isErasable },
+    ...erasureMarksOf(work),
     ...!isHandled && { retryOrigin: origin },
   }]);
 }
@@ -71,7 +80,7 @@ export function unhandledIds(step: Pick<Step, "instance" | "wallNow">): string[]
  * @throws {TypeError} if `queue.by` gives no value for it.
  */
 export function retryOf(step: Step, work: Activity): Activity {
-  const { kind, name, input, since, retryOrigin: origin, isErasable } = work;
+  const { kind, name, input, since, retryOrigin: origin } = work;
   assert(origin !== undefined, "only an activity that has kept its input is retried");
   const retry = {
     kind,
@@ -81,7 +90,7 @@ export function retryOf(step: Step, work: Activity): Activity {
     since,
     at: 0,
     isRetried: true,
-    ...isErasable && { isErasable },
+    ...erasureMarksOf(work),
   } as const;
   const rule = queueRuleOf(step, name);
   if (rule === undefined || step.format < queueFormat) return retry;

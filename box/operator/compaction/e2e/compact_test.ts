@@ -30,6 +30,26 @@ export default defineAgent({
   },
 });`;
 
+const cartCode = `
+import { defineAgent } from "ovid";
+import { z } from "zod";
+const key = z.string();
+export default defineAgent({
+  type: "cart",
+  keyedBy: "key",
+  protocol: { act: z.object({ key, ships: z.boolean(), deletes: z.boolean() }), ok: z.object({}) },
+  requests: { act: "ok" },
+  durable: z.object({}),
+  activities: { ship: { input: z.string(), output: z.null(), attempts: 1 } },
+  on: {
+    act(_, { ships, deletes }, ctx) {
+      if (ships) ctx.run("ship", "SECRET-" + (deletes ? "order-" : "abandoned-"));
+      if (deletes) ctx.delete();
+      ctx.answer({ type: "ok" });
+    },
+  },
+});`;
+
 const flowCode = `
 import { defineWorkflow } from "ovid";
 import { z } from "zod";
@@ -65,6 +85,8 @@ async function startGrid(
     "keyed.js": noteCode(true),
     "whole.js": noteCode(false),
     "flow.js": flowCode,
+    "cart.js": cartCode,
+    "shipper.js": 'export default { ship() { throw new Error("down"); } };',
     "grid.json": JSON.stringify({ agents: agentsOn(boxes) }),
   };
   for (const [name, text] of Object.entries(files)) {
@@ -170,6 +192,42 @@ Deno.test("ovid compact leaves no deleted text in any kind of agent, nor in a ba
   for (const agent of agents) {
     assertEquals((await client(agent).ask({ type: "get", key: "b" })).note, "kept");
   }
+});
+
+Deno.test("ovid compact lists the failed activities that it erases and keeps, in all shards", async () => {
+  await using stack = new AsyncDisposableStack();
+  const cart = { type: "./cart.js", activities: "./shipper.js" };
+  const { run, client, secrets } = await startGrid(stack, 3, (boxes) => ({
+    single: { ...cart, box: boxes[0] },
+    shards: { ...cart, boxes, shard: { by: "key", into: 2 } },
+  }));
+  const agents = ["single", "shards"];
+  const workOf = async (agent: string) =>
+    JSON.parse((await run("work", agent, "--json")).stdout).work;
+  for (const agent of agents) {
+    for (const key of "abcdef") {
+      await client(agent).ask({ type: "act", key, ships: true, deletes: false });
+      await client(agent).ask({ type: "act", key, ships: key !== "a", deletes: true });
+    }
+    await eventually("all have given up", async () => (await workOf(agent)).length === 11);
+  }
+  const { code, stdout, stderr } = await run("compact");
+  assertEquals(code, 0, stderr);
+  for (const agent of agents) {
+    assertStringIncludes(stdout, `${agent}: 6 ship, abandoned when the entity was deleted`);
+    assertStringIncludes(stdout, `${agent}: 5 ship, begun by the step that deleted the entity`);
+    assertEquals((await workOf(agent)).filter(({ canRetry }) => canRetry).length, 5);
+  }
+  assertStringIncludes(stdout, "compact again: ovid work grid.json AGENT cancel ID");
+  assertEquals(secrets(), ["SECRET-order-"]);
+
+  for (const agent of agents) {
+    for (const { id, canRetry } of await workOf(agent)) {
+      if (canRetry) assertEquals((await run("work", agent, "cancel", id)).code, 0);
+    }
+  }
+  const again = await run("compact");
+  assert(!/failed activities|pending work/.test(again.stdout), again.stdout);
 });
 
 Deno.test("a box that is killed during a rewrite loses nothing, and compacts beside a backup", async () => {
