@@ -67,7 +67,8 @@ export interface AskOptions {
   /**
    * After how many milliseconds without an answer to ask again; default 100. Later waits grow up to 16 times as long.
    * `Infinity` asks only once. While more than eight questions are open, one is repeated only if it may be lost: a later one
-   * was answered first, or the receiver has fallen silent.
+   * was answered first, or the receiver has fallen silent. So a receiver may ignore a question until it is ready, unless
+   * that is one of its `requests`.
    */
   readonly retryMs?: number;
   /** How many of the agents behind the route must answer; default 1. The others are not asked again after that. */

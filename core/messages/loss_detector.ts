@@ -7,7 +7,7 @@
 // - After a gap: a later question of the flow has had its reply.
 // - After silence: the newest question goes again as a probe, whose reply shows all gaps before it.
 //   Where a receiver may ignore a question until it is ready, no probe speaks for the others. There
-//   all questions go again.
+//   each question goes again when its backoff is over, until a reply ends the silence.
 //
 // No question is repeated before its own backoff is over. The state is plain, volatile data.
 
@@ -27,7 +27,7 @@ export const fewQuestions = 8;
 /** How many questions are watched at most. */
 export const watchedMax = 500_000;
 
-/** After this many silences in a row, the number of probes grows: a receiver may ignore some questions. */
+/** After this many silences in a row, the number of probes grows: a receiver may run other code than is known here. */
 const singleProbes = 4;
 
 /** A question that awaits its reply. */
@@ -86,6 +86,8 @@ export interface Sent extends Pick<Watched, "flow" | "tries" | "waitMsMin"> {
   readonly retryMs: number;
   /** See {@linkcode Flow.repeatsAll}; default false. */
   readonly repeatsAll?: boolean;
+  /** Whether the caller has repeated the question by itself, as after a restart; default false. */
+  readonly isRepeated?: boolean;
 }
 
 export function newLossDetector(timer: string): LossDetector {
@@ -117,6 +119,8 @@ function add(detector: LossDetector, ctx: Timers, sent: Sent, isLost: boolean): 
     name,
     () => newFlow(retryMs, repeatsAll, ctx.now),
   );
+  // A silent receiver would otherwise get the caller's repetitions on top of the flow's.
+  if (repeatsAll && sent.isRepeated) pause(flow, ctx.now, 1);
   const place = isLost ? 0 : ++flow.lastPlace;
   const copy = tries === 0 ? "first" : "repetition";
   const question: Watched = { flow: name, place, copy, sentAt: ctx.now, tries, waitMsMin };
@@ -175,11 +179,13 @@ export function takeDue(detector: LossDetector, ctx: Timers, name: string): numb
   const flow = detector.flows.get(name);
   if (flow === undefined) return [];
   const { now } = ctx;
-  if (flow.repeatsAll && now >= silenceEnd(flow)) {
-    flow.repliedPlace = flow.lastPlace;
-    flow.silentSince = now;
-    flow.silences++;
+  flow.wakeAt = Infinity;
+  if (now < flow.pausedUntil) {
+    wakeBy(detector, ctx, name, flow, now);
+    return [];
   }
+  const repeatsAll = flow.repeatsAll && now >= silenceEnd(flow);
+  if (repeatsAll) flow.repliedPlace = flow.lastPlace;
   const { lost, nextAt } = findLost(flow, now);
   for (const [number, question] of lost) {
     if (question.place === 0) unwatch(detector, number);
@@ -190,13 +196,22 @@ export function takeDue(detector: LossDetector, ctx: Timers, name: string): numb
       noteCopy(question, "repetition", now);
     }
   }
-  flow.pausedUntil = now + repeatPace.everyMs * lost.length / repeatPace.atOnce;
-  const probes = nextAt > now && now >= silenceEnd(flow) ? takeProbes(flow, now) : [];
+  pause(flow, now, lost.length);
+  const probes = !repeatsAll && nextAt > now && now >= silenceEnd(flow)
+    ? takeProbes(flow, now)
+    : [];
   // If the silence is over and no question was due for a probe, the flow looks again soon.
-  const probeAt = Math.max(silenceEnd(flow), now + flow.retryMs / 4);
-  flow.wakeAt = Infinity;
-  if (flow.questions.size > 0) wakeBy(detector, ctx, name, flow, Math.min(nextAt, probeAt));
+  const silenceAt = repeatsAll
+    ? Math.min(...lost.map(([, each]) => dueAt(flow, each)))
+    : Math.max(silenceEnd(flow), now + flow.retryMs / 4);
+  if (flow.questions.size > 0) wakeBy(detector, ctx, name, flow, Math.min(nextAt, silenceAt));
   return [...lost, ...probes].map(([number]) => number);
+}
+
+/** Counts repetitions against the flow's pace. */
+function pause(flow: Flow, now: number, count: number): void {
+  const ms = repeatPace.everyMs * count / repeatPace.atOnce;
+  flow.pausedUntil = Math.max(flow.pausedUntil, now) + ms;
 }
 
 type Numbered = readonly [number: number, question: Watched];

@@ -6,8 +6,12 @@ import { fewQuestions, repeatPace } from "./loss_detector.ts";
 
 const numbered = z.object({ id: z.int() });
 
-/** Asks `count` questions at once. The first few have timers of their own, and are answered here. */
-function burstOf(count, options) {
+/**
+ * Asks `count` questions at once. The first few have timers of their own, and are answered here.
+ *
+ * @param requests Those that the receiver declares.
+ */
+function burstOf(count, options, requests = {}) {
   const timedOut = [];
   const asker = defineAgent({
     type: "asker",
@@ -15,6 +19,8 @@ function burstOf(count, options) {
     asks: { ping: "pong" },
     on: {
       go(_state, _message, ctx) {
+        // A rig has no definitions of its peers.
+        ctx.declaredBy = () => ({ requests });
         for (let n = 0; n < fewQuestions + count; n++) ctx.askTo("peer", { type: "ping" }, options);
       },
     },
@@ -50,6 +56,21 @@ for (const durable of [false, true]) {
     assertEquals([after(99), after(1), after(199), after(1)], [[], [ids[20]], [], [ids[20]]]);
   });
 
+  test("a receiver that ignores them gets all again, as their backoff ends", () => {
+    const { ids, after } = burstOf(100, { durable });
+    assertEquals([99, 1, 199, 1, 399, 1].map(after), [[], ids, [], ids, [], ids]);
+    const many = burstOf(500, { durable });
+    assertEquals(new Set([100, 100, 100].flatMap(many.after)), new Set(many.ids));
+  });
+
+  test("a new one does not wait for the backoff of those that have long been ignored", () => {
+    const { agent, after } = burstOf(50, { durable });
+    after(3150);
+    agent.deliver("peer", { type: "go" });
+    const ids = after(0);
+    assertEquals([99, 1, 199, 1].map(after), [[], ids, [], ids]);
+  });
+
   test("each times out on time", () => {
     const { ids, after, timedOut } = burstOf(50, { durable, timeoutMs: 5000 });
     after(4999);
@@ -59,8 +80,8 @@ for (const durable of [false, true]) {
   });
 }
 
-Deno.test("durable questions: after silence, the answer to one probe brings back all, at a pace", () => {
-  const { ids, answer, after } = burstOf(500, { durable: true });
+Deno.test("durable requests: after silence, the answer to one probe brings back all, at a pace", () => {
+  const { ids, answer, after } = burstOf(500, { durable: true }, { ping: "pong" });
   assertEquals(after(100), ids.slice(-1));
   answer(ids.at(-1));
   const batches = [25, 100, 100].map((ms) => {
@@ -72,17 +93,10 @@ Deno.test("durable questions: after silence, the answer to one probe brings back
   assertEquals(batches.flat(), ids.slice(0, -1));
 });
 
-Deno.test("durable questions: a receiver that ignores them gets each again", () => {
-  const { ids, after } = burstOf(100, { durable: true });
+Deno.test("durable requests: a receiver that stays silent gets each again", () => {
+  const { ids, after } = burstOf(100, { durable: true }, { ping: "pong" });
   assert(after(1500).length <= 4);
   assertEquals(new Set(after(10_000)), new Set(ids));
-});
-
-Deno.test("plain questions: a receiver that ignores them gets all again, as their backoff ends", () => {
-  const { ids, after } = burstOf(100, {});
-  assertEquals([99, 1, 199, 1, 399, 1].map(after), [[], ids, [], ids, [], ids]);
-  const many = burstOf(500, {});
-  assertEquals(new Set([100, 100, 100].flatMap(many.after)), new Set(many.ids));
 });
 
 Deno.test("durable questions with a timeout: a receiver that ignores them gets all again", () => {

@@ -48,6 +48,8 @@ export interface StartRequest {
   readonly others: readonly Pick<AgentEntry, "id" | "type" | "box">[];
   /** The message types that each agent type takes. */
   readonly takes: { readonly [type: string]: readonly string[] };
+  /** The `requests` of each agent type. */
+  readonly requests: { readonly [type: string]: { readonly [request: string]: string } };
   /** An unsigned 64-bit number, as text. */
   readonly seed: string;
   readonly loss: number;

@@ -147,6 +147,9 @@ export class Sandboxes implements Elsewhere {
     const takes = Object.fromEntries(
       Array.from(definitions, ([type, { on }]) => [type, Object.keys(on)]),
     );
+    const requests = Object.fromEntries(
+      Array.from(definitions, ([type, definition]) => [type, { ...definition.requests }]),
+    );
     // The box's own seed would reveal the random numbers of all other agents.
     const own = String(deriveSeed(seed, `sandbox ${agent}`));
     return new SandboxAgent({
@@ -159,6 +162,7 @@ export class Sandboxes implements Elsewhere {
         omittedRoutes: omittedRoutesOf(this.#options.grid, agent),
         others,
         takes,
+        requests,
         loss,
         holdsWork,
         seed: own,

@@ -127,7 +127,8 @@ export function repeatQuestion(step: Step, question: DurableQuestion): unknown {
   }
   if (question.endsAt === undefined || step.wallNow < question.endsAt) {
     const awaitsReply = isTaken(step, number) || agendaOf(step).losses.watched.has(number);
-    return (awaitsReply ? awaitTimeout : sendQuestion)(step, withinTimeout(step, question));
+    const open = withinTimeout(step, question);
+    return awaitsReply ? awaitTimeout(step, open) : sendQuestion(step, open, { isRepeated: true });
   }
   step.note("ask.timeout", { type, id: question.number });
   closeQuestion(step, question);
@@ -277,7 +278,7 @@ export function takeDurableReceipt(step: Step, receipt: AnyMessage): void {
 }
 
 /** Sends a question. One of many is then watched for a loss, and any other gets a retry timer. */
-function sendQuestion(step: Step, question: DurableQuestion): void {
+function sendQuestion(step: Step, question: DurableQuestion, { isRepeated = false } = {}): void {
   const { number, retryMs, to, message } = question;
   const agenda = agendaOf(step);
   const tries = agenda.tries.get(number) ?? 0;
@@ -292,13 +293,22 @@ function sendQuestion(step: Step, question: DurableQuestion): void {
       retryMs,
       tries,
       waitMsMin,
-      // If its receiver ignores it for now, a question could time out before its turn as a probe.
-      repeatsAll: question.endsAt !== undefined,
+      isRepeated,
+      // A question with a timeout could end while its flow waits for the reply to a lost probe.
+      repeatsAll: question.endsAt !== undefined || mayBeIgnored(step, question),
     });
   const waitMs = retryMs === null || isWatched
     ? Infinity
     : Math.max(backoffMs({ retryMs }, tries), waitMsMin) * (1 + jitter * step.random());
   if (isTimed) armQuestionTimer(step, question, waitMs);
+}
+
+/**
+ * Whether the receiver may ignore a question until it is ready, and rely on its repetition. To a
+ * request, its host always replies: with the answer, a receipt or a failure.
+ */
+function mayBeIgnored(step: Step, { to, message }: DurableQuestion): boolean {
+  return ownValue(step.declaredBy(to)?.requests, message.type) === undefined;
 }
 
 function awaitTimeout(step: Step, question: DurableQuestion): void {
