@@ -51,7 +51,7 @@ export function describeStrayCharacters(conditions: readonly string[]): string |
 }
 
 /** The first `=` ends the operator, so both a field and a value may contain `<` or `>`. */
-function parseCondition(text: string): TextCondition {
+export function parseCondition(text: string): TextCondition {
   const [, field = "", sign = "", value = ""] = /^([^=]+?)([<>^]?=)(.*)$/s.exec(text) ??
     /^([^<>=]+)([<>])(.*)$/s.exec(text) ?? [];
   const operator = textOperators.find((each) => signs[each] === sign);

@@ -1,5 +1,7 @@
 // What `ovid entities`, `entity`, `work` and `send --where` share: their flags, and their link to the agent as an operator.
 
+import { askStatus } from "../../admin/ask_status.ts";
+import { type GridId, readGridId } from "../../core/grid/grid_id.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
 import {
@@ -51,6 +53,9 @@ export function readPaging(call: Call, orderBy?: Ordering): Paging {
 /** An operator's client of one agent. */
 export interface Inspector extends AsyncDisposable {
   readonly agent: string;
+  readonly addresses: readonly string[];
+  /** The id of the running grid, from the first of the agent's boxes that tells its status. */
+  askGridId(): Promise<GridId | undefined>;
   ask<T extends InspectionType>(type: T, fields: Inspections[T]): Promise<Results[T]>;
   /**
    * Sends one of the agent's own requests, which the box logs.
@@ -83,7 +88,8 @@ export async function openInspector(
     throw new UsageError(unknownWord(`agent ${agent}`, agent, [...draft.agents.keys()]));
   }
   const { transport, addressOf } = await accessAs("operator", call, grid);
-  const boxes = [home.boxes ?? home.box ?? []].flat().map(addressOf);
+  const homes = [home.boxes ?? home.box ?? []].flat();
+  const boxes = homes.map(addressOf);
   const down = new AbortController();
   const watched = reportingDown(transport, boxes.length, (reasons) => {
     const lines = [`Cannot ${purpose} ${agent}: none of its boxes can be reached`, ...reasons];
@@ -103,6 +109,13 @@ export async function openInspector(
     client.inspect(type, await resolveDates(fields, hasTimes), { signal: down.signal });
   return {
     agent,
+    addresses: boxes,
+    askGridId: () =>
+      Promise.any(homes.map(async (box) => {
+        const answer = await askStatus(transport, box, addressOf(box), { ms: deadlineMs });
+        if ("fault" in answer) throw new Error(answer.fault);
+        return readGridId(answer.status.grid);
+      })).catch(() => undefined),
     ask: (type, fields) =>
       inspect(type, fields).catch((error) => {
         if (!(error instanceof OperationError)) throw error;

@@ -1,78 +1,212 @@
 // The idempotency key of `ovid send --where`. An agent scopes such a key to the entity, so one key serves a whole batch.
 //
-// The key is on disk from before the first request until the batch has ended, so the same command finds it after any
-// interruption. A key derived from the command would need no file, but would swallow a second batch that is meant.
+// A batch is all commands that send one message to one agent of one grid, while one of them is unfinished. Each is on
+// disk from before its first request until it has finished, so a narrower command that finishes does not end the batch
+// of a wider one. A key derived from the command would need no file, but would swallow a second batch that is meant.
 
-import { createHash } from "node:crypto";
-import { homedir } from "node:os";
 import { join } from "@std/path";
 import { ifThere } from "../../box/if_there.ts";
-import { makeFolderDurably } from "../../box/journal/replace_file.ts";
-import type { Json } from "../../core/data/data.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import { unlessThrown } from "../../core/error.ts";
+import { type GridId, isSameGrid } from "../../core/grid/grid_id.ts";
 import { quote } from "../../core/text/wording.ts";
-import { describeFileError, updateFile } from "../shell/files.ts";
+import { pastable } from "../grid/next_command.ts";
+import { describeFileError } from "../shell/files.ts";
+import { type Entry, hashOf, updateEntries } from "./batch_file.ts";
+import { type LegacyCommand, readLegacyBatches } from "./legacy/release5_batches.ts";
+import { areApart, areNested, covers, type Where } from "./overlap.ts";
 
 /** Agents remember a key for a day. The last hour is left for the batch to finish. */
 export const batchAgeMsMax = 23 * 3_600_000;
+
+/** How many commands that are too old stay in one file, so that their repetition is refused. */
+export const expiredMax = 100;
+
+export interface BulkCommand extends LegacyCommand {
+  readonly grid: GridId | undefined;
+  /** Those of the agent's boxes. */
+  readonly addresses: readonly string[];
+}
 
 export interface Batch {
   readonly key: string;
   /** When an earlier command began this batch; undefined if it is new. */
   readonly begunAt?: number;
-  /** Lets the same command begin a new batch. */
-  end(): void;
+  /** How many commands have used the key on this machine, including this one. */
+  readonly rounds: number;
+  readonly warnings: readonly string[];
+  /** Marks this command as finished. Returns the conditions of the others that keep the batch open. */
+  finish(): Where[];
 }
 
 export interface BatchOptions {
   readonly folder: string;
   readonly now: number;
-  /** Whether a new batch replaces an unfinished one. */
+  /** Whether to begin a new batch beside or in place of an unfinished one. */
   readonly isNew: boolean;
+  /** The user's own key. It works without the folder. */
+  readonly key?: string | undefined;
 }
 
-/** The user's own folder, since an operator may have no data of the grid. */
-export function batchFolder(): string {
-  const state = Deno.env.get("XDG_STATE_HOME") || join(homedir(), ".local", "state");
-  return join(state, "ovid", "batches");
+type Opening = BulkCommand & BatchOptions;
+
+/** Thrown if sending might run the request twice. */
+class Unsafe extends Error {
+  constructor(why: string) {
+    const advice = "To send to all that match, even those that have had the request, add --again";
+    super(`Cannot continue the unfinished batch of this command: ${why}\n${advice}`);
+  }
 }
 
 /**
- * Finds the unfinished batch of a command, or begins one. Only a hash of `command` is stored.
+ * Finds the unfinished batch that a command belongs to, or begins one.
  *
  * @throws {Error} if the key cannot be stored, or no longer makes a repetition safe.
  */
-export function openBatch(command: Json, { folder, now, isNew }: BatchOptions): Batch {
-  const path = join(folder, createHash("sha256").update(JSON.stringify(command)).digest("hex"));
-  const fresh = JSON.stringify({ key: crypto.randomUUID(), begunAt: now });
-  let text = fresh;
+export function openBatch(command: BulkCommand, options: BatchOptions): Batch {
+  const opening = { ...command, ...options };
+  const { folder, isNew, key: given } = options;
+  const name = `${hashOf([command.agent, command.digest])}.json`;
+  const key = given ?? crypto.randomUUID();
+  let batch: Omit<Batch, "finish"> = { key, rounds: 1, warnings: [] };
   try {
-    makeFolderDurably(folder);
-    updateFile(path, (before) => text = isNew ? fresh : before ?? fresh);
+    updateEntries(folder, name, (stored) => {
+      if (stored === undefined && !isNew) throw new Unsafe(`${join(folder, name)} is damaged`);
+      const { entries, ...begun } = beginCommand(stored ?? [], key, opening);
+      batch = begun;
+      return withinLimit(entries, options.now);
+    });
   } catch (cause) {
+    if (given !== undefined) return { ...batch, finish: () => [] };
+    if (cause instanceof Unsafe) throw cause;
     const advice = "Give one with --key KEY, or set XDG_STATE_HOME to a writable folder";
     const why = describeFileError(cause, "folder");
     throw new Error(`Cannot keep an idempotency key in ${quote(folder)}: ${why}. ${advice}`, {
       cause,
     });
   }
-  const { key, begunAt } = fieldsOf(unlessThrown(() => JSON.parse(text)));
-  if (typeof key !== "string" || typeof begunAt !== "number") throw unsafe(`${path} is damaged`);
-  if (now - begunAt > batchAgeMsMax) {
-    throw unsafe(
-      `it began at ${new Date(begunAt).toISOString()}, and agents remember its key for only a day`,
-    );
-  }
+  const finish = (): Where[] => finishCommand(name, batch.key, opening);
+  return { ...batch, finish: given === undefined ? finish : () => unlessThrown(finish) ?? [] };
+}
+
+/** @param newKey The key to use unless the command belongs to an unfinished batch. */
+function beginCommand(
+  stored: readonly Entry[],
+  newKey: string,
+  opening: Opening,
+): Omit<Batch, "finish"> & { readonly entries: Entry[] } {
+  const { where, grid, addresses, now, isNew, key: given } = opening;
+  const { entries, warnings } = withLegacy(stored, opening);
+  const earlier = findBatch(entries, opening);
+  const { key, begunAt, isGiven } = earlier ??
+    { key: newKey, begunAt: now, isGiven: given !== undefined };
+  const rounds = 1 + (earlier?.rounds ?? 0);
+  const isReplaced = (each: Entry): boolean =>
+    isOwn(each, opening) && (given === undefined ? !each.isGiven : each.key === given);
+  const others = entries.filter((each) => !isReplaced(each)).map((each) => {
+    if (each.key === key) return { ...each, rounds };
+    if (given !== undefined || !mayJoin(each, opening)) return each;
+    const isOld = isExpired(each, now);
+    if (isOld) warnings.push(describeExpired(each));
+    return isOld || (isNew && covers(where, each.where)) ? { ...each, isRetired: true } : each;
+  });
+  const legacyFile = entries.find(isReplaced)?.legacyFile;
+  const own = { key, begunAt, isGiven, legacyFile, rounds, where, grid, addresses };
   return {
     key,
-    ...text !== fresh && { begunAt },
-    // Another command may have begun a new batch meanwhile.
-    end: () => void ifThere(() => Deno.readTextFileSync(path) === text && Deno.removeSync(path)),
+    ...earlier && given === undefined && { begunAt },
+    rounds,
+    warnings: earlier === undefined && given === undefined && !isNew ? warnings : [],
+    entries: [...others, own],
   };
 }
 
-function unsafe(why: string): Error {
-  const advice = "To send to all that match, even those that have had the request, add --again";
-  return new Error(`Cannot continue the unfinished batch of this command: ${why}\n${advice}`);
+/** The conditions as flags. */
+export const describeWhere = (where: Where): string =>
+  where.map((each) => `--where ${pastable(each)}`).join(" ");
+
+/** The unfinished command whose key this one must use, if there is one. */
+function findBatch(entries: readonly Entry[], opening: Opening): Entry | undefined {
+  const { key, isNew, now, where } = opening;
+  if (key !== undefined) return entries.find((each) => each.key === key);
+  if (isNew) return undefined;
+  const own = entries.find((each) => isOwn(each, opening) && !each.isGiven);
+  const related = own ? [own] : entries.filter((each) => mayJoin(each, opening));
+  const current = related.filter((each) => !isExpired(each, now));
+  // Other conditions may be those of a daily job with a new date, which must not stop for ever.
+  const old = related.find((each) => isExpired(each, now) && areNested(each.where, where));
+  if (old !== undefined) {
+    const began = new Date(old.begunAt).toISOString();
+    throw new Unsafe(
+      old.key === ""
+        ? `${join(opening.folder, old.legacyFile ?? "")} is damaged`
+        : `it began at ${began}, and agents remember its key for only a day`,
+    );
+  }
+  if (new Set(current.map((each) => each.key)).size <= 1) return current[0];
+  const lines = current.map((each) => `\n  ${describeWhere(each.where)}`).join("");
+  throw new Unsafe(`it overlaps with several. Finish them first, by their own conditions:${lines}`);
 }
+
+function finishCommand(name: string, key: string, opening: Opening): Where[] {
+  let open: Where[] = [];
+  updateEntries(opening.folder, name, (entries = []) => {
+    const left = entries.flatMap((each) => {
+      // Another command may have begun a new batch meanwhile.
+      if (each.key !== key || !isOfGrid(each, opening)) return each;
+      // A covered command stays, since its user was told that repeating it is safe.
+      if (!isOwn(each, opening)) {
+        return covers(opening.where, each.where) ? { ...each, isRetired: true } : each;
+      }
+      const { legacyFile } = each;
+      if (legacyFile) ifThere(() => Deno.removeSync(join(opening.folder, legacyFile)));
+      return [];
+    });
+    open = left.flatMap((each) => each.key === key && mayJoin(each, opening) ? [each.where] : []);
+    return left;
+  });
+  return open;
+}
+
+/** Adds the batches of release 0.5.0 that belong to the command, and warns of those that might. */
+function withLegacy(
+  stored: readonly Entry[],
+  opening: Opening,
+): { entries: Entry[]; warnings: string[] } {
+  const { folder, grid, addresses, now } = opening;
+  const [entries, warnings] = [[...stored], [] as string[]];
+  for (const { where, ...batch } of readLegacyBatches(folder, opening)) {
+    if (stored.some(({ legacyFile }) => legacyFile === batch.legacyFile)) continue;
+    if (where !== undefined) entries.push({ ...batch, where, grid, addresses, rounds: 1 });
+    else if (!isExpired(batch, now)) {
+      warnings.push(
+        `Ovid 0.5.0 left a batch unfinished at ${new Date(batch.begunAt).toISOString()}, ` +
+          `with another message, path or --where. Only --key ${pastable(batch.key)} continues it`,
+      );
+    }
+  }
+  return { entries, warnings };
+}
+
+function withinLimit(entries: readonly Entry[], now: number): Entry[] {
+  const dropped = entries.filter((each) => isExpired(each, now)).slice(0, -expiredMax);
+  return entries.filter((each) => !dropped.includes(each));
+}
+
+const describeExpired = ({ where, begunAt }: Entry): string =>
+  `the unfinished batch of ${new Date(begunAt).toISOString()}, with ${describeWhere(where)}, ` +
+  "is too old to continue. An entity that has had its request runs this one too";
+
+const isExpired = ({ begunAt }: Pick<Entry, "begunAt">, now: number): boolean =>
+  now - begunAt > batchAgeMsMax;
+
+const isOfGrid = (entry: Entry, { grid }: BulkCommand): boolean =>
+  entry.grid === undefined || grid === undefined || isSameGrid(entry.grid, grid);
+
+/** A restored copy of a grid has its id. By the addresses, a command there leaves the original's entry in place. */
+const isOwn = (entry: Entry, command: BulkCommand): boolean =>
+  isOfGrid(entry, command) && entry.addresses.some((each) => command.addresses.includes(each)) &&
+  covers(entry.where, command.where) && covers(command.where, entry.where);
+
+const mayJoin = (entry: Entry, command: BulkCommand): boolean =>
+  !entry.isRetired && !entry.isGiven && isOfGrid(entry, command) &&
+  !areApart(entry.where, command.where);

@@ -1,45 +1,152 @@
-import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertMatch, assertNotEquals, assertThrows } from "@std/assert";
 import { join } from "@std/path";
-import { batchAgeMsMax, type BatchOptions, openBatch } from "./batch.ts";
+import {
+  type Batch,
+  batchAgeMsMax,
+  type BatchOptions,
+  type BulkCommand,
+  openBatch,
+} from "./batch.ts";
+import { hashOf } from "./batch_file.ts";
 
-function newOptions(): BatchOptions & Disposable {
-  const folder = Deno.makeTempDirSync();
-  return {
-    folder,
-    now: 0,
-    isNew: false,
-    [Symbol.dispose]: () => Deno.removeSync(folder, { recursive: true }),
-  };
+const gridOf = (id: string, ...aliases: string[]) => ({ id, foundedAt: 1, aliases });
+const [wide, narrow] = [["plan=basic"], ["plan=basic", "region=eu"]];
+const late = { now: batchAgeMsMax + 1 };
+
+class Operator implements Disposable {
+  readonly root = Deno.realPathSync(Deno.makeTempDirSync());
+  readonly folder = join(this.root, "batches");
+
+  open(where: string[], more: Partial<BulkCommand & BatchOptions> = {}): Batch {
+    const command = { gridFile: "g.json", agent: "it", digest: 1, grid: gridOf("g"), where };
+    return openBatch({ ...command, addresses: ["a:1"], ...more }, {
+      folder: this.folder,
+      now: 0,
+      isNew: false,
+      ...more,
+    });
+  }
+
+  files(): string[] {
+    return Array.from(Deno.readDirSync(this.folder), ({ name }) => join(this.folder, name));
+  }
+
+  [Symbol.dispose](): void {
+    Deno.removeSync(this.root, { recursive: true });
+  }
 }
 
-Deno.test("openBatch() gives a command the same key until its batch ends", () => {
-  using options = newOptions();
-  const first = openBatch("a", options);
-  const second = openBatch("a", { ...options, now: batchAgeMsMax });
+Deno.test("openBatch() gives a command the same key until it finishes", () => {
+  using operator = new Operator();
+  const first = operator.open(wide);
+  const second = operator.open(wide, { now: batchAgeMsMax });
   assertEquals([first.begunAt, second.begunAt, second.key], [undefined, 0, first.key]);
-  assertNotEquals(openBatch("b", options).key, first.key);
-  second.end();
-  assertNotEquals(openBatch("a", options).key, first.key);
+  assertEquals([second.rounds, second.finish(), operator.files()], [2, [], []]);
+  assertNotEquals(operator.open(wide).key, first.key);
 });
 
-Deno.test("openBatch() keeps a new batch when the one that it has replaced ends", () => {
-  using options = newOptions();
-  const first = openBatch("a", options);
-  const { key } = openBatch("a", { ...options, isNew: true });
+Deno.test("openBatch() knows a grid by its id, and not by its path or addresses", () => {
+  using operator = new Operator();
+  const { key } = operator.open(wide);
+  for (const other of [{ grid: gridOf("h") }, { agent: "other" }, { digest: 2 }]) {
+    const batch = operator.open(wide, other);
+    assertNotEquals(batch.key, key);
+    batch.finish();
+  }
+  const moved = { gridFile: "two/g.json", addresses: ["b:1"], grid: gridOf("f", "g") };
+  const batch = operator.open(wide, moved);
+  assertEquals([batch.key, batch.finish()], [key, []]);
+  assertNotEquals(operator.open(wide, moved).key, key);
+  // That may have been a restored copy, beside the original.
+  assertEquals(operator.open(wide).key, key);
+});
+
+Deno.test("a narrower command shares the key of a wider one, and does not end its batch", () => {
+  for (const where of [narrow, ["currency=chf"], ["total<5"]]) {
+    using operator = new Operator();
+    const { key } = operator.open(wide);
+    for (const _ of [1, 2]) {
+      const batch = operator.open(where);
+      assertEquals([batch.key, batch.finish()], [key, [wide]]);
+    }
+    const last = operator.open(wide);
+    assertEquals([last.key, last.rounds, last.finish(), operator.files()], [key, 4, [], []]);
+  }
+});
+
+Deno.test("a wider command ends the batch, and the narrower one is still safe to repeat", () => {
+  for (
+    const [inner, outer] of [[narrow, wide], [wide, ["plan=pro", ...wide]], [["n<9"], ["n<=10"]]]
+  ) {
+    using operator = new Operator();
+    const { key } = operator.open(inner);
+    const batch = operator.open(outer);
+    assertEquals([batch.key, batch.finish()], [key, []]);
+    assertNotEquals(operator.open(outer).key, key);
+    assertEquals(operator.open(inner).key, key);
+  }
+});
+
+Deno.test("commands for different values are different batches, which no command joins at once", () => {
+  for (const [one, other] of [[wide, ["plan=pro"]], [["n<10"], ["n>=10"]]]) {
+    using operator = new Operator();
+    assertNotEquals(operator.open(one).key, operator.open(other).key);
+    assertThrows(() => operator.open(["region=eu"]), Error, "overlaps with several");
+  }
+});
+
+Deno.test("a new batch replaces the commands that it covers, and outlasts their end", () => {
+  using operator = new Operator();
+  const first = operator.open(wide);
+  operator.open(narrow, { isNew: true }).finish();
+  assertEquals(operator.open(["region=us"]).key, first.key);
+  const { key } = operator.open(wide, { isNew: true });
   assertNotEquals(key, first.key);
-  first.end();
-  assertEquals(openBatch("a", options).key, key);
+  first.finish();
+  assertEquals(operator.open(wide).key, key);
+});
+
+Deno.test("the printed key finishes its batch, and any other key leaves it alone", () => {
+  using operator = new Operator();
+  const { key } = operator.open(wide);
+  operator.open(wide, { key: "mine" });
+  assertEquals(operator.open(wide, { key: "mine" }).rounds, 2);
+  assertEquals(operator.open(wide).key, key);
+  operator.open(wide, { key }).finish();
+  assertEquals(operator.open(wide).begunAt, undefined);
 });
 
 Deno.test("openBatch() refuses a key that is too old, is damaged, or cannot be stored", () => {
-  using options = newOptions();
-  openBatch("a", options);
-  assertThrows(() => openBatch("a", { ...options, now: batchAgeMsMax + 1 }), Error, "--again");
-  const [file = ""] = Array.from(
-    Deno.readDirSync(options.folder),
-    ({ name }) => join(options.folder, name),
-  );
+  using operator = new Operator();
+  operator.open(wide);
+  for (const where of [wide, narrow]) {
+    assertThrows(() => operator.open(where, late), Error, "--again");
+  }
+  assertMatch(operator.open(["day=2"], late).warnings.join(), /too old/);
+  const [file = ""] = operator.files();
   Deno.writeTextFileSync(file, "");
-  assertThrows(() => openBatch("a", options), Error, "is damaged");
-  assertThrows(() => openBatch("a", { ...options, folder: file }), Error, "--key");
+  assertThrows(() => operator.open(wide), Error, "is damaged");
+  assertThrows(() => operator.open(wide, { folder: file }), Error, "--key");
+  assertEquals(operator.open(wide, { folder: file, key: "mine" }).finish(), []);
+  operator.open(wide, { isNew: true });
+});
+
+Deno.test("openBatch() continues a batch of 0.5.0, also narrower and from the next release", () => {
+  using operator = new Operator();
+  const { root, folder } = operator;
+  for (const each of ["one", "two", "batches"]) Deno.mkdirSync(join(root, each));
+  Deno.writeTextFileSync(join(root, "two", "g.json"), "");
+  Deno.symlinkSync(join(root, "two"), join(root, "current"));
+  const name = hashOf([join(root, "one", "g.json"), "it", 1, wide]);
+  Deno.writeTextFileSync(join(folder, name), '{"key":"old","begunAt":0}');
+  const stranger = operator.open(wide);
+  assertMatch(stranger.warnings.join(), /--key old/);
+  stranger.finish();
+  const gridFile = join(root, "current", "g.json");
+  for (const where of [narrow, wide]) {
+    const batch = operator.open(where, { gridFile });
+    assertEquals(batch.key, "old");
+    batch.finish();
+  }
+  assertEquals(operator.files(), []);
 });

@@ -53,9 +53,11 @@ If the run refuses it, nothing changes: the command prints the reason and a comm
 With --where, it prints one refusal for all runs that have the same choices.
 
 With --where, MESSAGE is a request without the entity's key. The command counts the entities that match, sends the request
-to each, and prints a summary. That needs the right to control, and is logged. Exit code 1 if any refuses or fails.
-After an interruption or a failure, the same command continues the batch, and no entity runs the request twice. That holds
-for 23 hours, for the same user and machine; with --key KEY, it holds anywhere. After a finished batch, it sends anew.`,
+to each, and prints a summary, which counts the booleans and enums in the answers. That needs the right to control, and is
+logged. Exit code 1 if a request fails, or a run refuses it.
+After an interruption or a failure, the same message to the same agent and grid continues the batch, also with a narrower
+or wider --where, and no entity runs the request twice. That holds for 23 hours, for the same user and machine; with the
+printed key as --key, it holds anywhere. After a finished batch, or with --again, the command sends anew.`,
   repeatable: ["where"],
   alternatives: [["where", "as"], ["key", "again"]],
   operands: [3, 3],

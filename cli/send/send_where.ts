@@ -1,17 +1,16 @@
 // `ovid send --where`: sends one request to each entity that matches. The entities are listed a page at a time, in the
 // order of their keys, so each comes up once, however the requests change the index.
 
-import { realOf } from "../../admin/folders.ts";
 import { countAll, fillPage } from "../../client/pages.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isWorkflow, refusalOfRepair } from "../../core/contract/is_workflow.ts";
-import { choicesOf } from "../../core/contract/repair_choices.ts";
+import { choicesOf, type RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Filter } from "../../core/messages/list_query.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { printable } from "../../core/text/escape.ts";
-import { messageOf } from "../../core/error.ts";
+import { assert, messageOf } from "../../core/error.ts";
 import { repairType } from "../../core/workflow/protocol.ts";
 import { describeStrayCharacters, readEntityQuery } from "../repair/entity_query.ts";
 import { type Inspector, openInspector } from "../repair/inspector.ts";
@@ -19,7 +18,10 @@ import { type Call, exitCodes } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
 import { Interruption } from "../shell/signals.ts";
-import { type Batch, batchFolder, openBatch } from "./batch.ts";
+import { pastable } from "../grid/next_command.ts";
+import { AnswerCounts } from "./answer_counts.ts";
+import { type Batch, describeWhere, openBatch } from "./batch.ts";
+import { batchFolder, hashOf } from "./batch_file.ts";
 import { adviceIfClosed } from "./closed.ts";
 import { addressedTo } from "./message.ts";
 import { Tally } from "./tally.ts";
@@ -41,8 +43,9 @@ export async function sendWhere(
   const sendsAll = call.has("operator");
   await using inspector = await openInspector(call, "send to", { sendsAll });
   const matched = await countMatches(call, inspector, filter);
-  const batch = batchOf(call, message);
-  const tally = new Tally();
+  const batch = await batchOf(call, inspector, message);
+  const idempotencyKeys = idempotencyKeysOf(batch, message, call.value("key") !== undefined);
+  const tally = new Tally(new AnswerCounts(definition.protocol), isWorkflow(definition));
   const progress = new Progress();
   const interruption = new Interruption();
   using _listening = interruption.listen();
@@ -51,26 +54,34 @@ export async function sendWhere(
   const work = async () => {
     for await (const key of keys) {
       if (interruption.signal.aborted) return;
-      await sendTo(key, { inspector, message, definition, batch, tally, sendsAll });
+      await sendTo(key, { inspector, message, definition, idempotencyKeys, tally, sendsAll });
       progress.show(() => `${message.type} to ${matched}: ${tally.describe()}`);
     }
   };
   const results = await Promise.allSettled(Array.from({ length: concurrency }, work));
   progress.end();
   const stop = results.find((each) => each.status === "rejected");
-  const { counts, statuses, problems } = tally;
-  // A run's refusal is a stored answer, which the same key would only get again.
-  const finished = !stop && !interruption.signal.aborted && counts.failed + counts.unknown === 0;
+  const { counts, statuses, answers, problems } = tally;
   const continued = batch.begunAt !== undefined;
+  // A new batch for the runs that have refused would redo the steps of the others a second time.
+  const awaitsRuns = counts.refused > 0 && isRedo(message) && (counts.done > 0 || continued);
+  const finished = !stop && !interruption.signal.aborted && counts.failed + counts.unknown === 0 &&
+    !awaitsRuns;
   const refusals = message.type === repairType ? tally.refusals.list() : undefined;
+  const outcomes = { matched, ...counts, statuses, answers, problems, refusals };
   print(
     call.has("json")
-      ? JSON.stringify({ matched, ...counts, statuses, problems, refusals, continued, finished })
+      ? JSON.stringify({ ...outcomes, continued, finished, key: batch.key })
       : [`${printable(message.type)}: ${tally.describe()}`, ...tally.details(call)].join("\n"),
   );
   if (stop) printError(`ovid: ${messageOf(stop.reason)}`);
-  if (finished) batch.end();
-  else printError("The batch is unfinished. To continue it, repeat the command within 23 hours");
+  if (!finished) printError(describeUnfinished(call, batch));
+  else if (counts.refused === 0 || call.value("key") === undefined) {
+    // With --key, a command whose runs have refused stays on disk, which counts its rounds.
+    for (const where of batch.finish()) {
+      printError(`The batch stays unfinished until you repeat it with ${describeWhere(where)}`);
+    }
+  }
   return interruption.code ??
     (finished && counts.refused === 0 ? exitCodes.fine : exitCodes.failure);
 }
@@ -92,28 +103,54 @@ async function countMatches(
   return count;
 }
 
-/** Tells the user whenever an entity may skip the request as a repetition. */
-function batchOf(call: Call, message: AnyMessage): Batch {
-  const once = "counts as done, and does not run it twice";
+/** Prints the key, and tells the user whenever an entity may skip the request as a repetition. */
+async function batchOf(call: Call, inspector: Inspector, message: AnyMessage): Promise<Batch> {
+  const [gridFile = ""] = call.operands;
+  const { agent, addresses } = inspector;
+  const grid = await inspector.askGridId();
   const key = call.value("key");
-  if (key !== undefined) {
-    printError(`An entity that has had the request with this --key ${once}`);
-    return { key, end() {} };
-  }
-  const [path = "", agent = ""] = call.operands;
   const batch = openBatch(
-    [realOf(path), agent, digestOf(message), call.values("where").toSorted()],
-    { folder: batchFolder(), now: Date.now(), isNew: call.has("again") },
+    { gridFile, grid, addresses, agent, digest: digestOf(message), where: call.values("where") },
+    { folder: batchFolder(), now: Date.now(), isNew: call.has("again"), key },
   );
+  for (const warning of batch.warnings) printError(`warning: ${warning}`);
+  printError(`The key of this batch is ${pastable(batch.key)}`);
+  const once = "counts as done, and does not run it twice";
+  if (key !== undefined) printError(`An entity that has had the request with this --key ${once}`);
   if (batch.begunAt !== undefined) {
-    printError(
-      `Continuing the unfinished batch of ${
-        new Date(batch.begunAt).toISOString()
-      }; --again begins a new one`,
-    );
+    const began = new Date(batch.begunAt).toISOString();
+    printError(`Continuing the unfinished batch of ${began}; --again begins a new one`);
     printError(`An entity that has had the request in this batch ${once}`);
   }
   return batch;
+}
+
+function describeUnfinished(call: Call, { key }: Batch): string {
+  const how = call.has("again") ? " without --again," : "";
+  const advice =
+    `The batch is unfinished. To continue it, repeat the command${how} within 23 hours`;
+  return call.value("key") === undefined
+    ? `${advice}\nAs another user or on another machine, add --key ${pastable(key)}`
+    : advice;
+}
+
+const isRedo = ({ type, redo }: AnyMessage): boolean =>
+  type === repairType && Array.isArray(redo) && redo.length > 0;
+
+/**
+ * The keys that a run is sent in turn, until it does not refuse. A refusal changes nothing, but is stored as the answer
+ * to its key, so each round of the batch needs one more. A run that has accepted one key never gets the next.
+ */
+function idempotencyKeysOf(
+  { key, rounds }: Batch,
+  { type }: AnyMessage,
+  isGiven: boolean,
+): string[] {
+  // Scripts of 0.5.0 may rely on their own key to get the first refusal again.
+  if (isGiven && type !== repairType) return [key];
+  // A given key may have had its first round on another machine.
+  const length = isGiven ? rounds + 1 : rounds;
+  return Array.from({ length }, (_, round) => round === 0 ? key : hashOf([key, round]));
 }
 
 /** An entity that the agent cannot list is counted as failed, since it may match. */
@@ -139,7 +176,7 @@ interface Sending {
   readonly inspector: Inspector;
   readonly message: AnyMessage;
   readonly definition: AgentDefinition;
-  readonly batch: Batch;
+  readonly idempotencyKeys: readonly string[];
   readonly tally: Tally;
   readonly sendsAll: boolean;
 }
@@ -147,17 +184,22 @@ interface Sending {
 /** @throws {Error} if the box forbids the request, as it would for every other entity. */
 async function sendTo(
   key: string,
-  { inspector, message, definition, batch, tally, sendsAll }: Sending,
+  { inspector, message, definition, idempotencyKeys, tally, sendsAll }: Sending,
 ): Promise<void> {
   try {
-    const answer = await inspector.send(addressedTo(key, message, definition), batch.key);
-    // A deleted run answers with the status `unknown`, which would read like the outcome of that name.
-    if (!isWorkflow(definition) || answer.status === "unknown") return tally.addDone();
-    const why = refusalOfRepair(message.type, answer);
-    if (why === undefined) tally.addDone(String(answer.status));
-    else if (message.type === repairType) {
-      tally.addRefusal(key, { error: why, choices: choicesOf(answer) });
-    } else tally.addProblem({ key, outcome: "refused", why });
+    const request = addressedTo(key, message, definition);
+    let refusal: RepairRefusal | undefined;
+    for (const idempotencyKey of idempotencyKeys) {
+      const answer = await inspector.send(request, idempotencyKey);
+      // A deleted run answers with the status `unknown`, which would read like the outcome of that name.
+      if (!isWorkflow(definition) || answer.status === "unknown") return tally.addDone(answer);
+      const error = refusalOfRepair(message.type, answer);
+      if (error === undefined) return tally.addDone(answer, String(answer.status));
+      refusal = { error, choices: choicesOf(answer) };
+    }
+    assert(refusal !== undefined, "a batch has a key");
+    if (message.type === repairType) tally.addRefusal(key, refusal);
+    else tally.addProblem({ key, outcome: "refused", why: refusal.error });
   } catch (cause) {
     if (!(cause instanceof OperationError)) throw cause;
     const { why, refusal } = cause.reasons;

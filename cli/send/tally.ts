@@ -1,9 +1,11 @@
 // Counts the outcomes of `ovid send --where`, in bounded memory.
 
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { printable } from "../../core/text/escape.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
+import { AnswerCounts } from "./answer_counts.ts";
 import { RefusalGroups } from "./refusal_groups.ts";
 
 /** How many entities with a problem are named. */
@@ -26,7 +28,14 @@ export class Tally {
   /** The problems that are not in `refusals`: the first of them, and their number. */
   readonly #others: { readonly first: Problem[]; count: number } = { first: [], count: 0 };
 
-  addDone(status?: string): void {
+  /**
+   * @param answers Those of the requests that are done.
+   * @param isOfRuns Whether the text shows only `statuses`, since the rest of a run's answer is its own outcome.
+   */
+  constructor(readonly answers: AnswerCounts = new AnswerCounts(), readonly isOfRuns = false) {}
+
+  addDone(answer: AnyMessage, status?: string): void {
+    this.answers.add(answer);
     this.counts.done++;
     if (status !== undefined) this.statuses[status] = (this.statuses[status] ?? 0) + 1;
   }
@@ -61,6 +70,7 @@ export class Tally {
     const unnamed = count - first.length;
     const statuses = listCounts(Object.entries(this.statuses));
     return [
+      ...this.isOfRuns ? [] : this.answers.describe(),
       ...statuses === "" ? [] : [`status in the answers: ${statuses}`],
       ...first.map(({ key, outcome, why }) => `${outcome} ${pastable(key)}: ${printable(why)}`),
       ...unnamed > 0 ? [`and ${unnamed} more`] : [],

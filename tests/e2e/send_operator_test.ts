@@ -47,6 +47,25 @@ export default defineWorkflow({
   *run(flow) { yield* flow.signal("decide"); return null; },
 });`;
 
+/** Credits its account once it gets `go`. Until then it has no such step, and refuses to redo it. */
+const bonus = `import { defineWorkflow } from "ovid"; import { z } from "zod";
+export default defineWorkflow({
+  type: "bonus",
+  strict: true,
+  recover: true,
+  input: z.int(),
+  output: z.null(),
+  protocol: { credit: z.object({ account: z.int(), amount: z.int() }), ok: z.object({}) },
+  asks: { credit: "ok" },
+  signals: { go: z.object({}), end: z.object({}) },
+  *run(flow, account) {
+    yield* flow.signal("go");
+    yield* flow.ask("accounts", { type: "credit", account, amount: 1000 });
+    yield* flow.signal("end");
+    return null;
+  },
+});`;
+
 /** More than two pages. */
 const accounts = 600;
 
@@ -56,10 +75,12 @@ class Bank extends RealBoxes {
     const boxes = this.addresses;
     this.writeFile("account.ts", account);
     this.writeFile("expense.ts", expense);
+    this.writeFile("bonus.ts", bonus);
     this.writeFile(
       "g.json",
       JSON.stringify({
         accounts: { type: "./account.ts", boxes, shard: { by: "account", into: 2 } },
+        bonuses: { type: "./bonus.ts", boxes },
         expenses: { type: "./expense.ts", boxes },
       }),
     );
@@ -99,9 +120,9 @@ async function refuseMistakes(bank: Bank): Promise<void> {
 async function creditAll(bank: Bank, client: AgentClient): Promise<void> {
   const countWith = (total: number) => client.count({ where: { total } });
   for (const total of [1, 2]) {
-    assertEquals(
+    assertMatch(
       await bank.send(0, "accounts", credit(1), ...toAll),
-      "600 entities of accounts match\ncredit: 600 done\n",
+      /^600 entities of accounts match\ncredit: 600 done\nThe key of this batch is \S+\n$/,
     );
     assertEquals(await countWith(total), accounts);
   }
@@ -121,6 +142,14 @@ async function creditAll(bank: Bank, client: AgentClient): Promise<void> {
     );
     assertEquals(await countWith(total), accounts - 1);
   }
+
+  const narrower = [...toAll, "--where", "total=100", "--json"];
+  assertMatch(
+    await bank.send(0, "accounts", credit(-1), ...narrower),
+    /"answers":\{"ok":\{"count":599,.*stays unfinished/s,
+  );
+  await bank.send(1, "accounts", credit(-1), ...toAll);
+  assertEquals(await countWith(100), accounts - 1);
 }
 
 async function repairRuns(bank: Bank): Promise<void> {
@@ -138,6 +167,33 @@ async function repairRuns(bank: Bank): Promise<void> {
   );
 }
 
+async function redoOnce(bank: Bank, client: AgentClient): Promise<void> {
+  const untilCredited = (total: number, count: number) =>
+    eventually(
+      `${count} have ${total}`,
+      async () => await client.count({ where: { total } }) === count,
+      60_000,
+    );
+  const redo = (code: number) =>
+    bank.send(
+      code,
+      "bonuses",
+      { type: "workflow.repair", redo: ["credit"] },
+      "--where",
+      "status=running",
+    );
+  for (const input of [1, 2]) {
+    await bank.send(0, "bonuses", { type: "start", key: `b${input}`, input }, "--operator");
+  }
+  await bank.send(0, "bonuses", { type: "go", key: "b1" }, "--operator");
+  await untilCredited(1100, 1);
+  for (const _ of [1, 2]) assertMatch(await redo(1), /1 done, 1 refused.*unfinished/s);
+  await bank.send(0, "bonuses", { type: "go", key: "b2" }, "--operator");
+  await untilCredited(1100, 1);
+  assertMatch(await redo(0), /2 done.*Continuing/s);
+  await untilCredited(2100, 2);
+}
+
 Deno.test("an operator sends closed requests to one entity, and once to each that matches", async () => {
   await using bank = new Bank();
   await using grid = bank.run("box", "g.json", "--new");
@@ -153,6 +209,7 @@ Deno.test("an operator sends closed requests to one entity, and once to each tha
   await refuseMistakes(bank);
   await creditAll(bank, client);
   await repairRuns(bank);
+  await redoOnce(bank, client);
   assertMatch(
     grid.stderr,
     /operator\.send \{"by":".+","agent":"accounts","type":"credit","key":"599"\}/,

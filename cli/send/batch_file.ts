@@ -1,0 +1,62 @@
+// The file of the unfinished `ovid send --where` commands that send one message to one agent. The message itself is
+// not stored.
+
+import { createHash } from "node:crypto";
+import { homedir } from "node:os";
+import { join } from "@std/path";
+import { z } from "zod";
+import { ifThere } from "../../box/if_there.ts";
+import { makeFolderDurably } from "../../box/journal/replace_file.ts";
+import type { Json } from "../../core/data/data.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { updateFile } from "../shell/files.ts";
+
+const entrySchema = z.object({
+  key: z.string(),
+  /** When the first command with this key began. */
+  begunAt: z.number(),
+  /** How many commands have used this key so far. */
+  rounds: z.int(),
+  where: z.array(z.string()).readonly(),
+  /** Missing if the boxes have told no id. */
+  grid: z.object({ id: z.string(), foundedAt: z.number(), aliases: z.array(z.string()).readonly() })
+    .optional(),
+  addresses: z.array(z.string()).readonly(),
+  /** Set if no other command joins it: one has covered or replaced it, or it is too old. */
+  isRetired: z.boolean().optional(),
+  /** Set if its key is from `--key`, so that only a command with that key continues it. */
+  isGiven: z.boolean().optional(),
+  /** The file of release 0.5.0 that it was read from. */
+  legacyFile: z.string().optional(),
+});
+
+/** An unfinished command. */
+export type Entry = Readonly<z.infer<typeof entrySchema>>;
+
+/** The user's own folder, since an operator may have no data of the grid. */
+export function batchFolder(): string {
+  const state = Deno.env.get("XDG_STATE_HOME") || join(homedir(), ".local", "state");
+  return join(state, "ovid", "batches");
+}
+
+export const hashOf = (value: Json): string =>
+  createHash("sha256").update(JSON.stringify(value)).digest("hex");
+
+/**
+ * Replaces the entries of a file, while other commands wait. The file goes with its last entry.
+ *
+ * @param change Gets undefined if the file is damaged.
+ */
+export function updateEntries(
+  folder: string,
+  name: string,
+  change: (before: readonly Entry[] | undefined) => readonly Entry[],
+): void {
+  const path = join(folder, name);
+  makeFolderDurably(folder);
+  updateFile(path, (text = "[]") => {
+    const entries = change(unlessThrown(() => z.array(entrySchema).parse(JSON.parse(text))));
+    if (entries.length > 0) return JSON.stringify(entries);
+    ifThere(() => Deno.removeSync(path));
+  }, { isPrivate: true });
+}

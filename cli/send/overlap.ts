@@ -1,0 +1,58 @@
+// Compares the `--where` of two commands by their conditions alone. Each answer is true only if it is certain.
+
+import type { TextCondition } from "../../core/messages/list_text.ts";
+import { parseCondition } from "../repair/entity_query.ts";
+
+/** The values of `--where`, as they were given. */
+export type Where = readonly string[];
+
+/** Whether `wide` matches every entity that `narrow` matches. */
+export function covers(wide: Where, narrow: Where): boolean {
+  return wide.map(parseCondition).every((condition) => {
+    const [field, operator] = condition;
+    const values = valuesOf(narrow, field);
+    if (operator === "in") {
+      return values.length > 0 && values.every((each) => valuesOf(wide, field).includes(each));
+    }
+    return narrow.map(parseCondition).some((each) => implies(each, condition));
+  });
+}
+
+/** Whether the two ask for different values of a field, or for ranges that do not meet. */
+export function areApart(a: Where, b: Where): boolean {
+  const isBelow = (low: Where, high: Where): boolean =>
+    low.map(parseCondition).some(([field, operator, value]) =>
+      (operator === "lt" || operator === "lte") &&
+      high.map(parseCondition).some((each) =>
+        implies(each, [field, operator === "lt" ? "gte" : "gt", value])
+      )
+    );
+  return isBelow(a, b) || isBelow(b, a) || a.map(parseCondition).some(([field]) => {
+    const [ours, theirs] = [valuesOf(a, field), valuesOf(b, field)];
+    return ours.length > 0 && theirs.length > 0 && !ours.some((each) => theirs.includes(each));
+  });
+}
+
+/** Whether one is the other with conditions added. */
+export const areNested = (a: Where, b: Where): boolean =>
+  a.every((each) => b.includes(each)) || b.every((each) => a.includes(each));
+
+const valuesOf = (where: Where, field: string): string[] =>
+  where.map(parseCondition).flatMap(([name, operator, value]) =>
+    name === field && operator === "in" ? [value] : []
+  );
+
+function implies([field, operator, value]: TextCondition, bound: TextCondition): boolean {
+  const [boundField, boundOperator, limit] = bound;
+  if (field !== boundField || operator === "in") return false;
+  if (operator === "startsWith") return boundOperator === operator && value.startsWith(limit);
+  const isUpper = operator.startsWith("lt");
+  if (!boundOperator.startsWith(isUpper ? "lt" : "gt")) return false;
+  if (value === limit) return operator === boundOperator || boundOperator.endsWith("e");
+  const difference = numberOf(value) - numberOf(limit);
+  return isUpper ? difference < 0 : difference > 0;
+}
+
+/** NaN unless the text is a number or a date. */
+const numberOf = (text: string): number =>
+  /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : text.trim() === "" ? NaN : Number(text);
