@@ -101,6 +101,7 @@ if (existsSync("down")) throw new Error("the database is down");`,
     write,
     runs,
     status: () => ovid(["status", folder.file("grid.json")]),
+    work: (...words: string[]) => ovid(["work", folder.file("grid.json"), "jobs", ...words]),
     remove: (name: string) => Deno.removeSync(folder.file(name)),
     begun: (key: string) => eventually(`${key} begins`, () => runs(key)[0] ?? false, 60_000),
     logged: (text: string) =>
@@ -140,6 +141,23 @@ for (const place of ["box", "boxes"] as const) {
       "done",
     ]);
     assertEquals(["compute", "trigger", "word"].map((key) => jobs.runs(key).length), [1, 1, 1]);
+  });
+}
+
+for (const place of ["box", "boxes"] as const) {
+  Deno.test(`with ${place}, an attempt whose process is killed under a hold waits for its end`, async () => {
+    await using jobs = start(place);
+    const held = jobs.go("slow", "wait");
+    const pid = await jobs.begun("wait");
+    assertEquals((await jobs.work("hold", "--all", "slow")).code, 0);
+    Deno.kill(pid, "SIGKILL");
+    await jobs.logged("is replaced");
+    // A new process has taken other work by now, and would have had the held attempt before that.
+    assertEquals(await jobs.go("quick", "word"), "done");
+    jobs.write("open");
+    assertEquals(jobs.runs("wait").length, 1);
+    assertEquals((await jobs.work("release", "--all", "slow")).code, 0);
+    assertEquals([await held, jobs.runs("wait").length], ["done", 2]);
   });
 }
 

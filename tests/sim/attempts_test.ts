@@ -51,6 +51,45 @@ const standInOf = (link: (input: number) => unknown) =>
     activities: { link: (_, input) => link(input) },
   });
 
+/** The results of the chain in a world, and how often each link has acted. */
+function chainIn(prepare: (world: World) => void, options = {}) {
+  const acts: number[] = [];
+  const results: string[] = [];
+  const activities = { link: { ...chain.activities.link, attempts: 1, timeoutMs: 100 } };
+  const link = (state, result, ctx, input) => {
+    results.push(result.ok ? "ok" : result.error);
+    chain.onResult.link(state, result, ctx, input);
+  };
+  const world = new World({
+    grid: plainGrid({ chain: { type: "chain", box: a } }),
+    definitions: new Map([["chain", { ...chain, activities, onResult: { link } }]]),
+    standIns: { chain: standInOf((input) => acts.push(input)) },
+    seed: 1n,
+    checks: false,
+    ...options,
+  });
+  prepare(world);
+  world.start();
+  world.runFor(10_000);
+  return { acts, results };
+}
+
+Deno.test("in the simulator, a slow commit does not count against the timeout", () => {
+  const disk = { sync: { minUs: 300_000, maxUs: 300_000 } };
+  assertEquals(chainIn(() => {}, { disk }), { acts: [1, 2, 3], results: ["ok", "ok", "ok"] });
+  const hangs = (world) => world.activities.troubleOf = () => ({ acts: false, hold() {} });
+  assertEquals(chainIn(hangs, { disk }).results, Array(3).fill("it did not end within 100 ms"));
+});
+
+Deno.test("in the simulator, an interrupted attempt starts again, and counts as no failure", () => {
+  let starts = 0;
+  const { acts, results } = chainIn((world) =>
+    world.activities.troubleOf = () =>
+      ++starts <= 2 ? { acts: true, isInterrupted: true } : undefined
+  );
+  assertEquals({ acts, results }, { acts: [1, 1, 1, 2, 3], results: ["ok", "ok", "ok"] });
+});
+
 Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
   const tooLarge =
     "its result is too large: it has 4194305 bytes of JSON, expected at most 4194304";
