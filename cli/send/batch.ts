@@ -173,7 +173,8 @@ function withLegacy(
   opening: Opening,
 ): { entries: Entry[]; warnings: string[] } {
   const { folder, grid, addresses, now } = opening;
-  const [entries, warnings] = [[...stored], [] as string[]];
+  const entries = [...stored];
+  const warnings: string[] = [];
   for (const { where, ...batch } of readLegacyBatches(folder, opening)) {
     if (stored.some(({ legacyFile }) => legacyFile === batch.legacyFile)) continue;
     if (where !== undefined) entries.push({ ...batch, where, grid, addresses, rounds: 1 });

@@ -28,7 +28,8 @@ export function areApart(a: Where, b: Where): boolean {
       )
     );
   return isBelow(a, b) || isBelow(b, a) || a.map(parseCondition).some(([field]) => {
-    const [ours, theirs] = [valuesOf(a, field), valuesOf(b, field)];
+    const ours = valuesOf(a, field);
+    const theirs = valuesOf(b, field);
     return ours.length > 0 && theirs.length > 0 && !ours.some((each) => theirs.includes(each));
   });
 }

@@ -65,7 +65,8 @@ function pathsOf(gridFile: string): string[] {
   for (let above = dirname(given); above !== dirname(above); above = dirname(above)) {
     const release = realOf(above);
     if (release === join(realOf(dirname(above)), basename(above))) continue;
-    const [releases, rest] = [dirname(release), relative(above, given)];
+    const releases = dirname(release);
+    const rest = relative(above, given);
     paths.push(...namesIn(releases).map((name) => join(releases, name, rest)));
   }
   return paths;
