@@ -63,6 +63,7 @@ export function differenceOf(
     else if (way !== undefined) migrations.set(name, way);
     words.push(
       ...migrations.get(name)?.words ?? [],
+      ...ratesChanged(was.entry, now.entry, definition),
       ...settingsChanged(was.entry, now.entry, definition),
     );
   }
@@ -83,6 +84,24 @@ export function differenceOf(
   const left = from.grid.boxes.filter((box) => !to.grid.boxes.includes(box));
   words.push(...left.map((box) => `remove box ${box}`));
   return { before, after, migrations, words, losses, refusals };
+}
+
+/** Each shard has the whole `perSecond` of an activity, so the number of shards changes the total. */
+function ratesChanged(
+  was: DraftEntry,
+  now: DraftEntry,
+  definition: AgentDefinition | undefined,
+): string[] {
+  const before = was.shard?.into ?? 1;
+  const after = now.shard?.into ?? 1;
+  if (before === after) return [];
+  const activities = Object.entries(definition?.activities ?? {});
+  return activities.flatMap(([name, { perSecond = Infinity }]) => {
+    if (perSecond === Infinity) return [];
+    const totalOf = (shards: number) => Number((shards * perSecond).toPrecision(6));
+    const change = `from ${totalOf(before)} to ${totalOf(after)} a second`;
+    return `change the total rate of activity ${name} of ${now.id} ${change}, since each shard has the whole perSecond`;
+  });
 }
 
 /** The entries of a file. The agents of a user's composite count one by one. */

@@ -6,8 +6,11 @@ import { planChange } from "./plan.ts";
 
 const [a, b, c, d] = [1, 2, 3, 4].map((port) => `127.0.0.1:${port}`);
 const parts = { protocol: {}, record: z.int(), durable: () => ({}), apply() {}, on: {} };
+const call = { input: z.null(), output: z.null() };
+const activities = { pay: { ...call, perSecond: 25 }, mail: call };
 const types = new Map([
   ["./keyed.ts", defineAgent({ ...parts, type: "keyed", keyedBy: "key" })],
+  ["./paced.ts", defineAgent({ ...parts, type: "paced", keyedBy: "key", activities })],
   ["./whole.ts", defineAgent({ ...parts, type: "whole" })],
 ]);
 
@@ -36,6 +39,13 @@ Deno.test("the plan names the shards on both sides", () => {
   assertEquals(plan("./keyed.ts", shards(1), shards(4)).words, [
     `move n with its data from 1 shard on ${a}, ${b}, ${c} to 4 shards on ${a}, ${b}, ${c}`,
   ]);
+});
+
+Deno.test("the plan says how the number of shards changes the total of a perSecond", () => {
+  assertEquals(plan("./paced.ts", { box: a }, shards(4)).words.slice(-1), [
+    "change the total rate of activity pay of n from 25 to 100 a second, since each shard has the whole perSecond",
+  ]);
+  assert(!plan("./paced.ts", shards(2), shards(2, [b, c, d])).words.join().includes("rate"));
 });
 
 Deno.test("shards that are not by the agent's key are refused, with the way to do it offline", () => {
