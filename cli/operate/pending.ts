@@ -7,6 +7,8 @@ import { inColumns, plural } from "../../core/text/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { pendingField } from "../../core/host/status.ts";
 import { unlessThrown } from "../../core/error.ts";
+import type { BlockedWork } from "../../core/messages/inspection.ts";
+import { pastable } from "../grid/next_command.ts";
 import { describeIssues } from "../../core/schema/schema.ts";
 
 /** Writes another command for the same grid, for the user to paste. */
@@ -32,6 +34,14 @@ const pendingSchema = z.object({
   failing: z.number().optional(),
   held: z.number().optional(),
   heldActivities: z.array(z.string()).optional(),
+  heldPending: z.array(z.number()).optional(),
+  blocked: z.array(z.object({
+    name: z.string(),
+    behind: z.enum(["failing", "held"]),
+    waiting: z.number(),
+    isLowerBound: z.literal(true).exactOptional(),
+    queues: z.array(z.object({ queue: z.string(), waiting: z.number(), id: z.string() })),
+  })).optional(),
   givenUp: z.number().optional(),
   nextAlarmAt: z.number().optional(),
   oldest: z.array(workSchema),
@@ -66,8 +76,21 @@ export const stuckIn = (says: AgentStatus): number =>
 export const unhandledIn = (says: AgentStatus): number =>
   Number(fieldsOf(says[pendingField]).unhandled) || 0;
 
-export const heldActivitiesIn = (says: AgentStatus): string[] =>
-  pendingIn(says)?.heldActivities ?? [];
+/** The held activities, each with how much work it has pending. A box of 0.5.0 has no counts. */
+export function heldActivitiesIn(says: AgentStatus): Map<string, number | undefined> {
+  const { heldActivities = [], heldPending } = pendingIn(says) ?? {};
+  return new Map(heldActivities.map((name, at) => [name, heldPending?.[at]]));
+}
+
+export const blockedWorkIn = (says: AgentStatus): BlockedWork[] => pendingIn(says)?.blocked ?? [];
+
+/** The command that begins or ends the hold on all work of an activity. */
+export const holdCommandOf = (
+  lineOf: LineOf,
+  agent: string,
+  action: "hold" | "release",
+  name: string,
+): string => `${lineOf("work", agent, action)} --all ${pastable(name)}`;
 
 /** How much an agent has pending, as phrases. */
 export function countPending(says: AgentStatus): string[] {

@@ -6,14 +6,23 @@ import type { BoxStatus } from "../../box/operator/status.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import { count } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { describeGroup, groupOf } from "../../core/grid/parts.ts";
+import { describeGroup, groupOf, shardIn } from "../../core/grid/parts.ts";
 import { unindexedCountMax } from "../../core/host/index/entity_index.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
-import { failingIn, heldActivitiesIn, type LineOf, stuckIn, unhandledIn } from "./pending.ts";
+import {
+  blockedWorkIn,
+  failingIn,
+  heldActivitiesIn,
+  holdCommandOf,
+  type LineOf,
+  stuckIn,
+  unhandledIn,
+} from "./pending.ts";
 import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
 import { unhandledCountMax } from "../../core/host/work/given_up.ts";
-import { pastable } from "../grid/next_command.ts";
+import { mergeBlocked } from "../../core/host/work/blocked_queues.ts";
+import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 
 export interface Warning {
   readonly kind:
@@ -30,6 +39,8 @@ export interface Warning {
   readonly agent?: string;
   /** How many items of work, or runs, it concerns. */
   readonly amount?: number | undefined;
+  /** For failing work: how many activities wait behind it. */
+  readonly waiting?: number;
   /** A few words, for a heading. */
   readonly summary: string;
   /** What is wrong, and what to do. */
@@ -85,10 +96,23 @@ function latestStatuses(boxes: readonly BoxStatus[]): BoxStatus["statuses"] {
 
 function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf): Warning[] {
   const warnings: Warning[] = [];
-  const add = (kind: Warning["kind"], finding: string, advice: string, amount?: number) => {
+  const add = (
+    kind: Warning["kind"],
+    finding: string,
+    advice: string,
+    amount?: number,
+    waiting = 0,
+  ) => {
     const summary = `${agent} ${finding}`;
     if (amount !== 0) {
-      warnings.push({ kind, agent, amount, summary, text: `${summary}: ${advice}` });
+      warnings.push({
+        kind,
+        agent,
+        amount,
+        ...waiting > 0 && { waiting },
+        summary,
+        text: `${summary}: ${advice}`,
+      });
     }
   };
   const sum = (read: (says: AgentStatus) => unknown) =>
@@ -97,15 +121,26 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
   // Each stuck run is also one item of failing work.
   const failing = Math.max(0, sum(failingIn) - stuck);
   const seeWork = `see why with ${lineOf("work", agent)}`;
-  add("failing", `has ${count(failing, "failing work item")}`, seeWork, failing);
+  const { failing: behindFailing = [], held: behindHeld = [] } = Object.groupBy(
+    mergeBlocked(parts.flatMap(({ says }) => blockedWorkIn(says))),
+    ({ behind }) => behind,
+  );
+  const findings = [
+    `has ${count(failing, "failing work item")}`,
+    ...behindFailing.map(describeBlocked),
+  ];
+  const waiting = behindFailing.reduce((total, each) => total + each.waiting, 0);
+  add("failing", findings.join(", and "), seeWork, failing, waiting);
   const unhandled = sum(unhandledIn);
   const has = unhandled < unhandledCountMax ? "has" : "has at least";
   const retry = `retry or cancel each with ${lineOf("work", agent)}`;
   add("unhandled", `${has} ${count(unhandled, "unhandled activity failure")}`, retry, unhandled);
   add("stuck", `has ${count(stuck, "stuck run")}`, `deploy corrected code; ${seeWork}`, stuck);
-  for (const name of new Set(parts.flatMap(({ says }) => heldActivitiesIn(says)))) {
-    const release = `${lineOf("work", agent, "release")} --all ${pastable(name)}`;
-    add("held", `holds activity ${name}`, `end the hold with ${release}`);
+  for (const name of new Set(parts.flatMap(({ says }) => [...heldActivitiesIn(says).keys()]))) {
+    add("held", ...describeHold(agent, name, parts, lineOf));
+  }
+  for (const blocked of behindHeld) {
+    add("held", `has ${describeBlocked(blocked)}`, `see which with ${lineOf("work", agent)}`);
   }
   // Each replica counts them too, but only the running agent tells its `entities`.
   const unindexed = sum((says) => says.entities && says.unindexed);
@@ -117,6 +152,35 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
     add("overloaded", "is overloaded", advice);
   }
   return warnings;
+}
+
+/** Says which shards hold an activity, how much work waits for that, and what to do. */
+function describeHold(
+  agent: string,
+  name: string,
+  parts: BoxStatus["statuses"],
+  lineOf: LineOf,
+): [finding: string, advice: string] {
+  const holders = parts.filter(({ says }) => heldActivitiesIn(says).has(name));
+  const counts = holders.map(({ says }) => heldActivitiesIn(says).get(name));
+  const pending = counts.reduce((sum: number, each) => sum + (each ?? NaN), 0);
+  const withPending = Number.isNaN(pending) ? "" : `, with ${pending} pending`;
+  const shardsOf = (part?: { readonly agent: string }) => shardIn(part?.agent ?? "", agent)?.into;
+  const all = shardsOf(holders[0]) ?? 1;
+  // While the number of shards changes, both the old and the new ones report.
+  const shards = parts.filter((part) => shardsOf(part) === all && part.says.entities !== undefined);
+  const held = shards.filter((part) => holders.includes(part)).length;
+  const release = holdCommandOf(lineOf, agent, "release", name);
+  if (held < shards.length) {
+    const hold = holdCommandOf(lineOf, agent, "hold", name);
+    return [
+      `holds activity ${name}${describeReach({ shards: { held, all } })}${withPending}`,
+      `attempts still start in the others; complete the hold with ${hold}, or end it with ${release}`,
+    ];
+  }
+  // A shard that has not reported may lack the hold.
+  const reach = all > 1 && held < all ? ` in at least ${held} of ${all} shards` : "";
+  return [`holds activity ${name}${reach}${withPending}`, `end the hold with ${release}`];
 }
 
 function warnOfErrors(answers: readonly StatusAnswer[]): Warning[] {

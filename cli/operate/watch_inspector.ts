@@ -4,11 +4,13 @@ import { AgentClient } from "../../client/agent_client.ts";
 import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
 import { countAll, fillPage } from "../../client/pages.ts";
 import { messageOf } from "../../core/error.ts";
+import type { Results } from "../../core/messages/inspection.ts";
 import { largestCounts } from "../../core/messages/list_steps.ts";
 import { parseAsk, parseOrdering, whereOf } from "../../core/messages/list_text.ts";
 import type { ActionResult, Answers } from "../../web/watch/protocol.ts";
 import { pause } from "../../transport/pause.ts";
-import type { LineOf } from "./pending.ts";
+import { holdCommandOf, type LineOf } from "./pending.ts";
+import { explainUnknownRelease } from "./unknown_release.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { entriesByAgent, healthOf } from "./watch_health.ts";
 import { repairRun } from "./watch_repair.ts";
@@ -82,7 +84,11 @@ export class Inspector implements AsyncDisposable {
     if (fields.type === "repair") return await repairRun(client, { ...fields, agent });
     if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
     const signal = AbortSignal.timeout(searchMsMax);
-    if (fields.type === "failing") return await listFailing(client, fields, signal);
+    if (fields.type === "failing") {
+      const commandOf: CommandOf = (...words) =>
+        holdCommandOf(this.#options.lineOf, agent, ...words);
+      return await listFailing(client, fields, signal, commandOf);
+    }
     try {
       return await (fields.type === "count"
         ? count(client, fields, signal)
@@ -158,19 +164,24 @@ async function list(
   return { ...page, sortable };
 }
 
+type CommandOf = (action: "hold" | "release", name: string) => string;
+
 async function listFailing(
   client: AgentClient,
   fields: FieldsOf<"failing">,
   signal: AbortSignal,
+  commandOf: CommandOf,
 ): Promise<Answers["failing"]> {
-  let holds: Answers["failing"]["holds"];
-  let limits: Answers["failing"]["limits"];
-  const page = await fillPage(fields, async (step) => {
-    const result = await client.inspect("ovid.failing", step, { signal });
-    ({ holds, limits } = result);
-    return result;
-  });
-  return { ...page, ...holds && { holds }, ...limits && { limits } };
+  let latest: Results["ovid.failing"] = { items: [] };
+  const page = await fillPage(
+    fields,
+    async (step) => latest = await client.inspect("ovid.failing", step, { signal }),
+  );
+  const { limits, blocked } = latest;
+  const holds = latest.holds?.map((hold) => (
+    { ...hold, toHold: commandOf("hold", hold.name), toRelease: commandOf("release", hold.name) }
+  ));
+  return { ...page, ...holds && { holds }, ...limits && { limits }, ...blocked && { blocked } };
 }
 
 async function count(
@@ -194,7 +205,10 @@ async function act(
     items.map((item) => client.inspect("ovid.work", { ...fields, ...item, by })),
   );
   const answers = results.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
-  const done = answers.filter((each) => each.work !== undefined && !each.isSkipped).length;
+  const done =
+    answers.filter(({ work, isSkipped, wasHeld }) =>
+      work !== undefined && !isSkipped && (fields.action !== "release" || wasHeld)
+    ).length;
   const failed = results.find((each) => each.status === "rejected");
   return {
     done,
@@ -209,7 +223,8 @@ function describeFailure(
 ): string {
   if (!(error instanceof OperationError)) return messageOf(error);
   const { why, refusal } = error.reasons;
-  const reason = refusal === undefined ? why : `${asked.agent} refused: ${refusal}`;
+  const reason = explainUnknownRelease(error) ??
+    (refusal === undefined ? why : `${asked.agent} refused: ${refusal}`);
   // Whether a query has happened is of no interest.
   const text = actionOf(asked) ? `${reason}; ${describeOutcome(error.certain)}` : reason;
   if (error.code !== "forbidden") return text;

@@ -25,6 +25,7 @@ import { type Call, type Flags, unknownWord, UsageError } from "../shell/command
 import { userName } from "../shell/user_name.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { accessAs } from "../grid/access.ts";
+import { explainUnknownRelease } from "../operate/unknown_release.ts";
 import { resolveDates, timeFieldsOf } from "../operate/date_filter.ts";
 
 const timeoutMsDefault = 10_000;
@@ -56,6 +57,8 @@ export interface Inspector extends AsyncDisposable {
   readonly addresses: readonly string[];
   /** The id of the running grid, from the first of the agent's boxes that tells its status. */
   askGridId(): Promise<GridId | undefined>;
+  /** False only if the grid file shows that the agent has no shards. */
+  readonly mayHaveShards: boolean;
   ask<T extends InspectionType>(type: T, fields: Inspections[T]): Promise<Results[T]>;
   /**
    * Sends one of the agent's own requests, which the box logs.
@@ -116,9 +119,12 @@ export async function openInspector(
         if ("fault" in answer) throw new Error(answer.fault);
         return readGridId(answer.status.grid);
       })).catch(() => undefined),
+    mayHaveShards: entry === undefined || entry.shard !== undefined,
     ask: (type, fields) =>
       inspect(type, fields).catch((error) => {
         if (!(error instanceof OperationError)) throw error;
+        const tooOld = explainUnknownRelease(error);
+        if (tooOld) throw new Error(`Cannot ${purpose} ${agent}: ${tooOld}`, { cause: error });
         const { why, refusal = why } = error.reasons;
         const outcome = error.certain ? "" : `; ${describeOutcome(false)}`;
         const lines = [`Cannot ${purpose} ${agent}: ${printable(refusal)}${outcome}`];

@@ -4,11 +4,12 @@ import { fillPage } from "../../client/pages.ts";
 import { quote } from "../../core/text/wording.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
+import { OperationError } from "../../core/messages/operation_error.ts";
+import { explainUnknownRelease } from "../operate/unknown_release.ts";
 import { printable } from "../../core/text/escape.ts";
 import {
-  type ActivityHold,
-  type ActivityLimit,
   type Inspections,
+  type Results,
   type WorkAction,
   workActions,
   type WorkView,
@@ -33,7 +34,13 @@ import {
   pagingFlags,
   readPaging,
 } from "./inspector.ts";
-import { describeHold, describeWaiting, tableOfWork, toEndHold } from "./work_text.ts";
+import {
+  describeHold,
+  describeQueues,
+  describeWaiting,
+  tableOfWork,
+  toEndHold,
+} from "./work_text.ts";
 import { nameWork } from "../operate/pending.ts";
 import { userName } from "../shell/user_name.ts";
 
@@ -55,7 +62,8 @@ export const command: Command = {
   synopsis: "GRID AGENT [retry|hold|release|cancel ID | resolve ID JSON]",
   doc:
     `Without an action, lists the activities, alarms and durable questions that fail, or have given up lately.
-Above the list, it names each activity whose work waits for a hold, for concurrency or for perSecond.
+Above the list, it names each activity whose work waits for a hold, for concurrency or for perSecond, or in a queue
+behind failing or held work.
 hold starts no further attempt. release ends that hold, and keeps the time of the next attempt. retry tries again now,
 also if the work is held. cancel ends the work: an alarm is cleared, and for other work the handler gets a failure.
 resolve gives the handler JSON as the result, if the schema accepts it.
@@ -136,24 +144,25 @@ function readValue(text: string): Json {
   }
 }
 
-async function listFailing({ agent, ask, lineOf }: Inspector, call: Call): Promise<Report> {
+async function listFailing(inspector: Inspector, call: Call): Promise<Report> {
+  const { agent, ask, lineOf } = inspector;
   const name = call.value("failing");
-  let holds: readonly ActivityHold[] = [];
-  let limits: readonly ActivityLimit[] = [];
-  const { items, next } = await fillPage(readPaging(call), async (paging) => {
-    const page = await ask("ovid.failing", { ...paging, ...name && { name } });
-    holds = page.holds ?? [];
-    limits = page.limits ?? [];
-    return page;
-  });
+  let latest: Results["ovid.failing"] = { items: [] };
+  const { items, next } = await fillPage(
+    readPaging(call),
+    async (paging) => latest = await ask("ovid.failing", { ...paging, ...name && { name } }),
+  );
+  const { holds = [], limits = [], blocked = [] } = latest;
   const json = {
     work: items,
     next,
     ...holds.length > 0 && { holds },
     ...limits.length > 0 && { limits },
+    ...blocked.length > 0 && { blocked },
   };
   const waits = [
-    ...holds.flatMap((hold) => [describeHold(hold), toEndHold(lineOf, hold.name), ""]),
+    ...holds.flatMap((hold) => [...describeHold(hold, lineOf), ""]),
+    ...blocked.flatMap((each) => [...describeQueues(each, inspector), ""]),
     ...limits.flatMap((limit) => [describeWaiting(limit), ""]),
   ];
   const [first] = items;
@@ -209,20 +218,19 @@ async function actOnOne(
   const which = `${nameWork(work)}${key === undefined ? "" : ` of ${pastable(key)}`}`;
   const done = keepsTime
     ? `${which} has not failed, so it fires at the time that it was set for`
-    : wasHeld === false
+    : action === "release" && !wasHeld
     ? `${which} has no hold of its own, so nothing has changed`
+    : action === "hold" && wasHeld
+    ? `${which} was held already, and one release ends that hold`
     : `${pastOf[action]} ${which}`;
   return { json: { action, work, wasHeld }, lines: [done, next] };
 }
 
 /** Begins or ends the hold on all work of an activity. */
 async function actOnActivity(inspector: Inspector, asked: Action, name: string): Promise<Report> {
-  const { agent, ask, lineOf } = inspector;
+  const { lineOf } = inspector;
   const { action } = asked;
-  const { wasHeld } = await ask("ovid.work", { ...asked, work: name, isAll: true });
-  if (wasHeld === undefined) {
-    throw new Error(`Cannot use --all: all boxes of ${agent} need Ovid 0.5.0 or later`);
-  }
+  const wasHeld = await changeHold(inspector, asked, name);
   const json = { action, name, wasHeld };
   if (action === "hold") {
     return { json, lines: [`${name}: held, including new work`, toEndHold(lineOf, name)] };
@@ -232,6 +240,31 @@ async function actOnActivity(inspector: Inspector, asked: Action, name: string):
   if (action === "release") return { json, lines: [ended, toList] };
   const { counts } = await actOnEach(inspector, asked, name);
   return { json: { ...json, ...counts }, lines: [ended, summarize(action, name, counts), toList] };
+}
+
+/** Returns whether the activity was held before. The shards act in turn, so a failure may leave them divided. */
+async function changeHold(inspector: Inspector, asked: Action, name: string): Promise<boolean> {
+  const { agent, ask, lineOf, mayHaveShards } = inspector;
+  const changed = asked.action === "hold" ? "reached" : "ended in";
+  const divided = mayHaveShards
+    ? [
+      `The hold may have ${changed} only some shards, and attempts start in those without it`,
+      `To finish, once all shards can take it: ${lineOf("work", [asked.action], ["--all", name])}`,
+    ]
+    : [];
+  const { wasHeld } = await ask("ovid.work", { ...asked, work: name, isAll: true }).catch(
+    (error) => {
+      const { cause } = error;
+      // No shard has acted if no box was reached, or if the command has a mistake.
+      const isMistake = cause instanceof OperationError && cause.code === "invalid" &&
+        explainUnknownRelease(cause) === undefined;
+      if (!(cause instanceof OperationError) || isMistake) throw error;
+      throw new Error([messageOf(error), ...divided].join("\n"), { cause });
+    },
+  );
+  if (wasHeld !== undefined) return wasHeld;
+  const tooOld = `Cannot use --all: all boxes of ${agent} need Ovid 0.5.0 or later`;
+  throw new Error([tooOld, ...divided].join("\n"));
 }
 
 type Counts = { readonly done: number; readonly skipped: number };
@@ -244,14 +277,17 @@ async function actOnEach(
   { ask }: Inspector,
   asked: Action,
   name: string,
-): Promise<{ readonly counts: Counts; readonly isActivityHeld: boolean }> {
+): Promise<
+  { readonly counts: Counts; readonly isActivityHeld: boolean; readonly heldBefore: number }
+> {
   const counts = { done: 0, skipped: 0 };
   let isActivityHeld = false;
+  let heldBefore = 0;
   const summary = () => summarize(asked.action, name, counts);
   const progress = new Progress();
   const actOn = async ({ id, key }: WorkView) => {
     // The agent decides what to skip, since the work may have got its result after it was listed.
-    const { work, isSkipped } = await ask("ovid.work", {
+    const { work, isSkipped, wasHeld } = await ask("ovid.work", {
       ...asked,
       work: id,
       ifFailing: true,
@@ -259,6 +295,7 @@ async function actOnEach(
     });
     counts[work === undefined || isSkipped ? "skipped" : "done"]++;
     isActivityHeld ||= work?.isActivityHeld === true;
+    if (wasHeld) heldBefore++;
     progress.show(summary);
   };
   try {
@@ -276,21 +313,25 @@ async function actOnEach(
   } finally {
     progress.end();
   }
-  return { counts, isActivityHeld };
+  return { counts, isActivityHeld, heldBefore };
 }
 
 async function actOnFailing(inspector: Inspector, asked: Action, name: string): Promise<Report> {
   const { agent, lineOf } = inspector;
   const { action } = asked;
-  const { counts, isActivityHeld } = await actOnEach(inspector, asked, name);
+  const { counts, isActivityHeld, heldBefore } = await actOnEach(inspector, asked, name);
   const toList = `To list what fails: ${lineOf("work")}`;
   if (counts.done + counts.skipped === 0) throw new Error(`${noneFails(agent, name)}\n${toList}`);
-  const why = counts.skipped === 0 ? "" : " (ended, given up, or with a result already)";
-  const next = isActivityHeld
-    ? toEndHold(lineOf, name)
-    : action === "hold"
-    ? `To let them go on: ${lineOf("work", ["retry"], ["--failing", name])}`
-    : toList;
+  const reasons = action === "release"
+    ? "not held, or waiting for a repair"
+    : "ended, given up, or with a result already";
+  const why = counts.skipped === 0 ? "" : ` (${reasons})`;
+  // Each item has one hold, so releasing them all would also end the holds from before.
+  const releaseOne = lineOf("work", ["release", "ID"]);
+  const toRelease = heldBefore > 0
+    ? `${heldBefore} had a hold already. To keep that, release the others one by one: ${releaseOne}`
+    : `To end the hold on each failing item: ${lineOf("work", ["release"], ["--failing", name])}`;
+  const next = action === "hold" ? toRelease : isActivityHeld ? toEndHold(lineOf, name) : toList;
   return {
     json: { action, name, ...counts },
     lines: [summarize(action, name, counts) + why, next],

@@ -1,12 +1,14 @@
 // Pending work, as the terminal shows it.
 
-import { inColumns } from "../../core/text/wording.ts";
+import { inColumns, quote } from "../../core/text/wording.ts";
 import {
   type ActivityHold,
   type ActivityLimit,
+  type BlockedWork,
   describeLimit,
   type WorkView,
 } from "../../core/messages/inspection.ts";
+import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 import { pastable } from "../grid/next_command.ts";
 import { nameWork, shortError } from "../operate/pending.ts";
 import type { Inspector } from "./inspector.ts";
@@ -24,8 +26,30 @@ export function timeOf(at: number): string {
   return new Date(at).toJSON()?.replace(/\.\d+Z$/, "Z") ?? `${at}`;
 }
 
-export const describeHold = ({ name, since, pending }: ActivityHold): string =>
-  `Activity ${name} has been held since ${timeOf(since)}, with ${pending} pending`;
+/** A hold on an activity, and the commands that change it. */
+export function describeHold(hold: ActivityHold, lineOf: Inspector["lineOf"]): string[] {
+  const { name, since, pending, shards } = hold;
+  const extent = `since ${timeOf(since)}${describeReach(hold)}`;
+  const held = `Activity ${name} has been held ${extent}, with ${pending} pending`;
+  if (shards === undefined) return [held, toEndHold(lineOf, name)];
+  const commandOf = (action: string) => lineOf("work", [action], ["--all", name]);
+  return [
+    held,
+    `Attempts still start in the other shards. To hold those too: ${commandOf("hold")}`,
+    `To end the hold: ${commandOf("release")}`,
+  ];
+}
+
+/** Blocked queues, and the commands that end the holds in their way. */
+export function describeQueues(blocked: BlockedWork, { agent, lineOf }: Inspector): string[] {
+  const held = blocked.behind === "held" ? blocked.queues : [];
+  return [
+    `Agent ${agent} has ${describeBlocked(blocked)}`,
+    ...held.map(({ queue, id }) =>
+      `To let ${quote(queue)} go on: ${lineOf("work", ["release", id])}`
+    ),
+  ];
+}
 
 export const describeWaiting = (limit: ActivityLimit): string =>
   `Activity ${limit.name} has ${limit.waiting} waiting for its limit, ${describeLimit(limit)}`;

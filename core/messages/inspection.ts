@@ -122,6 +122,7 @@ export interface Results {
   "ovid.failing": Page<WorkView> & {
     readonly holds?: readonly ActivityHold[];
     readonly limits?: readonly ActivityLimit[];
+    readonly blocked?: readonly BlockedWork[];
   };
   /** The work as it was before; missing if none has this id. */
   "ovid.work": {
@@ -129,7 +130,7 @@ export interface Results {
     readonly isSkipped?: true;
     /**
      * With `isAll`: whether the activity was held before; missing if a shard runs a release before 0.5.0.
-     * For `release` of one item: whether it had a hold of its own.
+     * For `hold` and `release` of one item: whether it had a hold of its own.
      */
     readonly wasHeld?: boolean;
   };
@@ -142,6 +143,24 @@ export type ActivityHold = {
   readonly since: number;
   /** How many pieces of work it applies to. */
   readonly pending: number;
+  /** Set if only some shards have the hold, as after a command that was interrupted. */
+  readonly shards?: { readonly held: number; readonly all: number };
+};
+
+/** The activities of one name that cannot start, because others take up all places of their queues. */
+export type BlockedWork = {
+  readonly name: string;
+  /** `held` if all of those others are held. */
+  readonly behind: "failing" | "held";
+  readonly waiting: number;
+  /** Set if there was too much work to count it all. */
+  readonly isLowerBound?: true;
+  /** The longest of these queues, each with the id of an activity that is in the way. */
+  readonly queues: readonly {
+    readonly queue: string;
+    readonly waiting: number;
+    readonly id: string;
+  }[];
 };
 
 /** A limit that an activity has reached, so that its work waits. */

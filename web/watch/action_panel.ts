@@ -85,6 +85,9 @@ function valueLabelOf({ action, work: { kind } }: Plan): string | undefined {
 
 function consequenceOf({ action, isAll, work: { kind, status } }: Plan): string {
   if (status === "givenUp") return "It has given up, and is taken off the list.";
+  if (action === "release") {
+    return "The hold on each of them ends, even if another operator began it for another reason.";
+  }
   if (kind === "request") {
     const outcome = action === "resolve" ? "this value as the answer" : "an error";
     return `${isAll ? "Each" : "The"} caller gets ${outcome}. The request keeps its effects.`;

@@ -20,8 +20,8 @@ export type Plan = Intent & { readonly items: readonly WorkItem[] };
 
 const itemsMax = 100_000;
 
-export const asksFirst = ({ action }: Intent): boolean =>
-  action === "cancel" || action === "resolve";
+export const asksFirst = ({ action, isAll }: Intent): boolean =>
+  action === "cancel" || action === "resolve" || (action === "release" && isAll);
 
 export function verbOf({ action, work }: Intent): string {
   if (work.status === "givenUp" && action === "cancel") return "Dismiss";
@@ -96,9 +96,15 @@ export async function carryOut(
   return total;
 }
 
-export function describeOutcome({ isAll }: Plan, { done, gone, problem }: ActionResult): string {
-  if (!isAll) return problem ?? (done > 0 ? "accepted" : "it had already ended");
+export function describeOutcome(
+  { action, isAll }: Plan,
+  { done, gone, problem }: ActionResult,
+): string {
+  const [one, many] = action === "release"
+    ? ["it has no hold of its own", "had no hold to end"]
+    : ["it had already ended", "had ended or had a result"];
+  if (!isAll) return problem ?? (done > 0 ? "accepted" : one);
   return `${done} accepted` +
-    (gone > 0 ? `, ${gone} skipped, since they had ended or had a result` : "") +
+    (gone > 0 ? `, ${gone} skipped, since they ${many}` : "") +
     (problem === undefined ? "" : `, then it stopped: ${problem}`);
 }

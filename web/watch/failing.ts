@@ -3,11 +3,12 @@
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
 import {
-  type ActivityHold,
   type ActivityLimit,
+  type BlockedWork,
   describeLimit,
   type WorkView,
 } from "../../core/messages/inspection.ts";
+import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 import { useAnswer } from "./ask.ts";
 import {
   answered,
@@ -19,6 +20,7 @@ import {
   searchField,
   userText,
 } from "./elements.ts";
+import type { ShownHold } from "./protocol.ts";
 import { actionButtons, type AgentProps, controlHint, workTable } from "./work.ts";
 
 export function Failing(props: AgentProps): ComponentChild {
@@ -40,8 +42,9 @@ export function Failing(props: AgentProps): ComponentChild {
       { role: "search" },
       searchField("Name of the work", name ?? "", search, { id: "search", placeholder: "any" }),
     ),
-    answered(found, ({ items, next, holds = [], limits = [] }) => [
-      holds.map((hold) => holdNote(agent, hold)),
+    answered(found, ({ items, next, holds = [], limits = [], blocked = [] }) => [
+      holds.map(holdNote),
+      blocked.map((each) => blockedNote(agent, each)),
       limits.map(limitNote),
       items.length > 0
         ? controlHint(props)
@@ -65,15 +68,28 @@ function limitNote(limit: ActivityLimit): ComponentChild {
   );
 }
 
-function holdNote(agent: string, { name, pending }: ActivityHold): ComponentChild {
+function blockedNote(agent: string, blocked: BlockedWork): ComponentChild {
+  const held = blocked.behind === "held" ? blocked.queues : [];
+  return h(
+    "p",
+    { class: "note warned" },
+    userText(`Agent ${agent} has ${describeBlocked(blocked)}.`, Infinity),
+    held.map(({ id }) => [" Activity ", h("code", null, userText(id, Infinity)), " is held."]),
+  );
+}
+
+function holdNote(hold: ShownHold): ComponentChild {
+  const { name, pending, shards, toHold, toRelease } = hold;
+  const command = (line: string) => h("code", null, userText(line, Infinity));
   return h(
     "p",
     { class: "note warned" },
     "Activity ",
     userText(name),
-    ` is held, with ${formatNumber(pending)} pending. `,
-    h("code", null, userText(`ovid work GRID ${agent}`, Infinity)),
-    " shows how to end the hold.",
+    ` is held${describeReach(hold)}, with ${formatNumber(pending)} pending. `,
+    shards && ["Attempts still start in the other shards. ", command(toHold), " holds those too. "],
+    command(toRelease),
+    " ends this hold, and no other.",
   );
 }
 

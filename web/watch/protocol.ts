@@ -2,7 +2,7 @@
 
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import type { RunsByStatus } from "../../core/contract/run_statuses.ts";
-import type { Results } from "../../core/messages/inspection.ts";
+import type { ActivityHold, Results } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type { Homes } from "../viewer/trace.ts";
 
@@ -23,6 +23,9 @@ export const batchSize = 100;
 /** The id of some work, and the key of its entity. */
 export type WorkItem = { readonly work: string; readonly key?: string };
 
+/** A hold on an activity, with the commands that complete and end it. */
+export type ShownHold = ActivityHold & { readonly toHold: string; readonly toRelease: string };
+
 export interface Answers {
   readonly health: Health;
   readonly traffic: Traffic;
@@ -34,7 +37,9 @@ export interface Answers {
     readonly distinct: number;
   };
   readonly entity: Results["ovid.entity"];
-  readonly failing: Results["ovid.failing"];
+  readonly failing: Omit<Results["ovid.failing"], "holds"> & {
+    readonly holds?: readonly ShownHold[];
+  };
   readonly work: ActionResult;
   /** The status with which the run has answered, and why it has refused `workflow.repair`. */
   readonly repair: { readonly status: string; readonly refusal?: RepairRefusal };
@@ -67,6 +72,7 @@ export interface Health {
     readonly kind: string;
     readonly agent?: string;
     readonly amount?: number | undefined;
+    readonly waiting?: number;
     readonly summary: string;
     readonly text: string;
   }[];

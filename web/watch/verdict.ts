@@ -25,7 +25,9 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
   const disks = boxes.flatMap(({ box, disk }) => disk ? [`The disk of ${box} is ${disk}`] : []);
   const unnamed = troubles.length - throws.length - disks.length;
   for (const all of [throws, disks]) if (all.length > 0) add("failed", firstOf(all));
-  if (failing > 0) add("failed", `${count(failing, "work item")} failing`, "failing");
+  const waiting = warnings.reduce((sum, { waiting = 0 }) => sum + waiting, 0);
+  const behind = waiting > 0 ? `, and ${count(waiting, "other")} blocked` : "";
+  if (failing > 0) add("failed", `${count(failing, "work item")} failing${behind}`, "failing");
   for (const { agent } of agents.filter(({ outdated }) => outdated > 0)) {
     const place: Place = { view: "entities", agent, failing: true };
     found.push({ level: "failed", words: `The upgrade of ${agent} is failing`, place });
@@ -44,6 +46,8 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
     const words = firstOf(all.map(({ summary }) => summary));
     if (kind === "stuck" || kind === "unhandled") {
       found.push({ level: "failed", words, place: { view: "failing", agent: all[0]?.agent } });
+    } else if (kind === "held") {
+      found.push({ level: "warned", words, place: { view: "failing", agent: all[0]?.agent } });
     } else if (kind !== "failing") add("warned", words);
   }
   if (agents.some(({ holdsWork }) => holdsWork)) add("warned", "Work is on hold");

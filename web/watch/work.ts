@@ -30,7 +30,7 @@ export interface AgentProps {
 export const controlHint = ({ act, controlFlag }: AgentProps): ComponentChild =>
   act === undefined &&
   quiet(
-    "To retry, hold, cancel or resolve work, start ",
+    "To retry, hold, release, cancel or resolve work, start ",
     h("code", null, "ovid watch"),
     " with ",
     h("code", null, controlFlag),
@@ -109,12 +109,13 @@ export function actionButtons(
   isAll = false,
 ): ComponentChild {
   if (act === undefined) return null;
-  const { kind, status, error, canRetry } = work;
+  const { kind, status, error, canRetry, isActivityHeld } = work;
   const isOffered = {
     // An alarm that has not failed keeps its time.
     retry: kind === "alarm" ? error !== undefined || status === "held" : kind !== "request",
     hold: kind !== "request",
-    release: status === "held",
+    // Beside a hold on the whole activity, "Release all" would seem to end that one.
+    release: status === "held" && !(isAll && isActivityHeld),
     cancel: true,
     resolve: kind !== "alarm" || error === undefined,
   };
@@ -130,7 +131,7 @@ export function actionButtons(
       const intent = { agent, action, work, isAll };
       const label = verbOf(intent) + (isAll ? " all" : "") + (asksFirst(intent) ? "…" : "");
       // A button that is really disabled would lose the focus.
-      const isDone = action === "hold" && status === "held" && !isAll;
+      const isDone = action === "hold" && status === "held" && !isActivityHeld && !isAll;
       return button(label, () => isDone || act(intent), { key: action, "aria-disabled": isDone });
     }),
   );

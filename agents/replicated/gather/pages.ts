@@ -8,9 +8,11 @@ import { type Found, mergeFound, pageOf } from "../../../core/host/inspect/pages
 import { firstUnplaced } from "../../../core/host/inspect/unplaced.ts";
 import { mergeHolds } from "../../../core/host/work/activity_holds.ts";
 import { mergeLimits } from "../../../core/host/work/activity_limits.ts";
+import { mergeBlocked } from "../../../core/host/work/blocked_queues.ts";
 import {
   type ActivityHold,
   type ActivityLimit,
+  type BlockedWork,
   type EntitySummary,
   type FailedEntity,
   type Inspections,
@@ -25,6 +27,7 @@ interface Remarks extends Doubts {
   readonly unplaced: readonly FailedEntity[];
   readonly holds: readonly ActivityHold[];
   readonly limits: readonly ActivityLimit[];
+  readonly blocked: readonly BlockedWork[];
 }
 
 export interface PageMerge {
@@ -62,10 +65,11 @@ export function pageQuestionFor(merge: PageMerge, shard: number): PartQuestion {
 }
 
 export function addPagePart(merge: PageMerge, shard: number, part: Part): void {
-  const { items, rest, problems, unplaced = [], holds = [], limits = [] } = part.found as unknown as
-    & Found<unknown>
-    & Partial<Remarks>;
-  merge.remarks[shard] ??= { problems, verdicts: part.verdicts, unplaced, holds, limits };
+  const { items, rest, problems, unplaced = [], holds = [], limits = [], blocked = [] } = part
+    .found as unknown as
+      & Found<unknown>
+      & Partial<Remarks>;
+  merge.remarks[shard] ??= { problems, verdicts: part.verdicts, unplaced, holds, limits, blocked };
   const isPlaces = merge.round === "places";
   if (!isPlaces) {
     merge.fetched.count += items.length;
@@ -98,12 +102,14 @@ export function pageResultOf(
 ): { readonly next?: string } {
   const remarks = merge.remarks.filter((each) => each !== null);
   if (question.type === "ovid.failing") {
-    const holds = mergeHolds(remarks.flatMap(({ holds }) => holds));
+    const holds = mergeHolds(remarks.flatMap(({ holds }) => holds), merge.remarks.length);
     const limits = mergeLimits(remarks.flatMap(({ limits }) => limits));
+    const blocked = mergeBlocked(remarks.flatMap(({ blocked }) => blocked));
     return {
       ...pageOf(merge.found),
       ...holds.length > 0 && { holds },
       ...limits.length > 0 && { limits },
+      ...blocked.length > 0 && { blocked },
     };
   }
   const unplaced = firstUnplaced(remarks.flatMap(({ unplaced }) => unplaced));

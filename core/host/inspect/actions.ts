@@ -36,7 +36,11 @@ export function actOnWork(
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
   const problem = validateGivenUp(step, action, work);
   if (problem !== undefined) throw new Refusal(`${problem}; cancel takes it off the list`);
-  if (action === "release") return { work: before, wasHeld: endHold(step, id, work) };
+  const wasHeld = work.isHeld === true;
+  if (action === "release") {
+    if (wasHeld) endHold(step, id, work);
+    return { work: before, wasHeld };
+  }
   if (action === "hold") step.appendToLedger(["amended", id, { isHeld: true }]);
   else if (action === "cancel") cancel(step, id, work);
   else if (work.kind === "activity" && work.isGivenUp) retryGivenUp(step, id, work);
@@ -44,7 +48,7 @@ export function actOnWork(
   else if (work.kind === "alarm") fireNow(step, id, work, value);
   else releaseWork(step, id, work, resultOf(step, work, value));
   if (work.kind === "question") askAnew(step, work);
-  return { work: before };
+  return { work: before, ...action === "hold" && { wasHeld } };
 }
 
 /** Holds or releases all work of an activity. Returns whether it was held before. */
@@ -85,19 +89,18 @@ function validateGivenUp(step: Step, action: WorkAction, work: Work): string | u
 }
 
 /**
- * Ends the hold on one piece of work, and returns whether it had one. Its due time stays, and so
- * does a hold on its whole activity or box.
+ * Ends the hold on one piece of work. Its due time stays, and so does a hold on its whole activity
+ * or box.
  */
-function endHold(step: Step, id: string, work: Work): boolean {
+function endHold(step: Step, id: string, work: Work): void {
+  // Only the hold keeps such an activity from having its effect a second time.
   if (hasLostResult(work)) {
     throw new Refusal(
       "it has succeeded, and its result could not be stored; resolve it, or retry runs it again",
     );
   }
-  if (!work.isHeld) return false;
   step.appendToLedger(["amended", id, { isHeld: null }]);
   if (work.kind === "question") askAnew(step, work);
-  return true;
 }
 
 /** Whether work is held because it has succeeded with a result that could not be stored. */

@@ -6,6 +6,7 @@ import { formatCursor } from "../../messages/cursor.ts";
 import {
   type ActivityHold,
   type ActivityLimit,
+  type BlockedWork,
   type EntitySummary,
   type Inspections,
   inspections,
@@ -30,6 +31,7 @@ import { listFailing, viewOfEntity, viewOfValue } from "./views.ts";
 import { findWork } from "../work/work.ts";
 import { actOnRequest, findAbandoned } from "./abandoned_requests.ts";
 import { limitsIn, mergeLimits } from "../work/activity_limits.ts";
+import { blockedIn, mergeBlocked } from "../work/blocked_queues.ts";
 import { holdsIn, mergeHolds } from "../work/activity_holds.ts";
 
 type Question<Type extends InspectionType = InspectionType> = {
@@ -136,13 +138,23 @@ function holdResult(step: Step, question: Question<"ovid.work">, relay?: Relay):
 
 function failingResult(step: Step, question: Question<"ovid.failing">, relay?: Relay): object {
   const earlier = relay?.found as
-    | Found<WorkView> & { holds?: ActivityHold[]; limits?: ActivityLimit[] }
+    | Found<WorkView> & {
+      holds?: ActivityHold[];
+      limits?: ActivityLimit[];
+      blocked?: BlockedWork[];
+    }
     | undefined;
   const { found } = mergeFound(earlier, listFailing(step, question), question, (work) => work);
-  const holds = mergeHolds([...earlier?.holds ?? [], ...holdsIn(step)]);
+  const holds = mergeHolds([...earlier?.holds ?? [], ...holdsIn(step)], relay?.shards ?? 1);
   const limits = mergeLimits([...earlier?.limits ?? [], ...limitsIn(step)]);
-  if (!isLast(relay)) return forward(question, relay, { ...found, holds, limits });
-  return { ...pageOf(found), ...holds.length > 0 && { holds }, ...limits.length > 0 && { limits } };
+  const blocked = mergeBlocked([...earlier?.blocked ?? [], ...blockedIn(step)]);
+  if (!isLast(relay)) return forward(question, relay, { ...found, holds, limits, blocked });
+  return {
+    ...pageOf(found),
+    ...holds.length > 0 && { holds },
+    ...limits.length > 0 && { limits },
+    ...blocked.length > 0 && { blocked },
+  };
 }
 
 function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay): object {

@@ -37,11 +37,20 @@ export function holdsIn(step: Pick<Step, "instance">): ActivityHold[] {
   );
 }
 
-/** Combines the holds of several shards into one for each activity. */
-export function mergeHolds(holds: readonly ActivityHold[]): ActivityHold[] {
-  return Array.from(Map.groupBy(holds, ({ name }) => name), ([name, parts]) => ({
-    name,
-    since: Math.min(...parts.map(({ since }) => since)),
-    pending: parts.reduce((sum, { pending }) => sum + pending, 0),
-  }));
+/**
+ * Combines the holds of several shards into one for each activity.
+ *
+ * @param holds Each is of one shard, or an earlier result of this function.
+ * @param all How many shards the agent has.
+ */
+export function mergeHolds(holds: readonly ActivityHold[], all: number): ActivityHold[] {
+  return Array.from(Map.groupBy(holds, ({ name }) => name), ([name, parts]) => {
+    const held = parts.reduce((sum, { shards }) => sum + (shards?.held ?? 1), 0);
+    return {
+      name,
+      since: Math.min(...parts.map(({ since }) => since)),
+      pending: parts.reduce((sum, { pending }) => sum + pending, 0),
+      ...held < all && { shards: { held, all } },
+    };
+  });
 }

@@ -1,5 +1,6 @@
 import { assertEquals, assertMatch, assertObjectMatch } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { mergeHolds } from "./activity_holds.ts";
 
 const actOnAll = (agent: Accounts, action: string, fields = {}) =>
   agent.inspect("work", { action, work: "call", isAll: true, ...fields });
@@ -54,4 +55,71 @@ Deno.test("a hold needs a declared activity, and no key", () => {
   assertMatch(actOnAll(agent, "hold", { work: "cal" }).why, /no activity "cal", expected .*call/);
   assertMatch(actOnAll(agent, "hold", { key: "a" }).why, /takes no key/);
   assertMatch(actOnAll(agent, "cancel").why, /only hold, release and retry/);
+});
+
+/** An agent whose entities each have an activity that has failed, and must wait for a minute. */
+function toldToWait(...keys: string[]) {
+  const agent = new Accounts(accountOf(), {});
+  const ids = keys.map((key) => {
+    agent.act(key, "call:x");
+    const [{ id, run }] = agent.started();
+    agent.end({
+      type: "failed",
+      id,
+      run,
+      error: "busy",
+      isFinal: false,
+      retryAfter: { ms: 60_000 },
+    });
+    return id;
+  });
+  const act = (action: string, fields = {}) =>
+    agent.inspect("work", { action, work: ids[0], ...fields });
+  return { agent, act };
+}
+
+Deno.test("releasing an activity keeps the holds by id, and the waits that a service asked for", () => {
+  const { agent, act } = toldToWait("suspect", "honest");
+  act("hold");
+  actOnAll(agent, "hold");
+  assertEquals([actOnAll(agent, "release").wasHeld, actOnAll(agent, "release").wasHeld], [
+    true,
+    false,
+  ]);
+  assertEquals(startedWithin(agent, 59_000), []);
+  assertEquals(startedWithin(agent, 8000), ["honest"]);
+  act("release");
+  assertEquals(startedWithin(agent, 1), ["suspect"]);
+});
+
+Deno.test("releasing one item keeps its wait, and the hold on its activity", () => {
+  const { agent, act } = toldToWait("a");
+  const actions = ["release", "hold", "hold", "release"];
+  assertEquals(actions.map((action) => act(action).wasHeld), [false, false, true, true]);
+  assertEquals(act("release", { ifFailing: true }).isSkipped, true);
+  assertEquals(startedWithin(agent, 59_000), []);
+  act("hold");
+  actOnAll(agent, "hold");
+  act("release");
+  assertEquals(startedWithin(agent, 100_000), []);
+  actOnAll(agent, "release");
+  assertEquals(startedWithin(agent, 1), ["a"]);
+});
+
+Deno.test("release does not run an activity again whose result could not be stored", () => {
+  const agent = new Accounts(accountOf({ strict: true }), null);
+  agent.act("a", "call:x");
+  const [{ id, run }] = agent.started();
+  agent.end({ type: "done", id, run, unstorable: "its result is no JSON" });
+  const release = { action: "release", work: id };
+  assertMatch(agent.inspect("work", release).why, /has succeeded.*resolve it/);
+  assertEquals(agent.inspect("work", { ...release, ifFailing: true }).isSkipped, true);
+  assertEquals(startedWithin(agent, 100_000), []);
+});
+
+Deno.test("mergeHolds() counts the shards of a hold, also when it merges them one by one", () => {
+  const own = { name: "call", since: 5, pending: 2 };
+  const two = mergeHolds([...mergeHolds([own], 3), own], 3);
+  assertEquals(two, [{ ...own, pending: 4, shards: { held: 2, all: 3 } }]);
+  assertEquals(mergeHolds([...two, own], 3), [{ ...own, pending: 6 }]);
 });

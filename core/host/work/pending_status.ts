@@ -2,6 +2,7 @@
 
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { Json } from "../../data/data.ts";
+import type { BlockedWork } from "../../messages/inspection.ts";
 import { firstIn } from "./agenda.ts";
 import { isQueued, rateName, type Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
@@ -25,6 +26,7 @@ import { findWork } from "./work.ts";
 import { abandonedIn } from "./abandoned.ts";
 import { abandonedError, type Report } from "../reports.ts";
 import { holdsIn } from "./activity_holds.ts";
+import { blockedIn } from "./blocked_queues.ts";
 import { markersIn } from "./markers.ts";
 
 /** How many activities and durable questions a status lists. */
@@ -47,6 +49,10 @@ export type PendingStatus = {
   readonly held?: number;
   /** The names of the activities whose present and future work is held. */
   readonly heldActivities?: readonly string[];
+  /** How much work each of `heldActivities` has pending, in the same order. */
+  readonly heldPending?: readonly number[];
+  /** The work that waits in its queue behind failing or held work. */
+  readonly blocked?: readonly BlockedWork[];
   /** How many runs of a workflow are stuck. Each has a failing alarm, by which it tries again. */
   readonly stuck?: number;
   /** How many activities have recently failed for good. They are not pending. */
@@ -89,6 +95,7 @@ export function pendingStatusOf(
   const holds = holdsIn(step);
   const markers = holds.length + rateMarkers;
   const held = holds.reduce((sum, { pending }) => sum + pending, heldEntries - markers);
+  const blocked = blockedIn(step);
   const failing = failingWork + requests.length;
   const stuck = isWorkflow(definition) ? sizes.get(failedAlarmQueue) : undefined;
   const nextAlarmAt = work.reduce(
@@ -103,7 +110,11 @@ export function pendingStatusOf(
     questions: counts.question,
     ...failing > 0 && { failing },
     ...held > 0 && { held },
-    ...holds.length > 0 && { heldActivities: holds.map(({ name }) => name) },
+    ...holds.length > 0 && {
+      heldActivities: holds.map(({ name }) => name),
+      heldPending: holds.map(({ pending }) => pending),
+    },
+    ...blocked.length > 0 && { blocked },
     ...stuck !== undefined && { stuck },
     ...givenUp !== undefined && { givenUp, ...statusOfUnhandled(step) },
     ...nextAlarmAt < Infinity && { nextAlarmAt },

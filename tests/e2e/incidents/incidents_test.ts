@@ -84,7 +84,7 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
   await shows("status grid.json", /nightly.*1 failed/);
   assertEquals(orders.slice(150).filter((key) => provider.callers.has(key)), []);
   provider.isDown = false;
-  await operate("retry --all charge");
+  await operate("release --all charge");
 
   // The workflow throws a TypeError.
   await untilAll("stuck");
