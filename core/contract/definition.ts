@@ -266,6 +266,13 @@ export interface AgentDefinition<out S = unknown, out P extends Protocol = Proto
    * @internal
    */
   readonly "~isCold"?: (durable: unknown) => boolean;
+  /**
+   * A much smaller state that gives the same results in all queries and in `index`; undefined if
+   * the entity has none. The index keeps it, so that a query need not load the entity.
+   *
+   * @internal
+   */
+  readonly "~projection"?: (durable: unknown) => object | undefined;
   /** See {@linkcode Agent.activities}. */
   readonly activities?: ActivityDeclarations;
   /** See {@linkcode Agent.onResult}. */

@@ -11,6 +11,7 @@ import { describeMismatch, type Schema } from "../schema/schema.ts";
 import { Execution } from "./execution.ts";
 import type { Children, Returned, RunResult, Workflow } from "./flow.ts";
 import { clientHandlers, parentHandlers, type RequestHandler, stepHandlers } from "./handlers.ts";
+import { projectionOf } from "./projection.ts";
 import {
   asSent,
   childTypes,
@@ -121,7 +122,10 @@ export function agentOf(workflow: Workflow): object {
     ...workflow.strict !== undefined && { strict: workflow.strict },
     ...workflow.unknownFields !== undefined && { unknownFields: workflow.unknownFields },
     ...workflow.recover !== undefined && { recover: workflow.recover },
-    ...workflow.recover && { "~isCold": (run: Run) => run.keptHistory !== undefined },
+    ...workflow.recover && {
+      "~isCold": (run: Run) => run.keptHistory !== undefined,
+      "~projection": projectionOf,
+    },
     keyedBy: "key",
     protocol: { ...own, ...otherProtocolOf(workflow, own) },
     requests: { ...requests, ...toChildren },

@@ -40,7 +40,7 @@ export type RunRecord =
   | readonly [
     kind: "ended",
     at: number,
-    Ending & Pick<Run, "keptMs" | "progress" | "isFailureTaken">,
+    Ending & Pick<Run, "keptMs" | "progress" | "isFailureTaken" | "hasLongHistory">,
     keepsHistory?: true,
   ]
   | readonly [kind: "retried", step: number, Retries]

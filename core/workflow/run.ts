@@ -183,6 +183,8 @@ export interface Run {
   history: RunEvent[];
   /** The history of a run that has ended with `recover`. Only operators read it. */
   keptHistory?: RunEvent[];
+  /** Set if `keptHistory` is so long that `status` must not load it; see projection.ts. */
+  hasLongHistory?: true;
   /** How many events of `history` have had all their consequences recorded. */
   handled: number;
   /** The run's steps, in the order in which they began. */

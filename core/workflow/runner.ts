@@ -14,6 +14,7 @@ import type { Workflow } from "./flow.ts";
 import { keepsHistory } from "./history.ts";
 import { notices, report, untakenSignals } from "./notices.ts";
 import { fitsBeside } from "./progress.ts";
+import { needsProjection } from "./projection.ts";
 import { answerOf, repairType } from "./protocol.ts";
 import { noteAnswer, repair, type RepairResult } from "./repair.ts";
 import type { Named, Refusal } from "./repair_words.ts";
@@ -150,10 +151,14 @@ export class Runner {
     const hasRoom = progress !== undefined && fitsBeside(ending, progress);
     if (progress !== undefined && !hasRoom) report(run, ctx, [notices.progressDropped()]);
     const kept = { ...keptMs < Infinity && { keptMs }, ...hasRoom && { progress } };
-    const mayReopen = ending.status === "failed" && keepsHistory(ctx) && ctx.format >= repairFormat;
+    const hasHistory = keepsHistory(ctx);
+    const mayReopen = ending.status === "failed" && hasHistory && ctx.format >= repairFormat;
     const fields = { ...ending, ...kept, ...mayReopen && { isFailureTaken: false } };
+    if (hasHistory && needsProjection(run, ctx, fields)) {
+      Object.assign(fields, { hasLongHistory: true });
+    }
     const ended = ["ended", nowOf(ctx), fields] as const;
-    ctx.append(keepsHistory(ctx) ? [...ended, true] : ended);
+    ctx.append(hasHistory ? [...ended, true] : ended);
     if (ending.status === "failed") ctx.note(failedRunNote, { key: ctx.key, error: ending.error });
     this.#answerWaiting(run, ctx);
   }

@@ -141,7 +141,8 @@ function withoutEnd(old: RunStep, id: number): SetAsideStep {
 function withoutTrouble(run: Run): Run {
   const fields = ["error", "line", "cause", "isUndoFailed", "isFailureTaken", "progress"] as const;
   const rest = { ...run };
-  for (const field of [...fields, "keptHistory", "keptMs", "setAside"] as const) delete rest[field];
+  const kept = ["keptHistory", "hasLongHistory", "keptMs", "setAside"] as const;
+  for (const field of [...fields, ...kept]) delete rest[field];
   return rest;
 }
 

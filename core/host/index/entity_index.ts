@@ -22,6 +22,7 @@ import {
   fieldsPrefix,
   noFields,
   parseFields,
+  projectionPrefix,
   skippedPrefix,
   unindexedPrefix,
 } from "./index_rows.ts";
@@ -230,6 +231,22 @@ export class EntityIndex {
     this.#set(fieldsPrefix + rowKey, after === noFields ? null : after, isFlushing);
   }
 
+  /** The `projection` row of an entity; undefined if it has none. */
+  projectionOf(rowKey: string): string | undefined {
+    return this.#rows.get("indexed", projectionPrefix + rowKey);
+  }
+
+  /** Writes the `projection` row of an entity whose `fields` row says that it has one. */
+  setProjection(rowKey: string, row: string, isFlushing: boolean): void {
+    // The sweep after each start would otherwise rewrite all of them.
+    if (row !== this.projectionOf(rowKey)) this.#set(projectionPrefix + rowKey, row, isFlushing);
+  }
+
+  /** Deletes the `projection` row of an entity that has changed, but cannot be indexed now. */
+  dropProjection(rowKey: string, isFlushing: boolean): void {
+    this.#set(projectionPrefix + rowKey, null, isFlushing);
+  }
+
   /**
    * Removes an entity from the index. Used when a replayed record changes an entity whose row was
    * lost to disk damage: its new fields are unknown, and no list may show the former ones.
@@ -255,6 +272,7 @@ export class EntityIndex {
    */
   skip(rowKey: string, isFlushing: boolean): void {
     this.#set(skippedPrefix + rowKey, "", isFlushing);
+    this.dropProjection(rowKey, isFlushing);
   }
 
   /**

@@ -1,7 +1,9 @@
-// The layout of the table `indexed`. Only `fields` rows have a value; the others are just keys.
+// The layout of the table `indexed`. Only `fields` and `projection` rows have a value.
 //
 //   fields KEY                                an entity's indexed fields as JSON; with `sortable`,
 //                                             the array [sortable names, fields]
+//   projection KEY                            what queries read of a large entity, encoded like
+//                                             its row: see `AgentDefinition["~projection"]`
 //   value [FIELD,VALUE] KEY                   the entities with one value, ordered by key
 //   order [SORTABLE] SORTKEY KEY              all entities, ordered by a sortable field
 //   order [SORTABLE,FIELD,VALUE] SORTKEY KEY  the entities with one value, in that order
@@ -12,8 +14,8 @@
 //   unindexed ["word",WORD] KEY               an unindexed entity whose unique values are unknown,
 //                                             and whose data contain WORD
 //
-// VALUE is text, so 7 and "7" share their rows. An entity's `fields` row determines all its other
-// rows except `skipped`.
+// VALUE is text, so 7 and "7" share their rows. An entity's `fields` row determines which other
+// rows it has, except `skipped`.
 
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { readJson } from "../../data/json.ts";
@@ -21,6 +23,7 @@ import { sortKeyOf } from "../../data/sort_key.ts";
 import { rowKeyOf } from "../../store.ts";
 
 export const fieldsPrefix = "fields ";
+export const projectionPrefix = "projection ";
 export const skippedPrefix = "skipped ";
 
 /** Stands for a missing `fields` row. */
@@ -41,6 +44,7 @@ interface FieldsRow {
   readonly sortable: readonly string[];
   readonly fields: IndexedFields;
   readonly unindexed?: Unindexed | undefined;
+  readonly hasProjection?: true | undefined;
 }
 
 export function formatFields(
@@ -52,10 +56,18 @@ export function formatFields(
   return JSON.stringify(sortable.length === 0 ? fields : [sortable, fields]);
 }
 
+/** The `fields` row of an entity that has a `projection` row. Since format 7. */
+export function formatProjectedFields(
+  fields: IndexedFields,
+  sortable: readonly string[] = [],
+): string {
+  return JSON.stringify([sortable, fields, null, true]);
+}
+
 export function parseFields(text: string): FieldsRow {
   const value: unknown = readJson(text);
-  const [sortable, fields, unindexed] = Array.isArray(value) ? value : [[], value];
-  return { sortable, fields, unindexed };
+  const [sortable, fields, unindexed, hasProjection] = Array.isArray(value) ? value : [[], value];
+  return { sortable, fields, unindexed: unindexed ?? undefined, hasProjection };
 }
 
 /** The key prefix of the rows that list all unindexed entities. */
@@ -109,7 +121,7 @@ export function differingFields(a: IndexedFields, b: IndexedFields): string[] {
 
 /**
  * Calls `set` for each index row to insert or delete when an entity's `fields` row changes from
- * `before` to `after`.
+ * `before` to `after`. The caller must insert a `projection` row itself.
  */
 export function changeRows(
   rowKey: string,
@@ -141,6 +153,7 @@ export function changeRows(
   const deleted = headsOf(previous);
   for (const head of headsOf(next)) if (!deleted.delete(head)) set(head + rowKey, "");
   for (const head of deleted) set(head + rowKey, null);
+  if (previous.hasProjection && !next.hasProjection) set(projectionPrefix + rowKey, null);
 }
 
 function headsOfUnindexed({ unknown, words }: Unindexed): string[] {

@@ -94,7 +94,7 @@ export class IndexReader {
     }
     const fields = isCompared
       ? presentFields({ peek: () => durable }, this.#step.instance.definition, textOfRowKey(rowKey))
-      : compareEntity(this.#base, rowKey);
+      : compareEntity(this.#base, rowKey, durable);
     if (fields instanceof Error) return parseFields(index.textOf(rowKey)).fields;
     return fields && copyJson(fields);
   }

@@ -17,6 +17,7 @@ import {
   formatRow,
   loadEntity,
   missedRow,
+  parseRow,
   versionOfRow,
   withDefaults,
   withRecords,
@@ -28,7 +29,13 @@ import { SortedMap } from "../rows/sorted_map.ts";
 import { type Entry, newEntry, overhead } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
 import type { EntityIndex } from "../index/entity_index.ts";
-import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
+import {
+  differingFields,
+  formatFields,
+  formatProjectedFields,
+  noFields,
+  parseFields,
+} from "../index/index_rows.ts";
 import { presentFields } from "../index/recent_index.ts";
 import { formatUnindexed, storedValues } from "../index/unindexed.ts";
 
@@ -188,6 +195,18 @@ export class EntityCache {
       loadEntity(this.#code, key, this.#rowOf(rowKey), entry?.records);
   }
 
+  /**
+   * What queries read of an entity, if that saves loading it; otherwise undefined. An entity in
+   * memory may have changed since the index got its projection.
+   */
+  projectionOf(key: string): unknown {
+    const rowKey = rowKeyOf(key);
+    if (this.isOutdated || this.#find(key, rowKey) !== undefined) return undefined;
+    const text = this.#options.index.projectionOf(rowKey);
+    const row = text === undefined ? undefined : parseRow(text);
+    return row?.version === this.#code.definition.version ? row.state : undefined;
+  }
+
   /** About how many characters an entity has. This runs none of the agent's code. */
   lengthOf(key: string): number {
     const rowKey = rowKeyOf(key);
@@ -267,6 +286,7 @@ export class EntityCache {
     const rowKey = rowKeyOf(key);
     if (this.#find(key, rowKey) !== undefined) return false;
     this.#rows.set("entity", rowKey, missedRow);
+    this.#options.index.dropProjection(rowKey, false);
     return true;
   }
 
@@ -602,7 +622,12 @@ export class EntityCache {
     if (fields instanceof Error) {
       this.#observer.unindexed?.(entry.key, fields.message);
       entry.indexed = this.unindexedRowOf(entry.key, isChanged, before);
-    } else entry.indexed = fields ? formatFields(fields, definition.sortable) : noFields;
+    } else if (fields) {
+      const { version, sortable } = definition;
+      const state = definition["~projection"]?.(entry.state);
+      entry.indexed = (state ? formatProjectedFields : formatFields)(fields, sortable);
+      if (state) index.setProjection(entry.rowKey, formatRow({ version, state }), isFlushing);
+    } else entry.indexed = noFields;
     index.replace(entry.rowKey, before, entry.indexed, isFlushing);
   }
 

@@ -91,14 +91,18 @@ export function sampleIndex(data: KeyedData): void {
 /**
  * Computes the index fields of an entity whose row is up to date, and marks those that differ from
  * the index as stale. Returns the computed fields, or the stored ones if computing fails.
+ *
+ * @param durable Its state or projection, if the caller has that, which saves loading it.
  */
 export function compareEntity(
   { index, entities }: KeyedData,
   rowKey: string,
+  durable?: unknown,
 ): IndexedFields | undefined {
   const { fields: indexed, unindexed } = parseFields(index.textOf(rowKey));
   try {
-    const fields = presentFields(entities, entities.code.definition, textOfRowKey(rowKey));
+    const source = durable === undefined ? entities : { peek: () => durable };
+    const fields = presentFields(source, entities.code.definition, textOfRowKey(rowKey));
     if (fields instanceof Error) return indexed;
     if (!unindexed) index.markStale(differingFields(indexed, fields ?? {}));
     return fields;

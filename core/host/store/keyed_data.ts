@@ -365,6 +365,11 @@ export class KeyedData {
     return this.entities.get(key);
   }
 
+  /** See {@linkcode EntityCache.projectionOf}. */
+  projectionOf(key: string): unknown {
+    return this.entities.projectionOf(key);
+  }
+
   /** Keeps the changes of a handler that has returned. */
   end(): void {
     this.#undo = undefined;

@@ -105,6 +105,13 @@ export class Overlay {
     return state;
   }
 
+  /** Like {@linkcode KeyedData.projectionOf}, for an entity that all replicas agree on. */
+  projectionOf(key: string): unknown {
+    const { group } = this.base;
+    const mayDiffer = group !== undefined && (!group.isSettled || group.isUnsettled(key));
+    return mayDiffer || this.entities.isChanged(key) ? undefined : this.base.projectionOf(key);
+  }
+
   end(): void {
     this.base.entities.trim();
   }

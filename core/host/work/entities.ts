@@ -42,7 +42,9 @@ export function enterEntity(step: Step, key: string): object {
   scope.key = key;
   // A list runs its query on many entities within one span.
   if (scope.caller?.listed === undefined) step.tracing.spans?.nameEntity(step.tracing.current, key);
-  const stored = dataOf(step).enter(key);
+  const data = dataOf(step);
+  const isProjected = scope.isQuery && definition["~projection"] !== undefined;
+  const stored = (isProjected ? data.projectionOf(key) : undefined) ?? data.enter(key);
   const misfit = stored !== undefined && rules.requiresType && requireType(definition, stored, key);
   if (misfit) step.instance.noteMisfit(`entity ${JSON.stringify(key)}: ${misfit}`);
   const durable = stored ?? parts.durable(attrs);

@@ -1,0 +1,38 @@
+// What `status` reads of an ended run with a long history. A store's index keeps a copy of that, so
+// a list of such runs loads none of them. The run's row stays whole, for operators and repairs.
+
+import { repairFormat } from "../contract/stored_format.ts";
+import { roughLength } from "../data/lengths.ts";
+import type { RunContext } from "./context.ts";
+import { newRun, type Run } from "./run.ts";
+
+/** Up to this many characters of history and steps, a run is about as fast to load as its copy. */
+const shortLengthMax = 4096;
+
+/**
+ * Whether a run that is about to end, and to keep its history, should get a projection.
+ *
+ * @param ending Its output, error and progress, which the projection would store a second time.
+ */
+export function needsProjection(run: Run, ctx: RunContext, ending: object): boolean {
+  // An earlier release would not delete the projection with its run.
+  if (ctx.format < repairFormat) return false;
+  const length = roughLength([run.history, run.steps, run.repair, run.setAside]);
+  return length > shortLengthMax && length > roughLength(ending);
+}
+
+/** A run with only what `status` and `index` read; undefined unless it has a long history. */
+export function projectionOf(run: Run): Run | undefined {
+  if (!run.hasLongHistory) return undefined;
+  const { status, since, startedAt, steps, output, error, progress } = run;
+  return {
+    ...newRun(),
+    status,
+    since,
+    // `index` falls back on the first step, which the projection lacks.
+    startedAt: startedAt ?? steps[0]?.since ?? since,
+    ...output !== undefined && { output },
+    ...error !== undefined && { error },
+    ...progress !== undefined && { progress },
+  };
+}
