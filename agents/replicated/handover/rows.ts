@@ -11,6 +11,7 @@ import {
   joinShares,
   keysOf,
 } from "../../../core/host/transfer/division.ts";
+import { keepLatestStarts } from "../../../core/host/transfer/latest_starts.ts";
 import { type Ledger, ledgerOf, storedOf } from "../../../core/host/records/ledger.ts";
 import { formatAttrsRecord, isAttrsRecord } from "../../../core/host/records/recorded_attrs.ts";
 import {
@@ -116,6 +117,7 @@ export class RowIntake {
   /** The bookmark of the latest chunk from each source, by source index. */
   readonly bookmarks: Record<number, string>;
   readonly #division: Division;
+  readonly #keeps: (record: string) => boolean;
   readonly #receivers: ChunkReceiver[] = [];
   /** The ledger of each source whose stream has ended, by source index. */
   readonly #ledgers = new Map<number, Ledger | undefined>();
@@ -126,6 +128,7 @@ export class RowIntake {
    */
   constructor(division: Division, data?: KeyedData) {
     this.#division = division;
+    this.#keeps = keepLatestStarts(data?.isArriving ? data : undefined);
     this.bookmarks = data?.isArriving ? { ...data.sources } : {};
   }
 
@@ -145,7 +148,7 @@ export class RowIntake {
     if (isLast && this.#ledgers.set(source, ledger).size === sources) {
       records.push(...lastRecords(this.#ledgers.values(), this.#division));
     }
-    return records;
+    return records.filter(this.#keeps);
   }
 }
 
@@ -159,12 +162,13 @@ export function* allRowsOf(
   division: Division,
   attrs: Json,
 ): Generator<string[], void> {
+  const keeps = keepLatestStarts();
   for (const data of sources) {
     let bookmark: string | undefined;
     do {
       const chunk = chunkAfter({ data, attrs, division, isClosed: true }, bookmark);
       if (typeof chunk !== "object") throw new Error(data.damage ?? "its store has lost rows");
-      yield chunk.records;
+      yield chunk.records.filter(keeps);
       bookmark = chunk.hasMore ? JSON.stringify(chunk.bookmark) : undefined;
     } while (bookmark !== undefined);
   }

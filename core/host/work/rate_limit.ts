@@ -61,7 +61,8 @@ export function resumePaces(step: Step): void {
     if (perSecond === Infinity) continue;
     const ageMs = wallNow - (stored.get(name) ?? -Infinity);
     const isUnknown = perSecond >= storedBelow && (ledger?.last ?? 0) > 0;
-    const lastAt = isUnknown ? now : now - Math.max(0, ageMs);
+    // The confirmed starts are not stored, and the code of each has begun after its stored time.
+    const lastAt = isUnknown ? now : now - Math.max(0, ageMs - catchUpMs);
     const pace = earlier?.get(name) ??
       { lastAt, isWaiting: false, unconfirmed: new Set(), confirmed: new Queue() };
     (attempts.paces ??= new Map()).set(name, pace);
