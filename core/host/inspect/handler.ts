@@ -2,6 +2,7 @@
 // An action is deduplicated like any other request, so it takes effect once.
 
 import type { AnyMessage } from "../../contract/agent.ts";
+import { fieldsOf } from "../../data/record.ts";
 import { formatCursor } from "../../messages/cursor.ts";
 import {
   type ActivityHold,
@@ -18,7 +19,14 @@ import {
   type WorkView,
 } from "../../messages/inspection.ts";
 import type { Filter } from "../../messages/list_query.ts";
-import { answerCaller, answerRepetition, failCaller, withDedup } from "../requests/requests.ts";
+import type { Caller } from "../records/ledger.ts";
+import {
+  answerCaller,
+  answerRepetition,
+  failCaller,
+  reopenRequest,
+  withDedup,
+} from "../requests/requests.ts";
 import { dataOf, type Handler, type Step } from "../step.ts";
 import { recentIndexOf } from "../index/recent_index.ts";
 import { actOnActivity, actOnWork } from "./actions.ts";
@@ -50,20 +58,42 @@ export const takeInspection: Handler = (state, received, context) => {
   const isPassedOn = message.type === "ovid.work" && !message.isAll &&
     (findWork(step, message.work) ?? findAbandoned(step, message.work)) === undefined;
   if (isPassedOn && answerRepetition(step, message)) return;
+  if (message.type === "ovid.work" && message.isAll) {
+    const isStale = (kept: AnyMessage) => isStaleRelay(step, message, kept);
+    const caller = reopenRequest(step, message, resultType, isStale);
+    if (caller !== undefined) return answerQuestion(step, caller, message);
+  }
   const isQuery = inspections[message.type] === "query" || isPassedOn;
   const declared = { [isQuery ? "queries" : "requests"]: { [message.type]: resultType } };
   withDedup(declared, message.type, () => {
     const caller = step.scope?.caller;
-    if (caller === undefined) return;
-    try {
-      answerCaller(step, caller, { type: resultType, ...resultOf(step, message) });
-    } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      const { code, message: why, field } = error;
-      failCaller(step, caller, code, why, field === undefined ? {} : { field });
-    }
+    if (caller !== undefined) answerQuestion(step, caller, message);
   })(state, message, step);
 };
+
+function answerQuestion(step: Step, caller: Caller, question: AnyMessage & Question): void {
+  try {
+    answerCaller(step, caller, { type: resultType, ...resultOf(step, question) });
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    const { code, message: why, field } = error;
+    failCaller(step, caller, code, why, field === undefined ? {} : { field });
+  }
+}
+
+/**
+ * Whether a stored answer passes its question on among shards that a resharding has replaced. The
+ * question has then not reached all of them, and no proxy would pass it on.
+ */
+function isStaleRelay(step: Step, question: AnyMessage, kept: AnyMessage): boolean {
+  const next = fieldsOf(kept[relayField])[relayField] as Relay | undefined;
+  if (next === undefined) return false;
+  const relay = relayOf(step, question);
+  return next.shards !== relay?.shards || next.shard !== relay.shard + 1;
+}
+
+const relayOf = (step: Step, question: AnyMessage): Relay | undefined =>
+  step.shard === undefined ? undefined : question[relayField] as Relay | undefined;
 
 function resultOf(step: Step, question: AnyMessage & Question): object {
   // The box has already checked a client's permissions. Agents are refused, except in tests, where
@@ -71,7 +101,7 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
   if (needsControl(question.type) && !step.isClient(step.from) && !step.checks) {
     throw new Refusal("only an operator may ask that, and no agent");
   }
-  const relay = step.shard === undefined ? undefined : question[relayField] as Relay | undefined;
+  const relay = relayOf(step, question);
   if (question.type === "ovid.work") {
     return (question.isAll ? holdResult : actionResult)(step, question, relay);
   }

@@ -154,6 +154,24 @@ export function answerRepetition(step: Step, received: AnyMessage): boolean {
   return caller.slot !== undefined && answerAgain(step, caller, caller.slot, tag);
 }
 
+/**
+ * Discards the stored answer to a duplicate if it `isStale`, and then returns the caller, who now
+ * waits for an answer of the type `answer`. Only for requests that may take effect twice.
+ */
+export function reopenRequest(
+  step: Step,
+  received: AnyMessage,
+  answer: string,
+  isStale: (kept: AnyMessage) => boolean,
+): Caller | undefined {
+  const caller = callerOf(step, answer, withoutTags(received), requestTagOf(received), false);
+  const { slot } = caller;
+  const kept = slot && findAnswer(step, slot);
+  if (slot === undefined || !kept || !isStale(kept)) return undefined;
+  step.appendToLedger(["answered", ...slot, null]);
+  return caller;
+}
+
 function answerAgain(step: Step, caller: Caller, slot: Slot, tag: RequestTag | undefined): boolean {
   const kept = findAnswer(step, slot);
   if (kept === undefined) return false;
