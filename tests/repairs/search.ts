@@ -4,38 +4,13 @@
 //   deno run -A tests/repairs/search.ts --seed N [--replicated]
 
 import { parseArgs } from "@std/cli/parse-args";
-import { messageOf } from "../../core/error.ts";
+import { type Findings, searchForHarm, type SeedRange } from "../rigs/harm_search.ts";
 import { play, type PlayOptions } from "./play.ts";
 
-export interface Findings {
-  /** For each kind of harm, how many seeds have it, and the command that tells the first. */
-  readonly problems: string[];
-  /** What has happened in at least one seed. */
-  readonly marks: Set<string>;
-}
-
-export function search(
-  { from, seeds }: { readonly from: number; readonly seeds: number },
-  options: PlayOptions = {},
-): Findings {
-  const seedsByHarm = new Map<string, number[]>();
-  const marks = new Set<string>();
-  for (let seed = from; seed < from + seeds; seed++) {
-    try {
-      const verdict = play(seed, options);
-      for (const harm of verdict.harms.keys()) seedsByHarm.getOrInsert(harm, []).push(seed);
-      for (const mark of verdict.marks) marks.add(mark);
-    } catch (error) {
-      seedsByHarm.getOrInsert(messageOf(error).slice(0, 200), []).push(seed);
-    }
-  }
-  const command = `deno run -A tests/repairs/search.ts${
-    options.isReplicated ? " --replicated" : ""
-  }`;
-  const problems = [...seedsByHarm].map(([harm, all]) =>
-    `${harm}, in ${all.length} seeds (${all.slice(0, 8).join(", ")}): ${command} --seed ${all[0]}`
-  );
-  return { problems, marks };
+export function search(range: SeedRange, options: PlayOptions = {}): Findings {
+  const flag = options.isReplicated ? " --replicated" : "";
+  const command = `deno run -A tests/repairs/search.ts${flag}`;
+  return searchForHarm(range, (seed) => play(seed, options), command);
 }
 
 if (import.meta.main) {
