@@ -96,7 +96,8 @@ export const hasGrowingTimeout = (agent: Declaring, name: string): boolean =>
 /** The timeout of an activity's next attempt, after so many of its attempts have timed out. */
 export function timeoutMsOf(agent: Declaring, name: string, timeouts = 0): number {
   const ms = optionOf(agent, name, "timeoutMs");
-  return hasGrowingTimeout(agent, name) ? Math.min(ms * 2 ** timeouts, timeoutMsMax) : ms;
+  if (timeouts === 0 || !hasGrowingTimeout(agent, name)) return ms;
+  return Math.min(ms * 2 ** timeouts, timeoutMsMax);
 }
 
 /** What became of an activity. After a failure it may or may not have acted. */

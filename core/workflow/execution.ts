@@ -166,7 +166,8 @@ export class Execution implements Steps, GeneratorObserver {
   }
 
   get isOver(): boolean {
-    return this.#scheduler.outcome !== undefined || (this.isFormat4 && this.restart !== undefined);
+    const { isFormat4, restart } = this.#state;
+    return this.#scheduler.outcome !== undefined || (isFormat4 && restart !== undefined);
   }
 
   /** The steps that the code waits for, by their numbers. */
