@@ -157,7 +157,8 @@ export function refuseKeyed(
   served: ReadonlyMap<number, Served>,
   { type, idempotencyKey }: Pick<Question, "type" | "idempotencyKey">,
 ): OperationError | undefined {
-  if (idempotencyKey === undefined) return undefined;
+  // The host takes a correction for any agent, so no hello lists it.
+  if (idempotencyKey === undefined || type === "ovid.correct") return undefined;
   const told = [...served.values()];
   if (told.length === 0 || told.some(({ requests }) => requests.includes(type))) return undefined;
   const why = `${agent} does not declare it in requests`;

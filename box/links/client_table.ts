@@ -3,7 +3,7 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isRepair } from "../../core/contract/is_workflow.ts";
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, ownValue } from "../../core/data/record.ts";
 import { isConfigAgent } from "../../core/grid/change.ts";
 import { copyJson, isWithinDepth, messageDepthMax } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -17,7 +17,7 @@ import {
 } from "../../core/messages/failure.ts";
 import { type Grid, isOn } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { isInspection, needsControl } from "../../core/messages/inspection.ts";
+import { inspections, isInspection, needsControl } from "../../core/messages/inspection.ts";
 import { exporterOf, groupOf, proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
 import { entityKeyOf } from "../../core/definitions/entities.ts";
 import { describeClosed, type Operator, operatorIn } from "../../core/messages/operator.ts";
@@ -184,7 +184,7 @@ export class ClientTable {
     const { from, message } = envelope;
     const why = this.#validateInspector(envelope, receiver);
     if (why !== undefined) return this.#refuse(envelope, why, "forbidden");
-    if (message.type !== "ovid.work") return this.#options.deliver(envelope);
+    if (ownValue(inspections, message.type) !== "request") return this.#options.deliver(envelope);
     const by = this.#nameOf(from, message.by);
     this.#options.deliver({ ...envelope, message: { ...message, by } });
   }

@@ -180,12 +180,16 @@ const forbidden = ["chat/failed 7 forbidden"];
 
 Deno.test("only a client with the secret and the right to control inspects, and others are told so", () => {
   for (const proof of [{ trusted: false }, holding("read"), holding("write"), holding("box")]) {
-    for (const type of ["ovid.entities", "ovid.entity", "ovid.failing", "ovid.work"]) {
+    for (
+      const type of ["ovid.entities", "ovid.entity", "ovid.failing", "ovid.work", "ovid.correct"]
+    ) {
       assertEquals(inspectAs(proof, type), forbidden);
     }
   }
-  assertEquals(inspectAs({ trusted: true }, "ovid.work", []), ["ann (claimed)"]);
-  assertEquals(inspectAs(holding("control"), "ovid.work", []), ["ovid:control/ops"]);
+  for (const type of ["ovid.work", "ovid.correct"]) {
+    assertEquals(inspectAs({ trusted: true }, type, []), ["ann (claimed)"]);
+    assertEquals(inspectAs(holding("control"), type, []), ["ovid:control/ops"]);
+  }
 });
 
 Deno.test("a client may list where it may subscribe", () => {

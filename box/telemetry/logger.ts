@@ -22,6 +22,7 @@ import { readingEvent } from "../driver.ts";
 import type { PluginSource } from "../plugins/source.ts";
 import { diskEvents } from "../../core/host/disk/disk_watch.ts";
 import { unknownFieldEvent } from "../../core/host/unknown_fields.ts";
+import { correctedEvent } from "../../core/messages/inspection.ts";
 import { redact } from "../../transport/redaction.ts";
 import { abandonedEvent } from "../../core/host/reports.ts";
 import { largeValueEvent } from "../../core/data/lengths.ts";
@@ -236,7 +237,7 @@ export class BoxLogger {
         : `${entities} of ${of} entities from ${from}`;
       return this.#log.info(`${agent} ${event}: it has ${count}`);
     }
-    if (event === "work.action") {
+    if (event === "work.action" || event === correctedEvent) {
       return this.#log.warn(`${agent} ${event} ${JSON.stringify(detail)}`);
     }
     if (event === failedRunNote) return this.#warnOfFailedRun(note);

@@ -15,7 +15,7 @@ import { type Call, type Command, exitCodes, UsageError } from "../shell/command
 import { muteAgents, print, printError } from "../shell/output.ts";
 import { Progress } from "../shell/progress.ts";
 import { leave, onStopSignals } from "../shell/signals.ts";
-import { readLines, standardInput, writeAll } from "../shell/terminal.ts";
+import { askYesOrNo } from "../shell/terminal.ts";
 
 export const command: Command = {
   name: "apply",
@@ -148,7 +148,5 @@ async function ask(): Promise<boolean> {
       "Cannot ask whether to go on, since there is no terminal: use --yes. Nothing was changed",
     );
   }
-  writeAll(Deno.stderr, "Change the grid? [y/N] ");
-  for await (const line of readLines(standardInput())) return /^y(es)?$/i.test(line.trim());
-  return false;
+  return await askYesOrNo("Change the grid?");
 }

@@ -1,4 +1,4 @@
-// Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work and runs.
+// Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work, runs and entities.
 
 import { AgentClient } from "../../client/agent_client.ts";
 import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
@@ -13,6 +13,7 @@ import { holdCommandOf, type LineOf } from "./pending.ts";
 import { explainUnknownRelease } from "./unknown_release.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { entriesByAgent, healthOf } from "./watch_health.ts";
+import { correctFromPage } from "./watch_correction.ts";
 import { repairRun } from "./watch_repair.ts";
 import { userName } from "../shell/user_name.ts";
 import { TrafficHistory } from "./watch_traffic.ts";
@@ -82,6 +83,9 @@ export class Inspector implements AsyncDisposable {
     const client = this.#clientOf(agent, this.#seen ?? await this.#look());
     if (fields.type === "work") return await act(client, { ...fields, agent });
     if (fields.type === "repair") return await repairRun(client, { ...fields, agent });
+    if (fields.type === "preview" || fields.type === "correct") {
+      return await correctFromPage(client, { ...fields, agent });
+    }
     if (fields.type === "entity") return await client.inspect("ovid.entity", fields);
     const signal = AbortSignal.timeout(searchMsMax);
     if (fields.type === "failing") {
@@ -135,6 +139,7 @@ export class Inspector implements AsyncDisposable {
 /** What a question does, in words; undefined if it only reads. */
 function actionOf(question: Question): string | undefined {
   if (question.type === "work") return `${question.action} work`;
+  if (question.type === "correct") return "correct an entity";
   return question.type === "repair" ? "repair a run" : undefined;
 }
 

@@ -1,4 +1,5 @@
 // `ovid entity`: shows the state and the pending work of one entity of a running agent.
+// entity_set.ts has `--set`.
 
 import { inColumns, quote } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -12,6 +13,7 @@ import {
 import { pastable } from "../grid/next_command.ts";
 import { badValue, type Command, exitCodes } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
+import { setFields } from "./entity_set.ts";
 import { exampleShop, type Inspector, inspectorFlags, openInspector } from "./inspector.ts";
 import { describeWork, timeOf, toEndHold } from "./work_text.ts";
 import { formatSpan } from "../../core/text/span.ts";
@@ -27,15 +29,19 @@ export const command: Command = {
     `Shows its durable state, and its alarms, activities and durable questions, each with the id that ovid work takes.
 Of a workflow, or another agent with a timeline, it shows the steps and where it waits; --json has the state too.
 Of a run it also shows the beginning of each value: its input, progress and output, and each step's input and result.
+--set corrects stored fields through ctx.update, so the schema, the index and unique hold. No handler runs, and pending work stays as it is.
+It shows the state before and after, asks first at a terminal, and fails if the entity has changed meanwhile. The box logs who has changed which fields.
 It needs the right to control. Exit code 1 if there is no such entity.`,
   operands: [3, 3],
   hasDefaultGrid: true,
-  alternatives: [["from", "value"]],
+  alternatives: [["from", "value", "set"]],
   flags: {
     "--from STEP":
       "Show up to 200 steps from this number on; default: the waiting and the latest ones",
     "--value ID":
       "Print one whole value of a run as JSON: input, progress, output, or a step's, such as 3.input or 3.result",
+    "--set JSON":
+      "Replace the stored fields that this object names; write each value as the state shows it",
     ...inspectorFlags,
   },
   examples: {
@@ -46,6 +52,8 @@ It needs the right to control. Exit code 1 if there is no such entity.`,
   },
   async run(call) {
     const [, , key = ""] = call.operands;
+    const set = call.value("set");
+    if (set !== undefined) return await setFields(call, key, set);
     const value = call.value("value");
     if (
       value !== undefined && !runValueIds.includes(value) && !/^\d+\.(input|result)$/.test(value)

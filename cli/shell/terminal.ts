@@ -95,3 +95,10 @@ export function parseControl(line: string): Control {
   if (fields.drain === true) return { drain: true };
   throw new SyntaxError(`Cannot read control line ${JSON.stringify(line.slice(0, 80))}`);
 }
+
+/** Asks a question on standard error, and returns whether the user has typed yes. */
+export async function askYesOrNo(question: string): Promise<boolean> {
+  writeAll(Deno.stderr, `${question} [y/N] `);
+  for await (const line of readLines(standardInput())) return /^y(es)?$/i.test(line.trim());
+  return false;
+}

@@ -252,6 +252,10 @@ export interface Step {
   open(from: AgentId): void;
   /** Binds the running handler to an entity, and returns the entity's state. */
   enterEntity(key: string): object;
+  /** See `Context.update`. */
+  update(fields: unknown): void;
+  /** Checks the entity that the handler has changed. Throws if the step must be rolled back. */
+  leaveEntity(result: unknown): void;
   /** The current definition of an agent in the grid file, on whichever box the agent runs. */
   declaredBy(agent: AgentId): AgentDefinition | undefined;
   isClient(agent: AgentId): boolean;

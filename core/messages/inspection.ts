@@ -6,7 +6,7 @@
 
 import type { ThrowSite } from "../contract/activity.ts";
 import type { AnyMessage } from "../contract/agent.ts";
-import type { Json } from "../data/data.ts";
+import { isFields, type Json } from "../data/data.ts";
 import type { IndexedFields, IndexFields, IndexValue } from "../contract/index_fields.ts";
 import { fieldsOf } from "../data/record.ts";
 import { parseCursor } from "./cursor.ts";
@@ -22,6 +22,7 @@ export const inspections = {
   "ovid.entity": "query",
   "ovid.failing": "query",
   "ovid.work": "request",
+  "ovid.correct": "request",
 } as const;
 
 export type InspectionType = keyof typeof inspections;
@@ -88,7 +89,21 @@ export interface Inspections {
     readonly withSortable?: boolean;
   };
   /** With `value`, the id of a preview, the result has only that value, as a whole. With `from`, its timeline begins at that entry. */
-  "ovid.entity": { readonly key: string; readonly value?: string; readonly from?: number };
+  "ovid.entity": {
+    readonly key: string;
+    readonly value?: string;
+    readonly from?: number;
+    /** The fields of a correction. The result then has only its preview. */
+    readonly set?: Json;
+  };
+  /** Updates the fields in `set`, unless the state differs from that of the preview with this `stamp`. */
+  "ovid.correct": {
+    readonly key: string;
+    readonly set: Json;
+    readonly stamp: string;
+    /** As in `ovid.work`. */
+    readonly by?: string;
+  };
   /** The work that has an error, also of an agent without `keyedBy`. */
   "ovid.failing": Paging & { readonly name?: string };
   "ovid.work": {
@@ -118,7 +133,10 @@ export interface Results {
     readonly isRestarted?: true;
   };
   "ovid.entities": Page<EntitySummary> & { readonly sortable?: readonly string[] };
-  "ovid.entity": EntityView;
+  /** A box of 0.5.0 or earlier ignores `set`, and returns no `correction`. */
+  "ovid.entity": EntityView & { readonly correction?: CorrectionPreview };
+  /** `isStale`: the entity has changed since the preview, so nothing was written. */
+  "ovid.correct": { readonly isStale?: true };
   "ovid.failing": Page<WorkView> & {
     readonly holds?: readonly ActivityHold[];
     readonly limits?: readonly ActivityLimit[];
@@ -284,6 +302,29 @@ export type EntityView = TimelineView & {
   readonly hasMoreWork?: true;
 };
 
+/** What a correction would make of an entity. The states are written as in {@linkcode EntityView}. */
+export type CorrectionPreview = {
+  /** Identifies the state `before`. */
+  readonly stamp: string;
+  /** The names of the fields that change. */
+  readonly fields: readonly string[];
+  readonly before: Json;
+  readonly after: Json;
+  /** Set for a large state. `before` and `after` then have only the start of the fields that change. */
+  readonly isPartial?: true;
+};
+
+/** The note of a correction, with its key, the names of its fields, and its author. */
+export const correctedEvent = "entity.corrected";
+
+/** What the command and the console say about a correction. */
+export const correctionTexts = {
+  consequence:
+    "No handler runs, and pending work stays as it is: alarms keep their times, and activities and questions their inputs.",
+  unchanged: "It has these values already, so there is nothing to write.",
+  partial: "The state is large, so this shows only the start of the fields that change.",
+} as const;
+
 /** An alarm, an activity, a durable question, or a request that nothing can answer. */
 export type WorkView = {
   readonly id: string;
@@ -361,7 +402,16 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
   if (type === "ovid.entity" && !(Number.isInteger(from) && Number(from) >= 1)) {
     return invalidAt("from", "expected a whole number from 1");
   }
-  const needed = type === "ovid.entity" ? "key" : type === "ovid.work" ? "work" : undefined;
+  const isCorrection = type === "ovid.correct";
+  const hasSet = isCorrection || (type === "ovid.entity" && message.set !== undefined);
+  if (hasSet && !isFields(message.set)) {
+    return invalidAt("set", "expected an object with the fields to update");
+  }
+  if (isCorrection && typeof message.stamp !== "string") {
+    return invalidAt("stamp", "expected that of a preview");
+  }
+  const isOfEntity = type === "ovid.entity" || isCorrection;
+  const needed = isOfEntity ? "key" : type === "ovid.work" ? "work" : undefined;
   const wrong = ["key", "work", "prefix", "name", "by", ...type === "ovid.entity" ? ["value"] : []]
     .find((field) =>
       typeof message[field] !== "string" && (message[field] !== undefined || field === needed)

@@ -16,6 +16,8 @@ interface ConfirmationProps {
   readonly label: string;
   /** The label of a field for JSON, if the action takes a value. */
   readonly valueLabel?: string | undefined;
+  /** False while `children` lack something that the action needs. */
+  readonly isReady?: boolean;
   /** Returns the problem if nothing was accepted, so that the value can be corrected; "" if `children` show it. */
   readonly run: (value?: Json) => Promise<string | undefined>;
   readonly close: () => void;
@@ -24,7 +26,8 @@ interface ConfirmationProps {
 }
 
 export function Confirmation(
-  { question, consequence, label, valueLabel, run, close, children }: ConfirmationProps,
+  { question, consequence, label, valueLabel, isReady = true, run, close, children }:
+    ConfirmationProps,
 ): ComponentChild {
   const dialog = useRef<HTMLDialogElement>(null);
   const [problem, setProblem] = useState<string>();
@@ -61,6 +64,7 @@ export function Confirmation(
       button(label, confirm, {
         class: "final",
         "aria-disabled": isBusy,
+        disabled: !isReady,
       }),
     ),
   );

@@ -4,6 +4,7 @@ import { type ComponentChild, h } from "preact";
 import { printableLines } from "../../core/text/escape.ts";
 import { type EntityView, runValueIds } from "../../core/messages/inspection.ts";
 import { useAnswer } from "./ask.ts";
+import { Correction } from "./correction.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
 import { RunRepairs } from "./run_repairs.ts";
 import { stepTable, waitNote } from "./steps.ts";
@@ -50,6 +51,7 @@ export function Entity(props: AgentProps): ComponentChild {
         hasSteps
           ? h("details", null, h("summary", null, "Stored data"), stateOf(entity))
           : stateOf(entity),
+        h(Correction, { ...props, entity, key: `correct ${agent} ${entity.key}` }),
         !entity.exists &&
         link({ view: "entities", agent, prefix: key }, "Find keys that begin with it"),
       ];

@@ -2,7 +2,7 @@
 
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import type { RunsByStatus } from "../../core/contract/run_statuses.ts";
-import type { ActivityHold, Results } from "../../core/messages/inspection.ts";
+import type { ActivityHold, CorrectionPreview, Results } from "../../core/messages/inspection.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type { Homes } from "../viewer/trace.ts";
 
@@ -37,6 +37,8 @@ export interface Answers {
     readonly distinct: number;
   };
   readonly entity: Results["ovid.entity"];
+  readonly preview: CorrectionPreview;
+  readonly correct: Record<string, never>;
   readonly failing: Omit<Results["ovid.failing"], "holds"> & {
     readonly holds?: readonly ShownHold[];
   };

@@ -9,6 +9,8 @@ import type { Json } from "../../core/data/data.ts";
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
 const conditions = z.array(z.tuple([text, z.enum(textOperators), text]).readonly()).readonly();
+/** `set` is as the user has typed it. */
+const correction = { agent: text, key: text, set: text };
 const stepNames = z.array(z.union([z.int(), text])).readonly();
 
 export const questionSchema = z.discriminatedUnion("type", [
@@ -39,6 +41,8 @@ export const questionSchema = z.discriminatedUnion("type", [
     value: text.exactOptional(),
     from: z.int().exactOptional(),
   }),
+  z.object({ type: z.literal("preview"), ...correction }),
+  z.object({ type: z.literal("correct"), ...correction, stamp: text, idempotencyKey: text }),
   z.object({ type: z.literal("failing"), ...paged, name: text.exactOptional() }),
   z.object({
     type: z.literal("work"),

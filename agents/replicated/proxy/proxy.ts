@@ -225,7 +225,7 @@ function passInspection(
 ): void {
   const { type, key } = question;
   const { shards, gathers } = state;
-  if (type !== "ovid.entity" && type !== "ovid.work") {
+  if (type !== "ovid.entity" && type !== "ovid.correct" && type !== "ovid.work") {
     const wasIdle = gathers.open.size === 0;
     scatter(gathers, ctx.from, question, portsOf(state, ctx, inner));
     if (wasIdle && gathers.open.size > 0) ctx.setTimer("forget", gatherLimits.forgetMs);

@@ -30,6 +30,7 @@ import {
 import { dataOf, type Handler, type Step } from "../step.ts";
 import { recentIndexOf } from "../index/recent_index.ts";
 import { actOnActivity, actOnWork } from "./actions.ts";
+import { correctEntity, previewCorrection } from "./correction.ts";
 import { countEntities } from "./counts.ts";
 import { judgeFilter, refuseFieldsAsOptions } from "./filter_check.ts";
 import { listEntities, listResultOf } from "./lists.ts";
@@ -106,6 +107,10 @@ function resultOf(step: Step, question: AnyMessage & Question): object {
     return (question.isAll ? holdResult : actionResult)(step, question, relay);
   }
   if (question.type === "ovid.failing") return failingResult(step, question, relay);
+  if (question.type === "ovid.correct") return correctEntity(step, question);
+  if (question.type === "ovid.entity" && question.set !== undefined) {
+    return previewCorrection(step, question.key, question.set);
+  }
   if (step.instance.definition.keyedBy === undefined) {
     throw new Refusal("the agent has no keyedBy, and so no entities");
   }

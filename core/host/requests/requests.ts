@@ -116,7 +116,8 @@ function slotOf(step: Step, message: AnyMessage, tag: RequestTag | undefined): S
   if (more.key !== undefined) {
     // An idempotency key is scoped to its entity, so that it behaves the same with and without
     // shards.
-    const entity = keyedBy === undefined ? null : entityKeyOf(message[keyedBy]);
+    const keyField = message.type === "ovid.correct" ? "key" : keyedBy;
+    const entity = keyField === undefined ? null : entityKeyOf(message[keyField]);
     const digest = digestOf(message);
     const slotFor = (key: string): Slot => ["keys", JSON.stringify([entity, key]), digest];
     const earlier = format3Spellings(more.key).map(slotFor);

@@ -20,7 +20,7 @@ import {
 import type { AgentDefinition, Updater, Updates } from "../../contract/definition.ts";
 import { isObject, ownValue } from "../../data/record.ts";
 import { weakField } from "../../data/weak_field.ts";
-import { messageOf } from "../../error.ts";
+import { assert, messageOf } from "../../error.ts";
 import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
@@ -39,6 +39,12 @@ const repeatedLengthMax = 100_000;
 
 export function isUpdateRecord(record: unknown): record is UpdateRecord {
   return Array.isArray(record) && isFields(record[0]) && isFields(record[0][updateField]);
+}
+
+/** The fields that a record of `ctx.update` sets; undefined for each that it clears. */
+export function fieldsOfUpdate(record: unknown): Fields {
+  assert(isUpdateRecord(record), "ctx.update has made the record");
+  return fromJsonValue(record[0][updateField], 0, {}) as Fields;
 }
 
 /** The parts that stand for a schema in `durable`. */

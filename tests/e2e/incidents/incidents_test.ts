@@ -123,8 +123,10 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
   await shows("1.result", /charge of o17/);
   await consoleShows("view=entities&agent=checkout&key=o17", /attempts, last error/);
 
-  // An entity has a wrong value.
+  // An entity has a wrong value, since an adjustment was sent twice.
   await operate("--operator");
+  await operate("--operator");
+  await shows(`'{"seats":200}'`, /before .*"seats": 220.*after .*"seats": 200.*Corrected seats/s);
   await shows("shows opera", /"seats": 200/);
 
   const due = ["report report", ...orders.flatMap((key) => [`charge ${key}`, `issue ${key}`])];
