@@ -15,7 +15,7 @@ import { loadActivities, type RemoteLoader } from "./activities.ts";
 import { withTokens } from "./gateway_tokens.ts";
 import { type LoadedGrid, sourcesOf } from "./load.ts";
 import { withLegacyRules } from "./legacy/format4_agents.ts";
-import { isGateway } from "../core/grid/gateway.ts";
+import { isAnyGateway } from "../core/grid/gateway.ts";
 import { validateAddress } from "./addresses.ts";
 import { optionError } from "./error.ts";
 
@@ -103,7 +103,7 @@ export function withGatewayHost(
   }
   const agents = new Map(grid.agents);
   for (const entry of grid.agents.values()) {
-    if (!isGateway(definitions.get(entry.type) ?? {})) continue;
+    if (!isAnyGateway(definitions.get(entry.type))) continue;
     const { hostname = [], hosts = [] } = entry.attrs;
     const moved = { hostname: host, public: true, hosts: [hosts, hostname].flat() };
     agents.set(entry.id, { ...entry, attrs: { ...entry.attrs, ...moved } });

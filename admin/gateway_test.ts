@@ -66,6 +66,20 @@ Deno.test("withGatewayHost() moves a gateway only where a box could be", async (
   assertEquals([hostname, hosts], ["0.0.0.0", ["localhost"]]);
 });
 
+Deno.test("withGatewayHost() moves a gobby_gateway by the same rule, and keeps its token", async () => {
+  const token = "0123456789abcdef";
+  const agents = {
+    locks: { type: "gobby", boxes: [box] },
+    client: { type: "gobby_client", box, attrs: { servers: ["locks/s1"] } },
+    web: { type: "gobby_gateway", box, attrs: { client: "client", port: 8080, token } },
+  };
+  const loaded = await loadGrid("grid.json", { content: { agents } });
+  assertThrows(() => withGatewayHost(loaded, "0.0.0.0"), Error, "other machines may reach it");
+  const moved = withGatewayHost({ ...loaded, insecure: true }, "0.0.0.0");
+  const attrs = moved.agents.get("web" as AgentId)?.attrs;
+  assertEquals([attrs?.hostname, attrs?.public, attrs?.token], ["0.0.0.0", true, token]);
+});
+
 Deno.test("a user's own type named gateway goes before the built-in one", async () => {
   const folder = Deno.makeTempDirSync();
   using stack = new DisposableStack();

@@ -2,7 +2,7 @@
 // stored, compared and sent to other boxes as they were written.
 
 import { fieldsOf } from "../core/data/record.ts";
-import { isGateway, tokenForm } from "../core/grid/gateway.ts";
+import { isAnyGateway, tokenForm } from "../core/grid/gateway.ts";
 import type { Grid } from "../core/grid/grid.ts";
 import type { BoxId } from "../core/id.ts";
 import { gridError } from "./error.ts";
@@ -21,7 +21,7 @@ export function withTokens(
   const filled = [...grid.agents].flatMap(([id, entry]) => {
     const { env } = fieldsOf(entry.attrs.token);
     if (typeof env !== "string" || (box !== undefined && entry.box !== box)) return [];
-    if (entry.type !== "gobby_gateway" && !isGateway(definitions.get(entry.type) ?? {})) return [];
+    if (!isAnyGateway(definitions.get(entry.type))) return [];
     listAsSecrets([env]);
     const token = Deno.env.get(env) ?? "";
     if (tokenForm.pattern.test(token)) {

@@ -1,7 +1,7 @@
 // Decides which boxes and clients get a certificate, and writes those.
 
 import { messageOf } from "../../core/error.ts";
-import { isGatewayEntry } from "../../core/grid/gateway.ts";
+import { isAnyGatewayEntry } from "../../core/grid/gateway.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { type Identity, revokedBefore, type Right, rights } from "../../transport/identity.ts";
 import { exists, textIfThere } from "../../box/if_there.ts";
@@ -150,9 +150,7 @@ function unknownRight({ nameOption }: KeyFiles, name: string, cert: string): str
 /** The names and addresses under which the gateways of a box serve. */
 function gatewayHosts(grid: Grid, box: string): string[] {
   const hosts = [...grid.agents.values()]
-    .filter((agent) =>
-      agent.box === box && (agent.type === "gobby_gateway" || isGatewayEntry(agent))
-    )
+    .filter((agent) => agent.box === box && isAnyGatewayEntry(agent))
     .flatMap(({ attrs: { hostname = "127.0.0.1", hosts = [] } }) => [hostname, hosts].flat());
   // These two stand for all addresses of a machine.
   return hosts.map(String).filter((host) => host !== "0.0.0.0" && host !== "::");

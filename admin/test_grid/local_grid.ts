@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { applyEdits, modify } from "jsonc-parser";
-import { isGatewayEntry } from "../../core/grid/gateway.ts";
-import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
+import { isAnyGatewayEntry } from "../../core/grid/gateway.ts";
+import type { Grid } from "../../core/grid/grid.ts";
 import { findBox } from "../addresses.ts";
 import { inspectGrid, refused } from "../grid_file.ts";
 
@@ -26,8 +26,7 @@ export async function localGrid(path: string): Promise<LocalGrid> {
   const { grid, draft, source: { agentsPath } } = file;
   if (grid === undefined) throw refused("run", path, file.problems);
   const entries = [...grid.agents.values()];
-  const hasPort = (entry: AgentEntry) => isGatewayEntry(entry) || entry.type === "gobby_gateway";
-  const served = entries.filter((entry) => hasPort(entry) && draft.agents.has(entry.id));
+  const served = entries.filter((entry) => isAnyGatewayEntry(entry) && draft.agents.has(entry.id));
   const ports = await freePorts(grid.boxes.length + served.length);
   const addresses = new Map<string, string>(
     grid.boxes.map((box) => [box, `${host}:${ports.pop()}`]),

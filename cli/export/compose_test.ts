@@ -179,3 +179,27 @@ Deno.test("composeFile() publishes the port of each gateway, on loopback unless 
     "a box in two networks listens in both",
   );
 });
+
+Deno.test("composeFile() publishes a gobby_gateway alike, and leaves a gateway its port", () => {
+  const locks = (box: string, attrs: object) => ({ type: "gobby_gateway", box, attrs });
+  const agents = {
+    twin: locks("127.0.0.1:5000", { port: 8080 }),
+    near: locks("127.0.0.1:5001", { port: 8081 }),
+    open: locks("127.0.0.1:5001", { port: 8082, hostname: "0.0.0.0", public: true }),
+    free: locks("127.0.0.1:5002", { port: 0 }),
+    web: { type: "gateway", box: "127.0.0.1:5003", attrs: { expose: ["a"], port: 8080 } },
+  };
+  const { grid } = parseGrid(JSON.stringify(agents), "/here/grid.json");
+  assert(grid !== undefined);
+  const { services } = compose({ ...grid, file: "/here/grid.json" });
+  const found = Object.values(services).map(({ ports, command }) => [
+    ports,
+    (command as string[]).includes("--gateway-host=0.0.0.0"),
+  ]);
+  assertEquals(found, [
+    [["127.0.0.1::8080"], true],
+    [["127.0.0.1:8081:8081", "0.0.0.0:8082:8082"], true],
+    [undefined, false],
+    [["127.0.0.1:8080:8080"], true],
+  ]);
+});

@@ -3,7 +3,7 @@
 
 import { basename, dirname, join, relative } from "@std/path";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { isGatewayEntry } from "../../core/grid/gateway.ts";
+import { gobbyGatewayType, isAnyGatewayEntry } from "../../core/grid/gateway.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { groupOf } from "../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -124,14 +124,24 @@ export interface GatewayPort {
   readonly box: BoxId;
   readonly hostname: string;
   readonly port: number;
+  readonly isGobby: boolean;
 }
 
-/** The gateways of a grid, without those that pick a free port. */
+/**
+ * The gateways of a grid, without those that pick a free port. Those of Gobby come last, so that they take no port of
+ * the host that an earlier export has given to a `gateway`.
+ */
 export function gatewayPorts({ agents }: Grid): GatewayPort[] {
-  return [...agents.values()].filter(isGatewayEntry).flatMap(({ id, box, attrs }) => {
-    const { hostname = "127.0.0.1", port } = attrs;
-    return port === 0 ? [] : [{ id, box, hostname: String(hostname), port: Number(port) }];
-  });
+  return [...agents.values()]
+    .filter((entry) => isAnyGatewayEntry(entry) && entry.attrs.port !== 0)
+    .map(({ id, box, type, attrs: { hostname = "127.0.0.1", port } }) => ({
+      id,
+      box,
+      hostname: String(hostname),
+      port: Number(port),
+      isGobby: type === gobbyGatewayType,
+    }))
+    .sort((a, b) => Number(a.isGobby) - Number(b.isGobby));
 }
 
 /** The port at which each container serves its metrics: the usual one, or the next that the grid does not use. */

@@ -1,10 +1,12 @@
-// What checks, loaders and exports need to know of the built-in type `gateway` (agents/gateway/), without its code.
+// What checks, loaders and exports need to know of the built-in types `gateway` (agents/gateway/) and
+// `gobby_gateway` (agents/gobby/gateway/), without their code.
 
 import { ownValue } from "../data/record.ts";
 import type { AgentEntry } from "./grid.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 
 export const gatewayType = "gateway";
+export const gobbyGatewayType = "gobby_gateway";
 
 /** The note by which a gateway says where it listens, with `hostname` and `port`. */
 export const listeningEvent = "ovid.listening";
@@ -23,8 +25,13 @@ export const isReserved = (builtInType: string): boolean => builtInType !== gate
 /** Whether a definition is the built-in gateway, and not a user's type of the same name. */
 export const isGateway = (definition: object): boolean => "~relay" in definition;
 
+/** Whether a definition is either built-in gateway. Both have the attrs of agents/http/port.ts. */
+export const isAnyGateway = (definition: AgentDefinition | undefined): boolean =>
+  definition !== undefined && (definition.type === gobbyGatewayType || isGateway(definition));
+
 /** The same for an entry, as far as the grid file alone shows. */
-export function isGatewayEntry({ type, attrs }: AgentEntry): boolean {
+export function isAnyGatewayEntry({ type, attrs }: AgentEntry): boolean {
+  if (type === gobbyGatewayType) return true;
   return type === gatewayType && Array.isArray(attrs.expose) && typeof attrs.port === "number";
 }
 

@@ -5,6 +5,7 @@ import type { Deployment as KubernetesDeployment } from "kubernetes-types/apps";
 import type { Service } from "kubernetes-types/core";
 import { healthPath } from "../../../core/grid/gateway.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
+import type { AgentId } from "../../../core/id.ts";
 import { type Deployment, type GatewayPort, gatewayPorts, isEveryAddress } from "../deployment.ts";
 import { imageUser } from "../dockerfile.ts";
 import { type Metadata, podName, podNameLabel } from "./objects.ts";
@@ -43,8 +44,12 @@ export function publishGateways(
   const groups = running !== undefined
     ? []
     : [...alike.values()].filter(({ length }) => length > 1);
-  for (const [index, group] of groups.entries()) {
-    const shared = `${name}-gateway${index === 0 ? "" : `-${index + 1}`}`;
+  const counts = new Map<string, number>();
+  for (const group of groups) {
+    const stem = `${name}-${group.some(({ isGobby }) => isGobby) ? "gobby-gateway" : "gateway"}`;
+    const count = (counts.get(stem) ?? 0) + 1;
+    counts.set(stem, count);
+    const shared = count === 1 ? stem : `${stem}-${count}`;
     const own = { "app.kubernetes.io/name": "ovid-gateway", "app.kubernetes.io/instance": shared };
     const metadata = { name: shared, labels: own };
     const port = Math.min(...group.map(({ port }) => port));
@@ -62,9 +67,12 @@ export function publishGateways(
 }
 
 /** The same for gateways that serve the same things to the same callers. */
-function offerOf({ agents }: Grid, { id }: GatewayPort): string {
-  const { token, expose = [], list = [], origins = [] } = agents.get(id)?.attrs ?? {};
-  return JSON.stringify([token, ...[expose, list, origins].map((names) => [names].flat().sort())]);
+function offerOf({ agents }: Grid, { id, isGobby }: GatewayPort): string {
+  const { token, client, expose = [], list = [], origins = [] } = agents.get(id)?.attrs ?? {};
+  // A grid may have several Gobbys, and only the gateway's client names its servers.
+  const served = isGobby ? [agents.get(client as AgentId)?.attrs.servers ?? id] : [expose, list];
+  const lists = [...served, origins].map((names) => [names].flat().sort());
+  return JSON.stringify([isGobby, token, ...lists]);
 }
 
 function service(metadata: Metadata, spec: NonNullable<Service["spec"]>): Service {

@@ -72,3 +72,39 @@ Deno.test("kubernetesManifest() gives the gateways that serve the same one Servi
   assertStringIncludes(text, "httpchk GET /health");
   assertEquals(text.match(/\S+(?= check$)/gm), ["shop-0-8080:8080", "shop-2-8082:8082"]);
 });
+
+Deno.test("kubernetesManifest() shares a Service only among the gobby_gateways of one Gobby and token", () => {
+  const boxOf = (number: number) => `127.0.0.1:${5000 + number}`;
+  const open = { hostname: "0.0.0.0", token: { env: "TOKEN" } };
+  const locks = (number: number, servers: string[], attrs: object = open) => ({
+    [`client${number}`]: { type: "gobby_client", box: boxOf(number), attrs: { servers } },
+    [`locks${number}`]: {
+      type: "gobby_gateway",
+      box: boxOf(number),
+      attrs: { client: `client${number}`, port: 8080, ...attrs },
+    },
+  });
+  const web = (number: number) => ({
+    type: "gateway",
+    box: boxOf(number),
+    attrs: { expose: ["a", "b"], port: 80, ...open },
+  });
+  const text = shopManifest({
+    ...locks(0, ["a", "b"]),
+    ...locks(1, ["b", "a"]),
+    ...locks(2, ["c"]),
+    ...locks(3, ["a", "b"], { ...open, token: { env: "OTHER" } }),
+    ...locks(4, ["a", "b"], { token: open.token }),
+    web0: web(0),
+    web1: web(1),
+  });
+  assertEquals(text.match(/(?<=The gateways ).*(?=, through)/g), [
+    '"web0", "web1" share the Service shop-gateway:80',
+    '"locks0", "locks1" share the Service shop-gobby-gateway:8080',
+  ]);
+  assertEquals(
+    text.match(/(?<=name: )shop-\d-8080/g),
+    ["shop-0-8080", "shop-1-8080", "shop-2-8080", "shop-3-8080"],
+  );
+  assertStringIncludes(text, "kubectl port-forward shop-4 8080");
+});

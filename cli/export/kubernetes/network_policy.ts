@@ -2,6 +2,7 @@
 // the grid. The policy limits only incoming connections, so not activities or DNS. Probes use the port of the metrics.
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
+import { gatewayType, gobbyGatewayType } from "../../../core/grid/gateway.ts";
 import { type Deployment, metricsPortOf } from "../deployment.ts";
 import { boxPort, type Metadata } from "./objects.ts";
 
@@ -55,4 +56,4 @@ const isPort = (value: unknown): value is number =>
 
 /** Whether this is a built-in type that serves HTTP at its attrs `hostname` and `port`. */
 export const isGatewayType = (type: string): boolean =>
-  type === "gateway" || type === "gobby_gateway";
+  type === gatewayType || type === gobbyGatewayType;
