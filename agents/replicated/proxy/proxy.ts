@@ -1,7 +1,7 @@
 // The proxy of a replicated agent. Every box of the grid has one, under the agent's name. It finds
 // the acting executor (the one that runs the agent), forwards messages to it, and delivers what the
 // agent sends. It keeps the messages of each sender and receiver in order, even across a failover
-// of this agent. docs/reference/known_issues.md has the exception between two replicated agents.
+// of this agent. Between two replicated agents, a failover can change the order.
 
 import { z } from "zod";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
