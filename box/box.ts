@@ -471,16 +471,25 @@ export class Box {
 
   /**
    * Starts no further activity, and gives the running ones 5 s to end. Then tells the agents that the box is about to
-   * stop, and gives those with `onStop` 5 s to end. Close the box then.
+   * stop, and gives those with `onStop` 5 s to end. Before and after that, it takes up to 1.5 s to save the indexes of
+   * entities. Close the box then.
    */
   async stop(): Promise<void> {
     await this.drain();
+    // A replica ends in the handover, and other agents go on changing their entities meanwhile.
+    await this.saveIndexes();
     const { grid, box } = this.#options;
     const told = agentsOf(grid, box).filter(({ type }) => this.#definitions.get(type)?.onStop);
     await this.#stop.handOver(told.map(({ id }) => id), (agent) => {
       this.#takeInput({ kind: "stop", agent });
       return this.#endOf(agent).promise;
     });
+    await this.saveIndexes();
+  }
+
+  /** The part of {@linkcode stop} that a box needs even if it hands nothing over. @internal */
+  saveIndexes(): Promise<void> {
+    return this.#driver.saveIndexes();
   }
 
   /** @internal */

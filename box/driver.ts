@@ -20,6 +20,7 @@ import { messageOf, OvidError } from "../core/error.ts";
 import { convertedEvent } from "../core/host/records/upgrade_end.ts";
 import { discarding } from "../core/host/records/discard.ts";
 import type { Host } from "../core/host/host.ts";
+import { saveIndexes } from "../core/host/save_indexes.ts";
 import type { AgentId } from "../core/id.ts";
 import { formerOf, groupOf } from "../core/grid/parts.ts";
 import type { Snapshot } from "../core/host/journal/journal_format.ts";
@@ -413,6 +414,16 @@ export class Driver {
   /** See `DiskWatch.ageMs`. */
   get syncAgeMs(): number {
     return this.#diskWatch.ageMs;
+  }
+
+  /** See {@linkcode saveIndexes}. */
+  async saveIndexes(): Promise<void> {
+    const { host, clock } = this.#options;
+    if (this.#closed) return;
+    for (const ms of saveIndexes(host, this.#commit, () => clock.now())) {
+      await pause(ms, undefined, clock);
+      if (this.#closed) return;
+    }
   }
 
   /** Stops taking inputs, waits for the disk, and releases the held effects. */

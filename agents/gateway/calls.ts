@@ -293,7 +293,9 @@ function removeCall(state: Gateway, ctx: GatewayContext, call: Call): void {
 }
 
 function failureAnswer(call: Call, failure: AnyMessage): GatewayAnswer {
-  const { certain, why, code, field } = readFailure(call.agent, call, failure);
+  // Only the paths of lists and counts, which the grid must allow, show the keys of other entities.
+  const shown = { ...failure, entities: undefined };
+  const { certain, why, code, field } = readFailure(call.agent, call, shown);
   const { refusal, hint = "" } = call;
   if (code === "invalid" && refusal !== undefined) return certain ? refusal : uncertain(refusal);
   const error = code === "invalid" ? why + hint : why;

@@ -84,7 +84,7 @@ function site(home: object = homes["one box"], list = ["articles"], definition =
     const { entities, error } = call(address, body);
     return error ?? entities.map(({ key }: { key: string }) => key).join("");
   };
-  return { call, keys };
+  return { world, call, keys };
 }
 
 for (const [where, home] of Object.entries(homes)) {
@@ -199,4 +199,21 @@ Deno.test("gateway answers 409 with the field for a unique value that is taken",
   const { call } = site(homes["three boxes"], [], { ...article, unique: ["at"] });
   const { status, code, field, certain } = call("../put", { slug: "z", at: 8, tags: [] });
   assertEquals([status, code, field, certain], [409, "taken", "at", true]);
+});
+
+Deno.test("gateway answers 503 for what the index cannot know, and only a count names entities", () => {
+  let isBroken = false;
+  const index = ({ at }: { at: number }) => {
+    assert(!isBroken || at !== 9, "a bug");
+    return { at };
+  };
+  const { world, call } = site(undefined, undefined, { ...article, index, unique: ["at"] });
+  world.crash(boxes[0]);
+  isBroken = true;
+  world.start(boxes[0]);
+  world.runFor(1000);
+  const [count, put] = [call("count?where.at=8"), call("../put", { slug: "z", at: 1, tags: [] })];
+  for (const { status, code } of [count, put]) assertEquals([status, code], [503, "indexing"]);
+  assertMatch(count.error, /\(entities: "b"\)$/);
+  assertMatch(put.error, /at may be taken, since .* code$/);
 });

@@ -5,7 +5,7 @@ import { fieldsOf } from "../data/record.ts";
 /** The statuses of a run that has started. */
 export const runStatuses = ["running", "stuck", "done", "failed", "cancelled"] as const;
 
-/** The number of runs with each of {@linkcode runStatuses}; null while they are being counted. */
+/** The number of runs with each of {@linkcode runStatuses}; null while they are being counted, or the status of one is unknown. */
 export type RunsByStatus = { readonly [status: string]: number } | null;
 
 /** Adds up what the shards of an agent report; undefined if none of them counts runs. */

@@ -28,6 +28,21 @@ export const invalidAt = (field: string, problem: string): Invalid => ({
   field,
 });
 
+/** How many entities an error names, and how many characters of each key. */
+export const namedMax = { entities: 5, keyLength: 100 };
+
+/** Lists the first of these keys for an error, such as `"a", "b" and others`. */
+export function namedKeys(keys: readonly string[]): string {
+  const { entities, keyLength } = namedMax;
+  const named = keys.slice(0, entities)
+    .map((key) => JSON.stringify(key.length > keyLength ? `${key.slice(0, keyLength)}…` : key));
+  return named.join(", ") + (keys.length > entities ? " and others" : "");
+}
+
+/** Adds the {@linkcode namedKeys} of the entities that cause an error to its text. */
+export const withEntities = (why: string, entities: unknown): string =>
+  typeof entities === "string" ? `${why} (entities: ${entities})` : why;
+
 /** The failure of a question. */
 export interface Failure {
   readonly asked: number;
@@ -40,6 +55,11 @@ export interface Failure {
   readonly code?: string;
   /** With the codes `taken` and `indexing`: the unique field for which a step was refused. With `invalid`: the wrong one. */
   readonly field?: string;
+  /**
+   * The entities whose unknown values keep a unique field from being checked. They are not in `why`,
+   * which may reach callers who must not list the agent's entities.
+   */
+  readonly entities?: string;
   /** Set if that step was not the request's first, which has taken effect. */
   readonly isLater?: boolean;
   /**
@@ -101,7 +121,7 @@ export function readFailure(
     /** How many of the copies were refused as `overloaded`. */
     readonly refused?: number;
   },
-  { why, code: sentCode, field: sentField, isLater, isFinal }: AnyMessage,
+  { why, code: sentCode, field: sentField, isLater, isFinal, entities }: AnyMessage,
 ): { certain: boolean; why: string; code: FailureCode | undefined; field?: string } {
   const given = sentCode === indexingOnce ? "indexing" : sentCode;
   const code = typeof given === "string" && Object.hasOwn(withoutEffect, given)
@@ -113,7 +133,7 @@ export function readFailure(
     ((copies === "all" || copies === "this") && sent - refused === 1);
   const certain = kind === "query" || (isLater !== true && isWithoutEffect);
   const field = sentField ?? (code === "invalid" ? invalidFieldIn(String(why)) : undefined);
-  const text = `${agent} ${verbOf(given)} ${type}: ${why}`;
+  const text = withEntities(`${agent} ${verbOf(given)} ${type}: ${why}`, entities);
   return { certain, why: text, code, ...typeof field === "string" && { field } };
 }
 

@@ -8,7 +8,8 @@ import { brandError } from "../error.ts";
  * - `timeout`: no answer came in time.
  * - `overloaded`: the agent has more to do than it can, and has not run the call.
  * - `invalid`: the agent has no such message, or its schema refuses it.
- * - `indexing`: the index of the agent is being built, so it cannot list yet, or check a `unique` field.
+ * - `indexing`: the index of the agent is being built, or lacks an entity for which the code fails. So it cannot list, count
+ *   or check a `unique` field yet.
  * - `taken`: another entity has the value of the unique `field`.
  * - `diskFull`: the disk of the agent's box is full, and the request would add data.
  * - `forbidden`: the client lacks the right, or `fromClients` does not name the message.

@@ -1,55 +1,12 @@
 // A deploy that fails for one entity neither frees its unique value nor hides it, on any replica.
 
-import { assertEquals } from "@std/assert";
-import { z } from "zod";
-import { defineAgent } from "../../core/definitions/define.ts";
-import { boxes, ChangingCode } from "../rigs/changing_code.ts";
+import { assertEquals, assertMatch } from "@std/assert";
+import { boxes } from "../rigs/changing_code.ts";
+import { bugs, userOf, Users } from "../rigs/fragile_users.ts";
 
-const text = z.string().default("");
-
-const userOf = (more: object) =>
-  defineAgent({
-    type: "user",
-    keyedBy: "key",
-    protocol: { save: z.object({ key: z.string(), email: text, site: text }), saved: z.object({}) },
-    requests: { save: "saved" },
-    durable: z.object({ email: text, site: text }),
-    index: ({ email }) => ({ email }),
-    on: {
-      save(_, { email, site }, ctx) {
-        ctx.update({ email, site });
-        ctx.answer({ type: "saved" });
-      },
-    },
-    ...more,
-  });
-
-const bugs = {
-  upgrade: { version: 2, upgrade: (old) => ({ ...old, site: new URL(old.site).href }) },
-  index: { index: ({ email, site }) => ({ email, host: new URL(site).host }) },
-};
-
-class Users extends ChangingCode {
-  constructor(place, code, snapshots?) {
-    super({ it: { type: "code", ...place } }, code, { asks: [], answers: [] }, 1n, snapshots);
-    this.world.runFor(1000);
-  }
-
-  call(message) {
-    let answer;
-    this.world.operator.ask("it", message, (given) => answer = given);
-    this.world.runUntil(() => answer !== undefined, { withinMs: 20_000 });
-    return answer;
-  }
-
-  save(key, name, site = "https://example.com/") {
-    return this.call({ type: "save", key, email: `${name}@example.com`, site }).code ?? "ok";
-  }
-
-  shown(query) {
-    const { items, lost = [] } = this.call({ type: "ovid.entities", ...query });
-    return [...items, ...lost].map(({ key }) => key).sort();
-  }
+function shown(grid, query) {
+  const { items, lost = [] } = grid.call({ type: "ovid.entities", ...query });
+  return [...items, ...lost].map(({ key }) => key).sort();
 }
 
 for (const [name, bug] of Object.entries(bugs)) {
@@ -67,9 +24,11 @@ for (const [name, bug] of Object.entries(bugs)) {
         grid.stop(box);
         grid.world.runFor(1000);
         assertEquals(grid.leader().unindexed, 1);
-        assertEquals([grid.save("e", "ann"), grid.save(box, box)], ["taken", "ok"]);
-        assertEquals(grid.shown({ where: { email: "ann@example.com" } }), ["a"]);
-        assertEquals(grid.shown({ failing: true }), ["a"]);
+        // A leader that has lost its memory, or has got a copy, does not know the value.
+        const outcomes = [grid.save("e", "ann"), grid.save(box, box), grid.count("ann")];
+        assertMatch(outcomes.join(), /^(taken,ok,1|unknown,unknown,unknown)$/);
+        assertEquals(shown(grid, { where: { email: "ann@example.com" } }), ["a"]);
+        assertEquals(shown(grid, { failing: true }), ["a"]);
         grid.start(box, broken);
       }
       assertEquals(grid.noted("replicas.differ"), []);
@@ -80,6 +39,32 @@ for (const [name, bug] of Object.entries(bugs)) {
     const grid = new Users({ boxes, shard: { by: "key", into: 2 } }, userOf({}));
     for (const key of "abcdef") grid.save(key, "ann", "no address");
     for (const box of boxes) grid.start(box, userOf(bug));
-    assertEquals(grid.shown({ where: { email: "ann@example.com" } }), [..."abcdef"]);
+    assertEquals(shown(grid, { where: { email: "ann@example.com" } }), [..."abcdef"]);
+    const { code, why } = grid.call({ type: "ovid.count", by: "email" });
+    assertEquals(code, "unknown");
+    assertMatch(why, /cannot index some entities.*\(entities: "[a-f]"/);
   });
+
+  const shard = { by: "key", into: 2 };
+  for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard }]) {
+    for (const snapshots of ["often", "never"]) {
+      const where = `${Object.keys(place).at(-1)} and snapshots ${snapshots}`;
+      Deno.test(`a graceful stop keeps the values known despite a failing ${name}, with ${where}`, () => {
+        const unique = place.shard ? undefined : ["email"];
+        const grid = new Users(place, userOf({ unique }), snapshots);
+        const own = place.boxes ?? [place.box];
+        // The second round changes an entity of a store that a snapshot names.
+        for (const [email, more] of [["al", {}], ["ann", bug]]) {
+          assertEquals(grid.save("a", email, "no address"), "ok");
+          for (const box of own) {
+            grid.stop(box);
+            grid.start(box, userOf({ unique, ...more }));
+          }
+        }
+        assertEquals(shown(grid, { failing: true }), ["a"]);
+        assertEquals([grid.count("al"), grid.count("ann"), grid.save("b", "al")], [0, 1, "ok"]);
+        if (unique) assertEquals(grid.save("e", "ann"), "taken");
+      });
+    }
+  }
 }

@@ -13,7 +13,7 @@ import {
 } from "../../contract/index_fields.ts";
 import { optionsOf } from "../../contract/tags.ts";
 import { assert } from "../../error.ts";
-import { indexingOnce } from "../../messages/failure.ts";
+import { indexingOnce, namedKeys, namedMax, withEntities } from "../../messages/failure.ts";
 import { Refusal } from "../inspect/refusal.ts";
 import { failCaller, failureTo } from "../requests/requests.ts";
 import { recordRequest } from "../requests/retention.ts";
@@ -21,21 +21,25 @@ import { type Claims, dataOf, type Step } from "../step.ts";
 import { resultNote } from "../work_rules.ts";
 import { saveVolatile } from "../work/entities.ts";
 import { endWork, postponement } from "../work/work.ts";
-import { rowKeyOf } from "../../store.ts";
-import { unindexedPrefixOf } from "../index/index_rows.ts";
-import { anyWord, furtherWords, wordsIn, wordsOf } from "../index/unindexed.ts";
+import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import { IndexReader } from "../inspect/index_reader.ts";
-import { findItems, type Scan } from "../inspect/pages.ts";
+import { findItems } from "../inspect/pages.ts";
 import { planScan } from "../inspect/plan.ts";
-import { seekIn, unionOf } from "../inspect/seeks.ts";
+import { findUnknown, unindexedCause } from "../inspect/unplaced.ts";
 import { isWaiting } from "../requests/waiting.ts";
 
 /**
- * Aborts a step whose unique value is taken, or cannot be checked until the index is built. It is
- * not a fault of the agent.
+ * Aborts a step whose unique value is taken, or cannot be checked until the index knows the values
+ * of all entities. It is not a fault of the agent.
  */
 export class ClaimRefusal extends Error {
-  constructor(readonly code: "taken" | "indexing", readonly field: string, why: string) {
+  /** @param entities Names the entities whose values are unknown. */
+  constructor(
+    readonly code: "taken" | "indexing",
+    readonly field: string,
+    why: string,
+    readonly entities?: string,
+  ) {
     super(why);
   }
 }
@@ -65,17 +69,11 @@ export function requireUnique(step: Step, { held }: Claims, fields: IndexedField
   for (const [at, field] of (step.instance.definition.unique ?? []).entries()) {
     for (const value of valuesOf(fields, field)) {
       if (value === null || held[at]?.has(value)) continue;
-      let holder;
       try {
-        holder = findHolder(step, field, value);
+        requireFree(step, field, value);
       } catch (error) {
         throw error instanceof Refusal ? new ClaimRefusal("indexing", field, error.message) : error;
       }
-      if (holder === undefined) continue;
-      const why = holder === "certain"
-        ? `${field} is taken by another entity`
-        : `${field} may be taken by an entity that the code cannot index`;
-      throw new ClaimRefusal("taken", field, why);
     }
   }
 }
@@ -84,18 +82,20 @@ export function requireUnique(step: Step, { held }: Claims, fields: IndexedField
  * Sends the failure to the caller of a refused step, or postpones the step's pending work. Runs as
  * a separate step in the same scope.
  */
-export function answerRefusal(step: Step, { code, field, message: why }: ClaimRefusal): void {
+export function answerRefusal(step: Step, refusal: ClaimRefusal): void {
+  const { code, field, message: why, entities } = refusal;
+  const cause = { field, ...entities !== undefined && { entities } };
   const { scope, from, asked } = step;
   assert(scope !== undefined, "a refused step has an entity");
   const { caller, work, tag } = scope;
   step.note("step.refused", { code, field });
   if (caller?.slot !== undefined && scope.answer !== undefined) {
     // An `indexing` refusal is not stored for an agent's question or a request with an idempotency
-    // key, since their retries must be able to succeed once the index is built.
+    // key, since their retries must be able to succeed once the index knows all values.
     const isOfClient = step.isClient(from) && !optionsOf(tag)?.durable;
     const isFinal = code === "taken" || (caller.slot[0] === "sessions" && isOfClient);
     scope.answer = null;
-    failCaller(step, caller, isOfClient && !isFinal ? indexingOnce : code, why, { field });
+    failCaller(step, caller, isOfClient && !isFinal ? indexingOnce : code, why, cause);
     if (isFinal) recordRequest(step, caller.slot, tag, scope.answer);
     return;
   }
@@ -105,7 +105,8 @@ export function answerRefusal(step: Step, { code, field, message: why }: ClaimRe
     // Another attempt of the activity may still be running, and is no longer needed.
     if (ended.kind === "activity") step.commandActivity({ type: "cancel", id });
     if (code === "indexing" || waiting === undefined) {
-      return step.appendToLedger(postponement(step, work, why, scope.result));
+      const error = withEntities(why, entities);
+      return step.appendToLedger(postponement(step, work, error, scope.result));
     }
     endWork(step, id);
     // Simulations check by this note that each activity's result is handled once. The rollback has
@@ -116,47 +117,33 @@ export function answerRefusal(step: Step, { code, field, message: why }: ClaimRe
   }
   // The code `indexing` would invite the caller to repeat a request whose first step has taken
   // effect.
-  const later = { code: code === "indexing" ? "later" : code, field, isLater: true };
+  const later = { code: code === "indexing" ? "later" : code, ...cause, isLater: true };
   if (waiting !== undefined) return failCaller(step, waiting, later.code, why, later);
   if (caller?.slot !== undefined || (asked === undefined && !step.isClient(from))) return;
-  const detail = step.completed === undefined ? { code, field } : later;
+  const detail = step.completed === undefined ? { code, ...cause } : later;
   step.sendUnchecked(from, failureTo(caller ?? { id: asked }, why, detail));
 }
 
 /**
- * Whether another entity holds this unique value, counting uncommitted steps too. `possible` means
- * that an unindexed entity, whose unique values are unknown, may hold it.
+ * Checks that no other entity holds this unique value, counting uncommitted steps too.
  *
- * @throws {Refusal} `indexing` while the field's index is being built.
+ * @throws {ClaimRefusal} `taken` if one does, and `indexing` if the value of one is unknown.
+ * @throws {Refusal} while the field's index is being built.
  */
-function findHolder(
-  step: Step,
-  field: string,
-  value: IndexValue,
-): "certain" | "possible" | undefined {
+function requireFree(step: Step, field: string, value: IndexValue): void {
   const index = new IndexReader(step);
   const ownKey = rowKeyOf(step.scope?.key ?? "");
-  const hasOther = (scan: Scan<string>) =>
-    findItems(scan, { from: "", limit: 2, budget: Infinity }).items
-      .some(([, rowKey]) => rowKey !== ownKey);
   const conditions = [{ field, values: new Set([value]), intervals: undefined }];
-  const isHeld = hasOther(planScan({ index, conditions, order: undefined }, 2));
+  const scan = planScan({ index, conditions, order: undefined }, 2);
+  // An entity whose value is unknown may still have the row of its former value.
+  const isHeld = findItems(scan, { from: "", limit: 2, budget: Infinity }).items
+    .some(([, rowKey]) => rowKey !== ownKey && !index.isUnknown(rowKey, [field]));
   index.requireReady(field);
-  if (isHeld) return "certain";
-  if (!index.hasUnindexed) return undefined;
-  return hasOther(scanByWords(index, value, step.scope?.entity?.durable)) ? "possible" : undefined;
-}
-
-/**
- * Finds the unindexed entities that may hold `value`. The index keeps only the words in their data
- * (../index/unindexed.ts), so a candidate must contain every word that occurs in both `value` and
- * the state `durable`. If there is no such word, as for a hash, all are candidates.
- */
-function scanByWords(index: IndexReader, value: IndexValue, durable: unknown): Scan<string> {
-  const words = wordsIn(durable).intersection(new Set(wordsOf(value)));
-  const seek = (word: string) => seekIn(index.rowsWith(unindexedPrefixOf("word", word)), 2);
-  return {
-    seeks: [...words, anyWord].map((word) => unionOf([seek(word), seek(furtherWords)])),
-    itemAt: (rowKey) => index.isUnindexed(rowKey) ? rowKey : undefined,
-  };
+  if (isHeld) throw new ClaimRefusal("taken", field, `${field} is taken by another entity`);
+  // One more than are named shows that there are others, and one may be the entity itself.
+  const unknown = findUnknown(index, [field], namedMax.entities + 2)
+    .filter((rowKey) => rowKey !== ownKey);
+  if (unknown.length === 0) return;
+  const why = `${field} may be taken, since ${unindexedCause}`;
+  throw new ClaimRefusal("indexing", field, why, namedKeys(unknown.map(textOfRowKey)));
 }

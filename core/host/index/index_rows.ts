@@ -11,8 +11,7 @@
 //                                             too old to read it
 //   unindexed [] KEY                          an entity that cannot be indexed: see unindexed.ts
 //   unindexed ["unknown",FIELD] KEY           an unindexed entity whose value of FIELD is unknown
-//   unindexed ["word",WORD] KEY               an unindexed entity whose unique values are unknown,
-//                                             and whose data contain WORD
+//   unindexed ["word",WORD] KEY               read only by releases 0.3.0 to 0.5.0: see `words`
 //
 // VALUE is text, so 7 and "7" share their rows. An entity's `fields` row determines which other
 // rows it has, except `skipped`.
@@ -29,13 +28,17 @@ export const skippedPrefix = "skipped ";
 /** Stands for a missing `fields` row. */
 export const noFields = "{}";
 
+/** The word by which releases 0.3.0 to 0.5.0 know that an entity may hold any `unique` value. */
+export const allWords = "*";
+
 /** The third element in the `fields` row of an entity that the code cannot index. */
-interface Unindexed {
+export interface Unindexed {
   /** The fields that may have other values than the row says; `*` for all. */
   readonly unknown: readonly string[];
   /**
-   * The words in the entity's data, which stand in for its unknown `unique` values: see
-   * unindexed.ts. Empty if those values are known.
+   * Releases 0.3.0 to 0.5.0 stored the words in the entity's data here, and refused the `unique`
+   * values that consist of them. Now it is {@linkcode allWords} if those values are unknown, and
+   * otherwise empty, so that the store stays valid for such a release.
    */
   readonly words: readonly string[];
 }

@@ -1,7 +1,8 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
-import { digestOf } from "../../data/digest.ts";
+import { readFailure } from "../../messages/failure.ts";
 import { keysIn } from "../../store.ts";
+import { formatFields } from "./index_rows.ts";
 
 const unlessBad = (notes, value) => notes.includes("bad") ? assert(false, "a bug") : value;
 const codeOf = (index, more = {}) => accountOf({ index, unique: ["name"], ...more });
@@ -45,8 +46,12 @@ for (const [name, broken] of Object.entries(deploys)) {
         agent.restart(broken);
         agent.advance(1000);
         assertEquals(agent.status.unindexed, 1);
-        assertEquals(claim(agent, "e", "ANN LEE"), "taken");
-        assertEquals(claim(agent, round, `Ann ${round}`), "ok");
+        const { code, count } = agent.inspect("count", { where: { team: "red" } });
+        assertEquals(
+          [claim(agent, "e", "ANN LEE"), claim(agent, round, `Ann ${round}`), code ?? count],
+          place === "store" ? ["taken", "ok", 2] : ["indexing", "indexing", "indexing"],
+        );
+        assertEquals(claim(agent, "e", "bob"), "taken");
         const red = keysOf(agent, { where: { team: "red" } });
         assertEquals(red, place === "store" ? ["a,b", ""] : ["b", "a"]);
         const { items } = agent.inspect("entities", { failing: true });
@@ -62,7 +67,7 @@ for (const [name, broken] of Object.entries(deploys)) {
   }
 }
 
-Deno.test("only a list by an unknown field names an unindexed entity, until that is deleted", () => {
+Deno.test("only a list or a count by an unknown field names an unindexed entity, until that is deleted", () => {
   const agent = new Accounts(codeOf(index));
   agent.act("a", "note:Ann", "note:red", "note:bad");
   agent.act("b", "note:Bob", "note:blue");
@@ -70,45 +75,57 @@ Deno.test("only a list by an unknown field names an unindexed entity, until that
   agent.restart(deploys["index throws"]);
   assertEquals(keysOf(agent, { where: { team: "blue" } }), ["b", ""]);
   assertEquals(keysOf(agent, { where: { site: 1 }, limit: 1 }), ["b", "a"]);
+  const counts = () =>
+    [{}, { by: "team" }, { by: "site" }, { where: { site: 1 } }]
+      .map((query) => agent.inspect("count", query)).map(({ code, count }) => code ?? count);
+  assertEquals(counts(), [2, 2, "indexing", "indexing"]);
   agent.act("a", "delete");
+  assertEquals(counts(), [1, 1, 1, 1]);
   assertEquals(keysOf(agent, { where: { site: 1 } }), ["b", ""]);
   assertEquals(claim(agent, "e", "Ann"), "ok");
   assertEquals(agent.status.unindexed, undefined);
 });
 
-Deno.test("an unknown value stays taken, however index derives it", () => {
-  for (
-    const [derive, held, wanted] of [
-      [(text) => text.replace(/\D/g, ""), "+49 170-123", "49170123"],
-      [(text) => text.toLowerCase().replace("é", "e").replace(" ", "-"), "Café Noir", "cafe noir"],
-      [digestOf, "secret", "secret"],
-    ]
-  ) {
-    const agent = new Accounts(codeOf(({ notes }) => ({ name: derive(notes[0]) })));
-    agent.act("a", `note:${held}`, "note:bad");
-    agent.restart(codeOf(({ notes }) => ({ name: unlessBad(notes, derive(notes[0])) })));
-    assertEquals(claim(agent, "e", wanted), "taken", held);
-  }
-});
-
-Deno.test("a former value stays taken after a change, though the data spell it differently", () => {
-  const phoneOf = (notes) => notes[0].replace(/^0/, "49");
-  const agent = new Accounts(codeOf(({ notes }) => ({ name: phoneOf(notes) })));
-  agent.act("a", "note:0170");
+Deno.test("a former value decides nothing once the expression of its field has changed", () => {
+  const agent = new Accounts(codeOf(({ notes }) => ({ name: notes[0] })));
+  agent.act("a", "note:0170", "note:bad");
   agent.checkpoint();
-  agent.act("a", "note:bad");
-  for (const other of ["49171", "49172"]) {
-    agent.restart(codeOf(({ notes }) => ({ name: unlessBad(notes, phoneOf(notes)) })));
-    assertEquals([claim(agent, "e", "49170"), claim(agent, other, other)], ["taken", "ok"]);
-    agent.checkpoint();
-  }
+  const phoneOf = (notes) => notes[0]?.replace(/^0/, "49");
+  agent.restart(codeOf(({ notes }) => ({ name: unlessBad(notes, phoneOf(notes)) })));
+  agent.advance(1000);
+  assertEquals(claim(agent, "e", "49170"), "indexing");
+  agent.restart(codeOf(({ notes }) => ({ name: phoneOf(notes) })));
+  agent.advance(1000);
+  assertEquals([claim(agent, "e", "49170"), claim(agent, "e", "49171")], ["taken", "ok"]);
 });
 
-Deno.test("a value stays taken that comes after more words than the index keeps", () => {
-  const agent = new Accounts(codeOf(({ notes }) => ({ name: notes.at(-2) })));
-  const filler = Array.from({ length: 300 }, (_, at) => `note:w${at}`);
-  // A long key leaves room for only 200 words.
-  agent.act("a".repeat(5000), ...filler, "note:ann", "note:bad");
-  agent.restart(codeOf(({ notes }) => ({ name: unlessBad(notes, notes.at(-2)) })));
-  assertEquals(claim(agent, "e", "ann"), "taken");
+Deno.test("a refusal names the first five unknown entities", () => {
+  const agent = new Accounts(codeOf(index));
+  for (const key of ["a".repeat(500), ..."bcdef"]) {
+    agent.act(key, `note:${key}`, "note:red", "note:bad");
+  }
+  agent.restart(deploys["index throws"]);
+  const named = /deploy corrected code \(entities: "a{100}…", "b", "c", "d", "e" and others\)$/;
+  assertMatch(agent.inspect("count", { by: "team" }).why, named);
+  const [failure] = agent.act("z", "note:Zoe");
+  assertMatch(readFailure("it", { type: "act", kind: "request", sent: 1 }, failure).why, named);
+  assertMatch(failure.why, /^name may be taken, since .* code$/);
+});
+
+Deno.test("the words that release 0.5.0 has stored for an entity refuse all values, and are deleted", () => {
+  const agent = new Accounts(codeOf(index));
+  agent.act("a", "note:Ann", "note:red", "note:bad");
+  agent.checkpoint();
+  const released = formatFields({}, [], { unknown: ["*"], words: ["ann", "red", "bad", ""] });
+  agent.data.index.replace("a", agent.data.index.textOf("a"), released, false);
+  agent.checkpoint();
+  const words = () => [...keysIn(agent.data.rows, "indexed", 'unindexed ["word"')];
+  agent.restart(deploys["index throws"]);
+  assertEquals(claim(agent, "e", "Zoe"), "indexing");
+  agent.advance(1000);
+  // With this row, release 0.5.0 refuses all values too.
+  assertEquals(words(), ['unindexed ["word","*"] a']);
+  agent.restart(codeOf(index));
+  agent.advance(1000);
+  assertEquals([claim(agent, "e", "Ann"), claim(agent, "e", "Zoe"), words()], ["taken", "ok", []]);
 });

@@ -9,6 +9,7 @@ import { conditionsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { findItems, type Found, sharedProblems } from "./pages.ts";
 import { planScan, rangeOrdersOf } from "./plan.ts";
+import { requirePlaced } from "./unplaced.ts";
 
 /** What the shards so far have counted. With `resume`, no further shard is asked in this step. */
 export type Counted = Results["ovid.count"] & Pick<Found<never>, "problems">;
@@ -33,6 +34,8 @@ export function countEntities(
     if (by !== undefined) index.requireReady(by);
   };
   requireFields();
+  const fields = [...conditions.map(({ field }) => field), ...by === undefined ? [] : [by]];
+  requirePlaced(step, index, fields);
   const problems = [
     ...conditions.map(({ field }) => index.validateField("where", field)),
     by === undefined ? undefined : index.validateField("countBy", by),

@@ -11,6 +11,7 @@ import { compareEntity, sampleIndex, sweepIndex } from "../store/index_sweep.ts"
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
 import { presentFields, type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
+import { isUnknownIn } from "../index/unindexed.ts";
 import { type KeySource, mergeKeys } from "../rows/rows.ts";
 import type { Condition } from "./conditions.ts";
 import type { Order } from "./order.ts";
@@ -104,11 +105,13 @@ export class IndexReader {
     return this.#base.index.firstUnindexed.length > 0 || this.#recent.hasUnindexed;
   }
 
-  /** Whether an entity still cannot be indexed, so that its `unindexed` rows are not stale. */
-  isUnindexed(rowKey: string): boolean {
+  /** Whether the code cannot index an entity, and its value of one of these fields is unknown. */
+  isUnknown(rowKey: string, fields: readonly string[]): boolean {
+    if (!this.hasUnindexed) return false;
     const text = this.#recent.textOf(rowKey);
     if (text === null) return false;
-    return parseFields(text ?? this.#base.index.textOf(rowKey)).unindexed !== undefined;
+    const { unindexed } = parseFields(text ?? this.#base.index.textOf(rowKey));
+    return unindexed !== undefined && fields.some((field) => isUnknownIn(unindexed, field));
   }
 
   /** @throws {Refusal} unless the index can serve these conditions in this order. */

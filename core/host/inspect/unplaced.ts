@@ -1,8 +1,9 @@
 // Finds the entities whose position in a list is unknown: the salvage of a damaged store has lost
 // their fields, or the code cannot index them. They might match any filter, so a list reports them
-// as failed. Omitting them would claim that no such entity exists.
+// as failed, and a count is refused. Omitting them would claim that no such entity exists.
 
 import { anyField } from "../../definitions/index_code.ts";
+import { namedKeys, withEntities } from "../../messages/failure.ts";
 import type { FailedEntity } from "../../messages/inspection.ts";
 import { keysIn, textOfRowKey } from "../../store.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
@@ -11,6 +12,7 @@ import { lostPrefix } from "../store/lost_rows.ts";
 import { baseOf } from "../store/overlay.ts";
 import type { IndexReader } from "./index_reader.ts";
 import { findItems, placeLength } from "./pages.ts";
+import { Refusal } from "./refusal.ts";
 import { seekIn, unionOf } from "./seeks.ts";
 
 /** How many entities with unknown fields a page reports, and the total length of their keys. */
@@ -37,16 +39,41 @@ export function firstUnplaced(all: readonly FailedEntity[]): FailedEntity[] {
   return all.filter(({ key }, at) => at < most.named && (length += key.length) <= most.keysLength);
 }
 
-function unindexedIn(index: IndexReader, fields: readonly string[]): FailedEntity[] {
+/** @throws {Refusal} `indexing` if an entity's value of one of these fields is unknown. */
+export function requirePlaced(step: Step, index: IndexReader, fields: readonly string[]): void {
+  const unplaced = findUnplaced(step, index, fields);
+  if (unplaced.length === 0) return;
+  const lost = unplaced.filter(({ code }) => code === "lost");
+  const [cause, entities] = lost.length > 0
+    ? ["damage to the store has lost entities; restore or drop them", lost]
+    : [unindexedCause, unplaced];
+  const why = `the count is unknown, since ${cause}`;
+  throw new Refusal(withEntities(why, namedKeys(entities.map(({ key }) => key))), "indexing");
+}
+
+/** Why the index cannot answer while it has unindexed entities, and what to do. */
+export const unindexedCause = "the code cannot index some entities; deploy corrected code";
+
+/** The row keys of the first unindexed entities whose value of one of these fields is unknown. */
+export function findUnknown(
+  index: IndexReader,
+  fields: readonly string[],
+  limit: number,
+): string[] {
   if (!index.hasUnindexed) return [];
-  const why = "the code cannot index it, so it may belong in this list";
   const seeks = [anyField, ...fields].map((field) =>
-    seekIn(index.rowsWith(unindexedPrefixOf("unknown", field)), most.named)
+    seekIn(index.rowsWith(unindexedPrefixOf("unknown", field)), limit)
   );
-  const itemAt = (rowKey: string) =>
-    index.isUnindexed(rowKey) ? { key: shownKey(rowKey), code: "threw", why } : undefined;
-  const { items } = findItems({ seeks: [unionOf(seeks)], itemAt }, { from: "", limit: most.named });
-  return items.map(([, item]) => item);
+  const itemAt = (rowKey: string) => index.isUnknown(rowKey, fields) ? rowKey : undefined;
+  // The rows of repaired entities stay until their flush, and must not end the search early.
+  const limits = { from: "", limit, budget: Infinity };
+  return findItems({ seeks: [unionOf(seeks)], itemAt }, limits).items.map(([, rowKey]) => rowKey);
+}
+
+function unindexedIn(index: IndexReader, fields: readonly string[]): FailedEntity[] {
+  const why = "the code cannot index it, so it may belong in this list";
+  return findUnknown(index, fields, most.named)
+    .map((rowKey) => ({ key: shownKey(rowKey), code: "threw", why }));
 }
 
 /**

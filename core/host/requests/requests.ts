@@ -257,7 +257,7 @@ export function failCaller(
   caller: Caller,
   code: string,
   why: string,
-  detail?: Pick<Failure, "field" | "isLater" | "isFinal">,
+  detail?: Pick<Failure, "field" | "entities" | "isLater" | "isFinal">,
 ): void {
   endRequest(step, caller, { ...failureOf(undefined, why), code, ...detail });
 }
@@ -406,7 +406,7 @@ function addWaiter(step: Step, slot: Slot, caller: Caller): void {
 export function failureTo(
   { number, shard, id }: { readonly [K in "number" | "shard" | "id"]?: number | undefined },
   error: unknown,
-  more?: Pick<Failure, "code" | "field" | "isLater" | "isFinal">,
+  more?: Pick<Failure, "code" | "field" | "entities" | "isLater" | "isFinal">,
 ): AnyMessage {
   const failure = { ...failureOf(number ?? id, error), ...more };
   return number === undefined ? failure : withAnswerTag(failure, number, shard);

@@ -37,7 +37,7 @@ import {
   parseFields,
 } from "../index/index_rows.ts";
 import { presentFields } from "../index/recent_index.ts";
-import { formatUnindexed, storedValues } from "../index/unindexed.ts";
+import { formatUnindexed } from "../index/unindexed.ts";
 
 export interface CacheOptions {
   readonly rows: Rows;
@@ -370,13 +370,11 @@ export class EntityCache {
    */
   unindexedRowOf(key: string, isChanged = false, former?: string): string {
     const { index } = this.#options;
-    const { rowKey, records = [], state, isImported } = this.#existing(key);
+    const { rowKey, records = [], isImported } = this.#existing(key);
     return formatUnindexed(this.#code.definition, {
-      key,
       former: former ?? index.textOf(rowKey),
       isChanged: isChanged || isImported || records.length > 0,
       stale: index.stale,
-      readValues: () => state ?? storedValues(this.#rowOf(rowKey), records),
     });
   }
 

@@ -2,6 +2,7 @@
 
 import type { OverdueAttempt } from "../../../core/contract/activity.ts";
 import { drain } from "../../../core/host/drain.ts";
+import { saveIndexes } from "../../../core/host/save_indexes.ts";
 import { type AgentStatus, stopMsMax } from "../../../core/contract/agent.ts";
 import type { CommitPath } from "../../../core/host/commit.ts";
 import type { DeviceEvent } from "../../../core/contract/devices.ts";
@@ -374,12 +375,24 @@ export class SimulatedBox {
       now: () => this.#time.nowUs / 1000,
       hasAttempts: () => activities.runOn(this.id),
     });
-    const goOn = () => {
-      const { done, value: ms } = waits.next();
-      if (done) this.#handOver(activities);
-      else this.#at(this.#time.nowUs + 1000 * ms, goOn);
-    };
-    goOn();
+    this.#waitFor(waits, () => this.#saveIndexes(() => this.#handOver(activities)));
+  }
+
+  /** Sleeps for each number of milliseconds that `waits` yields. */
+  #waitFor(waits: Iterator<number, void>, then: () => void): void {
+    const next = waits.next();
+    if (next.done) then();
+    else this.#at(this.#time.nowUs + 1000 * next.value, () => this.#waitFor(waits, then));
+  }
+
+  #saveIndexes(then: () => void): void {
+    if (this.#life === undefined) return;
+    const { host, commit } = this.#life;
+    this.#waitFor(saveIndexes(host, commit, () => this.#time.nowUs / 1000), then);
+  }
+
+  #endStop(): void {
+    this.#saveIndexes(() => this.crash("stopped", "written"));
   }
 
   #handOver(activities: StoppingActivities): void {
@@ -387,7 +400,7 @@ export class SimulatedBox {
     const told = agentsOf(grid, this.id).filter(({ type }) => definitions.get(type)?.onStop);
     const { nowUs } = this.#time;
     activities.admitOnly(this.id, told.map(({ id }) => id));
-    const end = () => this.crash("stopped", "written");
+    const end = () => this.#endStop();
     this.#at(nowUs + 1000 * stopMsMax, end);
     this.#at(nowUs, () => {
       this.#emitEvent({ kind: "note", note: { agent: undefined, event: "box.stops" } });
@@ -561,7 +574,7 @@ export class SimulatedBox {
         this.#emitEvent({ kind: "end", agent });
         const awaited = this.#life?.awaited;
         const isLast = awaited?.delete(agent) && awaited.size === 0;
-        if (isLast) this.#at(this.#time.nowUs, () => this.crash("stopped", "written"));
+        if (isLast) this.#at(this.#time.nowUs, () => this.#endStop());
       },
     });
   }

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { pause } from "../../../transport/pause.ts";
 import { choose } from "./grid.ts";
-import { fragileUsers, type Load, putOf, whenServed } from "./load.ts";
+import { asUnknown, fragileUsers, type Load, putOf, whenServed } from "./load.ts";
 import { patienceMs, remove } from "./machines.ts";
 import { type Agent, agents, surplusOf } from "./model.ts";
 import type { World } from "./world.ts";
@@ -156,7 +156,7 @@ export async function checkDump(
   );
 }
 
-/** Under a release with a flaw, the fragile users keep their emails, and no list or command hides them. */
+/** Under a release with a flaw, the fragile users keep their emails, and no list, count or command hides them. */
 export async function checkFragileUsers({ machines, load }: World): Promise<void> {
   // This list waits for the new index, by when Ovid has met every entity.
   await list(load, "users", { where: { label: "short" } });
@@ -172,6 +172,11 @@ export async function checkFragileUsers({ machines, load }: World): Promise<void
       ...load.model.emails.keys(),
     ]);
   }
+
+  const count = await whenServed(() =>
+    load.client("users").count({ where: { team: "red" } }).catch(asUnknown)
+  );
+  if (count !== "unknown") assertEquals(count, load.model.emails.size, "the count of users");
 
   const { entities }: { entities: { key: string }[] } = JSON.parse(
     await machines.ovid(

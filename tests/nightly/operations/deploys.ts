@@ -33,6 +33,7 @@ async function deployFlaw(world: World, change: Partial<Release>): Promise<void>
   }
   // The latest state of this user is then only in the journal.
   await load.call(putOf(fragileUsers[0], fragileUsers[0]));
+  load.hasFlaw = true;
   await deploy(world, change);
   await check();
   if (userReplicas(machines.grid).length > 0) {
@@ -51,6 +52,7 @@ async function deployFlaw(world: World, change: Partial<Release>): Promise<void>
   await killAll(world);
   await check();
   await deploy(world, { flaw: "none" });
+  load.hasFlaw = false;
 }
 
 export const deploys: Operations = {

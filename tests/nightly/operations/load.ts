@@ -18,7 +18,7 @@ export interface Call {
 }
 
 /** The receipt of an account, or how another agent has answered. */
-type Answer = number | "done" | "taken";
+type Answer = number | "done" | "taken" | "unknown";
 
 /** The users for whom a bad deploy fails. The load asks for their emails, but leaves them alone. */
 export const fragileUsers = ["fragile0", "fragile1", "fragile2"] as const;
@@ -33,6 +33,14 @@ const pauseMsMax = 2000;
 export function putOf(user: string, email: string): Extract<Request, { type: "put" }> {
   const isFragile = fragileUsers.some((each) => each === user);
   return { type: "put", user, email, team: "red", isFragile, ballast: "" };
+}
+
+/** Turns a refusal for users that the code cannot index into "unknown". Throws any other error again. */
+export function asUnknown(error: unknown): "unknown" {
+  const isUnknown = error instanceof OperationError && error.code === "indexing" &&
+    /cannot index.*\(entities: "fragile/.test(error.message);
+  if (isUnknown) return "unknown";
+  throw error;
 }
 
 /** Repeats a call while the service asks its caller to come back later. */
@@ -55,6 +63,8 @@ export class Load implements AsyncDisposable {
   calls: Call[] = [];
   /** Has applied exactly `calls`. */
   model = new Model();
+  /** Whether a box may run code that cannot index the fragile users, so that new emails may be refused. */
+  hasFlaw = false;
   readonly #clients = new Map<Agent, AgentClient>();
   readonly #failure = Promise.withResolvers<never>();
   readonly #end = new AbortController();
@@ -114,6 +124,7 @@ export class Load implements AsyncDisposable {
   async call(request: Request, idempotencyKey = `key${++this.#lastId}`): Promise<void> {
     const beganAt = Date.now();
     const answer = await this.send(request, idempotencyKey);
+    if (answer === "unknown") return;
     if (request.type === "put") {
       const expected = this.model.isTaken(request) ? "taken" : "done";
       assert(
@@ -141,7 +152,11 @@ export class Load implements AsyncDisposable {
     if (posted !== undefined) return posted;
     const client = this.client(agentOf[request.type]);
     try {
-      const answer = await whenServed(() => client.ask(request, { idempotencyKey }));
+      const answer = await whenServed<unknown>(() => {
+        const asked = client.ask(request, { idempotencyKey });
+        return this.hasFlaw ? asked.catch(asUnknown) : asked;
+      });
+      if (answer === "unknown") return answer;
       return (answer as { receipt?: number }).receipt ?? "done";
     } catch (cause) {
       if (cause instanceof OperationError && cause.code === "taken") return "taken";
