@@ -39,6 +39,8 @@ import { memoryJournal } from "./journal/memory.ts";
 import { prepareEnrolment } from "./journal/manifest.ts";
 import type { Sandboxes } from "./isolation/sandbox/sandboxes.ts";
 import { type BoxStatus, describeHold, statusOf } from "./operator/status.ts";
+import { UnstoredChanges } from "./operator/unstored_changes.ts";
+import { unstoredEvent } from "../core/messages/unstored.ts";
 import { TimeOfDay } from "./time_of_day.ts";
 import type { Network } from "./links/network.ts";
 import type { OperatedBox } from "./operator/service.ts";
@@ -85,6 +87,7 @@ export class Box {
   readonly #lineage: Lineage;
   /** Why agents were stopped, for the status. */
   readonly #failures = new Map<AgentId, string>();
+  readonly #unstored = new UnstoredChanges();
   readonly #driver: Driver;
   readonly #space: DiskSpace;
   readonly #mesh: Mesh;
@@ -219,6 +222,7 @@ export class Box {
       note: (note: Note) => {
         this.#metrics.meter.note(note);
         this.#logger.note(note);
+        if (note.event === unstoredEvent) this.#unstored.add(note, this.#options);
       },
       revived: (agent: AgentId) => this.#revived(agent),
       failed: (error: unknown) => this.#end.resolve({ why: "failed", error }),
@@ -512,6 +516,7 @@ export class Box {
       founders: founders.names,
       objections: [...objections.values(), ...outdated.objections],
       failures: this.#failures,
+      unstored: this.#unstored.current(this.#options),
       overloadedSandboxes: this.#sandboxes?.overloaded(this.#clock.now()) ?? [],
       offset: this.#time.offset,
       isLinked: this.#links.isOver,

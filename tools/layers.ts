@@ -109,6 +109,7 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
     "work",
     "transfer",
     "inspect",
+    "replay_check",
     "handlers",
     "scheduling",
   ],

@@ -65,6 +65,9 @@ export function makeStatusSchema() {
       /** How often any handler has thrown in the last minute. */
       errors: count,
     })).readonly().optional(),
+    /** The handlers that have left a state which a restart would change, each with the latest such field. */
+    unstored: z.array(z.object({ agent: z.string(), handler: z.string(), field: z.string() }))
+      .readonly().optional(),
     /** Its replicas that are members of a group. */
     replicas: z.array(makeReplicaSchema()).readonly().optional(),
     /** What is wrong with its disk, as an adjective such as "slow". `awaits` or `objections` has the details. */
@@ -114,6 +117,7 @@ interface BoxParts extends OperatedBox {
   readonly room: Pick<DiskSpace, "level" | "description" | "freeBytes" | "storeBytes">;
   readonly backup: BoxStatus["backup"];
   readonly requests: BoxStatus["requests"];
+  readonly unstored: BoxStatus["unstored"];
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
   readonly objections: readonly string[];
@@ -220,6 +224,7 @@ export function statusOf(parts: BoxParts): BoxStatus {
     requests: parts.requests?.map((each) =>
       excusesThrows(grid, each.agent) ? { ...each, throwing: [] } : each
     ),
+    ...parts.unstored && { unstored: parts.unstored },
     replicas,
     ...troubles[0] && { disk: troubles[0].name },
     journalBytes: journal.bytesSinceSnapshot + journal.snapshotBytes,

@@ -2,6 +2,7 @@
 // message type that the receiver does not take, a body with invalid fields, a route without a target, or an agent that
 // is not in the grid.
 
+import { unstoredEvent, unstoredMeaning } from "../../core/messages/unstored.ts";
 import { overloadedEvent } from "../../core/host/scheduling/caller_queues.ts";
 import { messageWithCause } from "../../core/activities/attempt_outcome.ts";
 import { failedRunNote } from "../../core/contract/is_workflow.ts";
@@ -91,6 +92,7 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
     "ctx.update has not transformed a nested value that equals the stored one. If the transform converts a unit, convert in the handler",
   "state.misfit":
     "handlers get this value as it is stored. Mend apply() or the schema, and convert the value in upgrade()",
+  [unstoredEvent]: unstoredMeaning,
   "state.nan": "unless that is meant, apply() has misread records of an older version",
   "snapshot.refused": "the journal goes on, and grows until the agent keeps plain data",
   "replicas.differ":

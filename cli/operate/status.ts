@@ -60,7 +60,8 @@ of that version, and says so if the file GRID differs from it. It shows the age 
 
 A line that begins with "!" is a trouble, and makes the exit code 1. A handler is one if its last 5 requests all threw,
 the last within a minute. A line that begins with "warning:" changes the exit code only with --strict. It names overload,
-stuck runs, failing work, recent handler errors, a silent replica, a nearly full disk or an overdue backup.
+stuck runs, failing work, recent handler errors, a state that a restart would change, a silent replica, a nearly full
+disk or an overdue backup.
 
 --live and --ready are for supervisors and scripts, and judge BOX alone. A box is ready once it has linked to
 the boxes that are up and its groups can serve: each has a leader, its replica has caught up, and its agent has its

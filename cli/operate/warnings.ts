@@ -22,6 +22,7 @@ import {
 import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
 import { unhandledCountMax } from "../../core/host/work/given_up.ts";
 import { mergeBlocked } from "../../core/host/work/blocked_queues.ts";
+import { unstoredEvent } from "../../core/messages/unstored.ts";
 import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 
 export interface Warning {
@@ -31,6 +32,7 @@ export interface Warning {
     | "stuck"
     | "held"
     | "unindexed"
+    | "unstored"
     | "overloaded"
     | "errors"
     | "replica"
@@ -60,6 +62,7 @@ export function warningsOf(
   const areBoxesFine = answers.every((answer) => troublesAt(answer).length === 0);
   return [
     ...[...agents].flatMap(([agent, parts]) => warnOfAgent(agent, parts, lineOf)),
+    ...warnOfUnstored(boxes),
     ...warnOfErrors(answers),
     ...areBoxesFine ? boxes.flatMap(warnOfReplicas) : [],
     ...boxes.flatMap(warnOfDisk),
@@ -181,6 +184,16 @@ function describeHold(
   // A shard that has not reported may lack the hold.
   const reach = all > 1 && held < all ? ` in at least ${held} of ${all} shards` : "";
   return [`holds activity ${name}${reach}${withPending}`, `end the hold with ${release}`];
+}
+
+function warnOfUnstored(boxes: readonly BoxStatus[]): Warning[] {
+  const all = boxes.flatMap(({ unstored = [] }) => unstored);
+  const byHandler = new Map(all.map((each) => [`${each.agent} ${each.handler}`, each]));
+  return Array.from(byHandler.values(), ({ agent, handler, field }) => {
+    const summary = `${agent} has a state that a restart would change`;
+    const text = `${summary}: see ${field} after ${handler}, and ${unstoredEvent} in the log`;
+    return { kind: "unstored", agent, summary, text };
+  });
 }
 
 function warnOfErrors(answers: readonly StatusAnswer[]): Warning[] {

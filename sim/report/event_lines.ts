@@ -1,6 +1,6 @@
 // Events as the lines of a story: those of the transcript, with a limit on their length.
 
-import { clipped } from "../world/difference.ts";
+import { clipped } from "../../core/text/difference.ts";
 import { describeEvent, formatEvent, formatMs, isLink, type WorldEvent } from "../world/event.ts";
 import { strokeAt } from "./diagram/layout.ts";
 import { linksText, shorten } from "./diagram/mermaid.ts";

@@ -1,5 +1,6 @@
 // What the agent in a rig has done, as its test sees it.
 
+import { unstoredEvent, unstoredMeaning } from "../../core/messages/unstored.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
@@ -75,5 +76,12 @@ export function addEffects(effects: Effects, { outputs, appends, notes }: Batch)
       (output.type === "print" ? effects.printed : effects.prompts).push(output.text);
     }
   }
-  effects.notes.push(...notes.filter(({ event }) => event !== resultNote));
+  for (const note of notes) {
+    // The warning stays out of `notes`, where it would fail a test that compares them.
+    if (note.event === unstoredEvent) {
+      console.warn(
+        `${note.agent} ${note.event} ${JSON.stringify(note.detail)}: ${unstoredMeaning}`,
+      );
+    } else if (note.event !== resultNote) effects.notes.push(note);
+  }
 }

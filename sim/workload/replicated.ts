@@ -17,7 +17,7 @@ import {
 import type { Random } from "../../core/random.ts";
 import { drawCore, type Quorum } from "../faults/injector.ts";
 import type { Groups } from "../faults/schedule.ts";
-import { differenceOf } from "../world/difference.ts";
+import { differenceOf } from "../../core/text/difference.ts";
 import type { World } from "../world/world.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import { isMajority, majorityOf } from "../../core/grid/majority.ts";

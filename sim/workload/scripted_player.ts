@@ -5,7 +5,7 @@ import { messageOf } from "../../core/error.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import { AmbientError, StepError } from "../world/ambient.ts";
-import { clipped } from "../world/difference.ts";
+import { clipped } from "../../core/text/difference.ts";
 import { isPresent, retryMsDefault } from "./open_requests.ts";
 import { askerOn, copiesMax, RequestSender, sendDrawn, type Sending } from "./request_sender.ts";
 import type { ScriptedClient } from "./scripted_client.ts";

@@ -8,7 +8,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
 import { bodyFor, dropFromMessage } from "../../core/schema/fields/message.ts";
 import { describeMismatch } from "../../core/schema/schema.ts";
-import { differenceOf } from "../world/difference.ts";
+import { differenceOf } from "../../core/text/difference.ts";
 import { offeredBy } from "./generated/offers.ts";
 import type { ScriptedAgents } from "./scripted_client.ts";
 

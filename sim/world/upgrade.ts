@@ -11,7 +11,7 @@ import { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { findNaN, nanError } from "../../core/host/records/stored_state.ts";
-import { differenceOf } from "./difference.ts";
+import { differenceOf } from "../../core/text/difference.ts";
 import type { StackOf } from "./thrown.ts";
 import { recordedWhole } from "../../core/schema/updates/updates.ts";
 import { RunFailure } from "./failure.ts";

@@ -50,6 +50,7 @@ import { ledgerCode } from "../store/ledger_code.ts";
 import type { Rows } from "../rows/rows.ts";
 import { isPlainText, text as builtInText } from "../../contract/text.ts";
 import { RecentWrites } from "./recent_writes.ts";
+import { ReplaySample } from "../replay_check/replay_sample.ts";
 import { Reports } from "../reports.ts";
 
 /**
@@ -177,6 +178,7 @@ export class AgentInstance {
   #storable: StorableCheck | undefined;
   intakes: Intakes = new Intakes(this);
   readonly reports: Reports = new Reports();
+  readonly replaySample: ReplaySample = new ReplaySample();
   /** Events of activity attempts that arrived during a rebuild, to be delivered after the start. */
   readonly endedAttempts: ActivityEvent[] = [];
 

@@ -64,6 +64,8 @@ export class DurableState {
    * another box, has both this state and entities.
    */
   own: unknown;
+  /** Is told of each record of the running handler while its step is checked: see ../replay_check/. */
+  observer: { beforeApply(text: string): void; afterApply(): void } | undefined;
   readonly #owner: Owner;
   #savepoint: Savepoint | undefined;
   /** The weight of records (see `weights`) left until the next savepoint; Infinity for never. */
@@ -117,6 +119,7 @@ export class DurableState {
 
   begin(): void {
     this.#owner.data?.begin();
+    this.observer = undefined;
     this.#committed = this.#savepoint?.records.length ?? 0;
   }
 
@@ -127,10 +130,14 @@ export class DurableState {
    */
   apply(record: unknown, text: string, initial?: unknown): void {
     const { hasEntities, data, definition, attrs } = this.#owner;
-    if (hasEntities) return data?.apply(record as EntityRecord, text, initial);
-    definition.apply?.(this.own, record, attrs);
-    this.#savepoint?.records.push(text);
-    this.#weightLeft -= text.length + weights.record;
+    this.observer?.beforeApply(text);
+    if (hasEntities) data?.apply(record as EntityRecord, text, initial);
+    else {
+      definition.apply?.(this.own, record, attrs);
+      this.#savepoint?.records.push(text);
+      this.#weightLeft -= text.length + weights.record;
+    }
+    this.observer?.afterApply();
   }
 
   applyToLedger(record: LedgerRecord, text: string): void {

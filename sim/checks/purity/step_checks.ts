@@ -13,21 +13,16 @@ import { decodeData, encodePart } from "../../../core/data/data.ts";
 import { readJson } from "../../../core/data/json.ts";
 import { Sharing } from "../../../core/data/sharing.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
+import { type ReplayedStep, StepReplay } from "../../../core/host/replay_check/step_replay.ts";
+import { noteLoss } from "../../../core/host/replay_check/replay_sample.ts";
+import { Survey } from "../../../core/host/replay_check/survey.ts";
 import type { Step } from "../../../core/host/step.ts";
 import { ownState } from "../../../core/host/whole_agents.ts";
 import type { HandlerCall, Monitor } from "../../../core/definitions/monitor.ts";
 import { AmbientError, inHandlers, muted, StepError, takeRefusal } from "../../world/ambient.ts";
-import { differenceOf, entriesIn } from "../../world/difference.ts";
+import { type Difference, differenceOf, entriesIn } from "../../../core/text/difference.ts";
 import { type Finding, RunFailure } from "../../world/failure.ts";
-import {
-  type Code,
-  durableAfter,
-  initialOf,
-  playing,
-  recording,
-  type Tape,
-  type Use,
-} from "./tape.ts";
+import { type Code, initialOf, playing, recording, type Tape, type Use } from "./tape.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { RunRecord } from "../../../core/workflow/records.ts";
 import { nameOfStep } from "../../../core/workflow/run.ts";
@@ -106,6 +101,8 @@ export class StepChecks {
   readonly #counts = new Map<string, number>();
   /** For each agent, how many of its next steps are not checked. */
   readonly #skipped = new Map<string, number>();
+  /** The agents that were warned of a getter or a subclass. */
+  readonly #warned = new Set<string>();
   readonly #initialized = new Set<object>();
 
   constructor() {
@@ -114,7 +111,7 @@ export class StepChecks {
 
   readonly monitor: Monitor = (call) => {
     const { name, handler, args, contextAt } = call;
-    const step = args[contextAt] as Step;
+    const step = args[contextAt] as ReplayedStep;
     const key = step.scope?.key;
     const owner = key === undefined ? step.self : `${step.self} ${JSON.stringify(key)}`;
     const who = `${name} of ${owner}`;
@@ -142,7 +139,7 @@ export class StepChecks {
   /** Takes note of the state before a step. The result checks the state after it. */
   #begin(
     call: HandlerCall,
-    step: Step,
+    step: ReplayedStep,
     owner: string,
   ): ((who: string, tape: Tape) => void) | undefined {
     const { self, instance: { definition, attrs, rules } } = step;
@@ -162,17 +159,15 @@ export class StepChecks {
     }
     const changedPlace = this.#shared.claim(own(), owner);
     const { isQuery, key } = step.scope ?? {};
+    const replay = new StepReplay(step, state);
     return (who, tape) => {
       const place = changedPlace();
       if (place !== undefined) {
         throw new AmbientError(`${who} has changed ${place}, ${sharingAdvice}`);
       }
-      const [{ durable }] = decodeData(text) as unknown as [State];
-      const live = textOf(state.durable);
-      const replayed = tape.uses.reduce((each, use) => durableAfter(code, each, use), durable);
-      if (live !== undefined && live !== textOf(replayed)) {
-        checkReplay(who, isQuery, decodeData(live), replayed);
-      }
+      const { replayed, difference } = replay.finish();
+      if (difference !== undefined) throw replayError(who, isQuery, difference);
+      if (!isWorkflow(definition)) this.#warnOfLoss(step, call.name, state.durable);
       // `apply` may put a constant of its module into the state.
       this.#shared.claim({ replayed }, noOwner);
       const handler = `${self} ${call.name}`;
@@ -183,6 +178,14 @@ export class StepChecks {
       const culprit = { handler: call.name, agent: self, key };
       this.#recorded.push({ who, culprit, call, code, tape, before, after });
     };
+  }
+
+  /** A getter or a subclass that has changed no value so far is no failure, and gets the warning of a box. */
+  #warnOfLoss(step: ReplayedStep, handler: string, durable: unknown): void {
+    const loss = this.#warned.has(step.self) ? undefined : new Survey(durable).loss;
+    if (loss === undefined) return;
+    this.#warned.add(step.self);
+    noteLoss(step, handler, loss);
   }
 
   /**
@@ -225,16 +228,12 @@ function checkAlarm(who: string, { text }: Use, wallNow: number, message: unknow
   );
 }
 
-function checkReplay(
+function replayError(
   who: string,
   isQuery: boolean | undefined,
-  live: unknown,
-  replayed: unknown,
-): void {
-  const difference = differenceOf(live, replayed, ["durable"]);
-  if (difference === undefined) return;
-  const { place, first, second } = difference;
-  throw new StepError(
+  { place, first, second }: Difference,
+): StepError {
+  return new StepError(
     isQuery
       ? `${who} is a query, and has changed ${place} from ${second} to ${first}; work on a copy, as by toSorted()`
       : `${who} leaves ${place} as ${first}, but a replay of its records gives ${second}; ` +

@@ -86,7 +86,7 @@ export function initialOf({ definition, attrs }: Code): unknown {
 }
 
 /** Changes a durable state as a call of the context does. */
-export function durableAfter(code: Code, durable: unknown, { method, text }: Use): unknown {
+function durableAfter(code: Code, durable: unknown, { method, text }: Use): unknown {
   if (method === "delete") return initialOf(code);
   if (method !== "append" && method !== "update") return durable;
   const { definition, attrs } = code;

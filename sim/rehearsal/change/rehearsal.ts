@@ -11,7 +11,7 @@ import { exposureOf, gridScenario, type GridSimulation } from "../../grid/scenar
 import type { Workload } from "../../workload/workload.ts";
 import type { Scenario } from "../../search/scenario.ts";
 import { ownAgentsOf, ownAgentsOfAll } from "../../world/devices/activities.ts";
-import { differenceOf } from "../../world/difference.ts";
+import { differenceOf } from "../../../core/text/difference.ts";
 import type { StandIn, StandIns } from "../../world/devices/stand_in.ts";
 import { changeScenario } from "./scenario.ts";
 import { assert } from "../../../core/error.ts";

@@ -24,7 +24,7 @@ import { terminalWorkload } from "../../workload/terminal.ts";
 import type { Workload } from "../../workload/workload.ts";
 import { defineScenario, type Scenario, type Sizes } from "../../search/scenario.ts";
 import { ownAgentsOfAll } from "../../world/devices/activities.ts";
-import { differenceOf } from "../../world/difference.ts";
+import { differenceOf } from "../../../core/text/difference.ts";
 import type { StackOf } from "../../world/thrown.ts";
 import { consensusOf } from "../../world/upgrade.ts";
 import { groupsIn, upgradeTest } from "./groups.ts";

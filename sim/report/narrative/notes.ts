@@ -25,6 +25,7 @@ const warnings = [
   "snapshot.differs",
   "state.misfit",
   "state.nan",
+  "state.unstored",
 ];
 
 export function addNote(log: Log, box: string, { agent, event, detail }: Note): void {

@@ -1,7 +1,7 @@
 // Says what has changed in a state, such as that of a stand-in.
 
 import { fieldsOf } from "../../../core/data/record.ts";
-import { entriesIn } from "../../world/difference.ts";
+import { entriesIn } from "../../../core/text/difference.ts";
 import { formatValue } from "./entry.ts";
 
 /** A copy of a state to compare with: its parts by their names, or a text to compare. */

@@ -12,7 +12,7 @@ import type { Host } from "../../../core/host/host.ts";
 import { fieldsOf, isObject } from "../../../core/data/record.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
-import { entriesIn } from "../difference.ts";
+import { entriesIn } from "../../../core/text/difference.ts";
 
 /** In a few pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };

@@ -1,7 +1,7 @@
 // Where two states differ, in words. A digest says only that they do.
 
-import { type Path, showPath } from "../../core/text/wording.ts";
-import { encodeData, isPlainObject } from "../../core/data/data.ts";
+import { type Path, showPath } from "./wording.ts";
+import { encodeData, isPlainObject } from "../data/data.ts";
 
 /** The first place at which two states differ, and what each has there. */
 export interface Difference {

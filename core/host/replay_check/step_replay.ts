@@ -1,0 +1,132 @@
+// Replays the records of one step on a copy of the state before it, as a restart would, and compares the result with the
+// state that the handler has left. Boxes, the rig and the simulator all use it. It never runs a handler.
+
+import { copyData } from "../../data/data.ts";
+import { type Difference, differenceOf } from "../../text/difference.ts";
+import { isEqual } from "../../data/equal.ts";
+import { readJson } from "../../data/json.ts";
+import { keepShared } from "../../data/sharing.ts";
+import type { EntityRecord } from "../../definitions/entities.ts";
+import type { Monitor } from "../../definitions/monitor.ts";
+import { unlessThrown } from "../../error.ts";
+import { isUpdateRecord } from "../../schema/updates/updates.ts";
+import { applyToEntity } from "../records/entity_row.ts";
+import { readRecord } from "../records/stored_state.ts";
+import type { DurableState } from "../state/durable_state.ts";
+import type { Step } from "../step.ts";
+
+/** The context of a handler whose step may be replayed. */
+export type ReplayedStep = Step & {
+  readonly instance: { readonly durable: DurableState };
+  readonly monitor: Monitor | undefined;
+};
+
+export interface Comparison {
+  /** The state that the records give; undefined if there is nothing to compare. */
+  readonly replayed?: unknown;
+  /** Its `first` is the handler's value, and its `second` that of the replay. */
+  readonly difference?: Difference | undefined;
+}
+
+/** A state as a store would give it back, in a list; undefined if it is not plain data. */
+const reloaded = (durable: unknown): unknown[] | undefined =>
+  unlessThrown(() => copyData(keepShared([durable])));
+
+export interface ReplayOptions {
+  /** Selects what is copied and compared of a state. */
+  readonly partOf?: (durable: unknown) => unknown;
+  /**
+   * Whether to take the result of the author's `apply` from the live state, instead of calling it again. The states are
+   * then also compared before each such record.
+   */
+  readonly trustsApply?: boolean;
+  /** Whether a restart would make the state before the step anew, by calling `durable`. */
+  readonly isInitial?: boolean;
+}
+
+export class StepReplay {
+  /** How many characters the step's records have so far. */
+  length = 0;
+  /** Whether one of them is for the author's `apply`, which may read any field. */
+  hasOwnRecord = false;
+  readonly #instance: ReplayedStep["instance"];
+  readonly #state: { readonly durable?: unknown };
+  readonly #partOf: (durable: unknown) => unknown;
+  readonly #trustsApply: boolean;
+  readonly #isInitial: boolean;
+  #copy: unknown[] | undefined;
+  /** The records that the copy lacks. */
+  readonly #records: unknown[] = [];
+  #isTrusting = false;
+  #difference: Difference | undefined;
+
+  /** Call it just before the handler, with the state that the handler gets. */
+  constructor(
+    { instance }: ReplayedStep,
+    state: { readonly durable?: unknown },
+    { partOf = (durable) => durable, trustsApply = false, isInitial = false }: ReplayOptions = {},
+  ) {
+    this.#instance = instance;
+    this.#state = state;
+    this.#partOf = partOf;
+    this.#trustsApply = trustsApply;
+    this.#copy = reloaded(partOf(state.durable));
+    this.#isInitial = isInitial;
+    instance.durable.observer = this;
+  }
+
+  beforeApply(text: string): void {
+    const record = readJson(text);
+    const own = this.#instance.definition["~entity"] ? (record as unknown[])[1] : record;
+    // The deletion of an entity has only its key.
+    const isOwn = own !== undefined && !isUpdateRecord(own);
+    this.length += text.length;
+    this.hasOwnRecord ||= isOwn;
+    this.#isTrusting = isOwn && this.#trustsApply;
+    if (this.#isTrusting) this.#difference ??= this.#compare().difference;
+    else this.#records.push(record);
+  }
+
+  afterApply(): void {
+    if (!this.#isTrusting) return;
+    this.#records.length = 0;
+    this.#copy = reloaded(this.#partOf(this.#state.durable));
+    if (this.#copy !== undefined) {
+      this.#instance.definition["~updates"]?.markComplete(this.#copy[0]);
+    }
+  }
+
+  /**
+   * Call it once, after the handler has returned.
+   *
+   * @throws what `apply` throws.
+   */
+  finish(): Comparison {
+    this.#instance.durable.observer = undefined;
+    return this.#difference === undefined ? this.#compare() : { difference: this.#difference };
+  }
+
+  #compare(): Comparison {
+    const replayed = this.#copy && this.#replay(this.#copy[0]);
+    if (replayed === undefined) return {};
+    const live = this.#partOf(this.#state.durable);
+    const stored = this.#partOf(replayed);
+    // This finds most states equal without another copy. It throws if they have a cycle.
+    if (unlessThrown(() => isEqual(live, stored)) !== false) return { replayed };
+    const copy = reloaded(live);
+    return { replayed, difference: copy && differenceOf(copy[0], stored, ["durable"]) };
+  }
+
+  /** Returns undefined if the records delete the entity. */
+  #replay(copy: unknown): unknown {
+    const { definition, attrs } = this.#instance;
+    let state = this.#isInitial && this.#records.length > 0 ? undefined : copy;
+    for (const stored of this.#records) {
+      const record = readRecord(definition, stored);
+      if (definition["~entity"] === undefined) definition.apply?.(state, record, attrs);
+      else state = applyToEntity(this.#instance, state, record as EntityRecord);
+      if (state !== undefined) definition["~updates"]?.markComplete(state);
+    }
+    return state;
+  }
+}
