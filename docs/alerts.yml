@@ -5,10 +5,35 @@ groups:
     rules:
       - alert: OvidHandlerThrows
         expr: |-
-          sum by (job, namespace, agent, type) (increase(ovid_requests_total{outcome="error"}[5m])) >= 5
-          and sum by (job, namespace, agent, type) (increase(ovid_requests_total{outcome="error"}[5m])) > sum by (job, namespace, agent, type) (increase(ovid_requests_total{outcome="ok"}[5m]))
-          or sum by (job, namespace, agent, type) (increase(ovid_requests_total{outcome="error"}[1h])) >= 3
-          and sum by (job, namespace, agent, type) (increase(ovid_requests_total{outcome="ok"}[1h])) == 0
+          sum by (job, namespace, agent, type) (
+          increase(ovid_requests_total{outcome="error"}[5m]) > ovid_requests_total{outcome="error"}
+          or ovid_requests_total{outcome="error"} and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_requests_total{outcome="error"}[5m]) unless ovid_requests_total{outcome="error"} offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_requests_total{outcome="error"}[5m])) >= 5
+          and sum by (job, namespace, agent, type) (
+          increase(ovid_requests_total{outcome="error"}[5m]) > ovid_requests_total{outcome="error"}
+          or ovid_requests_total{outcome="error"} and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_requests_total{outcome="error"}[5m]) unless ovid_requests_total{outcome="error"} offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_requests_total{outcome="error"}[5m])) > sum by (job, namespace, agent, type) (
+          increase(ovid_requests_total{outcome="ok"}[5m]) > ovid_requests_total{outcome="ok"}
+          or ovid_requests_total{outcome="ok"} and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_requests_total{outcome="ok"}[5m]) unless ovid_requests_total{outcome="ok"} offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_requests_total{outcome="ok"}[5m]))
+          or sum by (job, namespace, agent, type) (
+          increase(ovid_requests_total{outcome="error"}[1h]) > ovid_requests_total{outcome="error"}
+          or ovid_requests_total{outcome="error"} and on (job, namespace, instance, box) ovid_uptime_seconds < 3600
+          or (max_over_time(ovid_requests_total{outcome="error"}[1h]) unless ovid_requests_total{outcome="error"} offset 1h)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 1h or max_over_time(ovid_uptime_seconds[1h]) < 3600)
+          or increase(ovid_requests_total{outcome="error"}[1h])) >= 3
+          and sum by (job, namespace, agent, type) (
+          increase(ovid_requests_total{outcome="ok"}[1h]) > ovid_requests_total{outcome="ok"}
+          or ovid_requests_total{outcome="ok"} and on (job, namespace, instance, box) ovid_uptime_seconds < 3600
+          or (max_over_time(ovid_requests_total{outcome="ok"}[1h]) unless ovid_requests_total{outcome="ok"} offset 1h)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 1h or max_over_time(ovid_uptime_seconds[1h]) < 3600)
+          or increase(ovid_requests_total{outcome="ok"}[1h])) == 0
         for: 2m
         labels:
           severity: critical
@@ -17,7 +42,12 @@ groups:
           description: 'Read the error in the log, and fix the handler or go back to the previous code. See changes/schemas_and_code.md#go-back in Ovid''s manual.'
       - alert: OvidHandlerErrors
         expr: |-
-          sum by (job, namespace, agent) (increase(ovid_handler_errors_total[5m])) > 0
+          sum by (job, namespace, agent) (
+          increase(ovid_handler_errors_total[5m]) > ovid_handler_errors_total
+          or ovid_handler_errors_total and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_handler_errors_total[5m]) unless ovid_handler_errors_total offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_handler_errors_total[5m])) > 0
           unless on (job, namespace, agent) ALERTS{alertname="OvidHandlerThrows"}
         for: 15m
         labels:
@@ -28,7 +58,12 @@ groups:
       - alert: OvidOverloaded
         expr: |-
           max by (job, namespace, agent) (max_over_time(ovid_agent_overloaded[2m])) > 0
-          or sum by (job, namespace, agent) (increase(ovid_requests_total{outcome="overloaded"}[2m])) > 0
+          or sum by (job, namespace, agent) (
+          increase(ovid_requests_total{outcome="overloaded"}[2m]) > ovid_requests_total{outcome="overloaded"}
+          or ovid_requests_total{outcome="overloaded"} and on (job, namespace, instance, box) ovid_uptime_seconds < 120
+          or (max_over_time(ovid_requests_total{outcome="overloaded"}[2m]) unless ovid_requests_total{outcome="overloaded"} offset 2m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 2m or max_over_time(ovid_uptime_seconds[2m]) < 120)
+          or increase(ovid_requests_total{outcome="overloaded"}[2m])) > 0
         for: 5m
         labels:
           severity: critical
@@ -36,7 +71,13 @@ groups:
           summary: "{{ $labels.agent }} gets more calls than it can answer"
           description: 'Move computation to activities, or add shards. See reference/overload.md#what-to-do in Ovid''s manual.'
       - alert: OvidRequestsRefused
-        expr: 'sum by (job, namespace, agent) (increase(ovid_requests_total{outcome="unavailable"}[5m])) > 0'
+        expr: |-
+          sum by (job, namespace, agent) (
+          increase(ovid_requests_total{outcome="unavailable"}[5m]) > ovid_requests_total{outcome="unavailable"}
+          or ovid_requests_total{outcome="unavailable"} and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_requests_total{outcome="unavailable"}[5m]) unless ovid_requests_total{outcome="unavailable"} offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_requests_total{outcome="unavailable"}[5m])) > 0
         for: 15m
         labels:
           severity: warning
@@ -45,8 +86,18 @@ groups:
           description: 'Look up the error code that its callers get. See services/debugging.md#a-call-fails in Ovid''s manual.'
       - alert: OvidGatewayErrors
         expr: |-
-          sum by (job, namespace, agent) (increase(ovid_http_responses_total{code=~"5.."}[5m]))
-          / sum by (job, namespace, agent) (increase(ovid_http_responses_total[5m])) > 0.05
+          sum by (job, namespace, agent) (
+          increase(ovid_http_responses_total{code=~"5.."}[5m]) > ovid_http_responses_total{code=~"5.."}
+          or ovid_http_responses_total{code=~"5.."} and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_http_responses_total{code=~"5.."}[5m]) unless ovid_http_responses_total{code=~"5.."} offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_http_responses_total{code=~"5.."}[5m]))
+          / sum by (job, namespace, agent) (
+          increase(ovid_http_responses_total[5m]) > ovid_http_responses_total
+          or ovid_http_responses_total and on (job, namespace, instance, box) ovid_uptime_seconds < 300
+          or (max_over_time(ovid_http_responses_total[5m]) unless ovid_http_responses_total offset 5m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 5m or max_over_time(ovid_uptime_seconds[5m]) < 300)
+          or increase(ovid_http_responses_total[5m])) > 0.05
         for: 15m
         labels:
           severity: warning
@@ -70,7 +121,13 @@ groups:
           summary: "Runs of {{ $labels.agent }} are stuck"
           description: 'Find the line with `ovid entity`, and deploy a fix. See services/workflows.md#change-the-code in Ovid''s manual.'
       - alert: OvidRunFailed
-        expr: "sum by (job, namespace, agent) (increase(ovid_runs_failed_total[15m])) > 0"
+        expr: |-
+          sum by (job, namespace, agent) (
+          increase(ovid_runs_failed_total[15m]) > ovid_runs_failed_total
+          or ovid_runs_failed_total and on (job, namespace, instance, box) ovid_uptime_seconds < 900
+          or (max_over_time(ovid_runs_failed_total[15m]) unless ovid_runs_failed_total offset 15m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 15m or max_over_time(ovid_uptime_seconds[15m]) < 900)
+          or increase(ovid_runs_failed_total[15m])) > 0
         for: 1m
         labels:
           severity: warning
@@ -113,7 +170,13 @@ groups:
           summary: "A replica of {{ $labels.group }} is over 10,000 operations behind"
           description: 'Check its disk and network with `ovid status --watch`. See operations/monitor.md#status in Ovid''s manual.'
       - alert: OvidFrequentElections
-        expr: "sum by (job, namespace, agent, group) (increase(ovid_elections_total[30m])) > 20"
+        expr: |-
+          sum by (job, namespace, agent, group) (
+          increase(ovid_elections_total[30m]) > ovid_elections_total
+          or ovid_elections_total and on (job, namespace, instance, box) ovid_uptime_seconds < 1800
+          or (max_over_time(ovid_elections_total[30m]) unless ovid_elections_total offset 30m)
+          and on (job, namespace, instance, box) (ovid_uptime_seconds offset 30m or max_over_time(ovid_uptime_seconds[30m]) < 1800)
+          or increase(ovid_elections_total[30m])) > 20
         for: 5m
         labels:
           severity: warning

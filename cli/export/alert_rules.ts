@@ -33,9 +33,34 @@ export function alertRules(durations: Durations): AlertRule[] {
     .flatMap((rules) => rules(durations));
 }
 
-function requestRules({ range }: Durations): AlertRule[] {
-  const count = (labels: string, series: string, minutes: number) =>
-    `sum by (${labels}) (increase(${series}[${range(minutes)}]))`;
+/**
+ * Makes the expression for how much a counter has grown in the last minutes, summed by some labels. `increase` alone
+ * misses what was counted before the first scrape, so each series takes the first of these that it has:
+ *
+ * 1. Its increase, if that exceeds its value, as after a restart.
+ * 2. Its value, if its box has started in that time. A restart that reaches the old value shows no reset.
+ * 3. Its highest value, if the series has begun in that time, even if its pod is gone again. This needs a box that was
+ *    scraped before, or is new too: an old box that Prometheus has only just found may have counted long ago.
+ * 4. Its increase.
+ */
+function countWith({ range, seconds }: Durations) {
+  const uptime = "ovid_uptime_seconds";
+  const onBox = `on (${grid}, instance, box)`;
+  return (labels: string, series: string, minutes: number): string => {
+    const span = range(minutes);
+    const age = seconds(minutes);
+    return `sum by (${labels}) (
+      increase(${series}[${span}]) > ${series}
+      or ${series} and ${onBox} ${uptime} < ${age}
+      or (max_over_time(${series}[${span}]) unless ${series} offset ${span})
+      and ${onBox} (${uptime} offset ${span} or max_over_time(${uptime}[${span}]) < ${age})
+      or increase(${series}[${span}]))`;
+  };
+}
+
+function requestRules(durations: Durations): AlertRule[] {
+  const { range } = durations;
+  const count = countWith(durations);
   const requests = (outcome: string) => `ovid_requests_total{outcome="${outcome}"}`;
   const ofType = (outcome: string, minutes: number) =>
     count(`${agent}, type`, requests(outcome), minutes);
@@ -89,7 +114,8 @@ function requestRules({ range }: Durations): AlertRule[] {
   }];
 }
 
-function workRules({ range }: Durations): AlertRule[] {
+function workRules(durations: Durations): AlertRule[] {
+  const count = countWith(durations);
   return [{
     name: "OvidAgentFailed",
     severity: "critical",
@@ -109,7 +135,7 @@ function workRules({ range }: Durations): AlertRule[] {
   }, {
     name: "OvidRunFailed",
     severity: "warning",
-    expression: `sum by (${agent}) (increase(ovid_runs_failed_total[${range(15)}])) > 0`,
+    expression: `${count(agent, "ovid_runs_failed_total", 15)} > 0`,
     minutes: 1,
     summary: "Runs of {agent} have failed",
     action: "List them with `ovid entities --where status=failed`",
@@ -126,7 +152,9 @@ function workRules({ range }: Durations): AlertRule[] {
   }];
 }
 
-function groupRules({ range, seconds }: Durations): AlertRule[] {
+function groupRules(durations: Durations): AlertRule[] {
+  const { seconds } = durations;
+  const count = countWith(durations);
   return [{
     name: "OvidNoLeader",
     severity: "critical",
@@ -158,7 +186,7 @@ function groupRules({ range, seconds }: Durations): AlertRule[] {
     name: "OvidFrequentElections",
     severity: "warning",
     // A rolling restart may cause two elections for each member.
-    expression: `sum by (${group}) (increase(ovid_elections_total[${range(30)}])) > 20`,
+    expression: `${count(group, "ovid_elections_total", 30)} > 20`,
     minutes: 5,
     summary: "{group} had over 20 elections in half an hour",
     action: "Look for slow handlers, disks and links",

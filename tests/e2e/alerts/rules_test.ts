@@ -21,8 +21,98 @@ type Series = ReturnType<typeof series>;
 const requests = (type: string, outcome: string, values: string, labels = {}) =>
   series("requests_total", values, { agent: "notes", type, outcome, ...labels });
 
-/** Each has an alert, the minute in which it first fires, and its series. No other alert may fire. */
-const troubles: Record<string, [alert: string, minute: number, ...Series[]]> = {
+/** An alert, the minute in which it first fires, and its series. No other alert may fire. */
+type Trouble = [alert: string, minute: number, ...Series[]];
+
+/** The uptime of a box that has run for days. */
+const oldBox = series("uptime_seconds", "900000+60x90");
+/** The uptime of a box that is first scraped in minute 10. */
+const newBox = series("uptime_seconds", "_x10 30+60x80");
+
+/** Pods that follow each other, and count only before their single scrape. */
+function briefPods(name: string, labels: Record<string, string> = {}): Series[] {
+  return Array.from({ length: 20 }, (_, at) => {
+    const [before, instance] = [`_x${10 + at}`, `pod${at}`];
+    return [
+      series(name, `${before} 1 stale`, { ...labels, instance }),
+      series("uptime_seconds", `${before} 30 stale`, { instance }),
+    ];
+  }).flat();
+}
+
+/** What a box has counted before the first scrape of the series, in which `increase` sees nothing. */
+const unscraped: Record<string, Trouble> = {
+  "a new pod has thrown often": [
+    "OvidHandlerThrows",
+    12,
+    newBox,
+    requests("put", "error", "_x10 9x80"),
+    requests("put", "ok", "_x10 1x80"),
+  ],
+  "a new pod has thrown for each rare request": [
+    "OvidHandlerThrows",
+    12,
+    newBox,
+    requests("put", "error", "_x10 3x80"),
+    requests("put", "ok", "_x10 0x80"),
+  ],
+  "an old box throws for a type that it had never got": [
+    "OvidHandlerThrows",
+    12,
+    oldBox,
+    requests("put", "error", "_x10 9x80"),
+    requests("put", "ok", "_x10 0x80"),
+  ],
+  "each new pod throws": ["OvidHandlerErrors", 25, ...briefPods("handler_errors_total")],
+  "each new pod sheds calls": [
+    "OvidOverloaded",
+    15,
+    ...briefPods("requests_total", { outcome: "overloaded" }),
+  ],
+  "each new pod refuses calls": [
+    "OvidRequestsRefused",
+    25,
+    ...briefPods("requests_total", { outcome: "unavailable" }),
+  ],
+  "each new pod gives a server error": [
+    "OvidGatewayErrors",
+    25,
+    ...briefPods("http_responses_total", { code: "503" }),
+  ],
+  "a new pod has failed runs": [
+    "OvidRunFailed",
+    11,
+    newBox,
+    series("runs_failed_total", "_x10 3x80"),
+  ],
+  "a pod has failed runs, and is gone after one scrape": [
+    "OvidRunFailed",
+    11,
+    series("uptime_seconds", "_x10 30 stale"),
+    series("runs_failed_total", "_x10 3 stale"),
+  ],
+  "a restarted box has failed as many runs as before": [
+    "OvidRunFailed",
+    31,
+    series("uptime_seconds", "900000+60x29 30+60x60"),
+    series("runs_failed_total", "1x90"),
+  ],
+  "a run fails just before a restart": [
+    "OvidRunFailed",
+    31,
+    series("uptime_seconds", "900000+60x30 30+60x59"),
+    series("runs_failed_total", "0x29 1 0x59"),
+  ],
+  "a new pod has won many elections": [
+    "OvidFrequentElections",
+    15,
+    newBox,
+    series("elections_total", "_x10 21x80"),
+  ],
+};
+
+const troubles: Record<string, Trouble> = {
+  ...unscraped,
   "a write throws among reads, and works in other grids": [
     "OvidHandlerThrows",
     3,
@@ -159,6 +249,25 @@ const harmless: Record<string, Series[]> = {
     series(name, "1 stale"),
     series(name, "_x5 1x85", { instance: "b" }),
   ]),
+  "Prometheus finds an old box": [
+    series("uptime_seconds", "_x10 900000+60x80"),
+    series("runs_failed_total", "_x10 3x80"),
+    series("elections_total", "_x10 50x80"),
+  ],
+  "an old box misses scrapes": [
+    series("uptime_seconds", "900000+60x19 stale _x19 902400+60x50"),
+    series("runs_failed_total", "3x19 stale _x19 3x50"),
+  ],
+  "an old box restarts, and loses a series": [
+    series("uptime_seconds", "900000+60x29 30+60x60"),
+    requests("put", "error", "9x29 stale"),
+    requests("put", "ok", "0x29 stale"),
+  ],
+  "a new pod has served many calls, and then a few throw": [
+    newBox,
+    requests("put", "ok", "_x10 1000x80"),
+    requests("put", "error", "_x10 0 3x79"),
+  ],
   "one throw": [
     requests("put", "error", "0x9 1x80"),
     requests("put", "ok", "0x90"),
@@ -209,6 +318,16 @@ Deno.test("each alert has a trouble that tests it", () => {
   );
 });
 
+Deno.test("each alert on a counter has a trouble that was counted before the first scrape", () => {
+  const onCounters = alertRules(realDurations).filter(({ expression }) =>
+    expression.includes("_total")
+  );
+  assertEquals(
+    new Set(Object.values(unscraped).map(([alert]) => alert)),
+    new Set(onCounters.map(({ name }) => name)),
+  );
+});
+
 Deno.test("promtool: each exported alert fires on time, and only for its trouble", {
   ignore: lacksPrometheus,
 }, async () => {
@@ -223,6 +342,9 @@ Deno.test("promtool: each exported alert fires on time, and only for its trouble
     inputs.push(...inJobsOf(name, input));
     checks.push(firedUntil(name, minute - 1));
     checks.push(firedUntil(name, minute, alert), firedUntil(name, 90, alert));
+  }
+  for (const name of Object.keys(unscraped)) {
+    checks.push({ expr: `ALERTS{job=~".*: ${name}"}`, eval_time: "90m", exp_samples: [] });
   }
   for (const [name, input] of Object.entries(harmless)) {
     inputs.push(...inJobsOf(name, input));
