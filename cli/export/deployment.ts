@@ -53,8 +53,8 @@ export interface Deployment {
   readonly running?: readonly BoxId[] | undefined;
   readonly backup?: BackupPlan | undefined;
   readonly sizes?: VolumeSizes;
-  /** The boxes of each group of replicas. For a change, these are the groups after it. */
-  readonly groups?: readonly (readonly BoxId[])[];
+  /** For a change, these are the groups after it. */
+  readonly groups?: readonly ReplicaGroup[];
   /** Whether a manifest spreads the boxes strictly, drops privileges and requests resources. */
   readonly isProduction?: boolean;
   /** Whether replicas may start with an empty disk. */
@@ -87,14 +87,27 @@ export function reachFlags(
   return [...security === undefined ? ["--insecure"] : [], `--at=${at}`];
 }
 
-/** The boxes of each group of replicas. Replicas that a grid file names by hand count as one group. */
+export interface ReplicaGroup {
+  /** The box of each replica, whether it is a member or a spare. */
+  readonly boxes: readonly BoxId[];
+  /** How many of the replicas are members. */
+  readonly size: number;
+}
+
+/** The groups of replicas. Those that a grid file names by hand differ only in their lists of founding members. */
 export function groupsIn(
   { agents }: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,
-): BoxId[][] {
-  const replicas = agents.values().filter(({ type }) => definitions.get(type)?.replica);
-  const groups = Map.groupBy(replicas, ({ id }) => groupOf(id)).values();
-  return Array.from(groups, (members) => [...new Set(members.map(({ box }) => box))]);
+): ReplicaGroup[] {
+  const replicas = agents.values().filter(({ type }) => definitions.get(type)?.replica)
+    .map(({ id, box, attrs }) => {
+      const founders = Array.isArray(attrs.replicas) ? attrs.replicas.toSorted() : undefined;
+      return { box, founders, group: JSON.stringify([groupOf(id), founders]) };
+    });
+  return Array.from(Map.groupBy(replicas, ({ group }) => group).values(), (all) => ({
+    boxes: all.map(({ box }) => box),
+    size: Math.min(all.length, all[0]?.founders?.length ?? Infinity),
+  }));
 }
 
 /** A command for people who want to use the grid: its name, what it does, and what follows its flags. */

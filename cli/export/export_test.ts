@@ -149,6 +149,8 @@ Deno.test("ovid export kubernetes --production gives no node more than a minorit
     assertEquals(more, []);
     if (own?.whenUnsatisfiable !== "DoNotSchedule") return undefined;
     const pods = own.labelSelector?.matchExpressions?.[0]?.values;
+    // With a lower figure, the skew could count from a node that has a box.
+    assertEquals(own.minDomains, pods?.length);
     return `${own.maxSkew} of ${pods} on ${/needs (\d+) nodes/.exec(manifest)?.[1]}`;
   };
   const three = { locks: gobbyOn(1, 2, 3) };
@@ -157,6 +159,24 @@ Deno.test("ovid export kubernetes --production gives no node more than a minorit
   assertEquals(await strict({ locks: gobbyOn(1, 2, 3, 4, 5) }), "2 of g-0,g-1,g-2,g-3,g-4 on 3");
   assertEquals(await strict(three, [moved, "--production", "--change"]), "1 of g-1,g-2,g-3 on 3");
   assertEquals(await strict(three, [moved, "--production"]), "1 of g-1,g-2,g-3 on 3");
+  assertEquals(await strict({ locks: gobbyOn(1, 2) }), "1 of g-0,g-1 on 2");
+  assertEquals(await strict({ locks: gobbyOn(1, 2, 3, 4) }), "1 of g-0,g-1,g-2,g-3 on 4");
+  const five = "g-0,g-1,g-2,g-3,g-4";
+  assertEquals(await strict({ ...three, more: gobbyOn(1, 2, 3, 4, 5) }), `1 of ${five} on 5`);
+  /** Replicas that are named by hand, on these boxes. Those after the first `size` are spares. */
+  const byHand = (name: string, size: number, ...ports: number[]) => {
+    const replicas = Array.from({ length: size }, (_, at) => `${name}${at}`);
+    const attrs = { replicas, machine: "kv" };
+    return Object.fromEntries(
+      addresses(...ports).map((box, at) => [`${name}${at}`, { type: "vr_replica", box, attrs }]),
+    );
+  };
+  assertEquals(await strict(byHand("a", 5, 1, 2, 3, 4, 5)), `2 of ${five} on 3`);
+  assertEquals(await strict(byHand("a", 3, 1, 2, 3, 4, 5)), `1 of ${five} on 5`);
+  assertEquals(await strict(byHand("a", 7, 1, 1, 1, 2, 3, 4, 5)), `1 of ${five} on 5`);
+  const two = { ...byHand("a", 3, 1, 2, 3), ...byHand("b", 3, 3, 4, 5) };
+  assertEquals(await strict(two), `1 of ${five} on 5`);
+  assertEquals(await strict({ locks: gobbyOn(1) }), undefined);
   assertEquals(await strict(on(1, 2, 3)), undefined);
   assertEquals(await strict(three, [three]), undefined);
 });

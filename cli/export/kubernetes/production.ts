@@ -4,7 +4,7 @@
 import type { Container, PodSpec } from "kubernetes-types/core";
 import { majorityOf } from "../../../core/grid/majority.ts";
 import type { BoxId } from "../../../core/id.ts";
-import type { Deployment } from "../deployment.ts";
+import type { Deployment, ReplicaGroup } from "../deployment.ts";
 import { podName, podNameLabel } from "./objects.ts";
 
 /** What each kind of container asks for. docs/reference/deployment.md has the measurements. */
@@ -41,12 +41,25 @@ interface StrictSpread {
   readonly perNode: number;
 }
 
-/** Undefined if no group could survive the loss of a box. Boxes without replicas, and those that leave, may run anywhere. */
+/**
+ * Undefined if no group has several boxes. Boxes without replicas, and those that leave, may run anywhere.
+ *
+ * All pods have one template, which can have only one strict constraint for nodes. So the boxes of all groups are spread
+ * together, by the lowest limit of any group.
+ */
 function strictSpread({ isProduction, groups = [] }: Deployment): StrictSpread | undefined {
-  const tolerant = groups.filter(({ length }) => length >= 3);
-  if (!isProduction || tolerant.length === 0) return undefined;
-  const minorities = tolerant.map(({ length }) => length - majorityOf(length));
-  return { boxes: [...new Set(tolerant.flat())], perNode: Math.min(...minorities) };
+  const spread = groups.filter(({ boxes }) => new Set(boxes).size > 1);
+  if (!isProduction || spread.length === 0) return undefined;
+  return {
+    boxes: [...new Set(spread.flatMap(({ boxes }) => boxes))],
+    perNode: Math.min(...spread.map(boxesPerNode)),
+  };
+}
+
+/** How many boxes a group can lose and keep a majority, but at least one. */
+function boxesPerNode({ boxes, size }: ReplicaGroup): number {
+  const replicasPerBox = Map.groupBy(boxes, (box) => box).values().map(({ length }) => length);
+  return Math.max(1, Math.floor((size - majorityOf(size)) / Math.max(...replicasPerBox)));
 }
 
 /** The line that says how many nodes the manifest needs, if it needs any number. */
@@ -54,7 +67,7 @@ export function nodesHint(deployment: Deployment): string[] {
   const strict = strictSpread(deployment);
   if (strict === undefined) return [];
   const nodes = Math.ceil(strict.boxes.length / strict.perNode);
-  return [`It needs ${nodes} nodes that take its pods. With fewer, a pod may stay Pending.`];
+  return [`It needs ${nodes} nodes that take its pods. With fewer, a pod stays Pending.`];
 }
 
 /**
@@ -88,8 +101,9 @@ export function spreadFields(
       ...among(boxes),
       maxSkew: perNode,
       whenUnsatisfiable: "DoNotSchedule",
-      // A skew of 2 alone would allow three of five boxes on one of three nodes.
-      ...perNode > 1 && { minDomains: boxes.length },
+      // The skew counts from the emptiest node, but from zero if there are fewer nodes than this. With this many, one is
+      // empty whenever a box needs a place. So `maxSkew` is the limit of each node, however many nodes there are.
+      minDomains: boxes.length,
     }],
   };
 }
