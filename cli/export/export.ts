@@ -178,7 +178,7 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       isNew: call.has("new"),
       isInsecure: call.has("insecure"),
     };
-    const text = await write(what, deployment, home);
+    const text = await write(what, deployment, home, (warning) => warnings.push(warning));
     await printOrWrite(out, text);
     // A manifest has the text of the grid file, which may be private for its passwords.
     if (system === "kubernetes" && out !== undefined && !isOpenToAll(grid.file)) {
@@ -187,9 +187,11 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
     const access = accessWarning(what, deployment);
     if (access !== undefined) warnings.push(access);
-    if (system === "kubernetes" && !deployment.isProduction) warnings.push(withoutProduction);
-    const placement = loaded.written && placementWarning(loaded.written.draft);
-    if (system === "kubernetes" && placement !== undefined) warnings.push(placement);
+    if (system === "kubernetes" && !deployment.isProduction) {
+      warnings.push(withoutProduction);
+      const placement = loaded.written && placementWarning(loaded.written.draft);
+      if (placement !== undefined) warnings.push(placement);
+    }
     for (const warning of [...warnings, ...fileWarnings(what, deployment, out)]) {
       printError(printable(`ovid: warning: ${warning}`));
     }
@@ -221,7 +223,7 @@ function placementWarning({ agents }: Draft): string | undefined {
   if (placed.length === 0) return undefined;
   const names = placed.map(({ id }) => id).join(", ");
   return "Kubernetes ignores the hosts in the grid's addresses, so a node with several pods may have most copies of a " +
-    `shard of ${names}. To survive the loss of a node, give the cluster a node for each box`;
+    `shard of ${names}. To survive the loss of a node, give the cluster a node for each box, and add --production`;
 }
 
 /** Says who can control the exported grid; undefined if only its operator can. */
@@ -297,7 +299,12 @@ function mountedFiles(own: GridFiles, graph: ImportGraph): Pick<Deployment, "fil
   return { files: new Map([...own, ...project.map((path) => [path, ""] as const)]), cached };
 }
 
-async function write(what: string, deployment: Deployment, home: string): Promise<string> {
+async function write(
+  what: string,
+  deployment: Deployment,
+  home: string,
+  warn: (warning: string) => void,
+): Promise<string> {
   const { grid, files, backup } = deployment;
   const folder = dirname(grid.file);
   const local = grid.links && natsServers(grid.links.nats).find(isHere);
@@ -325,5 +332,5 @@ async function write(what: string, deployment: Deployment, home: string): Promis
     throw cannotExport(what, `several agents want the terminal of box ${crowded}, expected one`);
   }
   if (what === "systemd") return (await import("./systemd.ts")).systemdUnit(deployment);
-  return (await import("./kubernetes/manifest.ts")).kubernetesManifest(deployment);
+  return (await import("./kubernetes/manifest.ts")).kubernetesManifest(deployment, warn);
 }

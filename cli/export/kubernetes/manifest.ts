@@ -15,6 +15,7 @@ import {
   useOf,
 } from "../deployment.ts";
 import { comments, shellLine, yaml } from "../escape.ts";
+import { applyWarnings } from "./apply_limit.ts";
 import { boxPod } from "./box_pod.ts";
 import { applyPodOf, backupSetOf, type PodAccess } from "./client_pods.ts";
 import { publishGateways } from "./gateway_services.ts";
@@ -32,15 +33,16 @@ import {
 } from "./objects.ts";
 import { nodesHint, withoutProduction } from "./production.ts";
 
-/** How much `kubectl apply` takes, since it copies each object into an annotation. */
-const appliedBytesMax = 250_000;
-
 /**
  * The text of a manifest for `kubectl apply`.
  *
+ * @param warn Gets each warning that the top of the manifest has about its size.
  * @throws {BadGridError} if the grid and its plugins are too long, or if a change brings back a box that has left.
  */
-export function kubernetesManifest(deployment: Deployment): string {
+export function kubernetesManifest(
+  deployment: Deployment,
+  warn?: (warning: string) => void,
+): string {
   const { grid, isNew, isProduction, sizes = sizesDefault } = deployment;
   const name = deploymentName(grid.file);
   const labels = labelsOf("ovid", name);
@@ -81,6 +83,9 @@ export function kubernetesManifest(deployment: Deployment): string {
   const use = ["kubectl", "exec", "-it", ...pod, "--", "ovid", command, files.gridFile, ...reach];
   const policy = networkPolicy(deployment, metadata);
   const lasting = [files.config, service, ...gateways.objects, budget, set, files.secret];
+  const objects = [...lasting, policy, ...change.pods, ...backup.sets];
+  const tooLong = applyWarnings(objects);
+  for (const warning of tooLong) warn?.(warning);
   return comments([
     "Made by `ovid export kubernetes`: each box of the grid in a pod.",
     "Its Secret has the grid file in clear, with any passwords and tokens.",
@@ -93,9 +98,7 @@ export function kubernetesManifest(deployment: Deployment): string {
         }=true passes its NetworkPolicy, and has all rights.`,
       ]
       : keys.commands.map((command) => `First: ${command}`),
-    ...JSON.stringify(files.config).length > appliedBytesMax
-      ? ["Its ConfigMap is too long for a plain kubectl apply: add --server-side."]
-      : [],
+    ...tooLong.map((warning) => `Note: ${warning}.`),
     ...isNew
       ? ["For the first start of its replicas alone: export it again without --new then."]
       : [],
@@ -105,7 +108,7 @@ export function kubernetesManifest(deployment: Deployment): string {
     ...gateways.hints,
     `${does}:`,
     `${shellLine(use)}${operands}`,
-  ]) + [...lasting, policy, ...change.pods, ...backup.sets].map(yaml).join("---\n");
+  ]) + objects.map(yaml).join("---\n");
 }
 
 /**

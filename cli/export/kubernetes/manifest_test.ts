@@ -35,6 +35,26 @@ Deno.test("kubernetesManifest() refuses plugins that are longer than a ConfigMap
   assertThrows(() => manifest((1 << 20) + 2), BadGridError, "1048578 bytes");
 });
 
+Deno.test("kubernetesManifest() warns of each object that is too long for a plain kubectl apply", () => {
+  const tooLong = (gridText: string, plugin: string) => {
+    const warnings: string[] = [];
+    const text = kubernetesManifest({
+      ...deployment,
+      files: new Map([["/srv/g.json", gridText], ["/srv/a.ts", plugin]]),
+      volumes: assignVolumes("kubernetes", grid.boxes, new Map()),
+    }, (warning) => warnings.push(warning));
+    assertEquals(text.match(/(?<=^# Note: ).*--server-side --force-conflicts/gm) ?? [], warnings);
+    return warnings.map((warning) => warning.split(" ")[1]);
+  };
+  const appliedBytes = { "a": 1, "я": 2, "€": 3, "😀": 4, '"': 2, "\n": 2, "<": 6, "\u2028": 6 };
+  for (const [sign, bytes] of Object.entries(appliedBytes)) {
+    const [fits, exceeds] = [sign.repeat(261_000 / bytes), sign.repeat(262_000 / bytes)];
+    assertEquals(tooLong(fits, fits), [], sign);
+    assertEquals(tooLong("", exceeds), ["ConfigMap"], sign);
+    assertEquals(tooLong(exceeds, ""), ["Secret"], sign);
+  }
+});
+
 Deno.test("systemdUnit() says how to start each box on its own machine", () => {
   const starts = systemdUnit(deployment).split("\n").filter((line) =>
     line.includes("enable --now")
