@@ -2,7 +2,9 @@
 // of those steps in their old order. An activity, a question or a child is known by its name and
 // arguments. A wait has no arguments, and is known by its place (waits.ts).
 
+import { fieldsOf } from "../data/record.ts";
 import { popHeap, pushHeap } from "../heap.ts";
+import { inputOf } from "./history.ts";
 import {
   childKeyOf,
   type EarlierEnd,
@@ -31,6 +33,9 @@ export interface Request {
   readonly earlier: SetAsideStep | undefined;
   readonly isRedone: boolean;
 }
+
+/** How many changed steps of one name are compared with a new input. */
+const comparedMax = 256;
 
 type Due = readonly [EarlierEnd, step: number];
 
@@ -138,8 +143,23 @@ export class Matcher {
     return isRedone;
   }
 
+  /**
+   * Steps that followed each other keep their order. Those that ran together may now begin in any
+   * order, so the one with the most similar input is taken.
+   */
   #findLoose(command: Command): SetAsideStep | undefined {
-    return this.#first(`${nameOfStep(command)} loose`, (step) => canEnd(step, command));
+    const key = `${nameOfStep(command)} loose`;
+    const first = this.#first(key, (step) => canEnd(step, command));
+    if (first === undefined || isWait(command)) return first;
+    const [, endedAt = Infinity] = first.end ?? [];
+    const input = inputOf(command);
+    let best = { step: first, equal: countEqual(first.input, input) };
+    for (const step of this.#index.get(key)?.values().take(comparedMax) ?? []) {
+      if (step.since >= endedAt && step.since > first.since) break;
+      const equal = countEqual(step.input, input);
+      if (equal > best.equal) best = { step, equal };
+    }
+    return best.step;
   }
 
   #findEqual(command: Command): SetAsideStep | undefined {
@@ -198,6 +218,13 @@ export class Matcher {
       ...isLoose ? [`${name} loose`] : [],
     ];
   }
+}
+
+/** How many values two inputs have in the same places. */
+function countEqual(a: unknown, b: unknown): number {
+  if (typeof a !== "object" || a === null) return Number(a !== undefined && a === b);
+  const other = fieldsOf(b);
+  return Object.entries(a).reduce((sum, [name, value]) => sum + countEqual(value, other[name]), 0);
 }
 
 function identityOf(step: SetAsideStep): string {

@@ -99,7 +99,13 @@ export function cancelledSteps({ open, matcher }: Execution): number[] {
 /** The next step to get a made-up end. Waits come last, since they are often time limits. */
 function nextToEnd({ open, matcher }: Execution): [number, Command] | undefined {
   const live = () => open.entries().filter(([step]) => !matcher?.earlierEnds.has(step));
-  return live().find(([, command]) => !isWait(command)) ?? live().next().value;
+  // An earlier end is still open only behind a deferred cancel. If it is the time limit of a signal,
+  // the code must not count on that signal.
+  const isHeld = (step: number) => open.has(step) && matcher?.earlierEnds.get(step)?.event;
+  const mayNeverEnd = (step: number, { kind, ms }: Command) =>
+    kind === "signal" && ms === undefined && (isHeld(step - 1) || isHeld(step + 1));
+  return live().find(([, command]) => !isWait(command)) ??
+    live().find(([step, command]) => !mayNeverEnd(step, command));
 }
 
 /** A redone step gets its old result, with which the code has come to the later steps before. */

@@ -3,6 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { canaries, seedThatCatches } from "../repairs/canaries.ts";
 import { harms } from "../repairs/judge.ts";
+import { play } from "../repairs/play.ts";
 import { search } from "../repairs/search.ts";
 
 Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () => {
@@ -21,6 +22,15 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
   ];
   assertEquals(wanted.filter((mark) => !marks.has(mark)), []);
 });
+
+const found = {
+  "keep and redo tell apart two steps of one name that ran together": 9101612,
+  "a deferred cancel does not wait for a signal whose time limit it holds back": 9110653,
+};
+
+for (const [claim, seed] of Object.entries(found)) {
+  Deno.test(claim, () => assertEquals([...play(seed).harms], []));
+}
 
 Deno.test("workflow.repair does no harm if a failover interrupts it", () => {
   const { problems, marks } = search({ from: 1, seeds: 4 }, { isReplicated: true });
