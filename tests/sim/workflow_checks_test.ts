@@ -22,8 +22,8 @@ const workflow = (run, more = {}) =>
   });
 
 const gridOf = (type, place = oneBox) => ({ agents: { trips: { type, ...place } } });
-const failureOf = (grid) =>
-  assertRejects(() => simulate(grid, { runs: 20, shrink: false }), SimulationError);
+const failureOf = (grid, seed = 1) =>
+  assertRejects(() => simulate(grid, { seed, runs: 20, shrink: false }), SimulationError);
 
 Deno.test("canary: a bug deep in a workflow fails the run, and the story tells its steps", async () => {
   const type = workflow(function* (flow) {
@@ -36,10 +36,9 @@ Deno.test("canary: a bug deep in a workflow fails the run, and the story tells i
   for (const place of [oneBox, shards]) {
     const { failure, story, message } = await failureOf(gridOf(type, place));
     assertMatch(failure, /^A workflow gets stuck, in trips "key\d+": TypeError.* after step 4/);
-    assertMatch(
-      story.join("\n"),
-      /step 1: run book.*step 3: sleep for 24.0 h.*step 4 \(signal decide\) times out => STUCK/s,
-    );
+    const told = story.join("\n");
+    assertMatch(told, /step 1: run book.*step 3: sleep for 24.0 h.*step 4: await signal decide/s);
+    assertMatch(told, /(step 4 \(signal decide\) times out|which no longer leads) => STUCK/);
     assertNotMatch(message, /append|stepped|setAlarm/);
   }
 });
@@ -148,14 +147,16 @@ Deno.test("a parent may wait for ever for its children, and clients signal those
 });
 
 Deno.test("a story that is cut keeps the requests that started and cancelled its run", async () => {
-  const { story } = await failureOf(gridOf(workflow(function* (flow) {
+  const type = workflow(function* (flow) {
     try {
       while (true) yield* flow.signal("decide");
     } catch {
       for (let step = 0; step < 40; step++) yield* flow.run("book", null);
       throw new TypeError("cannot undo");
     }
-  })));
+  });
+  // Few runs last long enough for all those steps.
+  const { story } = await failureOf(gridOf(type), 108);
   assertMatch(story.join("\n"), /client\d: start .*begins.*client\d: cancel.*STUCK/s);
   assert(story.length < 40);
 });

@@ -3,14 +3,16 @@
 import { fieldsOf } from "../../../core/data/record.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
+import { stuckNote } from "../../../core/workflow/runner.ts";
 import {
   type AgentRemark,
   describeAction,
   remarkNote,
   revivalWords,
 } from "../../world/service_words.ts";
-import { formatValue } from "./entry.ts";
+import { type Entity, formatValue } from "./entry.ts";
 import type { Log } from "./log.ts";
+import { describeStuck } from "./workflow_words.ts";
 
 /** These say why a handler has not run, or a state has changed without one. */
 const warnings = [
@@ -37,6 +39,8 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
       entity,
       changes: action !== "retry" && action !== "hold",
     });
+  } else if (event === stuckNote) {
+    addUntoldStuck(log, log.entity(own ?? "", entityKeyOf(key)), box, detail);
   } else if (event === remarkNote) {
     // Remarks that are about no agent are on wrong clocks and damaged stores.
     log.add("fault", `${box}: ${detail}`, { isUnusual: true });
@@ -45,6 +49,19 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
       isUnusual: true,
     });
   }
+}
+
+/** A story omits the steps of a box that no longer leads, but a run that gets stuck there ends the simulation. */
+function addUntoldStuck(log: Log, entity: Entity, box: string, detail: Note["detail"]): void {
+  const { error, line } = fieldsOf(detail);
+  const stuck = describeStuck(String(error), typeof line === "string" ? line : undefined);
+  const last = log.entries.findLast((entry) => entry.entity === entity && entry.kind === "step");
+  if (last === undefined || last.atUs === log.world.nowUs) return;
+  log.add("step", `its next step, on ${box}, which no longer leads`, {
+    entity,
+    effects: [stuck],
+    isUnusual: true,
+  });
 }
 
 /** The remark of a fault that is aimed at some work belongs to the step that has begun that work. */
