@@ -26,6 +26,9 @@ import { DiskSpace } from "./disk_space.ts";
 import { Driver } from "./driver.ts";
 import { Garbage } from "./garbage.ts";
 import { GracefulStop } from "./graceful_stop.ts";
+import type { Json } from "../core/data/data.ts";
+import { wholeType } from "../core/grid/parts.ts";
+import { failureOfLoss } from "../core/host/handlers/refusals.ts";
 import { ClientTable } from "./links/client_table.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links/links_awaited.ts";
@@ -177,6 +180,7 @@ export class Box {
       isInProcess: (agent) => this.#clientTable.inProcess.has(agent),
       ...this.#time.hostOptions,
       room: () => this.#space.level,
+      lossOf: (agent) => options.stageDriver?.disks.lossOf(agent),
       confirmsStarts: true,
       timesAttempts: true,
       peers: this.#peers,
@@ -277,7 +281,7 @@ export class Box {
   }
 
   #createDriver(): Driver {
-    const { box, telemetry } = this.#options;
+    const { box, telemetry, stageDriver } = this.#options;
     return new Driver({
       ...this.#driverEvents(),
       host: this.host,
@@ -300,6 +304,7 @@ export class Box {
       },
       ended: (agent) => this.#agentEnded(agent),
       jitter: 1 + seededRandom(deriveSeed(this.seed, "patience"))() / 2,
+      ...stageDriver && { appended: stageDriver.disks.appended.bind(stageDriver.disks) },
       synced: (ms) => this.#metrics.countSync(this.#options, ms),
       stepped: telemetry && ((from, to) => telemetry.stepped(from, to)),
     });
@@ -498,7 +503,30 @@ export class Box {
 
   /** @internal */
   storeTroubleOf(agent: AgentId): string | undefined {
-    return this.#driver.upkeep?.troubleOf(agent);
+    return this.#driver.upkeep?.troubleOf(agent) ?? this.#refusalOf(agent);
+  }
+
+  /** @internal */
+  tellOfDisks(peer: BoxId, disks: Json): void {
+    this.#mesh.tellOfDisks(peer, disks);
+  }
+
+  /** @internal */
+  refuseLost(): void {
+    for (const agent of this.host.agents) {
+      const definition = this.host.instanceOf(agent)?.definition;
+      if (definition === undefined || this.#refusalOf(agent) === undefined) continue;
+      // The host asks for a loss at each start of an agent.
+      this.#driver.replace([agent], definition).catch(this.#driverEvents().failed);
+    }
+  }
+
+  /** Why an agent with `recover` refuses all calls, if it does. */
+  #refusalOf(agent: AgentId): string | undefined {
+    const { grid, stageDriver } = this.#options;
+    const why = stageDriver?.disks.lossOf(agent);
+    const type = why && wholeType(grid.agents.get(agent)?.type ?? "");
+    return type && this.#definitions.get(type)?.recover ? why : undefined;
   }
 
   /** The condition of the box and its agents. */
@@ -566,8 +594,12 @@ export class Box {
     this.#garbage.wasActive = true;
     if (input.kind === "mail") this.host.meter?.queued(input.envelope);
     const agent = input.kind === "mail" ? input.envelope.to : input.agent;
-    if (this.#sandboxes?.has(agent)) this.#sandboxes.take(agent, input);
-    else this.#driver.take(input);
+    if (!this.#sandboxes?.has(agent)) return this.#driver.take(input);
+    const why = this.#refusalOf(agent);
+    if (why === undefined || input.kind !== "mail") return this.#sandboxes.take(agent, input);
+    const { from } = input.envelope;
+    const message = failureOfLoss(input.envelope.message, why, this.#clientTable.has(from));
+    if (message) this.#post.send({ box: this.#options.box, from: agent, to: from, message });
   }
 
   /** Checks all stores now, without the pauses of the background check. @internal */

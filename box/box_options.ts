@@ -47,7 +47,7 @@ export interface BoxOptions {
   readonly activities?: ActivitiesByAgent | undefined;
   /** Runs no activity, alarm or durable question until an operator retries it, as for trying out a backup. Default false. */
   readonly holdWork?: boolean | undefined;
-  /** Deletes what damaged stores have lost, at the start. The box's status gives the id of each loss. Default: none. */
+  /** Accepts the loss of an earlier disk, or deletes what damaged stores have lost. The box's status gives the id of each loss. Default: none. */
   readonly dropLost?: readonly string[] | undefined;
   /** The sources of plugin types, so that errors name the author's own file, line and column. */
   readonly sources?: ReadonlyMap<string, PluginSource>;
@@ -215,6 +215,28 @@ export interface StewardedBox {
   storeTroubleOf(agent: AgentId): string | undefined;
   addGuest(id: AgentId, receive: (from: AgentId, message: AnyMessage) => void): Guest;
   regrid(next: Regrid, switched: () => void): Promise<void>;
+  /** Sends something to the `DiskKeeper` of a linked box. */
+  tellOfDisks(peer: BoxId, disks: Json): void;
+  /** Stops the agents with `recover` that have turned out to lack their data. */
+  refuseLost(): void;
+}
+
+/**
+ * Keeps track of which data each box has, and so finds those that this box has lost.
+ *
+ * @internal
+ */
+export interface DiskKeeper {
+  /** Why an agent of this box lacks its data; undefined if it has them. */
+  lossOf(agent: AgentId): string | undefined;
+  /** Notes the records that the box has appended to its journal. */
+  appended(records: readonly { readonly agent: AgentId }[]): void;
+  /**
+   * Takes what a linked box has told.
+   *
+   * @throws {Error} if the disk fails.
+   */
+  receive(peer: BoxId, disks: Json): void;
 }
 
 /**
@@ -234,6 +256,7 @@ export interface StageDriver {
   readonly isUnsettled: boolean;
   /** The grid that the box runs, or has run before the change that is under way. */
   readonly running: GridRecord;
+  readonly disks: DiskKeeper;
   /** The path of the box's grid file, absolute. */
   readonly path: string;
   /** What needs an operator, in words. */

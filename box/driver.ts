@@ -54,6 +54,8 @@ export interface DriverOptions
   readonly failed: (error: unknown) => void;
   /** Called with the start and end of each step; without it the clock is not read. */
   readonly stepped?: ((begunAt: number, endedAt: number) => void) | undefined;
+  /** Called with the records of each write to the journal. */
+  readonly appended?: (records: Parameters<Journal["append"]>[0]) => void;
   /** Called with the duration of each sync of the journal. */
   readonly synced?: (ms: number) => void;
   /** See `Backpressure.warnOfBulk`. */
@@ -190,6 +192,7 @@ export class Driver {
       compactBytesMax: () => compactBytesFor(options.room?.freeBytes ?? Infinity),
       append: (records) => {
         journal.append(records);
+        options.appended?.(records);
         options.room?.count(records);
       },
       sync: (length) => {

@@ -241,7 +241,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.box }} needs an operator, as for its store, clock or activities"
+          summary: "{{ $labels.box }} needs an operator, as for lost data, its store, clock or activities"
           description: Do what `ovid status` says. See reference/errors.md in Ovid's manual.
       - alert: OvidDiskStalled
         expr: 'ovid_disk_trouble{trouble="stalled"} == 1'

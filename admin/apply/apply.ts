@@ -122,7 +122,7 @@ export async function changeGrid(
   onProgress?.({ type: "planned", plan, from: name, text });
   requireSupported(to, plan);
   if (options.plan) return { outcome: "planned", hash, rehearsed: 0, plan };
-  if (!options.deleteData) requireNoLoss(to, plan);
+  if (!options.deleteData) requireNoLoss(to, plan.deletes);
 
   const boxes = [...new Set([...from.grid.boxes, ...to.grid.boxes])];
   const addresses = addressesOf({ ...from, grid: { ...from.grid, boxes } }, { addresses: given });
@@ -142,6 +142,7 @@ export async function changeGrid(
   if (found.kind === "before") {
     const sharing = { from: from.path, to: to.path, boxes: from.grid.boxes, added: plan.start };
     requireShareable(sharing);
+    if (!options.deleteData) requireNoLoss(to, await run.findPendingWork(), "pending work");
     await run.checkCode();
     rehearsed = await requireRehearsal(planned, rehearse, run.silentOldBoxes, options);
     if (await options.confirm?.(plan) === false) {
@@ -172,10 +173,10 @@ function requireSupported(to: LoadedGrid, { refusals }: GridPlan): void {
   throw gridError("apply.unsupported", [first, ...lines].join("\n"));
 }
 
-function requireNoLoss(to: LoadedGrid, { deletes }: GridPlan): void {
-  if (deletes.length === 0) return;
+function requireNoLoss(to: LoadedGrid, agents: readonly string[], what = "data"): void {
+  if (agents.length === 0) return;
   const cannot = `${cannotApply(to)} without ${to.nameOption("deleteData")}`;
-  const why = `it would delete the data of ${deletes.join(", ")}`;
+  const why = `it would delete the ${what} of ${agents.join(", ")}`;
   throw gridError("apply.deletes_data", `${cannot}: ${why}`);
 }
 

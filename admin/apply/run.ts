@@ -1,6 +1,7 @@
 // The part of `applyGrid` that talks to the boxes. Each step looks at their latest reports again and again, and sends
 // what is still missing, so it does not matter which messages are lost or which boxes restart meanwhile.
 
+import { pendingField } from "../../core/host/status.ts";
 import type { Report } from "../../agents/config_agent/protocol.ts";
 import {
   type Change,
@@ -128,6 +129,22 @@ export class ApplyRun implements AsyncDisposable {
     const { codeOn } = this.#options;
     for (const { box } of this.#links) this.#code.set(box, await codeOn(box));
     await this.#until(() => this.#seen().kind !== "before" || this.#prepare() || undefined);
+  }
+
+  /** The agents that the change removes while they have pending work, which no definition shows. */
+  async findPendingWork(): Promise<string[]> {
+    const { from, to } = this.#options.planned;
+    const removed = new Set<string>(from.grid.agents.keys()).difference(
+      new Set(to.grid.agents.keys()),
+    );
+    for (const { id } of to.draft.agents.values()) removed.delete(id);
+    if (removed.size === 0) return [];
+    const answers = await Promise.all(
+      this.#old.filter(({ isUp }) => isUp).map((link) => link.askStatus()),
+    );
+    return answers.flatMap((answer) => "status" in answer ? answer.status.statuses : [])
+      .filter(({ agent, says }) => removed.has(agent) && pendingField in says)
+      .map(({ agent }) => agent);
   }
 
   /** Gets the change agreed, unless it is, and follows it to its end. Returns the number of the version. */

@@ -5,6 +5,7 @@ import { join } from "@std/path";
 import {
   type Displaced,
   displacedBy,
+  type Holdings,
   noEvidence,
   withData,
 } from "../../agents/config_agent/displaced.ts";
@@ -36,6 +37,8 @@ export interface KeptOptions {
   readonly heard: readonly Testimony[];
   /** The box that is about to start, and the agents that have data on its disk. */
   readonly own?: { readonly box: BoxId; readonly agents: ReadonlySet<AgentId> } | undefined;
+  /** The agents that had data on each box when it last told of that. */
+  readonly reported: Holdings;
   /** Whether the folders of the boxes are in the default place. */
   readonly isAtHome: boolean;
 }
@@ -44,6 +47,14 @@ export interface KeptOptions {
 export function gridOfVersion(file: LoadedGrid, { text }: GridVersion): Grid | undefined {
   const services = file.written?.draft.services;
   return parseGrid(text, file.path, { services }).grid;
+}
+
+/** Adds what running boxes have just said of their own disks. */
+export function withTold(reported: Holdings, heard: readonly Testimony[]): Holdings {
+  const told = heard.flatMap(({ box, grid }) =>
+    grid?.stored === undefined ? [] : [[box, new Set(grid.stored)] as const]
+  );
+  return new Map([...reported, ...told]);
 }
 
 /** Undefined if the boxes may run the file. */
@@ -71,17 +82,19 @@ async function displacedIn(
   { path, grid, definitions }: LoadedGrid,
   running: Grid,
   witnesses: readonly Testimony[],
-  { heard, own, isAtHome }: KeptOptions,
+  { heard, own, reported, isAtHome }: KeptOptions,
 ): Promise<Displaced[]> {
   const fingerprint = fingerprintOf(grid);
   const findings = {
     own,
+    reported: withTold(reported, heard),
     runVersion: witnesses.map(({ box }) => box),
     runFile: heard.filter((each) => each.grid?.fingerprint === fingerprint).map(({ box }) => box),
   };
-  const { isInUse } = evidenceOf(findings);
+  const { isInUse, hasData } = evidenceOf(findings);
   // Mostly this spares reading the journals.
-  if (displacedBy(grid, running, definitions, { ...noEvidence, isInUse }).length === 0) return [];
+  const suspicion = { ...noEvidence, isInUse, hasData: isAtHome ? () => true : hasData };
+  if (displacedBy(grid, running, definitions, suspicion).length === 0) return [];
   const disks = new Map<BoxId, ReadonlySet<AgentId>>();
   for (const box of isAtHome ? new Set([...running.boxes, ...grid.boxes]) : []) {
     const journal = join(dataFolder(path, box), "journal");

@@ -19,7 +19,8 @@ import type { BoxLog, Deployment } from "../../box/box_options.ts";
 import { askBox, type Asker } from "./ask_box.ts";
 import type { LoadedGrid } from "../load.ts";
 import { versionOf } from "../versions.ts";
-import { findKeptVersion, gridOfVersion } from "./kept_version.ts";
+import type { Disks } from "./disks.ts";
+import { findKeptVersion, gridOfVersion, withTold } from "./kept_version.ts";
 import type { KnownGrid } from "./known_grid.ts";
 import { GridPoller, sampleOf } from "./grid_poller.ts";
 import { mayHaveGoOvid, newsIn } from "./starting_point.ts";
@@ -50,6 +51,7 @@ export interface PeersOptions extends Disk {
   /** Its grid file. */
   readonly file: LoadedGrid;
   readonly known: KnownGrid;
+  readonly disks: Disks;
   readonly asker: Asker;
   /** Whether its disk was empty when it started. */
   readonly hasNoData: boolean;
@@ -147,13 +149,15 @@ export class Peers {
 
   /** What to tell a box that asks, and has proved who it is. */
   accountFor(by: string, hello: Json | undefined): Account {
-    const { known, present, left } = this.#options;
+    const { box: self, known, disks, present, left } = this.#options;
     const { grid, progress } = present();
     const { claim, record: { version } } = known;
     const isNews = progress === undefined && version.text.length <= gridTextLengthMax &&
       fieldsOf(hello).fingerprint !== version.fingerprint;
     const knows = grid.boxes.some((box) => box === by && this.#knows(box));
-    return { ...claim, knows, names: namesIn(grid.agents.keys()), left, ...isNews && { version } };
+    const names = namesIn(grid.agents.keys());
+    const ofDisks = { stored: [...disks.holdings.get(self) ?? []], yourDisk: disks.memoryOf(by) };
+    return { ...claim, knows, names, left, ...ofDisks, ...isNews && { version } };
   }
 
   /** A box that takes this one for a part of its grid has asked. */
@@ -189,7 +193,7 @@ export class Peers {
    * @param peer A box that runs the file.
    */
   async wouldDisplace(last: GridVersion | undefined, peer: BoxId): Promise<boolean> {
-    const { box, file, present } = this.#options;
+    const { box, file, disks, present } = this.#options;
     const { grid } = present();
     const others = [...new Set([...grid.boxes, ...file.grid.boxes])].filter((each) => each !== box);
     const asked = new Set([peer, ...sampleOf(others)]);
@@ -198,6 +202,7 @@ export class Peers {
       stored: last === undefined ? [] : [last],
       heard: answers.flatMap((each) => each && this.#isOwn(each) ? each : []),
       own: { box, agents: new Set(agentsOf(grid, box).map(({ id }) => id)) },
+      reported: disks.holdings,
       isAtHome: false,
     });
     return kept !== undefined;
@@ -263,11 +268,14 @@ export class Peers {
 
   /** @param said What it has said of this box before. */
   #compare(answer: Testimony, other: Account, said: string | undefined): void {
-    const { box, file, known, present, take, log } = this.#options;
+    const { box, file, known, disks, present, take, log } = this.#options;
     const { grid, definitions, alive, progress } = present();
     const version = other.fingerprint === known.claim.fingerprint ? undefined : versionIn(answer);
     const theirs = version && gridOfVersion(file, version);
-    const disputed = theirs ? disputedBy([grid, theirs], definitions, [box, answer.box]) : [];
+    const reported = withTold(disks.holdings, [answer]);
+    const disputed = theirs
+      ? disputedBy([grid, theirs], definitions, [box, answer.box], reported)
+      : [];
     if (version === undefined || disputed.length === 0) {
       if (!alive.includes(answer.box)) return;
       known.join(other, false);

@@ -11,6 +11,7 @@ import { dataFolder, gridFolder } from "../folders.ts";
 import { recordsIn } from "../offline/journals.ts";
 import type { LoadedGrid } from "../load.ts";
 import { loadPlacedAfter } from "../placed.ts";
+import { holdingsIn } from "./disks.ts";
 import { findKeptVersion } from "./kept_version.ts";
 import { Stages } from "./stages.ts";
 import { relationOfFile, testimoniesIn } from "./starting_point.ts";
@@ -51,7 +52,13 @@ export async function versionEntered(
   const stored = progress ? [progress.change.to] : records.map(({ version }) => version);
   const last = stored.find(({ source }) => source !== undefined);
   const file = last === undefined ? loaded : await loadPlacedAfter(last.text, loaded);
-  const kept = await findKeptVersion(file, { stored, heard: [], isAtHome: folder === undefined });
+  const reported = holdingsIn(records.flatMap(({ disks = {} }) => Object.entries(disks)));
+  const kept = await findKeptVersion(file, {
+    stored,
+    heard: [],
+    reported,
+    isAtHome: folder === undefined,
+  });
   if (kept !== undefined) return await running(kept.version);
   return { loaded: file, boxes: grid.boxes, isChanged: false };
 }

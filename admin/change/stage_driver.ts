@@ -38,6 +38,7 @@ import { deployVersion, stewarded } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, shareFolder } from "../shared_folder.ts";
 import { versionOf } from "../versions.ts";
+import type { Disks } from "./disks.ts";
 import type { Kept } from "./kept_version.ts";
 import type { KnownGrid } from "./known_grid.ts";
 import { Peers, type PeersOptions } from "./peers.ts";
@@ -57,7 +58,7 @@ export type GridNews =
   | { readonly type: "runs"; readonly number: number; readonly boxes: readonly string[] };
 
 export interface StageDriverOptions
-  extends Preparing, Pick<PeersOptions, "asker" | "hasNoData" | "left"> {
+  extends Preparing, Pick<PeersOptions, "asker" | "disks" | "hasNoData" | "left"> {
   /** The box's own grid file. */
   readonly file: LoadedGrid;
   /** What that has, or the version that the box keeps in its place. */
@@ -165,12 +166,17 @@ export class BoxStageDriver implements StageDriver {
     return this.#options.known.record;
   }
 
+  get disks(): Disks {
+    return this.#options.disks;
+  }
+
   get path(): string {
     return this.#options.file.grid.file;
   }
 
   get objections(): string[] {
-    return [...this.#peers.objections, ...this.#problem === undefined ? [] : [this.#problem]];
+    const problems = this.#problem === undefined ? [] : [this.#problem];
+    return [...this.#options.disks.objections, ...this.#peers.objections, ...problems];
   }
 
   get remarks(): string[] {
@@ -192,6 +198,7 @@ export class BoxStageDriver implements StageDriver {
   start(box: StewardedBox): void {
     this.#box = box;
     this.#record();
+    this.disks.owner = box;
     this.#options.known.onLegacyAgents = () => this.#queue(() => this.#takeLegacyRules());
     this.#peers.start();
     this.#client = box.addGuest(boxItself, (from, message) => {
@@ -207,9 +214,11 @@ export class BoxStageDriver implements StageDriver {
 
   lost(peer: BoxId): void {
     this.#peers.lost(peer);
+    this.disks.unlinked(peer);
   }
 
   linked(peer: BoxId, hello: Json | undefined): void {
+    this.disks.linked(peer);
     if (this.#stored.progress !== undefined) return this.#tell({ type: "ovid.linked", box: peer });
     // That box knows of no change, and links all the same. So its grid file has this box.
     if (this.#waits && fieldsOf(hello).changes === undefined) {
@@ -241,6 +250,7 @@ export class BoxStageDriver implements StageDriver {
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all([this.#work, this.#peers.close()]);
+    this.disks.close();
   }
 
   /** Writes down what the box runs now. */
@@ -368,6 +378,7 @@ export class BoxStageDriver implements StageDriver {
     const { attrs, progress, ended } = step;
     const whole = stewarded(next, attrs, progress);
     this.#options.known.enterStage(progress, agentsOf(this.#running.grid, box));
+    this.disks.follow(progress?.stage === standingBy ? undefined : next);
     await enrolMore(folder, { ...next, box });
     await this.#box?.regrid(
       { ...whole, discarded: record.hasOwnPast ? [] : step.discarded },
@@ -387,6 +398,7 @@ export class BoxStageDriver implements StageDriver {
     }
     await dismiss(folder, { grid: next.grid, box }, discarded, ended);
     this.#record();
+    this.disks.discarded(discarded);
     this.#peers.follow();
   }
 

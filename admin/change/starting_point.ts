@@ -32,6 +32,7 @@ import { readEntered } from "../../box/journal/version.ts";
 import { fileNameOf, gridFolder } from "../folders.ts";
 import { foldersIn, journalsIn } from "../offline/journals.ts";
 import type { LoadedGrid } from "../load.ts";
+import { holdingsIn } from "./disks.ts";
 import type { FirstContactOptions } from "./first_contact.ts";
 import { findKeptVersion, type Kept } from "./kept_version.ts";
 import { sampleOf } from "./grid_poller.ts";
@@ -46,6 +47,8 @@ export interface StartingPoint {
   readonly kept?: Kept | undefined;
   /** What a running box of its grid has said of that. */
   readonly witness?: Account | undefined;
+  /** What all running boxes of its grid that it has asked have said. */
+  readonly heard: readonly Testimony[];
   /** The data of its config agent. */
   readonly stored: Readonly<Stored>;
   /** Whether their progress comes from another box, and is not on the disk yet. */
@@ -102,7 +105,7 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
   // A restore has put the box into a grid that begins at version 0.
   const waits = (join === true && readRestored(folder) === undefined) || stranger !== undefined;
   const witness = heard.find((each) => news ? each.progress === news : each.expects)?.grid;
-  const found = { stored, isLearned: news !== undefined, waits, stranger, witness };
+  const found = { stored, isLearned: news !== undefined, waits, stranger, witness, heard };
   const isEdited = relationOfFile(version, progress) === "edited";
   const situation = { box, file: grid, progress, isEdited, hasNoData, waits };
   const runs = runsRegardless(situation);
@@ -113,6 +116,7 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
     // The others may have missed the change that this box has made.
     heard: heard.filter((each) => each.grid?.number === (progress?.change.number ?? 0)),
     own: { box, agents: new Set(images.keys()) },
+    reported: holdingsIn(Object.entries(record?.disks ?? {})),
     isAtHome,
   });
   // Only a change removes a box.

@@ -7,6 +7,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { type GridId, isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { GridRecord } from "../../box/journal/grid_record.ts";
+import { type Memory, readMemory, textsIn, unnamedDisk } from "./lost_data.ts";
 
 /** What a box says of its grid in every hello to another box. */
 export type Claim = GridId & {
@@ -26,6 +27,10 @@ export type Account = Claim & {
   readonly names: readonly string[];
   /** The entries whose data it keeps, though its grid no longer has them. */
   readonly left: readonly string[];
+  /** The agents that have data on its disk. A box before 0.6.0 does not say. */
+  readonly stored?: readonly string[] | undefined;
+  /** What it remembers of the disk of the box that asks. */
+  readonly yourDisk?: Memory | undefined;
   /** What it runs, if that is not what the other box has, and no change says so. */
   readonly version?: GridVersion | undefined;
 };
@@ -64,12 +69,10 @@ export function readClaim(json: unknown): Claim | undefined {
   };
 }
 
-const textsIn = (json: unknown): string[] => Array.isArray(json) ? json.map(String) : [];
-
 /** Reads the hello of a box that was asked. */
 export function testimonyOf(box: BoxId, hello: unknown): Testimony {
   const { progress, expects, restored, grid } = fieldsOf(hello);
-  const { knows, names, left, version } = fieldsOf(grid);
+  const { knows, names, left, stored, yourDisk, version } = fieldsOf(grid);
   const claim = readClaim(grid);
   return {
     box,
@@ -81,9 +84,18 @@ export function testimonyOf(box: BoxId, hello: unknown): Testimony {
       knows: knows === true,
       names: textsIn(names),
       left: textsIn(left),
+      stored: stored === undefined ? undefined : textsIn(stored),
+      yourDisk: readMemory(yourDisk),
       version: version as GridVersion | undefined,
     },
   };
+}
+
+/** What a box remembers of the disk of the one that has asked. One before 0.6.0 knows at most that there was a disk. */
+export function memoryIn({ grid, progress }: Testimony): Memory | undefined {
+  if (grid === undefined || grid.stored !== undefined) return grid?.yourDisk;
+  // After a change, `knows` is also true of a box that has never run.
+  return grid.knows && progress === undefined ? { ...unnamedDisk, mayBeOutdated: true } : undefined;
 }
 
 /** The version that a box runs, if it has sent that. */

@@ -76,9 +76,13 @@ export function describeKept({ version, displaced }: Kept, number: number, path:
   const [why, remedy] = displaced.length === 0
     ? ["no longer has this box", "To remove it"]
     : [`would leave the data of ${describePlaces(displaced)} behind`, "To move the data"];
+  const { name, renamedTo } = displaced.find((each) => each.renamedTo !== undefined) ?? {};
+  const advice = renamedTo === undefined
+    ? `${remedy}, run ovid apply ${path}`
+    : `Data go by name, so call ${renamedTo} ${name} again, and move it with ovid apply ${path}. ` +
+      `To begin ${renamedTo} empty, apply the file with --delete-data`;
   return `${path} has changed, and ${why}. ` +
-    `So the grid goes on as ${nameVersion(number, version.fingerprint)}. ` +
-    `${remedy}, run ovid apply ${path}`;
+    `So the grid goes on as ${nameVersion(number, version.fingerprint)}. ${advice}`;
 }
 
 /** What a box says of another one that has data in other places. */

@@ -29,6 +29,11 @@ import { beginReplicas, requireNew } from "./first_start.ts";
 import { folderNames } from "../folders.ts";
 import type { LoadedGrid } from "../load.ts";
 import type { Witnesses } from "./lost_disk.ts";
+import { Disks, disksAtStart } from "../change/disks.ts";
+import { memoryIn } from "../change/testimony.ts";
+import type { Memory } from "../change/lost_data.ts";
+import { readGridRecord } from "../../box/journal/grid_record.ts";
+import { unlessThrown } from "../../core/error.ts";
 import { drawGridId, KnownGrid } from "../change/known_grid.ts";
 import { describeSetAside, foldersSetAside, setAside } from "../change/set_aside.ts";
 import { type BoxStage, Stages, withoutAgents } from "../change/stages.ts";
@@ -52,6 +57,7 @@ export interface Start
   extends
     DeployOptions,
     Pick<StageDriverOptions, "asker" | "onNews">,
+    Pick<BoxOptions, "dropLost">,
     Pick<Starting, "box" | "record" | "listen" | "isNew" | "join"> {
   /** Its data folder, and the journal in it. */
   readonly folder: string;
@@ -128,6 +134,12 @@ export async function firstDeployment(
   const news = describeStartingPoint(startingPoint, box, fileVersion);
   if (news !== undefined) log.info(news);
   for (const aside of foldersSetAside(disk.folder)) log.error(describeSetAside(aside));
+  const disks = openDisks(
+    loaded,
+    runs === "nothing" || progress?.stage === standingBy ? undefined : first,
+    startingPoint,
+    { ...start, known },
+  );
   const blank = { ...start, journal: { ...journal, images: new Map() } };
   const stageDriver = new BoxStageDriver({
     ...start,
@@ -138,6 +150,7 @@ export async function firstDeployment(
     version,
     startingPoint,
     known,
+    disks,
     stages,
     first,
     founded: stage?.founded ?? new Set(),
@@ -163,12 +176,44 @@ function knownAtStart(
   // A start that has failed leaves an empty journal, and no record.
   const isEmpty = journal.isNew || (record === undefined && journal.images.size === 0);
   const emptyStart = isEmpty ? { id: crypto.randomUUID(), at: Date.now() } : record?.emptyStart;
-  const present = { ...own, addresses, emptyStart };
+  const present = { ...own, addresses, emptyStart, ...disksAtStart(record, isEmpty, box) };
   const known = new KnownGrid(box, join(folder, "journal"), present, record);
   // At once, since the start makes the data look like those of a later release.
   known.update({ legacyAgents: legacyAgents?.() ?? witness?.legacyAgents });
   if (record !== undefined && isLearned && witness !== undefined) known.join(witness, true);
   return known;
+}
+
+/**
+ * Learns of a lost disk before any agent runs, if another box answers, or has its folder beside this one's.
+ *
+ * @param running Undefined if the box stands by.
+ */
+function openDisks(
+  { nameOption }: LoadedGrid,
+  running: Deployment | undefined,
+  { heard }: StartingPoint,
+  start: Start & { readonly known: KnownGrid },
+): Disks {
+  const { journal: { images }, record, dropLost = [], witnesses } = start;
+  const isBlank = record === undefined && images.size === 0;
+  const disks = new Disks(
+    { ...start, stored: images.keys(), isBlank, dropLost, nameOption },
+    running,
+  );
+  const memories = new Map(heard.map((each) => [each.box, memoryIn(each)]));
+  for (const other of isBlank && start.dataFolder === undefined ? running?.grid.boxes ?? [] : []) {
+    // A box reports itself what is wrong with its record.
+    const report = unlessThrown(() => readGridRecord(witnesses.journalOf(other)))?.disks
+      ?.[start.box];
+    if (report && !memories.has(other)) memories.set(other, { ...report, mayBeOutdated: true });
+  }
+  // A current memory spares the guess that an outdated one needs.
+  const rank = ([, memory]: [BoxId, Memory | undefined]) => Number(memory?.mayBeOutdated ?? false);
+  for (const [other, memory] of [...memories].sort((a, b) => rank(a) - rank(b))) {
+    if (memory !== undefined) disks.hear(other, memory);
+  }
+  return disks;
 }
 
 /** Starts a version that runs in place of the file. `isNew` was meant for that file. */

@@ -39,8 +39,26 @@ for (const [edit, [before, after, boxes]] of Object.entries(edits)) {
 
 Deno.test("displacedBy() lets agents come and go, and those without data move", () => {
   const running = gridOf({ old: counterOn({ box: a }), idle: { type: "dummy", box: a } });
-  const file = gridOf({ tips: counterOn({ box: b }), idle: { type: "dummy", box: b } });
+  const file = gridOf({ keys: { type: "gobby", boxes: [b] }, idle: { type: "dummy", box: b } });
   assertEquals(behind(running, file), []);
+});
+
+Deno.test("displacedBy() takes a new agent of the same type on other boxes for a renamed one", () => {
+  const tips = (place) => gridOf({ tips: counterOn(place) });
+  assertEquals(displacedBy(tips({ box: b }), till({ box: a }), definitions, noEvidence), [
+    { name: "till", box: a, renamedTo: "tips" },
+  ]);
+  assertEquals(behind(till({ box: a }), tips({ boxes: [a, b, c] })), [a]);
+  assertEquals(behind(till({ boxes: [a, b, c], shard }), tips({ box: d })), [a, b, c]);
+  assertEquals(behind(till({ box: a }), tips({ box: b }), { hasData: () => false }), []);
+  const both = gridOf({ till: counterOn({ box: a }), tips: counterOn({ box: b }) });
+  assertEquals(behind(both, tips({ box: b })), []);
+});
+
+Deno.test("displacedBy() goes by the disk for an agent that declares no data", () => {
+  const source = (box) => gridOf({ source: { type: "vr_tty", box } });
+  assertEquals(behind(source(a), source(b), { isInUse: () => true }), []);
+  assertEquals(behind(source(a), source(b), { hasData: () => true }), [a]);
 });
 
 Deno.test("displacedBy() knows the replicas of Gobby by its name", () => {

@@ -6,7 +6,13 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
-import { type Displaced, displacedBy, type Evidence, withData } from "./displaced.ts";
+import {
+  type Displaced,
+  displacedBy,
+  type Evidence,
+  type Holdings,
+  withData,
+} from "./displaced.ts";
 
 /** A box runs its file, the version that it keeps in place of that, the stage of its progress, or no agent. */
 export type Runs = "file" | "edited file" | "kept version" | "stage" | "nothing";
@@ -107,13 +113,16 @@ export interface Findings {
   /** Those that say that they run the file. */
   readonly runFile: readonly BoxId[];
   /** The agents that have data on the disks of other boxes, where those can be read. */
-  readonly disks?: ReadonlyMap<BoxId, ReadonlySet<AgentId>>;
+  readonly disks?: Holdings;
+  /** Those that had data when each box last told of that. */
+  readonly reported?: Holdings;
 }
 
-export function evidenceOf({ own, runVersion, runFile, disks }: Findings): Evidence {
+export function evidenceOf({ own, runVersion, runFile, disks, reported }: Findings): Evidence {
   const has = ({ id, box }: AgentEntry) =>
     (box === own?.box ? own.agents : disks?.get(box))?.has(id);
   return {
+    hasData: (agent) => has(agent) ?? reported?.get(agent.box)?.has(agent.id),
     isInUse: ({ id, box }) => box === own?.box ? own.agents.has(id) : runVersion.includes(box),
     // A box runs the file only if that has not parted it from any data.
     isEmpty: (agent) => runFile.includes(agent.box) || has(agent) === false,

@@ -27,7 +27,34 @@ export interface EmptyStart {
   readonly agents?: readonly string[];
 }
 
+/** Data that went with an earlier disk of a box, and that no other box has. */
+export type Loss = {
+  /** The id of that disk, by which an operator accepts the loss. */
+  readonly id: string;
+  readonly agents: readonly string[];
+};
+
+/** What a box knows of its present and earlier disks. */
+export interface DiskHistory {
+  readonly id: string;
+  /** The ids of the earlier disks that other boxes have told of. */
+  readonly former: readonly string[];
+  /** Those whose loss an operator has accepted. */
+  readonly dropped?: readonly string[];
+  readonly loss?: Loss;
+}
+
+/** What a box tells the others of its disk. */
+export interface DiskReport extends Omit<DiskHistory, "dropped"> {
+  /** The agents that have data on it. */
+  readonly agents: readonly string[];
+}
+
 export interface GridRecord extends GridId {
+  /** Undefined if the data come from a restore, or from a release before 0.6.0. */
+  readonly disk?: DiskHistory | undefined;
+  /** The last report of each other box. */
+  readonly disks?: { readonly [box: string]: DiskReport } | undefined;
   /** Undefined if the data come from a restore, or from release 0.2.0 or earlier. */
   readonly emptyStart?: EmptyStart | undefined;
   /** The agents that default to the rules of release 0.1.0; undefined while that is unknown. */

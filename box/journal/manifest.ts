@@ -9,7 +9,7 @@ import type { DurableImage } from "../../core/messages/envelope.ts";
 import { OvidError } from "../../core/error.ts";
 import { agentsOf, byPresentNames, diskNameOf, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { keepsData } from "../../core/contract/keeps_data.ts";
+import { keepsData, mayStore } from "../../core/contract/keeps_data.ts";
 import {
   agentOfGroup,
   entryOfData,
@@ -50,15 +50,16 @@ export interface ManifestOptions {
   readonly images: ReadonlyMap<AgentId, DurableImage>;
 }
 
-/** The agents of a box that keep data, each with its manifest entry. */
+/** The agents of a box that may store data, each with its manifest entry. */
 function durableAgentsOf({ grid, box, definitions }: Omit<ManifestOptions, "images">) {
   return agentsOf(grid, box).flatMap(({ id, type }) => {
     const definition = definitions.get(type);
-    if (!definition || !keepsData(definition)) return [];
+    if (!definition || !(roleOf(type) ? keepsData : mayStore)(definition)) return [];
     const of = roleOf(type) === "replica" ? definitions.get(wholeType(type))?.type : undefined;
     const writer: Writer = { type: definition.type, version: definition.version, ...of && { of } };
     return [{
       id,
+      keepsData: keepsData(definition),
       writer: withFormat(writer, formatNeededBy(definition["~importerOf"] ?? definition)),
     }];
   });
@@ -129,22 +130,23 @@ export async function requireOwn(
   }
   // Only an agent that has left since the last start may have been renamed.
   const renamed = Object.keys(manifest).filter((id) => manifest[id]?.left && !before[id]?.left);
-  for (const { id, writer: present } of durableAgentsOf(options)) {
-    requireSameWriter(id, manifest[id], present, { folder, grid });
+  for (const { id, keepsData, writer: present } of durableAgentsOf(options)) {
+    // Any type can read alarms and questions.
+    if (keepsData) requireSameWriter(id, manifest[id], present, { folder, grid });
     const older = images.has(id) ? undefined : formerNameOf(present, renamed, manifest);
-    if (older !== undefined) {
-      throw new OvidError(
-        "journal.foreign",
-        `Cannot start agent "${
-          entryOfData(id)
-        }" without data: "${folder}" has those of "${older}", ` +
-          "of the same type, which the grid no longer has. " +
-          `Call the agent "${older}" again, or ${deleteAdvice(folder)}`,
-      );
-    }
+    if (older !== undefined) throw renameError(id, older, folder);
     manifest[id] = withFormat(present, manifest[id]?.format);
   }
   return manifest;
+}
+
+function renameError(id: AgentId, older: string, folder: string): OvidError {
+  return new OvidError(
+    "journal.foreign",
+    `Cannot start agent "${entryOfData(id)}" without data: "${folder}" has those of "${older}", ` +
+      "of the same type, which the grid no longer has. " +
+      `Call the agent "${older}" again, or ${deleteAdvice(folder)}`,
+  );
 }
 
 /** @throws {OvidError} `journal.foreign` if the present type of an agent cannot read what `writer` has stored. */
@@ -193,7 +195,7 @@ function laterVersionAdvice(id: AgentId, version: number, { agents }: Grid): str
 function formerNameOf({ type, of }: Writer, left: readonly string[], manifest: Manifest) {
   // A group's client stores nothing that a renamed one would need.
   if (type === "vr_client") return undefined;
-  const id = left.find((id) => manifest[id]?.type === type && manifest[id]?.of === of);
+  const id = left.find((id) => (manifest[id]?.of ?? manifest[id]?.type) === (of ?? type));
   return id && entryOfData(id);
 }
 
@@ -278,14 +280,14 @@ export async function dismiss(
 }
 
 /**
- * Refuses to start an agent if another box of its grid has its data, or if the grid file was
- * renamed. Returns warnings: by agent, if it has no data and another box may have them under a
- * former name; and by journal folder, if another box's manifest cannot be read.
+ * Refuses to start an agent if another box of its grid has its data, perhaps under a former name,
+ * or if the grid file was renamed. Returns a warning for each journal folder of another box whose
+ * manifest cannot be read.
  *
  * @param folder The journal of this box; other boxes' journals are at `../../BOX/journal`.
  * @param counts Whether to check another box's folder. False for a lost box that a change has
  * removed.
- * @throws {OvidError} `journal.elsewhere`; or the error of an unreadable manifest, if its box has
+ * @throws {OvidError} `journal.elsewhere` or `journal.foreign`; or the error of an unreadable manifest, if its box has
  * data of these agents.
  */
 export async function requireAtHome(
@@ -326,14 +328,10 @@ export async function requireAtHome(
     const data = await readData(realFiles, journal);
     const unnamed = renamed.filter((id) => data.has(id as AgentId));
     for (const { id, writer } of fresh) {
-      const name = entryOfData(id);
       const older = formerNameOf(writer, unnamed, manifest);
-      if (older === undefined) continue;
-      warnings.set(
-        name,
-        `agent ${name} begins without data, but ${other} has those of ${older}, of the same type, ` +
-          "which the grid file no longer names",
-      );
+      // An agent that this box has had before is no new name, even if it has stored nothing.
+      if (older === undefined || id in await readManifest(folder, options.grid)) continue;
+      throw renameError(id, older, journal);
     }
     const moved = known.find(({ id }) => data.has(id));
     if (moved === undefined) continue;

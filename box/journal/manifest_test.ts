@@ -140,7 +140,7 @@ Deno.test("requireAtHome() refuses an agent whose data are in the folder of anot
     );
     assertEquals(error.message.includes(`"${old}"`), true);
     // An agent without data there and the old box itself may start.
-    await requireAtHome(own, { ...asked("till", 1, ["b"]), images });
+    await requireAtHome(own, { ...asked("counter", 1, ["b"]), images });
     await requireAtHome(old, { ...asked("till"), images: await write(old, a) });
     // With data in both places, either may be out of date.
     const both = { ...asked("till"), images: await write(own, a) };
@@ -149,7 +149,7 @@ Deno.test("requireAtHome() refuses an agent whose data are in the folder of anot
     await requireAtHome(own, both);
   }));
 
-Deno.test("requireAtHome() warns of data that an agent may have had under another name on another box", () =>
+Deno.test("requireAtHome() refuses an agent that may have had data under another name on another box", () =>
   withFolder(async (home) => {
     const [old, own] = ["b1", "b2"].map((box) => join(home, box, "journal")) as [string, string];
     const written = { ...asked("till"), images: await write(old, a) };
@@ -158,10 +158,11 @@ Deno.test("requireAtHome() warns of data that an agent may have had under anothe
     const warnings = async (type: string, ids: string[]) => [
       ...(await requireAtHome(own, { ...asked(type, 1, ids), images })).values(),
     ];
-    assertEquals(await warnings("till", ["b"]), [
-      `agent b begins without data, but ${join(home, "b1")} has those of a, of the same type, ` +
-      "which the grid file no longer names",
-    ]);
+    await assertRejects(
+      () => warnings("till", ["b"]),
+      Error,
+      `Cannot start agent "b" without data: "${old}" has those of "a", of the same type`,
+    );
     assertEquals(await warnings("counter", ["b"]), []);
     // The old box has run without the agent since.
     await enrol(old, { ...written, ...asked("counter", 1, ["c"]) });

@@ -1,5 +1,6 @@
 // The other boxes as one box sees them: its links to them, and which of them it considers alive.
 
+import type { Json } from "../../core/data/data.ts";
 import { lineBytesMax } from "../../core/data/lengths.ts";
 import { openLinkMs, pauseMargin } from "../../core/grid/timing.ts";
 import type { PeerState } from "../../core/host/peer_state.ts";
@@ -81,6 +82,7 @@ export class Peers implements PeerState {
         heard: (peer) => this.#membership.heard(peer, this.#parts.time.machineNow),
         down: (peer, reason) => this.#onDown(peer, reason),
         time: (peer, wallNow) => this.#parts.time.heard(peer, wallNow),
+        disks: (peer, disks) => this.#onDisks(peer, disks),
         mail: (peer, envelope) => {
           if (!limiter?.receive(peer, envelope)) this.#parts.post().receive(peer, envelope);
         },
@@ -149,6 +151,15 @@ export class Peers implements PeerState {
     this.#parts.garbage.wasActive = true;
     if (this.#membership.received(text)) return;
     this.#parts.dropped(`dropped a broadcast of ${peer}: the log is full`);
+  }
+
+  #onDisks(peer: BoxId, disks: Json): void {
+    if (this.#parts.lineage.objections.has(peer)) return;
+    try {
+      this.#parts.options().stageDriver?.disks.receive(peer, disks);
+    } catch (error) {
+      this.#parts.failed(error);
+    }
   }
 
   #onUp(peer: BoxId): void {

@@ -45,7 +45,8 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--join": "Run no agent until ovid apply adds this box to a running grid",
     "--secret":
       "Create the grid's secret, which keeps other users out; all boxes must use this grid file",
-    "--drop-lost ID,...": "Delete what a damaged store has lost; ovid status gives the id",
+    "--drop-lost ID,...":
+      "Accept a lost disk, or delete what a damaged store has lost; ovid status gives the id",
     "--hold-work": "Run no activity, alarm or durable question, as for trying out a backup",
     "--debug": "Log the agents' debug notes",
     "--log FILE": "Log to this file as well",

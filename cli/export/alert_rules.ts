@@ -255,7 +255,7 @@ function boxRules({ range }: Durations): AlertRule[] {
     severity: "warning",
     expression: "ovid_troubles > 0",
     minutes: 10,
-    summary: "{box} needs an operator, as for its store, clock or activities",
+    summary: "{box} needs an operator, as for lost data, its store, clock or activities",
     action: "Do what `ovid status` says",
     page: "reference/errors.md",
   }];

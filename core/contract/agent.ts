@@ -398,7 +398,8 @@ export interface Agent<
   readonly strict?: boolean;
   /**
    * Lets an activity fail only on purpose, as in a workflow; default false. `attempts` has no default
-   * limit, and a default `timeoutMs` doubles after each timeout, so work outlasts any outage.
+   * limit, and a default `timeoutMs` doubles after each timeout, so work outlasts any outage. After
+   * its box has lost its data, the agent refuses calls until an operator has acted.
    */
   readonly recover?: boolean;
   /**

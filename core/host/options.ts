@@ -121,6 +121,11 @@ export interface HostOptions {
    */
   readonly holdsWork?: boolean | undefined;
   /**
+   * Why an agent lacks data that it has had. One with `recover` then does not start, and its
+   * callers are told this. Default: none does.
+   */
+  readonly lossOf?: (agent: AgentId) => string | undefined;
+  /**
    * Whether the driver answers a start command that has `wantsStarted`; default false. Without
    * that, a stalled disk can cause a burst of an activity with `perSecond`.
    */

@@ -263,10 +263,10 @@ export interface Workflow<
   readonly strict?: boolean;
   /**
    * Lets a run fail only on purpose; default false. Activities default to unlimited `attempts`, and
-   * a default `timeoutMs` doubles after each timeout. An
-   * error that escapes from `run` makes the run stuck until the code is fixed, unless it is a
-   * `NonRetryableError`, a `StepFailedError` or a cancellation. An ended run keeps its steps'
-   * values for `retentionMs`.
+   * a default `timeoutMs` doubles after each timeout. An error that escapes from `run` makes the
+   * run stuck until the code is fixed, unless it is a `NonRetryableError`, a `StepFailedError` or a
+   * cancellation. An ended run keeps its steps' values for `retentionMs`. After its box has lost its
+   * data, the workflow refuses calls until an operator has acted.
    */
   readonly recover?: boolean;
   /**

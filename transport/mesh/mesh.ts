@@ -107,12 +107,8 @@ export class Mesh {
       knows: (box) => box === self || this.#peers.has(box),
       admitClient: (session, client) => this.#admitClient(session, client),
       echo: ({ link }, echoed) => void link.send(this.#hello({ echoed, ...this.#time() }), true),
-      time: (session, wallNow) => {
-        const peer = this.#peerOf(session);
-        if (peer?.session === session && !this.#end.signal.aborted) {
-          events.time?.(peer.box, wallNow);
-        }
-      },
+      time: (session, wallNow) => this.#ifCounts(session, (box) => events.time?.(box, wallNow)),
+      disks: (session, disks) => this.#ifCounts(session, (box) => events.disks?.(box, disks)),
       greeted: ({ link, hello }) => {
         if (options.hello["flowControl"] !== true || fieldsOf(hello).flowControl !== true) return;
         link.controlFlow((read) => this.#hello({ read }));
@@ -267,6 +263,18 @@ export class Mesh {
   /** Sends this box's wall-clock time to each linked Ovid box. */
   tellTime(): void {
     for (const { link } of this.#ovidSessions()) link.send(this.#hello(this.#time()), true);
+  }
+
+  /** Tells a linked Ovid box which data are on a disk, ahead of the queue. A box before 0.6.0 ignores that. */
+  tellOfDisks(box: BoxId, disks: Json): void {
+    const session = this.#peers.get(box)?.session;
+    if (session?.up && session.kind === "ovid") session.link.send(this.#hello({ disks }), true);
+  }
+
+  /** Calls `act` if the session is the primary link of a peer. */
+  #ifCounts(session: Session, act: (peer: BoxId) => void): void {
+    const peer = this.#peerOf(session);
+    if (peer?.session === session && !this.#end.signal.aborted) act(peer.box);
   }
 
   #ovidSessions(): Session[] {

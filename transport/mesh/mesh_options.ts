@@ -73,6 +73,8 @@ export interface MeshEvents {
   down(peer: BoxId, reason: string): void;
   /** Called with the peer's wall-clock time. Boxes of earlier releases never send it. */
   time?(peer: BoxId, wallNow: number): void;
+  /** The peer has called `tellOfDisks`. */
+  disks?(peer: BoxId, disks: Json): void;
   /** A message has arrived. The box must check in its grid that the sender is on `peer`. */
   mail(peer: BoxId, envelope: Envelope): void;
   broadcast(peer: BoxId, text: string): void;

@@ -76,6 +76,8 @@ export interface SessionOwner {
   echo(session: Session, sentAt: number): void;
   /** The peer has sent its wall-clock time. */
   time(session: Session, wallNow: number): void;
+  /** The peer has told which data are on its disk, or on ours. */
+  disks(session: Session, disks: Json): void;
   /** A client outside the grid has sent a ping and expects an answer. */
   pingedByClient(session: Session): void;
   readonly idleClients: IdleClients;
@@ -290,8 +292,9 @@ export class Session {
       this.#owner.greeted(this);
     }
     this.#decide("ovid");
-    const { time, read, echo, echoed } = hello;
+    const { time, read, echo, echoed, disks } = hello;
     if (this.up && Number.isSafeInteger(time)) this.#owner.time(this, Number(time));
+    if (this.up && disks !== undefined) this.#owner.disks(this, disks);
     if (typeof read === "number") this.link.acknowledged(read);
     if (typeof echo === "number") this.#owner.echo(this, echo);
     if (typeof echoed === "number") this.roundTripMs = this.#owner.clock.now() - echoed;

@@ -70,6 +70,7 @@ export function newInnerHost(step: ExecutorStep): Host {
       groupSpaceLevel(ctx, internalsOf(ctx).disk.groupSpace.size > 0 ? replicaOf(step) : undefined),
     monitor: internalsOf(ctx).monitor,
     holdsWork: internalsOf(ctx).holdsWork,
+    lossOf: () => internalsOf(ctx).loss,
     confirmsStarts: internalsOf(ctx).confirmsStarts,
     timesAttempts: internalsOf(ctx).timesAttempts,
     acting: internalsOf(ctx).acting?.inner?.(),

@@ -417,6 +417,11 @@ export class RecordingContext implements Step {
     return this.#effects.options.room?.() ?? "enough";
   }
 
+  /** See `HostOptions.lossOf`. */
+  get loss(): string | undefined {
+    return this.#effects.options.lossOf?.(this.self);
+  }
+
   /** Whether the next message or device event in line is for this agent too. */
   get hasMoreMail(): boolean {
     return this.#effects.host.nextReceiver() === this.self;

@@ -1,6 +1,7 @@
 // Handles messages that reach no handler. They are counted and noted, and a client or the sender of
 // an invalid request gets a failure.
 
+import type { AnyMessage } from "../../contract/agent.ts";
 import type { Json } from "../../data/data.ts";
 import type { Envelope } from "../../messages/envelope.ts";
 import { failureType, type Invalid, whyLengthMax } from "../../messages/failure.ts";
@@ -13,6 +14,29 @@ import type { Handler, Intake, Step } from "../step.ts";
 
 /** A queue overflow is noted only once for this many dropped messages. */
 const overflowsPerNote = 1000;
+
+function callerOf(message: AnyMessage): Parameters<typeof failureTo>[0] {
+  const tag = requestTagOf(message);
+  const id = typeof message.id === "number" ? message.id : undefined;
+  return { number: tag?.[0], shard: optionsOf(tag)?.shard, id };
+}
+
+/**
+ * The refusal of a message by an agent that lacks its data. Undefined if no caller waits, and for a
+ * durable question, which is repeated until the data are back.
+ */
+export function failureOfLoss(
+  message: AnyMessage,
+  why: string,
+  isFromClient: boolean,
+): AnyMessage | undefined {
+  const tag = requestTagOf(message);
+  const isAwaited = isFromClient || tag !== undefined || typeof message.id === "number";
+  if (!isAwaited || optionsOf(tag)?.durable || message.type === failureType) return undefined;
+  // No client knows this code, so each takes the outcome for unknown. An earlier copy of the
+  // request may indeed have taken effect on the lost disk.
+  return failureTo(callerOf(message), why, { code: "dataLost" });
+}
 
 export class Refusals {
   readonly #effects: Effects;
@@ -64,23 +88,32 @@ export class Refusals {
   }
 
   #tell(instance: AgentInstance, { from, message }: Envelope, { why, field }: Invalid): void {
-    const tag = requestTagOf(message);
-    const id = typeof message.id === "number" ? message.id : undefined;
-    const caller = { number: tag?.[0], shard: optionsOf(tag)?.shard, id };
-    const failure = failureTo(caller, why, {
+    const failure = failureTo(callerOf(message), why, {
       code: "invalid",
       ...field && { field: field.slice(0, whyLengthMax) },
     });
     this.#effects.mail(instance.entry.id, from, failure, undefined);
   }
 
+  /** Why an agent with `recover` must not run, if it lacks its data. */
+  lossOf({ definition, entry }: AgentInstance): string | undefined {
+    return definition.recover ? this.#effects.options.lossOf?.(entry.id) : undefined;
+  }
+
   /**
    * Counts and notes a message whose receiver is unknown or not running.
    *
-   * @param isHere Whether the receiver is on this box, but is not running.
+   * @param receiver Set if the receiver is on this box, but is not running.
    */
-  undeliverable({ from, to, message: { type } }: Envelope, isHere: boolean): void {
-    if (isHere) return this.#refuse(to, "mail.undeliverable", { from, type });
+  undeliverable({ from, to, message }: Envelope, receiver: AgentInstance | undefined): void {
+    const { type } = message;
+    if (receiver !== undefined) {
+      const why = this.lossOf(receiver);
+      const isClient = this.#effects.options.isClient?.(from) ?? false;
+      const failure = why && failureOfLoss(message, why, isClient);
+      if (failure) return this.#effects.mail(receiver.entry.id, from, failure, undefined);
+      return this.#refuse(to, "mail.undeliverable", { from, type });
+    }
     this.#counters.unknown++;
     this.#effects.note(undefined, "mail.unknown", { from, to, type });
   }

@@ -178,6 +178,10 @@ export class Dispatcher {
   start(context: RecordingContext): void {
     const { instance } = context;
     const { definition, startReason, fieldWithNaN } = instance;
+    if (this.refusals.lossOf(instance) !== undefined) {
+      instance.status = "stopped";
+      return this.#effects.ending(context.self);
+    }
     instance.status = "running";
     const note = (event: string, detail: Json) => this.#effects.note(context.self, event, detail);
     instance.start(note);
@@ -219,7 +223,7 @@ export class Dispatcher {
     this.#host.meter?.delivered(envelope);
     const trace = this.#host.observer?.(envelope);
     if (context === undefined) {
-      return this.refusals.undeliverable(envelope, this.find(to) !== undefined);
+      return this.refusals.undeliverable(envelope, this.find(to)?.context.instance);
     }
     const intake = context.instance.intakes.of(message.type);
     if (intake === undefined) return this.refusals.wrongType(context.instance, envelope);

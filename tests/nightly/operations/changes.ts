@@ -39,7 +39,11 @@ export function prepareChange({ machines, report }: World, next: Grid): void {
   }
 }
 
-async function apply(world: World, next: Grid, meanwhile?: () => Promise<void>): Promise<void> {
+export async function apply(
+  world: World,
+  next: Grid,
+  meanwhile?: () => Promise<void>,
+): Promise<void> {
   const { machines } = world;
   prepareChange(world, next);
   await Promise.all([machines.ovid(...applyCommand, "--timeout", `${patienceMs}`), meanwhile?.()]);

@@ -16,9 +16,16 @@ import { Load } from "./load.ts";
 import { Machines, remove } from "./machines.ts";
 import { agents } from "./model.ts";
 import { restorePoint, restores } from "./restores.ts";
+import { volumes } from "./volumes.ts";
 import type { Operation, Operations, World } from "./world.ts";
 
-export const allOperations: Operations = { ...faults, ...deploys, ...changes, ...restores };
+export const allOperations: Operations = {
+  ...faults,
+  ...deploys,
+  ...changes,
+  ...restores,
+  ...volumes,
+};
 
 /** A dump costs more than all other checks together. */
 const stepsPerDump = 4;

@@ -1,0 +1,254 @@
+// Tells the other boxes which agents have data on this box's disk, and remembers what they have on
+// theirs. lost_data.ts has the rule by which a box then finds that it has lost data.
+//
+// On each new link, both boxes first send `yours`: what they remember of the other's disk. A box
+// sends `mine` only after it has taken that into account, so a report never replaces the only
+// evidence of a loss. It sends `mine` again when a further agent appends its first record, which
+// is before any caller has an answer.
+
+import type { BoxLog, Deployment, DiskKeeper, StewardedBox } from "../../box/box_options.ts";
+import type { DiskHistory, DiskReport, GridRecord } from "../../box/journal/grid_record.ts";
+import type { Json } from "../../core/data/data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { assert, messageOf } from "../../core/error.ts";
+import { groupOf, roleOf } from "../../core/grid/parts.ts";
+import type { AgentId, BoxId } from "../../core/id.ts";
+import type { OptionNamer } from "../../core/text/option_name.ts";
+import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
+import type { KnownGrid } from "./known_grid.ts";
+import {
+  afterDropping,
+  afterHearing,
+  describeLoss,
+  type Memory,
+  nameAgents,
+  readMemory,
+  soleCopiesOn,
+  unnamedDisk,
+} from "./lost_data.ts";
+
+/** The reports of other boxes are written at most this often. */
+const writeEveryMs = 100;
+
+/** The fields that a starting box has in its record. */
+export function disksAtStart(
+  record: GridRecord | undefined,
+  isEmpty: boolean,
+  box: BoxId,
+): Pick<GridRecord, "disk" | "disks"> {
+  const drawn = { id: crypto.getRandomValues(new Uint8Array(6)).toHex(), former: [] };
+  const met = record?.met?.filter((each) => each !== box) ?? [];
+  return {
+    disk: isEmpty ? drawn : record?.disk ?? drawn,
+    disks: record?.disks ?? Object.fromEntries(met.map((each) => [each, unnamedDisk])),
+  };
+}
+
+export interface DisksOptions {
+  readonly box: BoxId;
+  readonly known: KnownGrid;
+  /** The agents that have data on the disk at the start. */
+  readonly stored: Iterable<AgentId>;
+  /** Whether the box has started without a record, and so has linked to no box with this disk. */
+  readonly isBlank: boolean;
+  readonly dropLost: readonly string[];
+  readonly nameOption: OptionNamer;
+  readonly log: BoxLog;
+}
+
+type Running = Pick<Deployment, "grid" | "definitions">;
+
+export class Disks implements DiskKeeper {
+  /** Undefined until the box runs. */
+  owner: Pick<StewardedBox, "tellOfDisks" | "refuseLost"> | undefined;
+  readonly #options: DisksOptions;
+  readonly #stored: Set<AgentId>;
+  /** The last report of each other box. The record gets them a moment later. */
+  readonly #reports: Map<string, DiskReport>;
+  /** The boxes that have reported since this one started. */
+  readonly #current = new Set<string>();
+  /** What other boxes remember, while this box stands by and so cannot judge it. */
+  readonly #deferred = new Map<BoxId, Memory>();
+  /** The linked boxes that get this box's reports. */
+  readonly #listeners = new Set<BoxId>();
+  /** The boxes that have had an earlier link to this one since it started. */
+  readonly #relinked = new Set<BoxId>();
+  /** Undefined while the box stands by. */
+  #running: Running | undefined;
+  #timer: Timer | undefined;
+
+  constructor(options: DisksOptions, running: Running | undefined) {
+    this.#options = options;
+    this.#running = running;
+    this.#stored = new Set(options.stored);
+    this.#reports = new Map(Object.entries(options.known.record.disks ?? {}));
+    this.#forgetRemoved();
+    this.#take(this.#history);
+    for (const objection of this.objections) options.log.error(objection);
+  }
+
+  get #history(): DiskHistory {
+    const { disk } = this.#options.known.record;
+    assert(disk !== undefined, "a disk gets its id at the start");
+    return disk;
+  }
+
+  /** What needs an operator, in words. */
+  get objections(): string[] {
+    const { loss } = this.#history;
+    return loss === undefined ? [] : [describeLoss(loss, this.#options.nameOption("dropLost"))];
+  }
+
+  /** The agents that have data on each box, as far as this box knows. */
+  get holdings(): Map<BoxId, ReadonlySet<string>> {
+    return holdingsIn(this.#reports).set(this.#options.box, this.#stored);
+  }
+
+  lossOf(agent: AgentId): string | undefined {
+    const { loss } = this.#history;
+    if (loss === undefined) return undefined;
+    // An executor lacks the data of its replica.
+    const isExecutor = roleOf(this.#running?.grid.agents.get(agent)?.type ?? "") === "executor";
+    const isLost = loss.agents.some((id) =>
+      isExecutor ? groupOf(id) === groupOf(agent) : id === agent
+    );
+    return isLost
+      ? "its box has lost its data, and waits for an operator; see ovid status"
+      : undefined;
+  }
+
+  memoryOf(box: string): Memory | undefined {
+    const report = this.#reports.get(box);
+    return report && { ...report, ...!this.#current.has(box) && { mayBeOutdated: true } };
+  }
+
+  /** Takes into account what `peer` remembers of this box's disk. */
+  hear(peer: BoxId, memory: Memory): void {
+    const { box, known: { record }, isBlank, log } = this.#options;
+    const own = this.#history;
+    const mayBeOwn = memory.id === unnamedDisk.id && (!isBlank || this.#relinked.has(peer));
+    if (mayBeOwn) return;
+    if (this.#running === undefined) return void this.#deferred.set(peer, memory);
+    const begun = record.emptyStart &&
+      (record.emptyStart.agents ?? [...this.#running.grid.agents.keys()]);
+    const sole = soleCopiesOn(box, this.#running);
+    const meanwhile = sole.map(({ id }) => id).filter((id) => memory.agents.includes(id));
+    if (memory.former.includes(own.id) && meanwhile.length > 0) {
+      log.warn(
+        `has its data back, without what ${nameAgents(meanwhile)} stored on another disk meanwhile`,
+      );
+    }
+    const emptied = sole.filter(({ id }) => begun?.includes(id));
+    this.#take(afterHearing(own, { ...memory, id: memory.id || record.id }, emptied));
+    if ((this.#history.loss?.agents.length ?? 0) <= (own.loss?.agents.length ?? 0)) return;
+    for (const objection of this.objections) log.error(objection);
+    this.owner?.refuseLost();
+    this.#report();
+  }
+
+  #take(history: DiskHistory): void {
+    const { known, dropLost, log } = this.#options;
+    const disk = afterDropping(history, dropLost);
+    if (history.loss !== undefined && disk.loss === undefined) {
+      log.warn(`goes on without the lost data of ${nameAgents(history.loss.agents)}`);
+    }
+    known.update({ disk });
+  }
+
+  /** There is a new link to a box of the same grid. */
+  linked(peer: BoxId): void {
+    this.owner?.tellOfDisks(peer, { yours: this.memoryOf(peer) ?? null } as Json);
+  }
+
+  unlinked(peer: BoxId): void {
+    this.#relinked.add(peer);
+    this.#listeners.delete(peer);
+  }
+
+  receive(peer: BoxId, disks: Json): void {
+    const { yours, mine } = fieldsOf(disks);
+    if (yours !== undefined) {
+      const memory = readMemory(yours);
+      if (memory !== undefined) this.hear(peer, memory);
+      this.#listeners.add(peer);
+      this.#report([peer]);
+    }
+    const report = readMemory(mine);
+    if (report === undefined) return;
+    this.#current.add(peer);
+    this.#reports.set(peer, report);
+    this.#writeSoon();
+  }
+
+  appended(records: readonly { readonly agent: AgentId }[]): void {
+    const { size } = this.#stored;
+    for (const { agent } of records) this.#stored.add(agent);
+    if (this.#stored.size > size) this.#report();
+  }
+
+  /** The box is about to run another grid, or to stand by. */
+  follow(running: Running | undefined): void {
+    const deferred = [...this.#deferred];
+    this.#deferred.clear();
+    this.#running = running;
+    for (const [peer, memory] of deferred) this.hear(peer, memory);
+    this.#forgetRemoved();
+    this.#writeSoon();
+    this.#report();
+  }
+
+  /** The box has deleted the data of these agents. */
+  discarded(agents: readonly AgentId[]): void {
+    for (const agent of agents) this.#stored.delete(agent);
+    if (agents.length > 0) this.#report();
+  }
+
+  /** A box that joins again later may well have a new disk. */
+  #forgetRemoved(): void {
+    for (const box of this.#reports.keys()) {
+      if (this.#running?.grid.boxes.includes(box as BoxId) === false) this.#reports.delete(box);
+    }
+  }
+
+  close(): void {
+    stopTimer(this.#timer);
+    if (this.owner !== undefined) this.#write();
+    this.owner = undefined;
+  }
+
+  #report(peers: Iterable<BoxId> = this.#listeners): void {
+    if (this.#running === undefined) return;
+    const { id, former, loss } = this.#history;
+    const mine = { id, former, agents: [...this.#stored], ...loss && { loss } };
+    for (const peer of peers) this.owner?.tellOfDisks(peer, { mine });
+  }
+
+  #writeSoon(): void {
+    if (this.#timer !== undefined || this.owner === undefined || !this.#write()) return;
+    this.#timer = startTimer(writeEveryMs, () => {
+      this.#timer = undefined;
+      this.#writeSoon();
+    });
+  }
+
+  /** Returns whether the record lacked anything. A full disk must not end the box for the sake of others. */
+  #write(): boolean {
+    const { known, log } = this.#options;
+    const disks = Object.fromEntries(this.#reports);
+    if (JSON.stringify(disks) === JSON.stringify(known.record.disks)) return false;
+    try {
+      known.update({ disks });
+    } catch (error) {
+      log.warn(`cannot record which data the other boxes have: ${messageOf(error)}`);
+    }
+    return true;
+  }
+}
+
+/** The agents that have data on each box that has reported them. */
+export function holdingsIn(
+  reports: Iterable<readonly [string, DiskReport]>,
+): Map<BoxId, ReadonlySet<string>> {
+  const named = [...reports].filter(([, { id }]) => id !== unnamedDisk.id);
+  return new Map(named.map(([box, { agents }]) => [box as BoxId, new Set(agents)]));
+}

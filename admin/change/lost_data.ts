@@ -1,0 +1,106 @@
+// Whether a box has lost data with an earlier disk. An empty disk cannot tell that, so each box
+// remembers what the others have on theirs, and reports it back to them (disks.ts).
+
+import type { Deployment } from "../../box/box_options.ts";
+import { groupsOf } from "../../box/groups.ts";
+import type { DiskHistory, DiskReport, Loss } from "../../box/journal/grid_record.ts";
+import { keepsData } from "../../core/contract/keeps_data.ts";
+import { fieldsOf } from "../../core/data/record.ts";
+import { isConfigAgent } from "../../core/grid/change.ts";
+import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
+import { describeGroup, groupOf, replicaPartOf, roleOf } from "../../core/grid/parts.ts";
+import type { BoxId } from "../../core/id.ts";
+
+/** How many earlier disks a box remembers. A box without a volume has a new one at each start. */
+const formerMax = 16;
+
+/** Stands for the disk of a box that has linked only while one of the two ran a release before 0.6.0. */
+export const unnamedDisk: DiskReport = { id: "", agents: [], former: [] };
+
+/** What another box remembers of this one's disk. */
+export interface Memory extends DiskReport {
+  /** Set if that box has restarted since, so that further agents may have stored data. */
+  readonly mayBeOutdated?: boolean;
+}
+
+/** An agent whose data no other box has, and that has begun without any on the present disk. */
+export interface Emptied {
+  readonly id: string;
+  /** Whether its definition has a state, requests or activities. */
+  readonly isLikelyToStore: boolean;
+}
+
+/** The agents of a box whose data no other box can give back. */
+export function soleCopiesOn(
+  box: BoxId,
+  deployment: Pick<Deployment, "grid" | "definitions">,
+): Emptied[] {
+  const alone = new Set(groupsOf(deployment).filter(({ length }) => length === 1).flat());
+  const definitionOf = ({ type }: AgentEntry) => deployment.definitions.get(type);
+  // The client of a group opens a new session if it has no data.
+  const isPlain = (entry: AgentEntry) =>
+    roleOf(entry.type) === undefined && !isConfigAgent(entry.id) &&
+    definitionOf(entry)?.replica === undefined && definitionOf(entry)?.type !== "vr_client";
+  return agentsOf(deployment.grid, box).filter((entry) => alone.has(entry) || isPlain(entry))
+    .map((entry) => ({ id: entry.id, isLikelyToStore: keepsData(definitionOf(entry)) }));
+}
+
+const union = (...lists: (readonly string[] | undefined)[]): string[] => [
+  ...new Set(lists.flatMap((list) => list ?? [])),
+];
+
+/** What a box knows of its disks once it has heard what another one remembers. */
+export function afterHearing(
+  own: DiskHistory,
+  heard: Memory,
+  emptied: readonly Emptied[],
+): DiskHistory {
+  // In the second case the folder is back, and the other box remembers the disk that stood in.
+  if (heard.id === own.id || heard.former.includes(own.id)) return own;
+  if (own.dropped?.includes(heard.id)) return own;
+  const stored = union(heard.agents, heard.loss?.agents);
+  const isGuessed = heard.mayBeOutdated === true && !own.former.includes(heard.id);
+  const lost = emptied.filter(({ id, isLikelyToStore }) =>
+    stored.includes(id) || (isGuessed && isLikelyToStore)
+  ).map(({ id }) => id);
+  const former = union(own.former, heard.former, [heard.id]).slice(-formerMax);
+  if (lost.length === 0) return { ...own, former };
+  // The id of a loss stays the same while the box restarts on one empty disk after another.
+  const { id } = own.loss ?? heard.loss ?? heard;
+  return { ...own, former, loss: { id, agents: union(own.loss?.agents, lost) } };
+}
+
+/** The history without its loss, if the operator has named that. */
+export function afterDropping(own: DiskHistory, ids: readonly string[]): DiskHistory {
+  const { loss, ...rest } = own;
+  return loss !== undefined && ids.includes(loss.id) ? { ...rest, dropped: own.former } : own;
+}
+
+export const textsIn = (json: unknown): string[] => Array.isArray(json) ? json.map(String) : [];
+
+/** Reads what another box has sent; undefined if that is nothing. */
+export function readMemory(json: unknown): Memory | undefined {
+  const { id, agents, former, loss, mayBeOutdated } = fieldsOf(json);
+  if (typeof id !== "string") return undefined;
+  const lost = fieldsOf(loss);
+  return {
+    id,
+    agents: textsIn(agents),
+    former: textsIn(former),
+    ...typeof lost.id === "string" && { loss: { id: lost.id, agents: textsIn(lost.agents) } },
+    ...mayBeOutdated === true && { mayBeOutdated },
+  };
+}
+
+/** Names agents as users do, who know a replica by its group. */
+export function nameAgents(ids: readonly string[]): string {
+  const isReplica = (id: string) => replicaPartOf(id) !== undefined;
+  return union(ids.map((id) => isReplica(id) ? describeGroup(groupOf(id)) : id)).join(", ");
+}
+
+/** @param option What the program calls `dropLost`. */
+export function describeLoss({ id, agents }: Loss, option: string): string {
+  return `has lost the data of ${nameAgents(agents)}: it has started on an empty disk, and other ` +
+    "boxes remember an earlier one. Put that data folder back, restore a backup, or accept the " +
+    `loss by a start with ${option} ${id} (see "A lost disk" in docs/reference/recovery.md)`;
+}
