@@ -15,13 +15,14 @@ import { loadActivities, type RemoteLoader } from "./activities.ts";
 import { withTokens } from "./gateway_tokens.ts";
 import { type LoadedGrid, sourcesOf } from "./load.ts";
 import { withLegacyRules } from "./legacy/format4_agents.ts";
-import { isAnyGateway } from "../core/grid/gateway.ts";
+import { gobbyGatewayType, isGateway } from "../core/grid/gateway.ts";
 import { validateAddress } from "./addresses.ts";
 import { optionError } from "./error.ts";
 
 /** What a program adds to each grid of its box. */
 export interface DeployOptions {
   readonly gatewayHost?: string | undefined;
+  readonly gobbyGatewayHost?: string | undefined;
   readonly activities?: ActivitiesByAgent | undefined;
   /** Without it, modules with activities run in the box. */
   readonly loadRemotely?: RemoteLoader | undefined;
@@ -38,11 +39,17 @@ export interface DeployOptions {
 export async function deploy(
   written: LoadedGrid,
   box: BoxId,
-  { gatewayHost, activities: given, log, loadRemotely, legacyAgents }: DeployOptions,
+  options: DeployOptions,
 ): Promise<Deployment> {
+  const { gatewayHost, gobbyGatewayHost, activities: given, log, loadRemotely, legacyAgents } =
+    options;
   const loaded = { ...written, ...withLegacyRules(written.grid, legacyAgents?.()) };
   const { definitions, types, legacyRemark } = loaded;
-  const grid = withTokens({ grid: withGatewayHost(loaded, gatewayHost), definitions }, box);
+  const moved = { ...loaded, grid: withGatewayHost(loaded, gatewayHost) };
+  const grid = withTokens({
+    grid: withGatewayHost(moved, gobbyGatewayHost, "gobbyGatewayHost"),
+    definitions,
+  }, box);
   const activities = await loadActivities({ ...loaded, activities: given }, box, log, loadRemotely);
   const code = { definitions, activities, sources: sourcesOf(types), ...sandboxesOf(loaded) };
   const deployment = { ...code, grid, legacyRemark };
@@ -83,6 +90,12 @@ function sandboxesOf({ types, sandbox }: LoadedGrid): Pick<BoxOptions, "sandboxe
   return { sandboxes: { ...sandbox, types: sandboxed } };
 }
 
+/** A box may serve the world through its `gateway`, and keep Gobby's on loopback. */
+const isMovedBy = {
+  gatewayHost: isGateway,
+  gobbyGatewayHost: ({ type }: { readonly type: string }): boolean => type === gobbyGatewayType,
+} as const;
+
 /**
  * The grid with gateways that listen on `host`. Each still accepts the names that it has accepted. In a container, a
  * port on loopback cannot be published.
@@ -92,6 +105,7 @@ function sandboxesOf({ types, sandbox }: LoadedGrid): Pick<BoxOptions, "sandboxe
 export function withGatewayHost(
   { grid, definitions, insecure, nameOption }: LoadedGrid,
   host: string | undefined,
+  option: keyof typeof isMovedBy = "gatewayHost",
 ): Grid {
   if (host === undefined) return grid;
   const address = `${host.includes(":") ? `[${host}]` : host}:1`;
@@ -99,11 +113,12 @@ export function withGatewayHost(
     ? validateAddress(address, insecure || grid.security !== undefined, nameOption)
     : "a name or an IP address in small letters, without a port";
   if (wanted !== undefined) {
-    throw optionError(JSON.stringify(host), nameOption("gatewayHost"), wanted);
+    throw optionError(JSON.stringify(host), nameOption(option), wanted);
   }
   const agents = new Map(grid.agents);
   for (const entry of grid.agents.values()) {
-    if (!isAnyGateway(definitions.get(entry.type))) continue;
+    const definition = definitions.get(entry.type);
+    if (definition === undefined || !isMovedBy[option](definition)) continue;
     const { hostname = [], hosts = [] } = entry.attrs;
     const moved = { hostname: host, public: true, hosts: [hosts, hostname].flat() };
     agents.set(entry.id, { ...entry, attrs: { ...entry.attrs, ...moved } });

@@ -66,7 +66,7 @@ Deno.test("withGatewayHost() moves a gateway only where a box could be", async (
   assertEquals([hostname, hosts], ["0.0.0.0", ["localhost"]]);
 });
 
-Deno.test("withGatewayHost() moves a gobby_gateway by the same rule, and keeps its token", async () => {
+Deno.test("withGatewayHost() moves a gobby_gateway only by its own option, and keeps its token", async () => {
   const token = "0123456789abcdef";
   const agents = {
     locks: { type: "gobby", boxes: [box] },
@@ -74,8 +74,10 @@ Deno.test("withGatewayHost() moves a gobby_gateway by the same rule, and keeps i
     web: { type: "gobby_gateway", box, attrs: { client: "client", port: 8080, token } },
   };
   const loaded = await loadGrid("grid.json", { content: { agents } });
-  assertThrows(() => withGatewayHost(loaded, "0.0.0.0"), Error, "other machines may reach it");
-  const moved = withGatewayHost({ ...loaded, insecure: true }, "0.0.0.0");
+  const option = "gobbyGatewayHost";
+  assertThrows(() => withGatewayHost(loaded, "0.0.0.0", option), Error, "other machines may reach");
+  assertEquals(withGatewayHost({ ...loaded, insecure: true }, "0.0.0.0"), loaded.grid);
+  const moved = withGatewayHost({ ...loaded, insecure: true }, "0.0.0.0", option);
   const attrs = moved.agents.get("web" as AgentId)?.attrs;
   assertEquals([attrs?.hostname, attrs?.public, attrs?.token], ["0.0.0.0", true, token]);
 });

@@ -73,8 +73,10 @@ export interface StartBoxOptions extends
    * @internal
    */
   readonly onNews?: ((news: GridNews) => void) | undefined;
-  /** The address on which its agents of type `gateway` or `gobby_gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
+  /** The address on which its agents of type `gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
   readonly gatewayHost?: string | undefined;
+  /** The same for its agents of type `gobby_gateway`. */
+  readonly gobbyGatewayHost?: string | undefined;
   /** The folder for the box's data. Default: one in `.ovid/` beside the grid file. */
   readonly dataFolder?: string | undefined;
   /** Marks the data folder as this box's, and refuses that of another box. A text is the advice that the error gives. */

@@ -112,7 +112,15 @@ const kill = (process: Deno.ChildProcess): void => unlessThrown(() => process.ki
 
 /** The flags with and without a value that each box gets from its parent. */
 const inherited = {
-  values: ["port-offset", "at", "gateway-host", "plugins", "drop-lost", "log-format"],
+  values: [
+    "port-offset",
+    "at",
+    "gateway-host",
+    "gobby-gateway-host",
+    "plugins",
+    "drop-lost",
+    "log-format",
+  ],
   switches: ["debug", "hold-work", "insecure", "watch"],
 };
 

@@ -112,6 +112,7 @@ export async function runOneBox(
     ...reach,
     loadRemotely: mayStartProcesses() ? remote.load : undefined,
     gatewayHost: call.value("gateway-host"),
+    gobbyGatewayHost: call.value("gobby-gateway-host"),
     metrics: readMetricsAddress(call),
     isNew: call.has("new"),
     dropLost: call.value("drop-lost")?.split(","),

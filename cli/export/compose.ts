@@ -92,7 +92,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
         ...reach,
         metricsFlag(grid),
         ...attachFlag(deployment, box),
-        ...published.has(box) ? ["--gateway-host=0.0.0.0"] : [],
+        ...hostFlagsOf(grid, box),
         ...isNew ? ["--new"] : [],
         ...running?.includes(box) === false ? ["--join"] : [],
       ],
@@ -255,4 +255,11 @@ function ownPath(path = "", owner: string): string {
 /** A relative path with a leading `./`, so that it is not taken for the name of a volume. */
 function mountable(path: string): string {
   return path === "" ? "." : /^(\.{0,2}\/|\.{1,2}$)/.test(path) ? path : `./${path}`;
+}
+
+/** A port on the loopback of a container cannot be published. */
+function hostFlagsOf(grid: Grid, box: BoxId): string[] {
+  const flags = gatewayPorts(grid).filter((each) => each.box === box)
+    .map(({ isGobby }) => `--${isGobby ? "gobby-" : ""}gateway-host=0.0.0.0`);
+  return [...new Set(flags)];
 }

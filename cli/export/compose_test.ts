@@ -194,12 +194,12 @@ Deno.test("composeFile() publishes a gobby_gateway alike, and leaves a gateway i
   const { services } = compose({ ...grid, file: "/here/grid.json" });
   const found = Object.values(services).map(({ ports, command }) => [
     ports,
-    (command as string[]).includes("--gateway-host=0.0.0.0"),
+    (command as string[]).filter((flag) => flag.includes("gateway-host")),
   ]);
   assertEquals(found, [
-    [["127.0.0.1::8080"], true],
-    [["127.0.0.1:8081:8081", "0.0.0.0:8082:8082"], true],
-    [undefined, false],
-    [["127.0.0.1:8080:8080"], true],
+    [["127.0.0.1::8080"], ["--gobby-gateway-host=0.0.0.0"]],
+    [["127.0.0.1:8081:8081", "0.0.0.0:8082:8082"], ["--gobby-gateway-host=0.0.0.0"]],
+    [undefined, []],
+    [["127.0.0.1:8080:8080"], ["--gateway-host=0.0.0.0"]],
   ]);
 });

@@ -9,6 +9,7 @@ export type OptionName =
   | "everyMs"
   | "fromSurvivor"
   | "gatewayHost"
+  | "gobbyGatewayHost"
   | "dropLost"
   | "holdWork"
   | "identity"
