@@ -82,7 +82,7 @@ const deletionSteps = {
 const stepsMax = 200;
 
 /** The file operations of the real file system. */
-export const realFiles: JournalFiles = {
+export const realFiles: JournalFiles & Required<Pick<JournalFiles, "openToRead">> = {
   roomBytes: 4096,
   makeFolder: (folder) =>
     Promise.resolve().then(() => {
@@ -211,7 +211,11 @@ export const isOutOfSpace = (error: unknown): boolean =>
   ["ENOSPC", "EDQUOT"].includes(String(fieldsOf(error).code));
 
 /** Runs one file operation; its error names the operation and the file. */
-export async function attempt<T>(step: string, path: string, act: () => Promise<T>): Promise<T> {
+export async function attempt<T>(
+  step: string,
+  path: string,
+  act: () => T | Promise<T>,
+): Promise<T> {
   try {
     return await act();
   } catch (error) {
@@ -219,5 +223,22 @@ export async function attempt<T>(step: string, path: string, act: () => Promise<
     const why = messageOf(error);
     if (!isOutOfSpace(error)) throw new Error(`${cannot}: ${why}`, { cause: error });
     throw new OvidError("journal.full", `${cannot}: the disk is full (${why})`, { cause: error });
+  }
+}
+
+/** Writes all of `bytes` at `offset`, in as many writes as the system needs. */
+export async function writeAll(
+  file: JournalFile,
+  path: string,
+  bytes: Uint8Array<ArrayBuffer>,
+  offset: number,
+): Promise<void> {
+  for (let done = 0; done < bytes.length;) {
+    const rest = done === 0 ? bytes : bytes.subarray(done);
+    const written = await attempt("write", path, () => file.write(rest, offset + done));
+    if (written <= 0) {
+      throw new Error(`Cannot write "${path}": ${rest.length} bytes are left, and none is taken`);
+    }
+    done += written;
   }
 }

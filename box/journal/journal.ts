@@ -17,7 +17,14 @@ import {
 } from "../../core/host/journal/journal_format.ts";
 import type { DataLock } from "./data_lock.ts";
 import { type StoreFolder, storeOfFile } from "../store/folder.ts";
-import { attempt, isDiskFull, type JournalFile, type JournalFiles, realFiles } from "./files.ts";
+import {
+  attempt,
+  isDiskFull,
+  type JournalFile,
+  type JournalFiles,
+  realFiles,
+  writeAll,
+} from "./files.ts";
 import type {
   Checkpoints,
   Journal,
@@ -35,7 +42,6 @@ import {
   readSynced,
   recover,
   type Recovered,
-  writeAll,
 } from "./recovery.ts";
 import { inStretches } from "../turns.ts";
 

@@ -8,8 +8,9 @@ import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal
 import type { AgentId } from "../../core/id.ts";
 import { StoreFolder, storeOfFile, viewStore } from "../store/folder.ts";
 import type { OpenedJournal, Repair } from "./contract.ts";
-import { attempt, type JournalFile, type JournalFiles, syncNames } from "./files.ts";
+import { attempt, type JournalFile, type JournalFiles, syncNames, writeAll } from "./files.ts";
 import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
+import { secureStoreLog } from "./store_logs.ts";
 
 /** The journal of one generation, and how much of it is synced. */
 export interface JournalPart {
@@ -37,23 +38,6 @@ export interface Recovered {
 }
 
 const namePattern = /^(journal|snapshot)-([1-9][0-9]{0,14})(\.tmp)?$/;
-
-/** Writes all of `bytes` at `offset`, in as many writes as the system needs. */
-export async function writeAll(
-  file: JournalFile,
-  path: string,
-  bytes: Uint8Array<ArrayBuffer>,
-  offset: number,
-): Promise<void> {
-  for (let done = 0; done < bytes.length;) {
-    const rest = done === 0 ? bytes : bytes.subarray(done);
-    const written = await attempt("write", path, () => file.write(rest, offset + done));
-    if (written <= 0) {
-      throw new Error(`Cannot write "${path}": ${rest.length} bytes are left, and none is taken`);
-    }
-    done += written;
-  }
-}
 
 /** Syncs a file that was written under `path` plus ".tmp", then renames it to `path`, durably. */
 export async function giveName(
@@ -190,16 +174,6 @@ async function repair(file: JournalFile, path: string, last: Reading): Promise<R
 }
 
 /**
- * Syncs a store's write-ahead log. A killed process may not have synced the last transaction, whose
- * records the next snapshot drops.
- */
-async function syncStoreLog(files: JournalFiles, path: string): Promise<void> {
-  // A closed store has no log. A log that cannot be opened fails only its agent, not the box.
-  const log = await files.open(path, "existing").catch(() => undefined);
-  if (log !== undefined) await attempt("sync", path, () => log.sync()).finally(() => log.close());
-}
-
-/**
  * Reads each agent's data in a folder. Changes nothing, and does not lock the folder.
  *
  * @param open Keeps the files open, so that large images can still be streamed while their box
@@ -243,7 +217,7 @@ export async function recover(
   const file = await attempt("open", path, () => files.open(path, "existing"));
   try {
     const repaired = await repair(file, path, last);
-    for (const store of named) await syncStoreLog(files, join(folder, `${store}-wal`));
+    for (const store of named) await secureStoreLog(files, join(folder, store));
     // Old files may be removed only once the names of their replacements are durable.
     const syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
     for (const path of leftoversIn(folder, found, base, named)) {

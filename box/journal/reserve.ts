@@ -96,7 +96,7 @@ export class Reserve {
    */
   protect(files: JournalFiles = realFiles): JournalFiles {
     const open: JournalFiles["open"] = async (path, how) => {
-      if (!basename(path).startsWith("journal-")) return await files.open(path, how);
+      if (!/^journal-|-wal$/.test(basename(path))) return await files.open(path, how);
       const file = await this.#withFreeSpace(() => files.open(path, how));
       // A sync is never repeated: the system may have dropped the data when it failed.
       return {

@@ -1,6 +1,6 @@
 // The stores in the folder of a journal: a file `store-AGENT-ID.sqlite` for each, with SQLite's own files beside it.
 
-import { join } from "@std/path";
+import { basename, join } from "@std/path";
 import { assert, messageOf, unlessThrown } from "../../core/error.ts";
 import { metaKey } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -35,8 +35,9 @@ import { draftSalvaged, installSalvaged, type SalvageOptions } from "./salvage.t
 import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
-import { syncLog } from "./pacing.ts";
+import { resetIndex, syncLog } from "./pacing.ts";
 import { Writer, type WriterListener } from "./writer.ts";
+import { ifThere } from "../if_there.ts";
 import { systemHas } from "../system.ts";
 
 /** The name of the file of a store. */
@@ -76,6 +77,10 @@ function requireSynced(path: string): void {
   }
 }
 
+/** About how many pages a store's write-ahead log has. */
+const logPagesOf = (path: string): number =>
+  Math.ceil((ifThere(() => Deno.statSync(`${path}-wal`).size) ?? 0) / 4096);
+
 /** Reads a store of any folder, also while its box runs. */
 export function viewStore(folder: string, name: string): SqliteReader {
   return new SqliteReader(pathOf(folder, name), "view");
@@ -83,7 +88,8 @@ export function viewStore(folder: string, name: string): SqliteReader {
 
 /** Whether a store lacks its checksum tables; false if the store cannot be read. */
 function lacksChecksumTables(folder: string, name: string): boolean {
-  const reader = unlessThrown(() => new SqliteReader(pathOf(folder, name), "live"));
+  // A view, since the last writable connection to close would copy the whole log first.
+  const reader = unlessThrown(() => viewStore(folder, name));
   reader?.close();
   return reader?.hasChecksumTables === false;
 }
@@ -113,6 +119,8 @@ export class FileStore implements Store {
   readonly #filters = new KeyFilters();
   #reader: SqliteReader | undefined;
   #file: Deno.FsFile | undefined;
+  /** The handles from `resetIndex`. */
+  readonly #indexes: Deno.FsFile[] = [];
   /** The connection that {@linkcode commit} writes through. */
   #database: Database | undefined;
 
@@ -188,7 +196,7 @@ export class FileStore implements Store {
       const database = this.#database ??= openToWrite(modules, this.path, tables);
       this.#reader?.refresh();
       commitTo(modules, database, changes);
-      restartLog(database);
+      if (String(restartLog(database)).endsWith("I/O error")) this.#resetIndex();
     } catch (error) {
       // A transaction that did not fit has left its pages in the log.
       if (this.#database && !isFileFault(messageOf(error))) shrinkStore(this.#database, true);
@@ -200,8 +208,14 @@ export class FileStore implements Store {
     this.written(changes);
   }
 
+  /** After a failed sync, pages that SQLite counts as copied may never reach the disk (pacing.ts). */
+  #resetIndex(): void {
+    const index = resetIndex(this.path);
+    if (index !== undefined) this.#indexes.push(index);
+  }
+
   /** Like {@linkcode commit}, in the writer's thread. */
-  async commitBy(writer: Writer, changes: readonly Change[]): Promise<void> {
+  async commitBy(writer: Writer, changes: readonly Change[], logPages = 0): Promise<void> {
     this.requireFile();
     this.#closeDatabase();
     this.#filters.beginWrite();
@@ -210,7 +224,8 @@ export class FileStore implements Store {
       this.onPart?.(changes, part.length);
     };
     try {
-      const { why } = await (this.writing = writer.ask({ path: this.path, changes }, onPart));
+      const { why } =
+        await (this.writing = writer.ask({ path: this.path, changes, logPages }, onPart));
       if (why !== undefined) throw this.reported(writeError(this.path, why));
     } finally {
       this.#reader?.refresh();
@@ -268,6 +283,7 @@ export class FileStore implements Store {
     this.release();
     this.#file?.close();
     this.#file = undefined;
+    for (const index of this.#indexes.splice(0)) index.close();
     this.#hasFile = false;
   }
 }
@@ -305,13 +321,18 @@ export class StoreFolder implements Stores, WriterListener {
   open(name: string): FileStore {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
-    // The caller trusts the position that it reads from the store, so make that durable: see
-    // pacing.ts.
-    requireSynced(pathOf(this.#folder, name));
+    const path = pathOf(this.#folder, name);
+    // The caller trusts the position that it reads. The start has made that durable, unless it was
+    // not allowed to write the log.
+    requireSynced(path);
+    const logPages = logPagesOf(path);
     const store = this.#add(name);
     store.written();
-    // Resume unfinished shrinking with an empty transaction. The next flush reports any error.
-    if (store.reader?.mayShrink) this.write(store, []).catch(() => {});
+    // An empty transaction copies the log, and resumes unfinished shrinking. The next flush reports
+    // any error.
+    if (logPages > 0 || store.reader?.mayShrink) {
+      store.commitBy(this.#writer, [], logPages).catch(() => {});
+    }
     return store;
   }
 
@@ -356,6 +377,11 @@ export class StoreFolder implements Stores, WriterListener {
   /** Lets the writer's thread run without pauses for a while, since other work waits for it. */
   hurry(): void {
     this.#writer.hurry();
+  }
+
+  /** The names of the stores that are being written, copied from their logs, or closed. */
+  get busy(): string[] {
+    return Array.from(this.#writer.busyWith, (path) => basename(path));
   }
 
   get isHurried(): boolean {

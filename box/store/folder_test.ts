@@ -1,12 +1,19 @@
-import { assertEquals, assertRejects, assertStringIncludes, assertThrows } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
 import { join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
-import { type Change, rowsIn } from "../../core/store.ts";
+import { type Change, rowsIn, tables } from "../../core/store.ts";
 import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
 import { lineOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
+import { commitTo, loadModules, openToWrite } from "./sqlite.ts";
 import { partSizes } from "./writer.ts";
 
 const agent = agentId("orders");
@@ -187,4 +194,25 @@ Deno.test("StoreFolder: one turn works on one part of a transaction", async () =
   assertEquals(parts, 1);
   await written;
   assertEquals(parts, Math.ceil(rows.length / partSizes.paced));
+});
+
+Deno.test("a start reads from a store's log, and leaves its copy to the writer's thread", async () => {
+  const folder = Deno.makeTempDirSync();
+  const stores = new StoreFolder(folder);
+  const name = "store-a-1.sqlite";
+  const path = join(folder, name);
+  const killed = openToWrite(loadModules(), path, tables);
+  commitTo(loadModules(), killed, [["entity", "a", "x".repeat(100_000)]]);
+  // A read-only connection that closes last leaves the log as a kill would.
+  const view = viewStore(folder, name);
+  killed.close();
+  view.close();
+  await stores.buildChecksumTables(name, () => {});
+  assert(Deno.statSync(path).size < 100_000);
+  assertEquals(stores.open(name).get("entity", "a")?.length, 100_000);
+  assertEquals(stores.busy, [name]);
+  await stores.close();
+  assertEquals(stores.busy, []);
+  assert(Deno.statSync(path).size > 100_000);
+  Deno.removeSync(folder, { recursive: true });
 });

@@ -9,17 +9,19 @@
 // 2. A flush ends only when the writer has answered, which is after the second transaction. The log
 //    is one file, so that sync also covers the first.
 // 3. A box that is killed between the two leaves a transaction in the kernel's cache. The next start
-//    reads it, has nothing to flush, and could delete the journal. So opening a store syncs its log
-//    (`syncLog`).
+//    reads it, has nothing to flush, and could delete the journal. So a start makes the log durable
+//    first (../journal/store_logs.ts).
 // 4. A power cut between the two loses the whole transaction or none of it, by the checksums of
 //    SQLite's log. The journal still has its records.
 // 5. The request to the kernel is only a hint. It waits for nothing, and so leaves any error of a
 //    write for SQLite's sync to report (sync_file_range(2)).
 // 6. Linux reports such an error once, and then marks the pages as clean (Rebello et al., "Can
 //    Applications Recover from fsync Failures?", 2020). SQLite would not write them again either. So
-//    the error ends the box. A read-only connection keeps the log, and the next start copies all of it.
+//    the error ends the box. A read-only connection keeps the log for the next start.
 // 7. The same holds for a checkpoint that a backup's reader has held back. SQLite counts its pages as
 //    copied, and leaves their sync to the next checkpoint (`requireCopies`).
+// 8. Another process may close the store before that start, and so make a checkpoint. It must copy
+//    every page, so the box first resets SQLite's count (`resetIndex`).
 //
 // These functions are sent to the writer's thread as source code, so they must be self-contained.
 
@@ -58,6 +60,34 @@ export function syncLog(path: string): boolean {
     return true;
   } finally {
     log.close();
+  }
+}
+
+/**
+ * Makes SQLite build the index of a store's log again, and so forget which pages it has copied. It
+ * does that for a header that is not valid, as after a writer's crash, also while others read:
+ * https://sqlite.org/walformat.html#recovery
+ *
+ * Returns the open index, if there is one. Closing that drops the locks of this process on it, so
+ * close it only once no connection of this process has the store open.
+ */
+export function resetIndex(path: string): Deno.FsFile | undefined {
+  const headerBytes = 48;
+  let index;
+  try {
+    index = Deno.openSync(`${path}-shm`, { write: true });
+  } catch (error) {
+    // Without an index that it may write, SQLite makes no checkpoint.
+    const { NotFound, PermissionDenied } = Deno.errors;
+    if (error instanceof NotFound || error instanceof PermissionDenied) return undefined;
+    throw error;
+  }
+  try {
+    index.writeSync(new Uint8Array(headerBytes));
+    return index;
+  } catch (error) {
+    index.close();
+    throw error;
   }
 }
 
@@ -107,13 +137,18 @@ export function writeAhead(path: string, restMs: number, rest: (ms: number) => b
  * log.
  */
 export function stopWriting(
-  modules: Modules,
+  parts: Pick<PacerParts, "DatabaseSync" | "resetIndex">,
   database: Database,
   path: string,
   error: unknown,
 ): never {
   try {
-    const reader = new modules.DatabaseSync(path, { readOnly: true });
+    Reflect.set(globalThis, `index of ${path}`, parts.resetIndex(path));
+  } catch {
+    // The next start resets it.
+  }
+  try {
+    const reader = new parts.DatabaseSync(path, { readOnly: true });
     Reflect.set(globalThis, `reader of ${path}`, reader);
     reader.exec("pragma busy_timeout = 1000; begin; select 1 from sqlite_schema");
   } catch {
@@ -139,6 +174,7 @@ export function requireCopies(
 
 interface PacerParts extends Modules {
   readonly stopWriting: typeof stopWriting;
+  readonly resetIndex: typeof resetIndex;
   readonly restIn: typeof restIn;
   readonly syncLog: typeof syncLog;
   readonly writeAhead: typeof writeAhead;

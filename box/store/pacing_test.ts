@@ -3,7 +3,7 @@ import { agentId } from "../../core/id.ts";
 import { tables } from "../../core/store.ts";
 import { WatchedDisk } from "../../tests/rigs/watched_disk.ts";
 import { StoreFolder } from "./folder.ts";
-import { pacerOf, requireCopies, restIn, stopWriting, writeAhead } from "./pacing.ts";
+import { pacerOf, requireCopies, resetIndex, restIn, stopWriting, writeAhead } from "./pacing.ts";
 import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
 const modules = loadModules();
@@ -41,6 +41,7 @@ function watched(failure = undefined, failing = "user_version") {
     {
       ...modules,
       stopWriting,
+      resetIndex,
       restIn: () => true,
       syncLog: () => steps.push("sync of the log"),
       writeAhead(file) {
@@ -55,7 +56,7 @@ function watched(failure = undefined, failing = "user_version") {
   );
   const checkpoint = () => {
     pacer.copyAhead();
-    requireCopies({ ...modules, stopWriting }, database, path, restartLog(database));
+    requireCopies({ ...modules, stopWriting, resetIndex }, database, path, restartLog(database));
   };
   return {
     path,
@@ -69,6 +70,7 @@ function watched(failure = undefined, failing = "user_version") {
     [Symbol.dispose]() {
       Reflect.get(globalThis, `reader of ${path}`)?.close();
       if (real.isOpen) pacer.copyAhead(), real.close();
+      Reflect.get(globalThis, `index of ${path}`)?.close();
       Deno.removeSync(folder, { recursive: true });
     },
   };
@@ -128,7 +130,10 @@ Deno.test("a failed checkpoint is fatal only after one that a reader has held ba
     commitTo(modules, store.real, [["entity", "later", "1"]]);
     restartLog(store.real);
   }
+  const { uncopiedPages } = store;
+  const held = uncopiedPages();
   assertEquals(assertThrows(store.checkpoint).cause, "fatal");
+  assert(uncopiedPages() > held + 100, "whoever closes the store last copies all pages again");
 });
 
 Deno.test("a store that a killed box has left is synced before its position is read", async () => {

@@ -8,6 +8,7 @@ import {
   type Pacer,
   pacerOf,
   requireCopies,
+  resetIndex,
   restIn,
   stopWriting,
   syncLog,
@@ -24,6 +25,8 @@ interface Request {
   /** Asks for the result of {@linkcode scrubSlice}. */
   readonly scrub?: ScrubCursor;
   readonly changes?: readonly Change[];
+  /** How many pages of earlier transactions its checkpoint has to copy too. */
+  readonly logPages?: number;
   readonly pace?: Pace | undefined;
 }
 
@@ -53,6 +56,7 @@ const threadParts = {
   commitTo,
   pacerOf,
   requireCopies,
+  resetIndex,
   restIn,
   stopWriting,
   syncLog,
@@ -155,6 +159,8 @@ export class Writer {
   #hurriedAt = -Infinity;
   /** The total pause time allowed to the unanswered transactions. */
   #restMs = 0;
+  /** The store of each unanswered request, oldest first. */
+  readonly #unanswered: string[] = [];
 
   constructor(listener: WriterListener) {
     this.#listener = listener;
@@ -165,6 +171,11 @@ export class Writer {
     this.#started.onFailure = (error) => this.#listener.onFailure?.(error);
     this.#started.onProgress = () => this.#listener.onProgress?.();
     return this.#started;
+  }
+
+  /** The paths of the stores for which the thread still has work. */
+  get busyWith(): ReadonlySet<string> {
+    return new Set(this.#unanswered);
   }
 
   /** Whether pacing is suspended by a recent call of `hurry`. */
@@ -180,10 +191,10 @@ export class Writer {
     }
   }
 
-  #paceOf(changes: readonly Change[]): Pace | undefined {
+  #paceOf(changes: readonly Change[], logPages: number): Pace | undefined {
     const number = ++this.#transactions;
     if (this.isHurried) return undefined;
-    const rows = changes.length + lengthOfValues(changes) / pacing.rowLength;
+    const rows = logPages + changes.length + lengthOfValues(changes) / pacing.rowLength;
     const restMs = Math.min(pacing.msPerRow * rows, pacing.msMax);
     if (restMs < pacing.msMin) return undefined;
     if (this.#restMs + restMs > pacing.msMax) return void this.hurry();
@@ -192,16 +203,20 @@ export class Writer {
 
   /** @param onPart Gets each part of the changes before the thread does, in a turn of its own. */
   ask(request: Request, onPart?: OnPart): Promise<Answer<ScrubCursor | null>> {
-    const { changes, scrub } = request;
+    const { path, changes, scrub, logPages = 0 } = request;
     if (!this.#started && !changes && !scrub) return Promise.resolve({ result: null });
     // A close or an empty transaction is urgent, so end the pauses of the transactions before it.
-    if (scrub === undefined && !changes?.length) this.hurry();
-    const pace = changes && this.#paceOf(changes);
+    if (scrub === undefined && !changes?.length && logPages === 0) this.hurry();
+    const pace = changes && this.#paceOf(changes, logPages);
     this.#outbox.push(this.#postInParts({ ...request, pace }, onPart));
     if (this.#timer === undefined) this.#postNext();
     const restMs = Math.floor(pace?.restMs ?? 0);
     this.#restMs += restMs;
-    return this.#thread.nextAnswer().finally(() => this.#restMs -= restMs);
+    this.#unanswered.push(path);
+    return this.#thread.nextAnswer().finally(() => {
+      this.#restMs -= restMs;
+      this.#unanswered.shift();
+    });
   }
 
   *#postInParts(request: Request, onPart?: OnPart): Generator<void, void> {

@@ -215,9 +215,16 @@ export async function runBox(
   // A box that has just ended may have unsent output in a socket.
   const closing = run.supervised ? box.settle().then(() => box.close()) : box.close();
   if (!await isOverSoon(closing, signalled.promise, hurried.promise)) {
-    log.warn("ends without its disk, which does not answer");
+    log.warn(describeLateEnd(options.journal?.journal.stores?.folder?.busy ?? []));
   }
   return code;
+}
+
+/** @param busy The stores that the box was still writing. */
+function describeLateEnd(busy: readonly string[]): string {
+  const left = busy.length === 0 ? "its journal" : busy.join(", ");
+  return `ends before the disk has finished writing ${left}. ` +
+    "No acknowledged write is lost, and the next start completes the rest";
 }
 
 /** How long a box may take to close after a signal. The grace periods in cli/export cover this and `Box.stop`. */
