@@ -38,8 +38,10 @@ export function disksAtStart(
 ): Pick<GridRecord, "disk" | "disks"> {
   const drawn = { id: crypto.getRandomValues(new Uint8Array(6)).toHex(), former: [] };
   const met = record?.met?.filter((each) => each !== box) ?? [];
+  // The disk that stands in for an unnamed one knows that by the id of the grid.
+  const unnamed = record?.emptyStart && { id: record.id, former: [] };
   return {
-    disk: isEmpty ? drawn : record?.disk ?? drawn,
+    disk: isEmpty ? drawn : record?.disk ?? unnamed ?? drawn,
     disks: record?.disks ?? Object.fromEntries(met.map((each) => [each, unnamedDisk])),
   };
 }

@@ -50,7 +50,7 @@ function play(seed: number, hear = afterHearing): string | undefined {
   let missed: typeof disk | undefined;
   for (let step = 1; step <= 30; step++) {
     const act = pick(random, ["write", "restart", "replace", "replace", "mount", "drop"]);
-    if (act === "write") disk.agents.add(pick(random, emptied)!.id);
+    if (act === "write") disk.agents.add(pick(random, emptied).id);
     if (act === "replace") {
       missed ??= disk.agents.size > 0 ? disk : undefined;
       disk = newDisk(`${step}`);

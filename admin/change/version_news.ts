@@ -80,7 +80,7 @@ export function describeKept({ version, displaced }: Kept, number: number, path:
   const advice = renamedTo === undefined
     ? `${remedy}, run ovid apply ${path}`
     : `Data go by name, so call ${renamedTo} ${name} again, and move it with ovid apply ${path}. ` +
-      `To begin ${renamedTo} empty, apply the file with --delete-data`;
+      `To begin ${renamedTo} empty, apply the file as it is`;
   return `${path} has changed, and ${why}. ` +
     `So the grid goes on as ${nameVersion(number, version.fingerprint)}. ${advice}`;
 }

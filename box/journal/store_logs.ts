@@ -15,7 +15,7 @@
 //    of the main file. The index lasts while any process has the store open. So the start resets it,
 //    and the next checkpoint copies every page again.
 // 4. Until that checkpoint has synced the main file, the log stays, and readers find its pages
-//    there. So nobody waits for it, and the writer's thread makes it.
+//    there. So the start does not wait for it, and the writer's thread makes it.
 //
 // Another process may read the store meanwhile, or make a checkpoint, but must not write rows.
 

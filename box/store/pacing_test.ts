@@ -133,7 +133,7 @@ Deno.test("a failed checkpoint is fatal only after one that a reader has held ba
   const { uncopiedPages } = store;
   const held = uncopiedPages();
   assertEquals(assertThrows(store.checkpoint).cause, "fatal");
-  assert(uncopiedPages() > held + 100, "whoever closes the store last copies all pages again");
+  assert(uncopiedPages() > held + 100, "the last connection to close copies all pages again");
 });
 
 Deno.test("a store that a killed box has left is synced before its position is read", async () => {

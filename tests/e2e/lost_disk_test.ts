@@ -1,7 +1,9 @@
 // An agent never begins empty in silence where the grid knows that it had data.
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { hasCommit, sourcesOf } from "./older.ts";
 import { RealBoxes } from "./real_boxes.ts";
+import { ovidCommand } from "./support.ts";
 
 const till = (options: string) => `
 import { defineAgent } from "ovid";
@@ -234,4 +236,36 @@ Deno.test("an edit by hand leaves neither a renamed agent's data nor an alarm be
   await shop.kill(b);
   await shop.start(b, "second");
   assertEquals((await shop.loss())[0], "plain");
+});
+
+const release = "272eb849";
+
+Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its volume", {
+  ignore: !hasCommit(release),
+}, async () => {
+  await using shop = new Shop((a, b) => ({
+    plain: { type: "./plain.ts", box: a },
+    other: { type: "./plain.ts", box: b },
+  }));
+  const { a, b } = shop;
+  const older = await sourcesOf(release);
+  shop.build = (args) => ovidCommand(args, older);
+  await shop.startBoth();
+  shop.build = ovidCommand;
+  assertEquals([await shop.pay("plain", 5), await shop.pay("other", 5)], [5, 5]);
+
+  await shop.kill(a);
+  await shop.start(a, "second");
+  assertEquals([(await shop.loss())[0], await shop.pay("plain", 1)], ["plain", 1]);
+  await shop.kill(a);
+  await shop.start(a, "first");
+  await shop.whole();
+
+  await shop.kill(b);
+  await shop.start(b, "second");
+  assertEquals((await shop.loss())[0], "other");
+  await shop.kill(b);
+  await shop.start(b, "first");
+  await shop.whole();
+  assertEquals([await shop.pay("plain", 1), await shop.pay("other", 1)], [6, 6]);
 });

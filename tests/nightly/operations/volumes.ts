@@ -8,7 +8,7 @@ import { remove } from "./machines.ts";
 import { agents } from "./model.ts";
 import type { Operations, World } from "./world.ts";
 
-/** Draws a box that has the only copy of an agent, beside another box. Moves an agent if there is none. */
+/** Draws a box that has the only copy of an agent, beside another box. Moves an agent if the grid has no such box. */
 async function drawVictim(world: World): Promise<string> {
   const { machines, random } = world;
   const singles = agents.flatMap((agent) => machines.grid[agent].box ?? []);
