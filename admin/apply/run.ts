@@ -1,6 +1,7 @@
 // The part of `applyGrid` that talks to the boxes. Each step looks at their latest reports again and again, and sends
 // what is still missing, so it does not matter which messages are lost or which boxes restart meanwhile.
 
+import type { BoxStatus } from "../../box/operator/status.ts";
 import { pendingField } from "../../core/host/status.ts";
 import type { Report } from "../../agents/config_agent/protocol.ts";
 import {
@@ -139,12 +140,22 @@ export class ApplyRun implements AsyncDisposable {
     );
     for (const { id } of to.draft.agents.values()) removed.delete(id);
     if (removed.size === 0) return [];
-    const answers = await Promise.all(
-      this.#old.filter(({ isUp }) => isUp).map((link) => link.askStatus()),
-    );
-    return answers.flatMap((answer) => "status" in answer ? answer.status.statuses : [])
-      .filter(({ agent, says }) => removed.has(agent) && pendingField in says)
+    const statuses = await Promise.all(this.#old.map((link) => this.#statusesOf(link)));
+    return statuses.flat().filter(({ agent, says }) => removed.has(agent) && pendingField in says)
       .map(({ agent }) => agent);
+  }
+
+  /** Asks again while the box is up, since a busy one must not pass for one without work. */
+  async #statusesOf(link: ConfigAgentLink): Promise<BoxStatus["statuses"]> {
+    const { signal } = this.#options;
+    for (const endsAt = performance.now() + downMsMax; link.isUp; await pause(lookMs, signal)) {
+      signal?.throwIfAborted();
+      const answer = await link.askStatus();
+      if ("status" in answer) return answer.status.statuses;
+      if (performance.now() < endsAt) continue;
+      throw this.#error("apply.unreachable", `${link.box} does not tell its work: ${answer.fault}`);
+    }
+    return [];
   }
 
   /** Gets the change agreed, unless it is, and follows it to its end. Returns the number of the version. */

@@ -47,6 +47,13 @@ export class KnownGrid {
     return other.hasMet && this.#record.met !== undefined && !isSameGrid(this.#record, other);
   }
 
+  /** Whether another box has met all of its grid, and so this box with another disk. Clocks have no say in that. */
+  isNewTo(other: Claim | undefined): boolean {
+    const own = this.#record;
+    return other?.hasMet === true && own.met === undefined && own.foundedAt > 0 &&
+      !isSameGrid(own, other);
+  }
+
   /**
    * Takes the id of another box of the same grid, if that is the earlier one.
    *
@@ -57,10 +64,7 @@ export class KnownGrid {
     const own = this.#record;
     const { id, foundedAt, aliases } = other === undefined ? own : joinIds(own, other);
     const isLate = other === undefined ? own.foundedAt > 0 : id !== own.id;
-    // The other has met all of its grid, and so this box with another disk. Clocks have no say in that.
-    const hasLostDisk = other?.hasMet === true && own.met === undefined && own.foundedAt > 0 &&
-      !isSameGrid(own, other);
-    const hasOwnPast = hasLostDisk || (isAhead && isLate);
+    const hasOwnPast = this.isNewTo(other) || (isAhead && isLate);
     this.update({ id, foundedAt, aliases, ...hasOwnPast && { hasOwnPast } });
     this.#learn(other?.legacyAgents);
   }

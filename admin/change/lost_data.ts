@@ -23,6 +23,9 @@ export interface Memory extends DiskReport {
   readonly mayBeOutdated?: boolean;
 }
 
+/** Stands for the memory of a box before 0.6.0, which knows only that there was a disk. */
+export const guessedDisk: Memory = { ...unnamedDisk, mayBeOutdated: true };
+
 /** An agent whose data no other box has, and that has begun without any on the present disk. */
 export interface Emptied {
   readonly id: string;

@@ -22,6 +22,7 @@ import { versionOf } from "../versions.ts";
 import type { Disks } from "./disks.ts";
 import { findKeptVersion, gridOfVersion, withTold } from "./kept_version.ts";
 import type { KnownGrid } from "./known_grid.ts";
+import { guessedDisk } from "./lost_data.ts";
 import { GridPoller, sampleOf } from "./grid_poller.ts";
 import { mayHaveGoOvid, newsIn } from "./starting_point.ts";
 import {
@@ -125,9 +126,10 @@ export class Peers {
    * @throws {Error} if the disk fails.
    */
   meet(peer: BoxId, hello: Json | undefined): string | undefined {
-    const { known, present, folder } = this.#options;
-    const { grid, changes = 0 } = fieldsOf(hello);
+    const { known, disks, present, folder } = this.#options;
+    const { grid, changes = 0, remembersDisks } = fieldsOf(hello);
     const claim = readClaim(grid);
+    const hadOtherDisk = remembersDisks !== true && known.isNewTo(claim);
     const own = known.claim;
     const { progress, standsBy } = present();
     this.#disputes.delete(peer);
@@ -138,6 +140,7 @@ export class Peers {
       this.#differing.add(peer);
       return void this.#poller?.ask(peer);
     } else known.join(claim, Number(changes) > (progress?.change.number ?? 0) && !standsBy);
+    if (hadOtherDisk) disks.hear(peer, guessedDisk);
     // A box of a release has no id yet, and may draw another one.
     if (claim !== undefined || "changes" in fieldsOf(hello)) known.linked(peer);
   }

@@ -187,6 +187,7 @@ export class BoxStageDriver implements StageDriver {
     return {
       ...(this.progress || this.#waits) && { changes: this.progress?.change.number ?? 0 },
       ...!this.standsBy && { grid: this.#options.known.claim },
+      remembersDisks: true,
     };
   }
 

@@ -7,7 +7,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { type GridId, isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { GridRecord } from "../../box/journal/grid_record.ts";
-import { type Memory, readMemory, textsIn, unnamedDisk } from "./lost_data.ts";
+import { guessedDisk, type Memory, readMemory, textsIn } from "./lost_data.ts";
 
 /** What a box says of its grid in every hello to another box. */
 export type Claim = GridId & {
@@ -91,11 +91,11 @@ export function testimonyOf(box: BoxId, hello: unknown): Testimony {
   };
 }
 
-/** What a box remembers of the disk of the one that has asked. One before 0.6.0 knows at most that there was a disk. */
+/** What a box remembers of the disk of the one that has asked. */
 export function memoryIn({ grid, progress }: Testimony): Memory | undefined {
   if (grid === undefined || grid.stored !== undefined) return grid?.yourDisk;
   // After a change, `knows` is also true of a box that has never run.
-  return grid.knows && progress === undefined ? { ...unnamedDisk, mayBeOutdated: true } : undefined;
+  return grid.knows && progress === undefined ? guessedDisk : undefined;
 }
 
 /** The version that a box runs, if it has sent that. */

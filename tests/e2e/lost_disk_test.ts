@@ -95,7 +95,8 @@ class Shop extends RealBoxes {
   }
 
   /** The agents and the id of the loss for which `ovid status` fails. */
-  async loss(): Promise<[agents: string, id: string]> {
+  async loss(box: string): Promise<[agents: string, id: string]> {
+    await this.logged(box, "has lost the data of");
     const { code, text } = await this.attempt("status", this.grid);
     const [, agents, id] = /has lost the data of (.*?):.*--drop-lost (\w+)/.exec(text) ?? [];
     assert(code === 1 && id !== undefined, text);
@@ -119,9 +120,9 @@ Deno.test("a box without its volume says so, until the volume is back or the los
   await shop.kill(a);
 
   await shop.start(a, "second");
+  const [agents, id] = await shop.loss(a);
   assertMatch(shop.logOf(a), /error.* has lost the data of plain, careful, clock:/);
   await shop.fine("status", shop.grid, a, "--ready", "--wait", "60000");
-  const [agents, id] = await shop.loss();
   assertEquals(agents, "plain, careful, clock");
   assertMatch(String(await shop.pay("careful", 1)), refusal);
   assertStringIncludes(
@@ -131,10 +132,8 @@ Deno.test("a box without its volume says so, until the volume is back or the los
   assertEquals([await shop.pay("plain", 1), await shop.pay("unused", 1)], [1, 1]);
   await shop.kill(a);
 
-  await shop.start(a, "third", "--join", "--drop-lost", "other");
-  await shop.logged(a, "runs its grid file");
-  assertMatch(String(await shop.pay("careful", 1)), refusal);
-  assertEquals((await shop.loss())[1], id);
+  await shop.start(a, "third", "--drop-lost", "other");
+  assertEquals((await shop.loss(a))[1], id);
   await shop.stop(a, "SIGTERM");
 
   await shop.start(a, "first");
@@ -143,12 +142,13 @@ Deno.test("a box without its volume says so, until the volume is back or the los
   await shop.kill(a);
 
   await shop.start(a, "fourth", "--drop-lost", id);
+  await shop.logged(a, "goes on without the lost data of");
   await shop.whole();
   assertEquals(await shop.pay("careful", 1), 1);
   await shop.kill(a);
 
   await shop.start(a, "fifth", "--drop-lost", id);
-  assertEquals((await shop.loss())[0], "careful");
+  assertEquals((await shop.loss(a))[0], "careful");
 });
 
 for (const place of ["box", "boxes", "sandbox"]) {
@@ -235,7 +235,7 @@ Deno.test("an edit by hand leaves neither a renamed agent's data nor an alarm be
   // The data that a change has brought count too.
   await shop.kill(b);
   await shop.start(b, "second");
-  assertEquals((await shop.loss())[0], "plain");
+  assertEquals((await shop.loss(b))[0], "plain");
 });
 
 const release = "272eb849";
@@ -256,14 +256,14 @@ Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its vo
 
   await shop.kill(a);
   await shop.start(a, "second");
-  assertEquals([(await shop.loss())[0], await shop.pay("plain", 1)], ["plain", 1]);
+  assertEquals([(await shop.loss(a))[0], await shop.pay("plain", 1)], ["plain", 1]);
   await shop.kill(a);
   await shop.start(a, "first");
   await shop.whole();
 
   await shop.kill(b);
   await shop.start(b, "second");
-  assertEquals((await shop.loss())[0], "other");
+  assertEquals((await shop.loss(b))[0], "other");
   await shop.kill(b);
   await shop.start(b, "first");
   await shop.whole();
