@@ -98,34 +98,57 @@ export function resetIndex(path: string): Deno.FsFile | undefined {
 export function writeAhead(path: string, restMs: number, rest: (ms: number) => boolean): void {
   const pieceBytesMin = 128 * 1024;
   const startWriting = 2;
+  /** Where the name begins in a `struct dirent`, on every 64-bit Linux. */
+  const nameOffset = 19;
   // A prompt for a permission would hold up the flush.
   const names = ["read", "ffi"] as const;
   if (names.some((name) => Deno.permissions.querySync({ name }).state !== "granted")) return;
+  const calls = {
+    opendir: { parameters: ["buffer"], result: "pointer" },
+    readdir: { parameters: ["pointer"], result: "pointer" },
+    closedir: { parameters: ["pointer"], result: "i32" },
+    readlink: { parameters: ["buffer", "buffer", "usize"], result: "isize" },
+    sync_file_range: { parameters: ["i32", "i64", "i64", "u32"], result: "i32" },
+  } as const;
+
+  /** A descriptor of this process for a file. Deno's own functions read /proc only with `--allow-all`. */
+  function descriptorOf(
+    { symbols }: Deno.DynamicLibrary<typeof calls>,
+    realPath: string,
+  ): number | undefined {
+    const { opendir, readdir, closedir, readlink } = symbols;
+    const cString = (text: string) => new TextEncoder().encode(`${text}\0`);
+    const target = new Uint8Array(4096);
+    const folder = opendir(cString("/proc/self/fd"));
+    if (folder === null) return undefined;
+    try {
+      for (let entry; (entry = readdir(folder)) !== null;) {
+        const name = Deno.UnsafePointerView.getCString(entry, nameOffset);
+        const bytes = readlink(cString(`/proc/self/fd/${name}`), target, BigInt(target.length));
+        const text = new TextDecoder().decode(target.subarray(0, Math.max(0, Number(bytes))));
+        if (text === realPath) return Number(name);
+      }
+    } finally {
+      closedir(folder);
+    }
+  }
+
   let libc;
   try {
-    const { ino, dev, size } = Deno.statSync(path);
+    const { size } = Deno.statSync(path);
+    libc = Deno.dlopen("libc.so.6", calls);
     // Borrow SQLite's descriptor, since closing another one would drop SQLite's locks on the file.
-    const own = [...Deno.readDirSync("/proc/self/fd")].find(({ name }) => {
-      try {
-        const file = Deno.statSync(`/proc/self/fd/${name}`);
-        return file.ino === ino && file.dev === dev;
-      } catch {
-        return false;
-      }
-    });
+    const own = descriptorOf(libc, Deno.realPathSync(path));
     if (own === undefined) return;
-    libc = Deno.dlopen("libc.so.6", {
-      sync_file_range: { parameters: ["i32", "i64", "i64", "u32"], result: "i32" },
-    });
     // A large file has larger pieces, of which only a few pages have changed.
     const count = Math.ceil(Math.min(size / pieceBytesMin, restMs / 2));
     const piece = BigInt(Math.ceil(size / count));
     for (let at = 0n; at < count; at++) {
-      libc.symbols.sync_file_range(Number(own.name), at * piece, piece, startWriting);
+      libc.symbols.sync_file_range(own, at * piece, piece, startWriting);
       if (!rest(Math.min(4, restMs / count))) return;
     }
   } catch {
-    // SQLite's sync writes what is left.
+    // A hint must not fail a flush. SQLite's sync writes what is left, and reports any error of the disk.
   } finally {
     libc?.close();
   }
