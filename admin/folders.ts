@@ -3,15 +3,13 @@
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { unlessThrown } from "../core/error.ts";
 import type { BoxId } from "../core/id.ts";
-import { exists, foldersAbove, isFolder } from "../box/if_there.ts";
+import { exists, foldersAbove, isFolder, isLink } from "../box/if_there.ts";
 import { makeFolderDurably, syncFolderOf } from "../box/journal/replace_file.ts";
 import { gridError } from "./error.ts";
 import { makeFolderLink, systemHas } from "../box/system.ts";
 
 /** The usual name of the link to the release that runs, as in `current -> releases/2`. */
 const releaseLink = "current";
-
-const isLink = (path: string) => unlessThrown(() => Deno.lstatSync(path).isSymlink) ?? false;
 
 /** A box must keep its folder when a link in the path is turned elsewhere. */
 export const realOf = (path: string): string => unlessThrown(() => Deno.realPathSync(path)) ?? path;

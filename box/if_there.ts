@@ -38,6 +38,11 @@ export function isFolder(path: string): boolean {
   return unlessThrown(() => Deno.statSync(path).isDirectory) ?? false;
 }
 
+/** Whether there is a symbolic link that this program can find. */
+export function isLink(path: string): boolean {
+  return unlessThrown(() => Deno.lstatSync(path).isSymlink) ?? false;
+}
+
 /** Whether something other than a folder has this path. */
 export const isFile = (path: string): boolean => exists(path) && !isFolder(path);
 

@@ -97,7 +97,8 @@ const journalOf = ({ path }: LoadedGrid, box: BoxId): string =>
 /** A folder whose files are gone is a lost disk too. */
 function hasJournal(loaded: LoadedGrid, box: BoxId): boolean {
   const folder = journalOf(loaded, box);
-  return exists(folder) && [...Deno.readDirSync(folder)].some(({ isFile }) => isFile);
+  return exists(folder) &&
+    [...Deno.readDirSync(folder)].some(({ isFile, isSymlink }) => isFile || isSymlink);
 }
 
 /** Undefined if the journal cannot be read. Its box reports what is wrong with it. */

@@ -5,7 +5,7 @@ import { messageOf, OvidError } from "../../core/error.ts";
 import { pause } from "../../transport/pause.ts";
 import { type DataLock, lockData } from "./data_lock.ts";
 import { isUnsyncable, makeFolderDurably } from "./replace_file.ts";
-import { exists } from "../if_there.ts";
+import { exists, isLink } from "../if_there.ts";
 import { ownerOnly, restrictToOwner } from "../owner_only.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { systemHas } from "../system.ts";
@@ -49,7 +49,7 @@ export interface JournalFiles {
   makeFolder(folder: string): Promise<void>;
   /** Claims the folder for this process, until it ends or releases the lock. */
   lock(folder: string): Promise<DataLock>;
-  /** The names of the files in a folder. */
+  /** The names of the files and symbolic links in a folder. */
   list(folder: string): Promise<readonly string[]>;
   /** The whole content of a file. */
   read(path: string): Promise<Uint8Array>;
@@ -63,7 +63,10 @@ export interface JournalFiles {
   open(path: string, how: "new" | "existing"): Promise<JournalFile>;
   /** Replaces `to`, atomically. */
   rename(from: string, to: string): Promise<void>;
-  /** Deletes a file. While `mayRest` returns true, it may do so slowly, to spare the disk. */
+  /**
+   * Deletes a file. While `mayRest` returns true, it may do so slowly, to spare the disk. A symbolic
+   * link stays, and so does its target.
+   */
   remove(path: string, mayRest?: () => boolean): Promise<void>;
   /** Makes earlier changes of names in this folder durable. */
   syncFolder(folder: string): Promise<void>;
@@ -93,7 +96,9 @@ export const realFiles: JournalFiles & Required<Pick<JournalFiles, "openToRead">
   lock: (folder) => Promise.resolve().then(() => lockData(folder)),
   async list(folder) {
     const names: string[] = [];
-    for await (const entry of Deno.readDir(folder)) if (entry.isFile) names.push(entry.name);
+    for await (const { name, isFile, isSymlink } of Deno.readDir(folder)) {
+      if (isFile || isSymlink) names.push(name);
+    }
     return names;
   },
   // `Deno.readFile` copies the whole file in the thread of the box: 0.1 s for 100 MB.
@@ -132,6 +137,8 @@ export const realFiles: JournalFiles & Required<Pick<JournalFiles, "openToRead">
   async remove(path, mayRest) {
     // The file that a snapshot replaces may be missing already.
     if (!exists(path)) return;
+    // The target of a link may be somebody's copy. The link tells `ovid compact` that it may have deleted text.
+    if (isLink(path)) return;
     if (systemHas.advisoryLocks) {
       using file = await Deno.open(path, { write: true });
       const { size } = await file.stat();
@@ -139,7 +146,8 @@ export const realFiles: JournalFiles & Required<Pick<JournalFiles, "openToRead">
       for (let left = await file.tryLock(true) ? size : 0;;) {
         const { bytes, pauseMs } = deletionSteps[mayRest?.() ? "paced" : "hurried"];
         left -= Math.max(bytes, Math.ceil(size / stepsMax));
-        if (left <= 0) break;
+        // Another hard link to the file may be somebody's copy, and can be made during a pause.
+        if (left <= 0 || (await file.stat()).nlink !== 1) break;
         await file.truncate(left);
         await pause(pauseMs);
       }

@@ -6,7 +6,9 @@ import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { encodeJournalHeader, type JournalHeader } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
+import { removeDraft } from "../store/draft.ts";
 import { StoreFolder, storeOfFile, viewStore } from "../store/folder.ts";
+import { storeFileOf } from "../store/store_file.ts";
 import type { OpenedJournal, Repair } from "./contract.ts";
 import { attempt, type JournalFile, type JournalFiles, syncNames, writeAll } from "./files.ts";
 import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
@@ -217,7 +219,14 @@ export async function recover(
   const file = await attempt("open", path, () => files.open(path, "existing"));
   try {
     const repaired = await repair(file, path, last);
-    for (const store of named) await secureStoreLog(files, join(folder, store));
+    for (const store of named) {
+      const path = storeFileOf(folder, store);
+      await secureStoreLog(files, path);
+      // The draft of a linked store is beside the link's target, where no listing finds it.
+      if (path !== join(folder, store)) {
+        await attempt("remove the draft of", path, () => removeDraft(path));
+      }
+    }
     // Old files may be removed only once the names of their replacements are durable.
     const syncsFolder = await attempt("sync", folder, () => syncNames(files, folder));
     for (const path of leftoversIn(folder, found, base, named)) {

@@ -6,8 +6,8 @@ import { exists, ifThere } from "../if_there.ts";
 import { syncFolderOf } from "../journal/replace_file.ts";
 import { systemHas } from "../system.ts";
 
-/** The name or path of the draft of a store. */
-export const draftOf = (store: string): string => store.replace(/\.sqlite$/, "-draft.sqlite");
+/** The name or path of the draft of a store. The target of a link may have any name. */
+export const draftOf = (store: string): string => store.replace(/(\.sqlite)?$/, "-draft.sqlite");
 
 /** Throws if a closed draft still has a write-ahead log, because its last checkpoint failed. */
 export function requireWholeDraft(path: string): void {

@@ -1,6 +1,6 @@
 // The stores in the folder of a journal: a file `store-AGENT-ID.sqlite` for each, with SQLite's own files beside it.
 
-import { basename, join } from "@std/path";
+import { basename } from "@std/path";
 import { assert, messageOf, unlessThrown } from "../../core/error.ts";
 import { metaKey } from "../../core/host/store/meta.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -36,6 +36,7 @@ import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
 import { resetIndex, syncLog } from "./pacing.ts";
+import { storeFileOf } from "./store_file.ts";
 import { Writer, type WriterListener } from "./writer.ts";
 import { ifThere } from "../if_there.ts";
 import { systemHas } from "../system.ts";
@@ -61,7 +62,7 @@ export function storeOfFile(file: string): string | undefined {
 
 /** @throws {OvidError} `store.corrupt` unless the name is that of a store. */
 function pathOf(folder: string, name: string): string {
-  if (storePattern.test(name)) return join(folder, name);
+  if (storePattern.test(name)) return storeFileOf(folder, name);
   throw storeError(String(name), `it is not the name of a store in "${folder}"`);
 }
 
@@ -458,7 +459,7 @@ export class StoreFolder implements Stores, WriterListener {
     const signal = AbortSignal.any([stop.signal, options.signal]);
     this.#salvaging.add(name);
     const done = this.#withoutWriter(store, () => Promise.resolve(store.release()))
-      .then(() => draftSalvaged(store.path, store.meta, { ...options, signal }))
+      .then(() => draftSalvaged(store, { ...options, signal }))
       // By closing its own handle of the file, the salvage has dropped SQLite's locks. SQLite takes them again only after
       // all connections have closed, and the old file must get no transaction until then.
       .catch(async (error) => {

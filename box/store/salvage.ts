@@ -1,7 +1,7 @@
 // Copies the intact rows of a damaged store into its draft, in a separate thread. Nothing may write
 // to the store's file meanwhile. After a crash, the salvage starts over.
 
-import { basename, dirname } from "@std/path";
+import { dirname } from "@std/path";
 import { fitToLoss, lostPrefix } from "../../core/host/store/lost_rows.ts";
 import { metaKey, readMeta } from "../../core/host/store/meta.ts";
 import { type Table, tables } from "../../core/store.ts";
@@ -178,8 +178,7 @@ const spareBytes = 256 * 1024 * 1024;
 
 /** @throws {Error} with the reason, if the store cannot be salvaged. No draft is left then. */
 export async function draftSalvaged(
-  path: string,
-  meta: string | undefined,
+  { name, path, meta }: Pick<SalvageRequest, "path" | "meta"> & { readonly name: string },
   options: SalvageOptions,
 ): Promise<void> {
   const draft = draftOf(path);
@@ -195,7 +194,7 @@ export async function draftSalvaged(
   {
     using open = new DisposableStack();
     const reader = open.adopt(new SqliteReader(draft, "live"), (reader) => reader.close());
-    const found = readMeta(reader, basename(path));
+    const found = readMeta(reader, name);
     if (entities < found.entities) {
       throw new Error(`it has lost ${found.entities - entities} entities whose keys are unknown`);
     }
@@ -221,4 +220,5 @@ export function installSalvaged(path: string): string | undefined {
   return exists(damagedFileOf(path)) ? damagedFileOf(path) : undefined;
 }
 
-const damagedFileOf = (path: string): string => `${path}.damaged`;
+/** Where a salvage keeps the old file of a store. */
+export const damagedFileOf = (path: string): string => `${path}.damaged`;

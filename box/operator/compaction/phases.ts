@@ -1,16 +1,18 @@
 // What a box does in each phase of `ovid compact`.
 
-import { dirname, join } from "@std/path";
+import { basename, dirname, join } from "@std/path";
 import type { CompactionPass, FailureCount } from "../../../core/contract/compaction.ts";
 import { messageOf } from "../../../core/error.ts";
 import { entryOfData, groupOf, roleOf } from "../../../core/grid/parts.ts";
 import { agentsOf } from "../../../core/grid/grid.ts";
 import { reservedBytesOf } from "../../../core/host/disk/free_space.ts";
-import { ignoreMissing } from "../../if_there.ts";
+import { exists, ignoreMissing, isLink } from "../../if_there.ts";
 import type { JournalStores } from "../../journal/contract.ts";
 import { realFiles, syncNames } from "../../journal/files.ts";
 import { freeBytesOf } from "../../journal/reserve.ts";
 import { storeOfFile } from "../../store/folder.ts";
+import { damagedFileOf } from "../../store/salvage.ts";
+import { storeFileOf } from "../../store/store_file.ts";
 import type { PhaseReport } from "./protocol.ts";
 import type { OperatedBox } from "../service.ts";
 import { pause } from "../../../transport/pause.ts";
@@ -78,18 +80,20 @@ export async function rewriteFiles(job: Job): Promise<PhaseReport> {
         missed.push(`${name}: ${messageOf(error)}`);
       });
     }
-    for (const file of await namesIn(folder)) {
-      const store = /^(store-.*\.sqlite)\.damaged/.exec(file)?.[1];
-      if (store === undefined) continue;
+    for (const [store, path] of await damagedFilesOf(folder, stores.named)) {
       // The file from before a salvage may have all that is left of a lost row.
-      if (failed.has(store)) missed.push(`it keeps ${file} until its store is sound`);
-      else await Deno.remove(join(folder, file)).catch(ignoreMissing);
+      if (failed.has(store)) missed.push(`it keeps ${basename(path)} until its store is sound`);
+      else {
+        await Deno.remove(path).catch(ignoreMissing);
+        await syncNames(realFiles, dirname(path));
+      }
     }
     // A snapshot deletes the stores that are out of use, unless a backup reads them.
     const all = (await namesIn(folder)).flatMap((file) => storeOfFile(file) ?? []);
     if (all.some((name) => !stores.named.has(name))) await writeSnapshot(job);
     // A power cut must not bring deleted files back.
     await syncNames(realFiles, folder);
+    missed.push(...await unusedLinksIn(folder, stores.named));
   }
   const { grid, box } = job.options();
   const sandboxed = agentsOf(grid, box).filter(({ id }) => job.host.instanceOf(id) === undefined);
@@ -100,6 +104,31 @@ export async function rewriteFiles(job: Job): Promise<PhaseReport> {
     })),
     bytes: { before, after: await bytesIn(folder) },
   };
+}
+
+/** The files from before a salvage, each with its store. That of a linked store is beside the link's target. */
+async function damagedFilesOf(
+  folder: string,
+  named: ReadonlySet<string>,
+): Promise<[store: string, path: string][]> {
+  return (await namesIn(folder)).flatMap((file): [string, string][] => {
+    const store = /^(store-.*\.sqlite)\.damaged/.exec(file)?.[1];
+    if (store !== undefined) return [[store, join(folder, file)]];
+    if (!named.has(file) || !isLink(join(folder, file))) return [];
+    const path = damagedFileOf(storeFileOf(folder, file));
+    return exists(path) ? [[file, path]] : [];
+  });
+}
+
+/** Describes the symbolic links to data that are out of use after a snapshot. A box deletes nothing through a link. */
+async function unusedLinksIn(folder: string, named: ReadonlySet<string>): Promise<string[]> {
+  return (await namesIn(folder))
+    .filter((name) => /^(journal|snapshot|store)-/.test(name) && !named.has(name))
+    .map((name) => join(folder, name))
+    .filter(isLink)
+    .map((path) =>
+      `it no longer uses ${path}, a link to ${Deno.readLinkSync(path)}; delete both yourself`
+    );
 }
 
 async function writeSnapshot(job: Job): Promise<void> {
@@ -122,14 +151,14 @@ async function rewriteStore(
   const data = job.host.stored.keys().find(({ store }) => store.name === name);
   if (data?.isStopped) throw new Error("it is damaged; try again once its replica has a new copy");
   job.progress = `rewriting ${name}`;
-  await requireFreeSpace(job, folder);
+  await requireFreeSpace(job, folder, name);
   const { damaged = 0 } = await stores.folder?.rewrite(name, {
     signal: job.signal,
     async onProgress({ rows, total, isComplete }) {
       job.progress = isComplete
         ? `waiting for a backup or another reader of ${name}`
         : `rewriting ${name}: ${rows} of ${Math.max(rows, total)} rows`;
-      if (!isComplete) await requireFreeSpace(job, folder);
+      if (!isComplete) await requireFreeSpace(job, folder, name);
     },
   }) ?? {};
   if (damaged === 0) return;
@@ -139,8 +168,9 @@ async function rewriteStore(
 }
 
 /** The size of a new file is not known beforehand. So a rewrite gives up before the box would have to refuse data. */
-async function requireFreeSpace({ options }: Job, folder: string): Promise<void> {
-  const [freeBytes, dataBytes] = await Promise.all([freeBytesOf(folder), bytesIn(folder)]);
+async function requireFreeSpace({ options }: Job, folder: string, store: string): Promise<void> {
+  const draftFolder = dirname(storeFileOf(folder, store));
+  const [freeBytes, dataBytes] = await Promise.all([freeBytesOf(draftFolder), bytesIn(folder)]);
   const { snapshotBytes = 0, bytesSinceSnapshot = 0 } = options().journal?.journal ?? {};
   const owedBytes = sliceBytesMax + snapshotBytes + bytesSinceSnapshot;
   if (freeBytes >= reservedBytesOf({ freeBytes, dataBytes, owedBytes })) return;

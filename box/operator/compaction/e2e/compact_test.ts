@@ -5,6 +5,8 @@ import { GobbyClient } from "../../../../client/gobby.ts";
 import { freePorts, ovid, Running, Workspace } from "../../../../tests/e2e/support.ts";
 import { pause } from "../../../../transport/pause.ts";
 import { eventually } from "../../../../tests/eventually.ts";
+import { exists, isLink, namesIn } from "../../../if_there.ts";
+import { draftOf } from "../../../store/draft.ts";
 
 const noteCode = (isKeyed: boolean) => `
 import { defineAgent } from "ovid";
@@ -256,6 +258,47 @@ Deno.test("a box that is killed during a rewrite loses nothing, and compacts bes
   assertEquals((await run("check", "--data", "copy")).code, 0);
   assertEquals(await notes.count(), count);
   assertEquals(secrets(), []);
+});
+
+Deno.test("ovid compact erases a linked store, and names the links that are out of use", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { boxes, cwd, run, client, secrets, kill, start } = await startGrid(stack, 1, ([box]) => (
+    { notes: { type: "./keyed.js", box } }
+  ));
+  const notes = client("notes");
+  await notes.ask({ type: "set", key: "gone", note: "SECRET-notes-" });
+  assertEquals((await run("compact")).code, 0);
+  await notes.ask({ type: "set", key: "kept", note: "public" });
+  await kill(boxes[0]);
+  const folder = join(cwd, ".ovid/grid", boxes[0].replace(":", "_"), "journal");
+  const disk = join(cwd, "disk");
+  Deno.mkdirSync(disk);
+  const moved = namesIn(folder).filter((name) => /^(journal|snapshot|store)-/.test(name));
+  const [store] = moved.filter((name) => name.endsWith(".sqlite"));
+  for (const name of moved) {
+    Deno.renameSync(join(folder, name), join(disk, name));
+    if (!/-(wal|shm)$/.test(name)) Deno.symlinkSync(join(disk, name), join(folder, name));
+  }
+  const draft = draftOf(join(disk, store));
+  Deno.writeTextFileSync(draft, "SECRET-draft-");
+  Deno.writeTextFileSync(join(disk, `${store}.damaged`), "SECRET-salvage-");
+  await start(boxes);
+  assert(!exists(draft));
+  await notes.ask({ type: "erase", key: "gone" });
+
+  const first = await run("compact");
+  assertEquals(first.code, 1);
+  for (const name of moved.filter((name) => !name.startsWith("store-"))) {
+    assertStringIncludes(first.stdout + first.stderr, `a link to ${join(disk, name)}; delete both`);
+    for (const each of [folder, disk]) Deno.removeSync(join(each, name));
+  }
+  assertEquals((await run("compact")).code, 0);
+  assertEquals(secrets(), []);
+  assert(isLink(join(folder, store)));
+  assertEquals((await run("backup", "copy")).code, 0);
+  await kill(boxes[0]);
+  await start(boxes);
+  assertEquals((await notes.ask({ type: "get", key: "kept" })).note, "public");
 });
 
 Deno.test("ovid compact waits for a box that pauses for some seconds", async () => {
