@@ -16,7 +16,7 @@ import {
   proceed,
   takeOutcome,
 } from "./client_calls.ts";
-import { reconfigure, renew } from "./client_changes.ts";
+import { reconfigure, renew, renewIfReplaced } from "./client_changes.ts";
 import { endInquiry, inquire, locate, membersOf, onInquiryDeadline } from "./client_inquiries.ts";
 import {
   answerCall,
@@ -82,8 +82,8 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
       ctx.append({
         incarnation: incarnation > 0 ? incarnation + 1 : rules.firstIncarnation(ctx.wallNow),
       });
-      // Check whether the replica on this box has lost its disk and must rejoin. Checking at the
-      // start is enough, since a disk is lost only while its box is down.
+      // Check whether the replica on this box has lost its disk and must rejoin. A disk is lost only
+      // while its box is down, so the check begins here.
       if (ctx.attrs.replica !== undefined) ctx.setTimer("renew", 0);
     },
     on: {
@@ -198,7 +198,9 @@ function onReply(
  * is newer, and advances the running inquiry.
  */
 function onGroup(state: Client, message: GroupMessage<"group">, ctx: ClientContext): void {
+  const before = state.group.members;
   const news = learnGroup(state.group, message);
+  if (news) renewIfReplaced(state, before, ctx);
   state.reached.add(ctx.from);
   if (ctx.from === ctx.attrs.replica) renew(state, message, ctx);
   if (ctx.from === primaryOfView(state.group)) state.through = undefined;

@@ -106,3 +106,26 @@ export function renew(state: Client, own: GroupMessage<"group">, ctx: ClientCont
   state.calls.push({ from: self, id: 0, command, urgent: true, until, isInquiry: false });
   proceed(state, ctx);
 }
+
+/**
+ * Checks the replica on this box again if the group turns out to have taken in another incarnation of
+ * it. That happens when a box gets its disk back after it has run on an empty one: the replica then
+ * starts in an old epoch, of which it is a member.
+ *
+ * @param before The members as the client knew them until now.
+ */
+export function renewIfReplaced(
+  state: Client,
+  before: readonly Member[],
+  ctx: ClientContext,
+): void {
+  const ownIn = (members: readonly Member[]) =>
+    members.find(({ agent }) => agent === ctx.attrs.replica)?.incarnation;
+  const former = ownIn(before);
+  const present = ownIn(state.group.members);
+  if (!state.isSettled || former === undefined || present === undefined || former === present) {
+    return;
+  }
+  state.isSettled = false;
+  ctx.setTimer("renew", 0);
+}

@@ -288,6 +288,31 @@ Deno.test("vr_client lets the group take in the replica on its box that has lost
   assertEquals(status(), {});
 });
 
+Deno.test("vr_client lets the group take in a replica whose disk is back, after an empty one stood in", () => {
+  for (const teller of ["r1", "r2"]) {
+    const agent = besideReplica(0);
+    const status = () => vrClient.status?.(agent.state, undefined);
+    const inEpoch = (epoch: number, own: number) => ({
+      ...group(0, "r2"),
+      epoch,
+      replicas: ["r2", "r0", "r1"].map((agent) => ({
+        agent,
+        incarnation: agent === "r1" ? own : 0,
+      })),
+      incarnation: 0,
+    });
+    agent.deliver(teller, inEpoch(1, 9));
+    for (const answer of [inEpoch(1, 9), inEpoch(2, 0)]) {
+      assertEquals(status()?.ready, false);
+      agent.advance(500);
+      assert(agent.take().sent.some(({ to, message }) => to === "r1" && message.type === "locate"));
+      agent.deliver("r1", answer);
+    }
+    assertEquals(agent.state.calls[0]?.command.replicas.at(-1), { agent: "r1", incarnation: 0 });
+    assertEquals(status()?.ready, undefined);
+  }
+});
+
 Deno.test("vr_client leaves the group as it is if its replica has its disk, or was removed", () => {
   for (const agent of [besideReplica(0), besideReplica(9, ["r0", "r2"])]) {
     agent.advance(10_000);
