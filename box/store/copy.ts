@@ -13,6 +13,7 @@ import {
 import { metaKey, readMeta } from "../../core/host/store/meta.ts";
 import { type Change, keysIn, storeError, type Table, tables } from "../../core/store.ts";
 import { lostChecksum } from "../../core/store_check.ts";
+import { exists } from "../if_there.ts";
 import { FileStore } from "./folder.ts";
 import { isLoss, parseLine } from "./row_lines.ts";
 import { loadModules, openToWrite } from "./sqlite.ts";
@@ -60,6 +61,12 @@ export class StoreCopy implements Disposable {
       settleLosses(this.#store, [...this.#lost.values()]);
     }
     this.#store.close();
+    // SQLite reports no failure of its last checkpoint, but leaves the log.
+    if (exists(`${this.#store.path}-wal`)) {
+      throw new Error(
+        `Cannot write "${this.#store.path}": its write-ahead log is left over. Check the disk`,
+      );
+    }
   }
 
   [Symbol.dispose](): void {

@@ -27,6 +27,11 @@ const tour: Record<string, Trial> = {
   },
   "a failed checkpoint in a stop": { boxes: 1, ...syncCanary.control, faults: [failedCheckpoint] },
   "a backup": { boxes: 1, scene: "a backup", faults: [] },
+  "a backup that cannot delete the log of its store": {
+    boxes: 1,
+    scene: "a backup",
+    faults: [{ operation: "remove", name: storeNames.log, count: 1, error: "EIO" }],
+  },
   "a failed checkpoint on three boxes, whose stores another process closes": {
     boxes: 3,
     ...indexCanary.control,
