@@ -42,6 +42,8 @@ class Play {
   readonly #tell: (line: string) => void;
   readonly #programs: Program[];
   readonly #beyondRepair = new Set<number>();
+  /** The author's latest program, from which the next incident is drawn. */
+  #authors: Program;
   #isCancelled = false;
 
   constructor(seed: number, script: Script, options: PlayOptions) {
@@ -54,6 +56,7 @@ class Play {
     const format = upgrade === undefined ? repairFormat : repairFormat - 1;
     this.#script = script;
     this.#programs = [program];
+    this.#authors = program;
     this.#outside = new Outside(parts, tell);
     this.#service = new Service(this.#outside, { seed, isReplicated, program, format, override });
     const startedAt = this.#service.now;
@@ -104,7 +107,10 @@ class Play {
     if (this.#hasEnded()) return;
     // No repair reopens a run that has failed in format 6.
     if (this.#script.upgrade === "withDeploy" || change === "fatal") service.format = repairFormat;
-    if (fix === undefined) this.#operator.fallbacks.push(service.program);
+    // After a rollback, even the fix of a later bug brings the change back.
+    const isChange = fix === undefined || service.program !== this.#authors;
+    if (isChange) this.#operator.fallbacks.push(service.program);
+    this.#authors = fix ?? program;
     this.#deploy(`${change} ${JSON.stringify(defect) ?? ""}`, program, defect);
     for (let tick = 0; tick < badTicks; tick++) service.tick();
     cancelIf("beforeFix");
