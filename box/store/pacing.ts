@@ -21,7 +21,8 @@
 // 7. The same holds for a checkpoint that a backup's reader has held back. SQLite counts its pages as
 //    copied, and leaves their sync to the next checkpoint (`requireCopies`).
 // 8. Another process may close the store before that start, and so make a checkpoint. It must copy
-//    every page, so the box first resets SQLite's count (`resetIndex`).
+//    every page, so the box first resets SQLite's count (`resetIndex`). A box that is killed between
+//    the failure and that reset is safe only if no such process closes the store before the start.
 //
 // These functions are sent to the writer's thread as source code, so they must be self-contained.
 
