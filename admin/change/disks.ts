@@ -13,6 +13,8 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
+import { countRecords } from "../../core/host/records/image.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import type { OptionNamer } from "../../core/text/option_name.ts";
 import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
 import type { KnownGrid } from "./known_grid.ts";
@@ -20,14 +22,13 @@ import {
   afterDropping,
   afterHearing,
   describeLoss,
-  type Memory,
   nameAgents,
-  readMemory,
+  readReport,
   soleCopiesOn,
   unnamedDisk,
 } from "./lost_data.ts";
 
-/** The reports of other boxes are written at most this often. */
+/** The record is written at most this often for new reports, or for an agent's first data. */
 const writeEveryMs = 100;
 
 /** The fields that a starting box has in its record. */
@@ -49,8 +50,8 @@ export function disksAtStart(
 export interface DisksOptions {
   readonly box: BoxId;
   readonly known: KnownGrid;
-  /** The agents that have data on the disk at the start. */
-  readonly stored: Iterable<AgentId>;
+  /** What is on the disk at the start. */
+  readonly images: ReadonlyMap<AgentId, DurableImage>;
   /** Whether the box has started without a record, and so has linked to no box with this disk. */
   readonly isBlank: boolean;
   readonly dropLost: readonly string[];
@@ -67,10 +68,8 @@ export class Disks implements DiskKeeper {
   readonly #stored: Set<AgentId>;
   /** The last report of each other box. The record gets them a moment later. */
   readonly #reports: Map<string, DiskReport>;
-  /** The boxes that have reported since this one started. */
-  readonly #current = new Set<string>();
   /** What other boxes remember, while this box stands by and so cannot judge it. */
-  readonly #deferred = new Map<BoxId, Memory>();
+  readonly #deferred = new Map<BoxId, DiskReport>();
   /** The linked boxes that get this box's reports. */
   readonly #listeners = new Set<BoxId>();
   /** The boxes that have had an earlier link to this one since it started. */
@@ -82,9 +81,10 @@ export class Disks implements DiskKeeper {
   constructor(options: DisksOptions, running: Running | undefined) {
     this.#options = options;
     this.#running = running;
-    this.#stored = new Set(options.stored);
+    this.#stored = new Set(storedIn(options.images, options.known.record));
     this.#reports = new Map(Object.entries(options.known.record.disks ?? {}));
     this.#forgetRemoved();
+    options.known.update({ stored: [...this.#stored] });
     this.#take(this.#history);
     for (const objection of this.objections) options.log.error(objection);
   }
@@ -119,17 +119,17 @@ export class Disks implements DiskKeeper {
       : undefined;
   }
 
-  memoryOf(box: string): Memory | undefined {
-    const report = this.#reports.get(box);
-    return report && { ...report, ...!this.#current.has(box) && { mayBeOutdated: true } };
+  reportOf(box: string): DiskReport | undefined {
+    return this.#reports.get(box);
   }
 
   /** Takes into account what `peer` remembers of this box's disk. */
-  hear(peer: BoxId, memory: Memory): void {
+  hear(peer: BoxId, memory: DiskReport): void {
     const { box, known: { record }, isBlank, log } = this.#options;
     const own = this.#history;
-    const mayBeOwn = memory.id === unnamedDisk.id && (!isBlank || this.#relinked.has(peer));
-    if (mayBeOwn) return;
+    const isUnnamed = memory.id === unnamedDisk.id;
+    // Such a disk may be this very one, unless the two boxes cannot have linked with it.
+    if (isUnnamed && (!isBlank || this.#relinked.has(peer))) return;
     if (this.#running === undefined) return void this.#deferred.set(peer, memory);
     const begun = record.emptyStart &&
       (record.emptyStart.agents ?? [...this.#running.grid.agents.keys()]);
@@ -141,7 +141,9 @@ export class Disks implements DiskKeeper {
       );
     }
     const emptied = sole.filter(({ id }) => begun?.includes(id));
-    this.#take(afterHearing(own, { ...memory, id: memory.id || record.id }, emptied));
+    this.#take(
+      afterHearing(own, isUnnamed ? { ...memory, id: record.id } : memory, emptied, isUnnamed),
+    );
     if ((this.#history.loss?.agents.length ?? 0) <= (own.loss?.agents.length ?? 0)) return;
     for (const objection of this.objections) log.error(objection);
     this.owner?.refuseLost();
@@ -159,7 +161,7 @@ export class Disks implements DiskKeeper {
 
   /** There is a new link to a box of the same grid. */
   linked(peer: BoxId): void {
-    this.owner?.tellOfDisks(peer, { yours: this.memoryOf(peer) ?? null } as Json);
+    this.owner?.tellOfDisks(peer, { yours: this.reportOf(peer) ?? null } as Json);
   }
 
   unlinked(peer: BoxId): void {
@@ -170,14 +172,13 @@ export class Disks implements DiskKeeper {
   receive(peer: BoxId, disks: Json): void {
     const { yours, mine } = fieldsOf(disks);
     if (yours !== undefined) {
-      const memory = readMemory(yours);
+      const memory = readReport(yours);
       if (memory !== undefined) this.hear(peer, memory);
       this.#listeners.add(peer);
       this.#report([peer]);
     }
-    const report = readMemory(mine);
+    const report = readReport(mine);
     if (report === undefined) return;
-    this.#current.add(peer);
     this.#reports.set(peer, report);
     this.#writeSoon();
   }
@@ -185,7 +186,9 @@ export class Disks implements DiskKeeper {
   appended(records: readonly { readonly agent: AgentId }[]): void {
     const { size } = this.#stored;
     for (const { agent } of records) this.#stored.add(agent);
-    if (this.#stored.size > size) this.#report();
+    if (this.#stored.size === size) return;
+    this.#report();
+    this.#writeSoon();
   }
 
   /** The box is about to run another grid, or to stand by. */
@@ -202,7 +205,9 @@ export class Disks implements DiskKeeper {
   /** The box has deleted the data of these agents. */
   discarded(agents: readonly AgentId[]): void {
     for (const agent of agents) this.#stored.delete(agent);
-    if (agents.length > 0) this.#report();
+    if (agents.length === 0) return;
+    this.#report();
+    this.#writeSoon();
   }
 
   /** A box that joins again later may well have a new disk. */
@@ -237,14 +242,25 @@ export class Disks implements DiskKeeper {
   #write(): boolean {
     const { known, log } = this.#options;
     const disks = Object.fromEntries(this.#reports);
-    if (JSON.stringify(disks) === JSON.stringify(known.record.disks)) return false;
+    const stored = [...this.#stored];
+    const { record } = known;
+    if (JSON.stringify([disks, stored]) === JSON.stringify([record.disks, record.stored])) {
+      return false;
+    }
     try {
-      known.update({ disks });
+      known.update({ disks, stored });
     } catch (error) {
-      log.warn(`cannot record which data the other boxes have: ${messageOf(error)}`);
+      log.warn(`cannot record which agents have data: ${messageOf(error)}`);
     }
     return true;
   }
+}
+
+/** A snapshot also has the agents that have never stored anything, so the record tells them apart. */
+function storedIn(images: DisksOptions["images"], { stored }: GridRecord): AgentId[] {
+  const hasStored = ([agent, image]: [AgentId, DurableImage]) =>
+    (stored?.includes(agent) ?? true) || countRecords(image) > 0;
+  return [...images].filter(hasStored).map(([agent]) => agent);
 }
 
 /** The agents that have data on each box that has reported them. */

@@ -33,6 +33,8 @@ export interface Kept {
 export interface KeptOptions {
   /** The versions that the data on this machine have run last. */
   readonly stored: readonly GridVersion[];
+  /** What they have run since, if an edit by hand has followed the last change. */
+  readonly edited?: GridVersion | undefined;
   /** Only of boxes of the same grid. */
   readonly heard: readonly Testimony[];
   /** The box that is about to start, and the agents that have data on its disk. */
@@ -79,15 +81,17 @@ export async function findKeptVersion(
 }
 
 async function displacedIn(
-  { path, grid, definitions }: LoadedGrid,
+  file: LoadedGrid,
   running: Grid,
   witnesses: readonly Testimony[],
-  { heard, own, reported, isAtHome }: KeptOptions,
+  { edited, heard, own, reported, isAtHome }: KeptOptions,
 ): Promise<Displaced[]> {
+  const { path, grid, definitions } = file;
   const fingerprint = fingerprintOf(grid);
   const findings = {
     own,
     reported: withTold(reported, heard),
+    edited: witnesses.length === 0 ? edited && gridOfVersion(file, edited) : undefined,
     runVersion: witnesses.map(({ box }) => box),
     runFile: heard.filter((each) => each.grid?.fingerprint === fingerprint).map(({ box }) => box),
   };

@@ -17,15 +17,6 @@ const formerMax = 16;
 /** Stands for the disk of a box that has linked only while one of the two ran a release before 0.6.0. */
 export const unnamedDisk: DiskReport = { id: "", agents: [], former: [] };
 
-/** What another box remembers of this one's disk. */
-export interface Memory extends DiskReport {
-  /** Set if that box has restarted since, so that further agents may have stored data. */
-  readonly mayBeOutdated?: boolean;
-}
-
-/** Stands for the memory of a box before 0.6.0, which knows only that there was a disk. */
-export const guessedDisk: Memory = { ...unnamedDisk, mayBeOutdated: true };
-
 /** An agent whose data no other box has, and that has begun without any on the present disk. */
 export interface Emptied {
   readonly id: string;
@@ -52,19 +43,23 @@ const union = (...lists: (readonly string[] | undefined)[]): string[] => [
   ...new Set(lists.flatMap((list) => list ?? [])),
 ];
 
-/** What a box knows of its disks once it has heard what another one remembers. */
+/**
+ * What a box knows of its disks once it has heard what another one remembers.
+ *
+ * @param isGuess Whether the other box knows only that there was a disk. The definitions then decide.
+ */
 export function afterHearing(
   own: DiskHistory,
-  heard: Memory,
+  heard: DiskReport,
   emptied: readonly Emptied[],
+  isGuess = false,
 ): DiskHistory {
   // In the second case the folder is back, and the other box remembers the disk that stood in.
   if (heard.id === own.id || heard.former.includes(own.id)) return own;
   if (own.dropped?.includes(heard.id)) return own;
   const stored = union(heard.agents, heard.loss?.agents);
-  const isGuessed = heard.mayBeOutdated === true && !own.former.includes(heard.id);
   const lost = emptied.filter(({ id, isLikelyToStore }) =>
-    stored.includes(id) || (isGuessed && isLikelyToStore)
+    stored.includes(id) || (isGuess && isLikelyToStore)
   ).map(({ id }) => id);
   const former = union(own.former, heard.former, [heard.id]).slice(-formerMax);
   if (lost.length === 0) return { ...own, former };
@@ -82,8 +77,8 @@ export function afterDropping(own: DiskHistory, ids: readonly string[]): DiskHis
 export const textsIn = (json: unknown): string[] => Array.isArray(json) ? json.map(String) : [];
 
 /** Reads what another box has sent; undefined if that is nothing. */
-export function readMemory(json: unknown): Memory | undefined {
-  const { id, agents, former, loss, mayBeOutdated } = fieldsOf(json);
+export function readReport(json: unknown): DiskReport | undefined {
+  const { id, agents, former, loss } = fieldsOf(json);
   if (typeof id !== "string") return undefined;
   const lost = fieldsOf(loss);
   return {
@@ -91,7 +86,6 @@ export function readMemory(json: unknown): Memory | undefined {
     agents: textsIn(agents),
     former: textsIn(former),
     ...typeof lost.id === "string" && { loss: { id: lost.id, agents: textsIn(lost.agents) } },
-    ...mayBeOutdated === true && { mayBeOutdated },
   };
 }
 

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { pick, seededRandom } from "../../core/random.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
-import { afterDropping, afterHearing, readMemory } from "./lost_data.ts";
+import { afterDropping, afterHearing, readReport } from "./lost_data.ts";
 
 const emptied = [{ id: "till", isLikelyToStore: true }, { id: "clock", isLikelyToStore: false }];
 const blank = (id: string) => ({ id, former: [] });
@@ -16,11 +16,9 @@ Deno.test("what another box remembers on the disk decides, and not what a type d
   assertEquals(lossAfter(report("new", "till")), undefined);
 });
 
-Deno.test("a memory that may be outdated counts the agents that are likely to store", () => {
-  const outdated = { ...report("old"), mayBeOutdated: true };
-  assertEquals(lossAfter(outdated)?.agents, ["till"]);
-  assertEquals(lossAfter(report("old"), outdated), undefined);
-  assertEquals(lossAfter(outdated, report("old", "clock"))?.agents, ["till", "clock"]);
+Deno.test("the definitions decide only if the other box knows no more than that there was a disk", () => {
+  assertEquals(afterHearing(blank("new"), report("old"), emptied, true).loss?.agents, ["till"]);
+  assertEquals(lossAfter(report("old"), report("old", "clock"))?.agents, ["clock"]);
 });
 
 Deno.test("the id of a loss accepts that loss, and no later one", () => {
@@ -32,9 +30,9 @@ Deno.test("the id of a loss accepts that loss, and no later one", () => {
   assertEquals(afterDropping(second, ["a"]).loss, { id: "b", agents: ["till"] });
 });
 
-Deno.test("readMemory() takes any JSON", () => {
-  for (const json of [null, 1, [], { id: 1 }]) assertEquals(readMemory(json), undefined);
-  assertEquals(readMemory({ id: "a", agents: 3, loss: {} }), report("a"));
+Deno.test("readReport() takes any JSON", () => {
+  for (const json of [null, 1, [], { id: 1 }]) assertEquals(readReport(json), undefined);
+  assertEquals(readReport({ id: "a", agents: 3, loss: {} }), report("a"));
 });
 
 /**

@@ -22,7 +22,7 @@ import { versionOf } from "../versions.ts";
 import type { Disks } from "./disks.ts";
 import { findKeptVersion, gridOfVersion, withTold } from "./kept_version.ts";
 import type { KnownGrid } from "./known_grid.ts";
-import { guessedDisk } from "./lost_data.ts";
+import { unnamedDisk } from "./lost_data.ts";
 import { GridPoller, sampleOf } from "./grid_poller.ts";
 import { mayHaveGoOvid, newsIn } from "./starting_point.ts";
 import {
@@ -140,7 +140,7 @@ export class Peers {
       this.#differing.add(peer);
       return void this.#poller?.ask(peer);
     } else known.join(claim, Number(changes) > (progress?.change.number ?? 0) && !standsBy);
-    if (hadOtherDisk) disks.hear(peer, guessedDisk);
+    if (hadOtherDisk) disks.hear(peer, unnamedDisk);
     // A box of a release has no id yet, and may draw another one.
     if (claim !== undefined || "changes" in fieldsOf(hello)) known.linked(peer);
   }
@@ -159,7 +159,7 @@ export class Peers {
       fieldsOf(hello).fingerprint !== version.fingerprint;
     const knows = grid.boxes.some((box) => box === by && this.#knows(box));
     const names = namesIn(grid.agents.keys());
-    const ofDisks = { stored: [...disks.holdings.get(self) ?? []], yourDisk: disks.memoryOf(by) };
+    const ofDisks = { stored: [...disks.holdings.get(self) ?? []], yourDisk: disks.reportOf(by) };
     return { ...claim, knows, names, left, ...ofDisks, ...isNews && { version } };
   }
 

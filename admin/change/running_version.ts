@@ -55,6 +55,7 @@ export async function versionEntered(
   const reported = holdingsIn(records.flatMap(({ disks = {} }) => Object.entries(disks)));
   const kept = await findKeptVersion(file, {
     stored,
+    edited: records.find(({ number }) => number === progress?.change.number)?.version,
     heard: [],
     reported,
     isAtHome: folder === undefined,

@@ -113,6 +113,7 @@ export async function findStartingPoint(starting: Starting): Promise<StartingPoi
   const last = progress?.change.to ?? record?.version;
   const displacing = await findKeptVersion(file, {
     stored: last === undefined ? [] : [last],
+    edited: record?.number === progress?.change.number ? record?.version : undefined,
     // The others may have missed the change that this box has made.
     heard: heard.filter((each) => each.grid?.number === (progress?.change.number ?? 0)),
     own: { box, agents: new Set(images.keys()) },

@@ -6,8 +6,8 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { type GridId, isSameGrid, readGridId } from "../../core/grid/grid_id.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { GridRecord } from "../../box/journal/grid_record.ts";
-import { guessedDisk, type Memory, readMemory, textsIn } from "./lost_data.ts";
+import type { DiskReport, GridRecord } from "../../box/journal/grid_record.ts";
+import { readReport, textsIn, unnamedDisk } from "./lost_data.ts";
 
 /** What a box says of its grid in every hello to another box. */
 export type Claim = GridId & {
@@ -30,7 +30,7 @@ export type Account = Claim & {
   /** The agents that have data on its disk. A box before 0.6.0 does not say. */
   readonly stored?: readonly string[] | undefined;
   /** What it remembers of the disk of the box that asks. */
-  readonly yourDisk?: Memory | undefined;
+  readonly yourDisk?: DiskReport | undefined;
   /** What it runs, if that is not what the other box has, and no change says so. */
   readonly version?: GridVersion | undefined;
 };
@@ -85,17 +85,17 @@ export function testimonyOf(box: BoxId, hello: unknown): Testimony {
       names: textsIn(names),
       left: textsIn(left),
       stored: stored === undefined ? undefined : textsIn(stored),
-      yourDisk: readMemory(yourDisk),
+      yourDisk: readReport(yourDisk),
       version: version as GridVersion | undefined,
     },
   };
 }
 
 /** What a box remembers of the disk of the one that has asked. */
-export function memoryIn({ grid, progress }: Testimony): Memory | undefined {
+export function memoryIn({ grid, progress }: Testimony): DiskReport | undefined {
   if (grid === undefined || grid.stored !== undefined) return grid?.yourDisk;
   // After a change, `knows` is also true of a box that has never run.
-  return grid.knows && progress === undefined ? guessedDisk : undefined;
+  return grid.knows && progress === undefined ? unnamedDisk : undefined;
 }
 
 /** The version that a box runs, if it has sent that. */

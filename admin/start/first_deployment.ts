@@ -31,7 +31,6 @@ import type { LoadedGrid } from "../load.ts";
 import type { Witnesses } from "./lost_disk.ts";
 import { Disks, disksAtStart } from "../change/disks.ts";
 import { memoryIn } from "../change/testimony.ts";
-import type { Memory } from "../change/lost_data.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { drawGridId, KnownGrid } from "../change/known_grid.ts";
@@ -198,19 +197,15 @@ function openDisks(
   const { journal: { images }, record, dropLost = [], witnesses } = start;
   const isBlank = record === undefined && images.size === 0;
   const disks = new Disks(
-    { ...start, stored: images.keys(), isBlank, dropLost, nameOption },
+    { ...start, images, isBlank, dropLost, nameOption },
     running,
   );
   const memories = new Map(heard.map((each) => [each.box, memoryIn(each)]));
-  for (const other of isBlank && start.dataFolder === undefined ? running?.grid.boxes ?? [] : []) {
+  const beside = isBlank && start.dataFolder === undefined ? running?.grid.boxes ?? [] : [];
+  for (const other of new Set([...memories.keys(), ...beside])) {
     // A box reports itself what is wrong with its record.
-    const report = unlessThrown(() => readGridRecord(witnesses.journalOf(other)))?.disks
-      ?.[start.box];
-    if (report && !memories.has(other)) memories.set(other, { ...report, mayBeOutdated: true });
-  }
-  // A current memory spares the guess that an outdated one needs.
-  const rank = ([, memory]: [BoxId, Memory | undefined]) => Number(memory?.mayBeOutdated ?? false);
-  for (const [other, memory] of [...memories].sort((a, b) => rank(a) - rank(b))) {
+    const readBeside = () => readGridRecord(witnesses.journalOf(other))?.disks?.[start.box];
+    const memory = memories.has(other) ? memories.get(other) : unlessThrown(readBeside);
     if (memory !== undefined) disks.hear(other, memory);
   }
   return disks;

@@ -33,6 +33,8 @@ export interface Evidence {
   hasData(agent: AgentEntry): boolean | undefined;
   /** Whether an agent of that version runs, or has data that are about to be served. */
   isInUse(agent: AgentEntry): boolean;
+  /** Whether an agent of the file has run already, by an edit after that version. */
+  hasRun(agent: AgentEntry): boolean;
   /** Whether an agent of that version has no data on its box. */
   isEmpty(agent: AgentEntry): boolean;
   /** Whether an agent of the file has its data on its box already, as after a change of that box's address. */
@@ -43,6 +45,7 @@ export interface Evidence {
 export const noEvidence: Evidence = {
   hasData: () => undefined,
   isInUse: () => false,
+  hasRun: () => false,
   isEmpty: () => false,
   hasArrived: () => false,
 };
@@ -105,7 +108,8 @@ export function displacedBy(
     const parts = entries.get(nameOfData(agent)) ?? [];
     const [name] =
       [...after].find(([name, added]) =>
-        !entries.has(name) && typesOf(added) === typesOf(parts) && boxesOf(added) !== boxesOf(parts)
+        !entries.has(name) && !added.some((each) => evidence.hasRun(each)) &&
+        typesOf(added) === typesOf(parts) && boxesOf(added) !== boxesOf(parts)
       ) ?? [];
     return name;
   }

@@ -116,13 +116,21 @@ export interface Findings {
   readonly disks?: Holdings;
   /** Those that had data when each box last told of that. */
   readonly reported?: Holdings;
+  /** A later grid that has run by an edit. An agent that it lacks in its place has been given up there. */
+  readonly edited?: Grid | undefined;
 }
 
-export function evidenceOf({ own, runVersion, runFile, disks, reported }: Findings): Evidence {
+export function evidenceOf(
+  { own, runVersion, runFile, disks, reported, edited }: Findings,
+): Evidence {
+  const isGivenUp = ({ id, box }: AgentEntry) =>
+    edited !== undefined && edited.agents.get(id)?.box !== box;
   const has = ({ id, box }: AgentEntry) =>
     (box === own?.box ? own.agents : disks?.get(box))?.has(id);
   return {
-    hasData: (agent) => has(agent) ?? reported?.get(agent.box)?.has(agent.id),
+    hasData: (agent) =>
+      !isGivenUp(agent) && (has(agent) ?? reported?.get(agent.box)?.has(agent.id)),
+    hasRun: ({ id, box }) => edited?.agents.get(id)?.box === box,
     isInUse: ({ id, box }) => box === own?.box ? own.agents.has(id) : runVersion.includes(box),
     // A box runs the file only if that has not parted it from any data.
     isEmpty: (agent) => runFile.includes(agent.box) || has(agent) === false,

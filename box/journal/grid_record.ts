@@ -53,6 +53,8 @@ export interface DiskReport extends Omit<DiskHistory, "dropped"> {
 export interface GridRecord extends GridId {
   /** Undefined if the data come from a restore, or from a release before 0.6.0. */
   readonly disk?: DiskHistory | undefined;
+  /** The agents that have stored data on the disk. One with records since the last snapshot may be missing. */
+  readonly stored?: readonly string[] | undefined;
   /** The last report of each other box. */
   readonly disks?: { readonly [box: string]: DiskReport } | undefined;
   /** Undefined if the data come from a restore, or from release 0.2.0 or earlier. */

@@ -117,6 +117,11 @@ Deno.test("a box without its volume says so, until the volume is back or the los
   await shop.startBoth();
   assertEquals([await shop.pay("plain", 5), await shop.pay("careful", 5)], [5, 5]);
   await shop.remind();
+  // The snapshot of a compaction also has the agent that has stored nothing.
+  await shop.fine("compact", shop.grid);
+  await shop.kill(a);
+  await shop.start(a, "first");
+  await shop.whole();
   await shop.kill(a);
 
   await shop.start(a, "second");

@@ -4,6 +4,7 @@ import {
   assert,
   assertEquals,
   assertMatch,
+  assertNotMatch,
   assertRejects,
   assertStringIncludes,
 } from "@std/assert";
@@ -196,8 +197,14 @@ Deno.test("a file that is edited after a change runs as it is, and the next chan
   assertEquals([site.status(b).agents, await add("two", [a], "blue")], [0, ["red", "blue"]]);
   await site.stop();
 
+  // In one edit, "three" would look like "two" under a new name.
+  await site.start(await site.grid("next.json", { one: a, two: a, three: b }), [a, b]);
+  await site.stop();
   const edited = await site.grid("next.json", { one: a, three: b });
   await site.start(edited, [a, b]);
+  await site.stop();
+  await site.start(edited, [a, b]);
+  assertNotMatch(site.log(a), /call three two again/);
   assertStringIncludes(site.log(a), "runs next.json, which was edited after version 1");
   assertStringIncludes(site.log(a), "keeps the data of two");
   assertEquals(await add("three", [b], "blue"), ["blue"]);
