@@ -170,12 +170,17 @@ function nextRestarted(seen: Preview, isForced: boolean): SetAsideStep[] {
   const requests = requestsOf(seen);
   const isCancelled = ({ earlier, isRedone }: Request) =>
     !isRedone && earlier?.end?.[0] === "cancelled";
+  // A run that gets stuck when the rival fails does not come to cancel the sleep.
+  const isUndecided = ({ earlier, isRedone }: Request) =>
+    !isForced && !isRedone && earlier?.kind === "sleep" &&
+    (earlier.end === undefined || earlier.earlierEnd?.isUnhandled === true);
   const limits = requests.flatMap((request, at) => {
     // Either neighbour may be the rival.
     const rivals = [requests[at - 1], requests[at + 1]].flatMap((each) =>
       each && !isWait(each.command) ? each : []
     );
-    const isDue = isCancelled(request) && rivals.some(({ isRedone }) => isRedone) &&
+    const isDue = (isCancelled(request) || isUndecided(request)) &&
+      rivals.some(({ isRedone }) => isRedone) &&
       !rivals.some(isCancelled);
     return isDue && request.earlier?.place?.[1] !== undefined ? request.earlier : [];
   });

@@ -26,6 +26,7 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
 const found = {
   "keep and redo tell apart two steps of one name that ran together": 9101612,
   "a deferred cancel does not wait for a signal whose time limit it holds back": 9110653,
+  "a redone step gets its whole time limit, also if the run was stuck since it failed": 9504888,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
