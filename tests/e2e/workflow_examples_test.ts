@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { searchSize } from "../rigs/search_size.ts";
 import { ovid, projectPath } from "./support.ts";
 
-const runs = searchSize("5", "20");
+const runs = searchSize("10", "20");
 
 for (const name of ["saga", "approval", "fan_out", "daily", "assistant"]) {
   Deno.test(`ovid sim passes examples/workflows/${name}, and reaches all its steps`, async () => {
