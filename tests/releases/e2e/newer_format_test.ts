@@ -1,12 +1,10 @@
-// Release 0.1.0 refuses data of format 5, and leaves them whole.
+// Earlier releases refuse data of format 7, and leave them whole.
 
 import { assertStringIncludes } from "@std/assert";
 import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { freePorts, ovidCommand, Workspace } from "../../e2e/support.ts";
 import { RealBoxes } from "../../e2e/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
-
-const release = "0.1.0";
 
 const workflow = `import { defineWorkflow } from "ovid";
 import { z } from "zod";
@@ -19,9 +17,11 @@ export default defineWorkflow({
   },
 });`;
 
-for (const place of ["box", "boxes"]) {
+const trials = ["0.1.0", "0.5.0"].flatMap((release) => [[release, "box"], [release, "boxes"]]);
+
+for (const [release, place] of trials) {
   Deno.test({
-    name: `0.1.0 refuses a workflow of format 5 with "${place}"`,
+    name: `${release} refuses a workflow of format 7 with "${place}"`,
     ignore: !hasCommit(release),
     async fn() {
       const sources = await sourcesOf(release);
@@ -39,7 +39,7 @@ for (const place of ["box", "boxes"]) {
 
       boxes.build = (args) => ovidCommand(args, sources);
       const old = boxes.run("box", grid, box);
-      const refusal = /(Cannot start|was stopped).*(reads format 5|"format":5)/;
+      const refusal = /(Cannot start|was stopped).*(format 7|"format":7)/;
       await eventually("it refuses the data", () => refusal.test(old.stderr), 60_000);
       await old[Symbol.asyncDispose]();
 
