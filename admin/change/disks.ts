@@ -68,8 +68,11 @@ export class Disks implements DiskKeeper {
   readonly #stored: Set<AgentId>;
   /** The last report of each other box. The record gets them a moment later. */
   readonly #reports: Map<string, DiskReport>;
-  /** What other boxes remember, while this box stands by and so cannot judge it. */
-  readonly #deferred = new Map<BoxId, DiskReport>();
+  /**
+   * The earlier disks that other boxes have told of, by their ids. The box may be standing by, or
+   * running an old file, and learn only later which agents belong on it.
+   */
+  readonly #earlier = new Map<string, [teller: BoxId, DiskReport]>();
   /** The linked boxes that get this box's reports. */
   readonly #listeners = new Set<BoxId>();
   /** The boxes that have had an earlier link to this one since it started. */
@@ -130,12 +133,14 @@ export class Disks implements DiskKeeper {
     const isUnnamed = memory.id === unnamedDisk.id;
     // Such a disk may be this very one, unless the two boxes cannot have linked with it.
     if (isUnnamed && (!isBlank || this.#relinked.has(peer))) return;
-    if (this.#running === undefined) return void this.#deferred.set(peer, memory);
+    const isBack = memory.former.includes(own.id);
+    if (memory.id !== own.id && !isBack) this.#earlier.set(memory.id, [peer, memory]);
+    if (this.#running === undefined) return;
     const begun = record.emptyStart &&
       (record.emptyStart.agents ?? [...this.#running.grid.agents.keys()]);
     const sole = soleCopiesOn(box, this.#running);
     const meanwhile = sole.map(({ id }) => id).filter((id) => memory.agents.includes(id));
-    if (memory.former.includes(own.id) && meanwhile.length > 0) {
+    if (isBack && meanwhile.length > 0) {
       log.warn(
         `has its data back, without what ${nameAgents(meanwhile)} stored on another disk meanwhile`,
       );
@@ -193,10 +198,8 @@ export class Disks implements DiskKeeper {
 
   /** The box is about to run another grid, or to stand by. */
   follow(running: Running | undefined): void {
-    const deferred = [...this.#deferred];
-    this.#deferred.clear();
     this.#running = running;
-    for (const [peer, memory] of deferred) this.hear(peer, memory);
+    for (const [peer, memory] of [...this.#earlier.values()]) this.hear(peer, memory);
     this.#forgetRemoved();
     this.#writeSoon();
     this.#report();

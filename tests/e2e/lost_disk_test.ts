@@ -243,6 +243,23 @@ Deno.test("an edit by hand leaves neither a renamed agent's data nor an alarm be
   assertEquals((await shop.loss(b))[0], "plain");
 });
 
+Deno.test("a box with an old file finds its loss once it learns that the agent has moved to it", async () => {
+  const onFirst = (box) => ({ careful: { type: "./careful.ts", box } });
+  await using shop = new Shop(onFirst);
+  const { a, b } = shop;
+  await shop.startBoth();
+  assertEquals(await shop.pay("careful", 5), 5);
+  shop.edit((_, box) => onFirst(box));
+  await shop.fine("apply", shop.grid, "--yes");
+  await shop.stopAll("SIGTERM");
+  shop.edit(onFirst);
+  await shop.start(b, "second");
+  await shop.start(a, "first");
+  assertEquals((await shop.loss(b))[0], "careful");
+  shop.edit((_, box) => onFirst(box));
+  assertMatch(String(await shop.pay("careful", 1)), refusal);
+});
+
 const release = "272eb849";
 
 Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its volume", {
