@@ -19,7 +19,7 @@
 //
 // Another process may read the store meanwhile, or make a checkpoint, but must not write rows.
 
-import { resetIndex } from "../store/pacing.ts";
+import { resetIndex, syncLog } from "../store/pacing.ts";
 import { attempt, type JournalFile, type JournalFiles, realFiles, writeAll } from "./files.ts";
 
 /** https://sqlite.org/fileformat.html#wal_file_format */
@@ -32,7 +32,8 @@ const logPartBytes = 1024 * 1024;
 export async function secureStoreLog(files: JournalFiles, store: string): Promise<void> {
   const path = `${store}-wal`;
   const log = await attempt("open", path, () => files.open(path, "existing").catch(excuse));
-  if (log === undefined) return;
+  // A log that the box may only read can still have pages that a killed box has not synced.
+  if (log === undefined) return void await attempt("sync", path, () => syncLog(store));
   try {
     await writeAgain(files, log, path);
     await attempt("sync", path, () => log.sync());

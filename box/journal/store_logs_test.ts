@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { Workspace } from "../../tests/e2e/support.ts";
+import { WatchedDisk } from "../../tests/rigs/watched_disk.ts";
 import { realFiles } from "./files.ts";
 import { secureStoreLog } from "./store_logs.ts";
 
@@ -67,4 +68,13 @@ Deno.test("a start fails if it cannot make a log durable, and a closed store nee
   const { steps, files } = watched();
   await secureStoreLog(files, workspace.file("closed.sqlite"));
   assertEquals(steps, []);
+});
+
+Deno.test("a start syncs a log that it may not write", async () => {
+  using disk = new WatchedDisk();
+  Deno.writeTextFileSync(disk.file("store.sqlite-wal"), "pages");
+  disk.steps.length = 0;
+  const open = () => Promise.reject(new Deno.errors.PermissionDenied());
+  await secureStoreLog({ ...realFiles, open }, disk.file("store.sqlite"));
+  assertEquals(disk.steps, ["sync store.sqlite-wal"]);
 });

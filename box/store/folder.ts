@@ -16,7 +16,6 @@ import {
   type StoreView,
   type Table,
   tables,
-  unavailableError,
 } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import {
@@ -35,7 +34,7 @@ import { draftSalvaged, installSalvaged, type SalvageOptions } from "./salvage.t
 import type { ScrubCursor } from "./scrub.ts";
 import { KeyFilters } from "./key_filters.ts";
 import { shrinkStore } from "./shrink.ts";
-import { resetIndex, syncLog } from "./pacing.ts";
+import { resetIndex } from "./pacing.ts";
 import { storeFileOf } from "./store_file.ts";
 import { Writer, type WriterListener } from "./writer.ts";
 import { ifThere } from "../if_there.ts";
@@ -64,18 +63,6 @@ export function storeOfFile(file: string): string | undefined {
 function pathOf(folder: string, name: string): string {
   if (storePattern.test(name)) return storeFileOf(folder, name);
   throw storeError(String(name), `it is not the name of a store in "${folder}"`);
-}
-
-function requireSynced(path: string): void {
-  try {
-    syncLog(path);
-  } catch (error) {
-    throw unavailableError(
-      path,
-      `its write-ahead log cannot be synced: ${messageOf(error)}`,
-      error,
-    );
-  }
 }
 
 /** About how many pages a store's write-ahead log has. */
@@ -323,9 +310,7 @@ export class StoreFolder implements Stores, WriterListener {
     const known = this.#open.get(name);
     if (known !== undefined) return known;
     const path = pathOf(this.#folder, name);
-    // The caller trusts the position that it reads. The start has made that durable, unless it was
-    // not allowed to write the log.
-    requireSynced(path);
+    // The caller trusts the position that it reads, which ../journal/store_logs.ts has made durable.
     const logPages = logPagesOf(path);
     const store = this.#add(name);
     store.written();

@@ -1,8 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { agentId } from "../../core/id.ts";
 import { tables } from "../../core/store.ts";
-import { WatchedDisk } from "../../tests/rigs/watched_disk.ts";
-import { StoreFolder } from "./folder.ts";
 import { pacerOf, requireCopies, resetIndex, restIn, stopWriting, writeAhead } from "./pacing.ts";
 import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
@@ -134,21 +131,6 @@ Deno.test("a failed checkpoint is fatal only after one that a reader has held ba
   const held = uncopiedPages();
   assertEquals(assertThrows(store.checkpoint).cause, "fatal");
   assert(uncopiedPages() > held + 100, "the last connection to close copies all pages again");
-});
-
-Deno.test("a store that a killed box has left is synced before its position is read", async () => {
-  using disk = new WatchedDisk();
-  const first = new StoreFolder(disk.file());
-  const { name, path } = first.create(agentId("a"));
-  using killed = openToWrite(modules, path, tables);
-  killed.exec("pragma synchronous = normal");
-  commitTo(modules, killed, rows);
-  const stores = new StoreFolder(disk.file());
-  stores.open(name);
-  assertEquals(disk.steps, [`sync ${name}-wal`]);
-  stores.open(name);
-  assertEquals(disk.steps.length, 1, "a backup opens it for each request");
-  await stores.close();
 });
 
 Deno.test("a transaction that is hurried rests no more, and a later one does", () => {
