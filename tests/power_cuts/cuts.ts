@@ -35,9 +35,11 @@ export function likelyCuts(
   const is = (operation: string, name: string) => (moment: number): boolean =>
     calls[moment]?.operation === operation && nameOf(calls[moment].path) === name;
   const moments = [...calls.keys()].slice(from);
+  const renames = moments.filter(is("rename", "store-*-#-draft.sqlite"));
+  const byBox = Map.groupBy(renames, (moment) => calls[moment]?.owner);
   return [
     ...moments.filter(is("remove", "journal-#")).slice(-3).map((moment) => moment + 1),
-    ...moments.filter(is("rename", "store-*-#-draft.sqlite")).slice(0, 1),
+    ...byBox.values().flatMap((own) => own.slice(0, 1)),
   ].map((moment): Cut => ({ moment, unsynced: "names" })).concat(
     { moment: calls.length, unsynced: "nothing" },
     Array.from({ length: drawn }, () => pick(random, all) ?? []).flat(),

@@ -4,6 +4,7 @@
 import { readdirSync } from "node:fs";
 import { AgentClient } from "ovid/client";
 import { type LoadedGrid, loadGrid, restoreGrid, startBox } from "ovid/grid";
+import type { Box } from "../../box/box.ts";
 import { messageOf } from "../../core/error.ts";
 import { Workspace } from "../e2e/support.ts";
 import { type Image, writeImage } from "./disk.ts";
@@ -70,8 +71,10 @@ export class Judge implements Disposable {
     const damage = Promise.withResolvers<string>();
     const hear = (line: string): void => void (damagePattern.test(line) && damage.resolve(line));
     const log = { debug() {}, info: hear, warn: hear, error: damage.resolve };
+    const started: Box[] = [];
     for (const box of this.#boxes) {
       const running = await startBox(grid, box, { log, join: false });
+      started.push(running.box);
       void running.ended.then((end) =>
         end.why === "failed" && damage.resolve(messageOf(end.error))
       );
@@ -82,12 +85,19 @@ export class Judge implements Disposable {
     }
     const options = { agent: "notes", boxes: this.#boxes, deadlineMs: 60_000 };
     const client = stack.use(new AgentClient<typeof note>(options));
-    return await Promise.race([damage.promise, findWrongNotes(client, allowed)]);
+    const checks = async () => await findDamage(started) ?? await findWrongNotes(client, allowed);
+    return await Promise.race([damage.promise, checks()]);
   }
 
   [Symbol.dispose](): void {
     this.#workspace[Symbol.dispose]();
   }
+}
+
+/** Only a leader answers for the notes, so every store is checked on its own too. */
+async function findDamage(boxes: readonly Box[]): Promise<string | undefined> {
+  await Promise.all(boxes.map((box) => box.scrub()));
+  return boxes.flatMap((box) => box.host.agents.flatMap((id) => box.storeTroubleOf(id) ?? []))[0];
 }
 
 async function findWrongNotes(

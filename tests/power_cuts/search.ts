@@ -37,6 +37,8 @@ export interface Findings {
 /** A trial mostly waits for the timers of its boxes. */
 const trialsAtOnce = 4;
 
+const trialsPerLine = 50;
+
 const neighbours: readonly Neighbour[] = ["reads", "idles", "writable"];
 const scenesWithNeighbour: readonly SceneName[] = ["a paced flush", "a start", "a stop in a flush"];
 
@@ -76,6 +78,7 @@ export async function search(boxes: Trial["boxes"], size: SearchSize): Promise<F
     }
   };
   const running = new Set<Promise<unknown>>();
+  let ended = 0;
   while (waiting.length + running.size > 0) {
     for (const trial of waiting.splice(0, trialsAtOnce - running.size)) {
       const done: Promise<unknown> = run(trial)
@@ -84,6 +87,9 @@ export async function search(boxes: Trial["boxes"], size: SearchSize): Promise<F
       running.add(done);
     }
     await Promise.race(running);
+    if (++ended % trialsPerLine > 0) continue;
+    const { problems } = findings;
+    console.log(`${ended} trials done, ${waiting.length} waiting, ${problems.length} problems`);
   }
   return findings;
 }
