@@ -28,7 +28,7 @@ import { Garbage } from "./garbage.ts";
 import { GracefulStop } from "./graceful_stop.ts";
 import type { Json } from "../core/data/data.ts";
 import { wholeType } from "../core/grid/parts.ts";
-import { failureOfLoss } from "../core/host/handlers/refusals.ts";
+import { failureOfLoss, refusalForLoss } from "../core/host/handlers/refusals.ts";
 import { ClientTable } from "./links/client_table.ts";
 import type { Journal, OpenedJournal } from "./journal/journal.ts";
 import { LinksAwaited } from "./links/links_awaited.ts";
@@ -524,9 +524,9 @@ export class Box {
   /** Why an agent with `recover` refuses all calls, if it does. */
   #refusalOf(agent: AgentId): string | undefined {
     const { grid, stageDriver } = this.#options;
-    const why = stageDriver?.disks.lossOf(agent);
-    const type = why && wholeType(grid.agents.get(agent)?.type ?? "");
-    return type && this.#definitions.get(type)?.recover ? why : undefined;
+    const loss = stageDriver?.disks.lossOf(agent);
+    const type = loss && wholeType(grid.agents.get(agent)?.type ?? "");
+    return type && refusalForLoss(this.#definitions.get(type), loss);
   }
 
   /** The condition of the box and its agents. */

@@ -17,7 +17,7 @@ import { countRecords } from "../../core/host/records/image.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import type { OptionNamer } from "../../core/text/option_name.ts";
 import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
-import type { KnownGrid } from "./known_grid.ts";
+import { drawId, type KnownGrid } from "./known_grid.ts";
 import {
   afterDropping,
   afterHearing,
@@ -37,7 +37,7 @@ export function disksAtStart(
   isEmpty: boolean,
   box: BoxId,
 ): Pick<GridRecord, "disk" | "disks"> {
-  const drawn = { id: crypto.getRandomValues(new Uint8Array(6)).toHex(), former: [] };
+  const drawn = { id: drawId(), former: [] };
   const met = record?.met?.filter((each) => each !== box) ?? [];
   // The disk that stands in for an unnamed one knows that by the id of the grid.
   const unnamed = record?.emptyStart && { id: record.id, former: [] };

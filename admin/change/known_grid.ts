@@ -7,10 +7,12 @@ import type { BoxId } from "../../core/id.ts";
 import { type GridRecord, writeGridRecord } from "../../box/journal/grid_record.ts";
 import type { Claim } from "./testimony.ts";
 
+/** Draws the id of a grid or a disk. */
+export const drawId = (): string => crypto.getRandomValues(new Uint8Array(6)).toHex();
+
 /** @param hasData Whether the box has data from before there were ids. */
 export function drawGridId(hasData: boolean): GridId {
-  const id = crypto.getRandomValues(new Uint8Array(6)).toHex();
-  return { id, foundedAt: hasData ? 0 : Date.now(), aliases: [] };
+  return { id: drawId(), foundedAt: hasData ? 0 : Date.now(), aliases: [] };
 }
 
 export class KnownGrid {

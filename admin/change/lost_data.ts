@@ -4,7 +4,7 @@
 import type { Deployment } from "../../box/box_options.ts";
 import { groupsOf } from "../../box/groups.ts";
 import type { DiskHistory, DiskReport, Loss } from "../../box/journal/grid_record.ts";
-import { keepsData } from "../../core/contract/keeps_data.ts";
+import { hasDisposableData, keepsData } from "../../core/contract/keeps_data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { isConfigAgent } from "../../core/grid/change.ts";
 import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
@@ -31,10 +31,9 @@ export function soleCopiesOn(
 ): Emptied[] {
   const alone = new Set(groupsOf(deployment).filter(({ length }) => length === 1).flat());
   const definitionOf = ({ type }: AgentEntry) => deployment.definitions.get(type);
-  // The client of a group opens a new session if it has no data.
   const isPlain = (entry: AgentEntry) =>
     roleOf(entry.type) === undefined && !isConfigAgent(entry.id) &&
-    definitionOf(entry)?.replica === undefined && definitionOf(entry)?.type !== "vr_client";
+    definitionOf(entry)?.replica === undefined && !hasDisposableData(definitionOf(entry));
   return agentsOf(deployment.grid, box).filter((entry) => alone.has(entry) || isPlain(entry))
     .map((entry) => ({ id: entry.id, isLikelyToStore: keepsData(definitionOf(entry)) }));
 }

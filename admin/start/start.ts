@@ -75,7 +75,7 @@ export interface StartBoxOptions extends
   readonly onNews?: ((news: GridNews) => void) | undefined;
   /** The address on which its agents of type `gateway` listen, such as `0.0.0.0` in a container. Default: their `hostname`. */
   readonly gatewayHost?: string | undefined;
-  /** The same for its agents of type `gobby_gateway`. */
+  /** The address on which its agents of type `gobby_gateway` listen. Default: their `hostname`. */
   readonly gobbyGatewayHost?: string | undefined;
   /** The folder for the box's data. Default: one in `.ovid/` beside the grid file. */
   readonly dataFolder?: string | undefined;

@@ -9,7 +9,7 @@
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { keepsData, mayStore } from "../../core/contract/keeps_data.ts";
+import { hasDisposableData, keepsData, mayStore } from "../../core/contract/keeps_data.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import { entryOfData, formerOf, groupOf, roleOf, wholeType } from "../../core/grid/parts.ts";
 
@@ -69,7 +69,7 @@ export function withData(
     const definition = definitions.get(wholeType(entry.type));
     if (role === "replica" || role === "former") return definition !== undefined;
     if (role !== undefined || definition === undefined) return false;
-    return definition.type !== "vr_client" &&
+    return !hasDisposableData(definition) &&
       (keepsData(definition) || (mayStore(definition) && hasData(entry) === true));
   });
 }

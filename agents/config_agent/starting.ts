@@ -114,7 +114,7 @@ export interface Findings {
   readonly runFile: readonly BoxId[];
   /** The agents that have data on the disks of other boxes, where those can be read. */
   readonly disks?: Holdings;
-  /** Those that had data when each box last told of that. */
+  /** The agents that had data according to the last report of each box. */
   readonly reported?: Holdings;
   /** A later grid that has run by an edit. An agent that it lacks in its place has been given up there. */
   readonly edited?: Grid | undefined;

@@ -39,7 +39,7 @@ export interface DiskHistory {
   readonly id: string;
   /** The ids of the earlier disks that other boxes have told of. */
   readonly former: readonly string[];
-  /** Those whose loss an operator has accepted. */
+  /** The ids of the earlier disks whose loss an operator has accepted. */
   readonly dropped?: readonly string[];
   readonly loss?: Loss;
 }

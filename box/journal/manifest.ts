@@ -327,11 +327,11 @@ export async function requireAtHome(
     if (known.length + renamed.length === 0) continue;
     const data = await readData(realFiles, journal);
     const unnamed = renamed.filter((id) => data.has(id as AgentId));
+    // An agent that this box has had before is no new name, even if it has stored nothing.
+    const own = unnamed.length === 0 ? {} : await readManifest(folder, options.grid);
     for (const { id, writer } of fresh) {
       const older = formerNameOf(writer, unnamed, manifest);
-      // An agent that this box has had before is no new name, even if it has stored nothing.
-      if (older === undefined || id in await readManifest(folder, options.grid)) continue;
-      throw renameError(id, older, journal);
+      if (older !== undefined && !(id in own)) throw renameError(id, older, journal);
     }
     const moved = known.find(({ id }) => data.has(id));
     if (moved === undefined) continue;

@@ -2,7 +2,8 @@
 // repeat its question until its deadline, and never learn the reason.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { answerField, askingShardOf, optionsOf, requestTagOf } from "../../core/contract/tags.ts";
+import { answerField, askingShardOf, requestTagOf } from "../../core/contract/tags.ts";
+import { addressOfQuestion } from "../../core/host/handlers/refusals.ts";
 import { failureTo } from "../../core/host/requests/requests.ts";
 import { wrapReply } from "../../core/host/scheduling/priority.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -51,10 +52,7 @@ export function failureOfRoom(envelope: Envelope): Envelope | undefined {
 /** A refusal as the receiver of the question would have sent it. */
 function refusalOf(envelope: Envelope, why: string, code: string): Envelope {
   const { from, to, message } = envelope;
-  const question = payloadOf(message);
-  const tag = requestTagOf(question);
-  const caller = { number: tag?.[0], id: numberIn(question.id), shard: optionsOf(tag)?.shard };
-  const failure = failureTo(caller, why, { code });
+  const failure = failureTo(addressOfQuestion(payloadOf(message)), why, { code });
   if (message.type === "ovid.hand") {
     // The asker lives on several boxes, and `to` is one of its proxies.
     const asker = to.slice(0, to.lastIndexOf("/at/")) as AgentId;

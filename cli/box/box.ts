@@ -54,7 +54,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--data FOLDER": "Folder for the box's data; default: .ovid/ beside the grid file",
     ...addressFlags,
     "--gateway-host HOST": "Let gateways listen on this address, such as 0.0.0.0 in a container",
-    "--gobby-gateway-host HOST": "The same for the gateways of Gobby",
+    "--gobby-gateway-host HOST": "Let Gobby's gateways listen on this address",
     "--metrics PORT":
       "Serve /metrics, /live and /ready at PORT or HOST:PORT; further boxes take the next ports",
     "--watch": "Reload a plugin when one of its files changes",

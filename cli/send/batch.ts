@@ -23,7 +23,7 @@ export const expiredMax = 100;
 
 export interface BulkCommand extends LegacyCommand {
   readonly grid: GridId | undefined;
-  /** Those of the agent's boxes. */
+  /** The addresses of the agent's boxes. */
   readonly addresses: readonly string[];
 }
 

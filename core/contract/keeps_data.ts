@@ -7,6 +7,10 @@ export function keepsData(definition: AgentDefinition | undefined): boolean {
   return (definition?.durable ?? definition?.requests ?? definition?.activities) !== undefined;
 }
 
+/** Whether nobody would miss an agent's data. A group's client just opens a new session. */
+export const hasDisposableData = (definition: AgentDefinition | undefined): boolean =>
+  definition?.type === "vr_client";
+
 /** Any timer may be an alarm, and any question a durable one. A gateway, which relays, has neither. */
 export function mayStore(definition: AgentDefinition): boolean {
   const { timers = [], "~relay": relay } = definition;

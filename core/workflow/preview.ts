@@ -27,7 +27,7 @@ export interface Preview {
   /** The steps that it asks for after those. */
   readonly later: readonly Request[];
   readonly unmatched: readonly SetAsideStep[];
-  /** The numbers of the steps that were cancelled before, and that the code now waits for in vain. */
+  /** The numbers of the cancelled steps that the code now waits for, and that will never end. */
   readonly stalled: readonly number[];
 }
 

@@ -1,6 +1,6 @@
 // Tells a backup which boxes it needs, and which replica can give it the entities of a group.
 
-import { keepsData, mayStore } from "../../../core/contract/keeps_data.ts";
+import { hasDisposableData, keepsData, mayStore } from "../../../core/contract/keeps_data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { isConfigAgent } from "../../../core/grid/change.ts";
 import { isReserved } from "../../../core/grid/gateway.ts";
@@ -40,8 +40,8 @@ export function describeBox(source: DurableBox): Description {
     if (definition === undefined) return true;
     const isBuiltIn = builtInTypes.includes(entry.type) && isReserved(entry.type);
     if (!isBuiltIn) return mayStore(definition);
-    // No built-in agent has pending work, and the client of a group opens a new session if it has no data.
-    return keepsData(definition) && definition.type !== "vr_client";
+    // No built-in agent has pending work.
+    return keepsData(definition) && !hasDisposableData(definition);
   };
   const isOutside = stageDriver?.standsBy || !grid.boxes.includes(box);
   const running = isOutside ? undefined : stageDriver?.running;

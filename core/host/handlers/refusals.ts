@@ -2,6 +2,7 @@
 // an invalid request gets a failure.
 
 import type { AnyMessage } from "../../contract/agent.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
 import type { Json } from "../../data/data.ts";
 import type { Envelope } from "../../messages/envelope.ts";
 import { failureType, type Invalid, whyLengthMax } from "../../messages/failure.ts";
@@ -15,10 +16,19 @@ import type { Handler, Intake, Step } from "../step.ts";
 /** A queue overflow is noted only once for this many dropped messages. */
 const overflowsPerNote = 1000;
 
-function callerOf(message: AnyMessage): Parameters<typeof failureTo>[0] {
+/** How a failure names the question that it answers. */
+export function addressOfQuestion(message: AnyMessage): Parameters<typeof failureTo>[0] {
   const tag = requestTagOf(message);
   const id = typeof message.id === "number" ? message.id : undefined;
   return { number: tag?.[0], shard: optionsOf(tag)?.shard, id };
+}
+
+/** Why an agent refuses all calls after a loss of its data. Only one with `recover` does. */
+export function refusalForLoss(
+  definition: AgentDefinition | undefined,
+  loss: string | undefined,
+): string | undefined {
+  return definition?.recover ? loss : undefined;
 }
 
 /**
@@ -35,7 +45,7 @@ export function failureOfLoss(
   if (!isAwaited || optionsOf(tag)?.durable || message.type === failureType) return undefined;
   // No client knows this code, so each takes the outcome for unknown. An earlier copy of the
   // request may indeed have taken effect on the lost disk.
-  return failureTo(callerOf(message), why, { code: "dataLost" });
+  return failureTo(addressOfQuestion(message), why, { code: "dataLost" });
 }
 
 export class Refusals {
@@ -88,7 +98,7 @@ export class Refusals {
   }
 
   #tell(instance: AgentInstance, { from, message }: Envelope, { why, field }: Invalid): void {
-    const failure = failureTo(callerOf(message), why, {
+    const failure = failureTo(addressOfQuestion(message), why, {
       code: "invalid",
       ...field && { field: field.slice(0, whyLengthMax) },
     });
@@ -97,7 +107,7 @@ export class Refusals {
 
   /** Why an agent with `recover` must not run, if it lacks its data. */
   lossOf({ definition, entry }: AgentInstance): string | undefined {
-    return definition.recover ? this.#effects.options.lossOf?.(entry.id) : undefined;
+    return refusalForLoss(definition, this.#effects.options.lossOf?.(entry.id));
   }
 
   /**

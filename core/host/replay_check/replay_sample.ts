@@ -21,9 +21,9 @@ const budgets = {
   perMs: 1,
   /** What each check costs besides its values. */
   perCheck: 60,
-  /** So many characters of records count as one value. */
+  /** How many characters of records count as one value. */
   recordLength: 10,
-  /** A handler is not checked for so long after a warning, which would only be repeated. */
+  /** How long a handler goes unchecked after a warning, which would only be repeated. */
   pauseMs: 60_000,
 };
 

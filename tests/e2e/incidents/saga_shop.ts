@@ -65,7 +65,7 @@ export interface Account {
 export class Provider implements AsyncDisposable {
   isIssuing = true;
   readonly accounts = new Map<string, Account>();
-  /** The keys of the runs that have asked for a ticket, also in vain. */
+  /** The keys of the runs that have asked for a ticket, whether or not they got one. */
   readonly askers = new Set<string>();
   readonly #answers = new Map<string, string>();
   readonly #server = Deno.serve(
