@@ -7,7 +7,7 @@ export function keepsData(definition: AgentDefinition | undefined): boolean {
   return (definition?.durable ?? definition?.requests ?? definition?.activities) !== undefined;
 }
 
-/** Whether nobody would miss an agent's data. A group's client just opens a new session. */
+/** Whether an agent can do without its data. A group's client just opens a new session. */
 export const hasDisposableData = (definition: AgentDefinition | undefined): boolean =>
   definition?.type === "vr_client";
 

@@ -5,6 +5,7 @@ import type { LossDetector } from "../messages/loss_detector.ts";
 import { assert } from "../error.ts";
 import type { AnyMessage } from "../contract/agent.ts";
 import type { ActivityOutput, OverdueAttempt } from "../contract/activity.ts";
+import type { IndexValue } from "../contract/index_fields.ts";
 import type { RequestTag } from "../contract/tags.ts";
 import type { Json } from "../data/data.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
@@ -45,6 +46,19 @@ export interface Intake {
    * The slow path: validates any other message, and returns its handler or the validation error.
    */
   readonly read: (message: AnyMessage) => Handler | Invalid;
+}
+
+/** What a page or a count has read. handlers/list_writes.ts finds the writes that can change it. */
+export interface ListReads {
+  /** The conditions of its filter. One without `values` is a range. */
+  readonly conditions: readonly {
+    readonly field: string;
+    readonly values: ReadonlySet<IndexValue> | undefined;
+  }[];
+  /** The fields by which it filters, sorts or counts. */
+  readonly fields: readonly string[];
+  /** The keys of the entities of which it shows fields or answers. */
+  readonly shown: readonly string[];
 }
 
 /**
@@ -102,6 +116,8 @@ export interface Scope {
    * searched.
    */
   isLaterInPage?: true;
+  /** Set for a page or a count that need not wait for all writes. */
+  listReads?: ListReads;
   /** The pending work that the handler completes. */
   work?: readonly [id: string, work: Work];
   /** The raw result, before schema validation, if `work` is an activity. */
@@ -252,6 +268,8 @@ export interface Step {
   open(from: AgentId): void;
   /** Binds the running handler to an entity, and returns the entity's state. */
   enterEntity(key: string): object;
+  /** `ctx.answer`. */
+  answer(message: AnyMessage): void;
   /** See `Context.update`. */
   update(fields: unknown): void;
   /** Checks the entity that the handler has changed. Throws if the step must be rolled back. */

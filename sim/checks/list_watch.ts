@@ -28,6 +28,13 @@ const pauseMsMax = 800;
 const fieldsIn = (samples: readonly Sample[]): IndexedFields[] =>
   samples.flatMap(({ fields }) => [...fields.values()]);
 
+function uncommittedKeysOf({ host, isCommitted }: Runner): string[] {
+  if (host === undefined || isCommitted) return [];
+  return host.agents.flatMap((
+    id,
+  ) => [...host.instanceOf(id)?.data?.entities.changedStates.keys() ?? []]);
+}
+
 /** A filter by some fields of one entity, and often an order. */
 function drawQuery(
   random: Random,
@@ -93,12 +100,15 @@ export class ListWatch {
   look(): void {
     if (this.#reading === undefined || this.#lookedAt === this.#changes.states) return;
     this.#lookedAt = this.#changes.states;
-    const { samples } = this.#reading;
+    const { samples, records } = this.#reading;
     for (const now of this.#runners()) {
       const isKnown = samples.some(({ runner }) =>
         runner.state === now.state && runner.term === now.term
       );
-      if (!isKnown) samples.push(sampleOf(now));
+      if (isKnown) continue;
+      samples.push(sampleOf(now));
+      // These writes may have run after the list, whose answer can leave before any box appends them.
+      for (const key of uncommittedKeysOf(now)) records.push(JSON.stringify(key));
     }
   }
 

@@ -15,6 +15,7 @@ import { groupOf } from "../../core/grid/parts.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import type { Mail, WorldEvent } from "../../sim/world/event.ts";
+import { SyncedValues } from "./synced_values.ts";
 
 const key = z.string();
 
@@ -103,23 +104,12 @@ function answerIn({ envelope: { message } }: Mail) {
 
 /** Checks that a query shows a value only after `quorum` boxes have synced it. Values are unique. */
 function watchDurability(quorum: number, violated: (text: string) => void) {
-  const unsynced = new Map<string, string[]>();
-  /** For each value, when each box first had it on disk. */
-  const syncedAtUs = new Map<string, Map<string, number>>();
+  const synced = new SyncedValues();
   return (event: WorldEvent): void => {
-    if (event.kind === "append") unsynced.getOrInsert(event.box, []).push(event.append.record);
-    // A box that is killed may keep all that it has written.
-    if (event.kind === "sync" || event.kind === "crash") {
-      const count = event.kind === "sync" ? event.records : Infinity;
-      const text = unsynced.get(event.box)?.splice(0, count).join() ?? "";
-      for (const [value] of text.matchAll(/value\d+/g)) {
-        syncedAtUs.getOrInsert(value, new Map()).getOrInsert(event.box, event.atUs);
-      }
-    }
+    synced.observe(event);
     if (event.kind !== "mail") return;
     const value = answerIn(event)?.value;
-    const times = [...syncedAtUs.get(value)?.values() ?? []];
-    const copies = times.filter((atUs) => atUs <= event.sentAtUs).length;
+    const copies = synced.copiesOf(value, event.sentAtUs);
     if (value && copies < quorum) violated(`A query shows ${value}, which is on ${copies} disks`);
   };
 }

@@ -1,5 +1,5 @@
 // Lease reads, which need not wait for the commit in flight. A read is a step that has only
-// answered a query for one entity. core/host/handlers/recent_writes.ts says which writes the answer
+// answered a query, a list or a count. core/host/handlers/queries.ts says which writes the answer
 // depends on. The answer is sent on three conditions:
 //
 // 1. The group has committed those writes. After an upgrade, they include the rows that make the

@@ -108,7 +108,7 @@ export class Effects {
    * instead of all writes that their sender has seen.
    */
   cause: Cause | undefined;
-  /** If this step has answered a query for one entity: how many writes the answer depends on. */
+  /** If this step has answered a query, a list or a count: how many writes the answer depends on. */
   readWrites: number | undefined;
   /** The rough total length of sent messages, until `Host.takeSentLength` resets it. */
   readonly sent: Tally = { length: 0 };
@@ -202,6 +202,7 @@ export class Effects {
     if (this.#batch.appends.length > first) {
       this.#releaseEarlySends(instance);
       instance.writes = this.writes + 1;
+      instance.listWrites?.afterStep(instance.writes);
       const { handoverBuffer, ownData } = instance;
       if (handoverBuffer !== undefined || ownData?.log !== undefined) {
         for (const { record } of this.#batch.appends.slice(first)) {
@@ -496,9 +497,11 @@ export class Effects {
     } catch (error) {
       throw new TypeError(`Cannot append a record: ${messageOf(error)}`);
     }
+    const key = instance.hasEntities ? (read as EntityRecord)[0] : undefined;
+    if (key !== undefined) instance.listWrites?.beforeRecord(key);
     instance.durable.apply(read, text, initial);
     instance.hasApplied = true;
-    if (instance.hasEntities) instance.recentWrites.add((read as EntityRecord)[0], this.writes + 1);
+    if (key !== undefined) instance.recentWrites.add(key, this.writes + 1);
     if (!instance.recordedAttrs.isCurrent) this.appendAttrs(instance);
     this.#batch.appends.push({ agent: instance.diskName, record: text });
   }

@@ -49,6 +49,7 @@ import { diskOf, openPlacement, type Placement, placementOf } from "../state/pla
 import { ledgerCode } from "../store/ledger_code.ts";
 import type { Rows } from "../rows/rows.ts";
 import { isPlainText, text as builtInText } from "../../contract/text.ts";
+import type { ListWrites } from "./list_writes.ts";
 import { RecentWrites } from "./recent_writes.ts";
 import { ReplaySample } from "../replay_check/replay_sample.ts";
 import { Reports } from "../reports.ts";
@@ -123,6 +124,8 @@ export class AgentInstance {
   writes = 0;
   /** Like `writes`, but per entity, so that a query need not wait for other entities' writes. */
   readonly recentWrites: RecentWrites = new RecentWrites();
+  /** Undefined until the first list or count since the agent has started. */
+  listWrites: ListWrites | undefined;
   /** Set by `ctx.stop` during a handler. */
   stopping = false;
   /** Whether the agent is new or recovered, depending on what {@linkcode rebuild} found stored. */
@@ -337,6 +340,7 @@ export class AgentInstance {
   start(note: (event: string, detail: Json) => void): void {
     const { data, ownData, definition, entry } = this;
     this.recentWrites.addForAll(this.writes);
+    this.listWrites = undefined;
     if (this.#rename !== undefined) note(renameEvent, this.#rename);
     if (this.#isConverted) note(convertedEvent, definition["~entity"] ? "entities" : "state");
     const options = replicaOptionsOf(this);

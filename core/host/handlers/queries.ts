@@ -1,5 +1,5 @@
-// Decides which answers to queries wait only for the fsync of their own entity's writes, instead of
-// all of the agent's. recent_writes.ts says why that is safe.
+// Decides which answers wait only for the fsync of the writes that can change them, instead of all
+// of the agent's. recent_writes.ts says why that is safe for queries, and list_writes.ts for lists.
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import { gatewayType } from "../../grid/gateway.ts";
@@ -7,13 +7,14 @@ import type { AgentId } from "../../id.ts";
 import type { HostOptions } from "../options.ts";
 import type { Caller } from "../records/ledger.ts";
 import { answerCaller } from "../requests/requests.ts";
-import type { Step } from "../step.ts";
+import type { Scope, Step } from "../step.ts";
 import type { Effects } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
+import { ListWrites } from "./list_writes.ts";
 
 type HostedStep = Step & { readonly instance: AgentInstance };
 
-/** Sends an answer from the handler of a query. */
+/** Sends an answer from the handler of a query, a list or a count. */
 export function answerQuery(
   step: HostedStep,
   effects: Effects,
@@ -22,21 +23,35 @@ export function answerQuery(
 ): void {
   const { instance, scope } = step;
   const { unsynced: { synced }, options: { grid } } = effects;
+  if (scope?.listReads) instance.listWrites ??= new ListWrites(instance, instance.writes);
   // Fast path: if all writes are fsynced, an answer to a client leaves at once anyway. That is not
   // so for a local gateway. Its answer is queued, and would also wait for whatever the agent
   // appends before the delivery.
   if (synced !== Infinity && instance.writes <= synced && !grid.agents.has(caller.agent)) {
     return answerCaller(step, caller, answer);
   }
-  // Only a direct query's first step may overtake other messages. Lists and later steps have no
-  // request tag.
+  // Only a direct query's first step may overtake other messages. Later steps, and the queries that
+  // a list runs, have no request tag.
   const mayOvertake = scope?.tag !== undefined && !scope.hasSent && instance.hasEntities &&
     matchesByTag(caller.agent, effects.options);
-  if (!mayOvertake || scope.key === undefined) return answerCaller(step, caller, answer);
+  const latest = mayOvertake ? latestWriteOf(instance, scope) : undefined;
+  if (latest === undefined) return answerCaller(step, caller, answer);
   // `recentWrites` may name a write that has not happened, as after a handler without records.
-  const writes = Math.min(instance.recentWrites.of(scope.key), instance.writes);
+  const writes = Math.min(latest, instance.writes);
   effects.sendAfter(writes, () => answerCaller(step, caller, answer), instance);
   effects.readWrites = writes;
+}
+
+/** The last write that may have changed an answer; undefined if any may have. */
+function latestWriteOf(
+  { recentWrites, listWrites }: AgentInstance,
+  { key, listReads }: Scope,
+): number | undefined {
+  if (key !== undefined) return recentWrites.of(key);
+  if (listReads === undefined || listWrites === undefined) return undefined;
+  let writes = listWrites.of(listReads);
+  for (const shown of listReads.shown) writes = Math.max(writes, recentWrites.of(shown));
+  return writes;
 }
 
 /** Whether a caller is a client or a gateway, which takes its answers in any order. */

@@ -17,7 +17,8 @@
 //
 // Such an answer overtakes earlier messages. Clients and gateways match answers by their tags, but
 // an agent may rely on the order of messages, so answers to agents wait for all writes.
-// agents/replicated/executor/reads.ts continues this argument for an agent with `boxes`.
+// list_writes.ts continues this argument for lists, and agents/replicated/executor/reads.ts for an
+// agent with `boxes`.
 
 import { assert } from "../../error.ts";
 

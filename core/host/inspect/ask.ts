@@ -68,7 +68,8 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => EntityAns
         : { listed: key };
       const call = { kind: "message", name: ask.type, key, message, instance, id };
       runLimited(limit, call, () => chosen(instance.state, message, step));
-      const { listedAnswer, caller, entity } = step.scope;
+      const { listedAnswer, caller, entity, hasSent } = step.scope;
+      if (hasSent && scope !== undefined) scope.hasSent = true;
       if (listedAnswer !== undefined) {
         if (isPlain) admitted ??= caller;
         return { answer: listedAnswer as Json, durable: entity?.durable };

@@ -4,10 +4,10 @@
 import { type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { jsonLength, lengths } from "../../data/lengths.ts";
 import type { Inspections, Relay, Results } from "../../messages/inspection.ts";
-import { dataOf, type Step } from "../step.ts";
+import { dataOf, type ListReads, type Step } from "../step.ts";
 import { conditionsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
-import { findItems, type Found, sharedProblems } from "./pages.ts";
+import { findItems, type Found, isOutOfBudget, sharedProblems } from "./pages.ts";
 import { planScan, rangeOrdersOf } from "./plan.ts";
 import { requirePlaced } from "./unplaced.ts";
 
@@ -21,7 +21,7 @@ export function countEntities(
   step: Step,
   question: Inspections["ovid.count"],
   { shard, shards, found }: Relay = { shard: 0, shards: 1 },
-): Counted {
+): Counted & { readonly reads?: ListReads } {
   const { by, resume } = question;
   const earlier = found as Counted | undefined;
   const isRestarted = resume !== undefined && resume.shards !== shards;
@@ -45,9 +45,11 @@ export function countEntities(
     problems: sharedProblems({ problems }, earlier),
   };
   // This shard adds nothing if its index lacks a field, or an earlier step has counted the shard.
-  if (problems.length > 0 || shard < (start?.shard ?? 0)) return before;
+  if (problems.length > 0) return before;
+  const reads = { conditions, fields, shown: [] };
+  if (shard < (start?.shard ?? 0)) return { ...before, reads };
   if (conditions.length === 0 && by === undefined) {
-    return { ...before, count: before.count + dataOf(step).entities.size };
+    return { ...before, count: before.count + dataOf(step).entities.size, reads };
   }
   const limit = by === undefined ? countedMax.entities : countedMax.byField;
   const from = shard === start?.shard ? start.from : "";
@@ -62,6 +64,7 @@ export function countEntities(
     count: before.count + count,
     counts,
     ...rest !== undefined && { resume: { shard, shards, from: rest } },
+    ...!isOutOfBudget(own) && { reads },
   };
 }
 

@@ -27,7 +27,7 @@ import {
   reopenRequest,
   withDedup,
 } from "../requests/requests.ts";
-import { dataOf, type Handler, type Step } from "../step.ts";
+import { dataOf, type Handler, type ListReads, type Step } from "../step.ts";
 import { recentIndexOf } from "../index/recent_index.ts";
 import { actOnActivity, actOnWork } from "./actions.ts";
 import { correctEntity, previewCorrection } from "./correction.ts";
@@ -74,7 +74,9 @@ export const takeInspection: Handler = (state, received, context) => {
 
 function answerQuestion(step: Step, caller: Caller, question: AnyMessage & Question): void {
   try {
-    answerCaller(step, caller, { type: resultType, ...resultOf(step, question) });
+    const result = { type: resultType, ...resultOf(step, question) };
+    if (step.scope?.listReads === undefined) answerCaller(step, caller, result);
+    else step.answer(result);
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     const { code, message: why, field } = error;
@@ -198,8 +200,9 @@ function countResult(step: Step, question: Question<"ovid.count">, relay?: Relay
     const nothing = { count: 0, counts: [], resume };
     return relay?.part ? forward(question, relay, nothing) : nothing;
   }
-  const { problems, ...counted } = countEntities(step, question, relay);
+  const { problems, reads, ...counted } = countEntities(step, question, relay);
   relay = checkFilter(step, question, counted.count, relay);
+  setReads(step, reads, relay);
   if (relay?.part || (!isLast(relay) && counted.resume === undefined)) {
     return forward(question, relay, { ...counted, problems });
   }
@@ -216,11 +219,18 @@ function listResult(
     return { items: [], next: question.after ?? formatCursor("", question.orderBy) };
   }
   const earlier = relay?.found as Found<EntitySummary> | undefined;
-  const { found, texts } = listEntities(step, question, earlier);
+  const { found, texts, reads } = listEntities(step, question, earlier);
   if (question.unknownOptions) refuseFieldsAsOptions(step, question.unknownOptions);
   relay = checkFilter(step, question, found.items.length, relay);
+  setReads(step, reads, relay);
   if (!isLast(relay)) return forward(question, relay, found);
   return listResultOf({ found, texts }, question, step.instance.definition.sortable);
+}
+
+/** Lets a result overtake the writes that cannot change it, unless it may lead to a refusal. */
+function setReads({ scope }: Step, reads: ListReads | undefined, relay?: Relay): void {
+  const isDoubted = relay?.verdicts?.some((verdict) => typeof verdict === "string");
+  if (scope !== undefined && reads !== undefined && !isDoubted) scope.listReads = reads;
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   type Results,
 } from "../../messages/inspection.ts";
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
-import type { Step } from "../step.ts";
+import type { ListReads, Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
 import { conditionsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
@@ -17,6 +17,7 @@ import { orderOf } from "./order.ts";
 import {
   findItems,
   type Found,
+  isOutOfBudget,
   type Merged,
   mergeFound,
   pageOf,
@@ -43,7 +44,7 @@ export function listEntities(
   step: Step,
   question: Question,
   earlier: Found<EntitySummary> | undefined,
-): Merged<EntitySummary> {
+): Merged<EntitySummary> & { readonly reads?: ListReads } {
   const showsWork = question.type === "ovid.entities";
   const failing = showsWork && question.failing === true;
   const index = new IndexReader(step);
@@ -81,7 +82,11 @@ export function listEntities(
   if (needsIndex) index.require(conditions, order);
   const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
-  return { found: unplaced.length === 0 ? found : { ...found, unplaced }, texts };
+  if (unplaced.length > 0) return { found: { ...found, unplaced }, texts };
+  const hasFailed = problems.length > 0 || found.items.some(([, { error }]) => error !== undefined);
+  if (showsWork || hasFailed || isOutOfBudget(own)) return { found, texts };
+  const shown = question.onlyKeys ? [] : found.items.map(([, { key }]) => key);
+  return { found, texts, reads: { conditions, fields, shown } };
 }
 
 /**

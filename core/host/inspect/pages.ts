@@ -93,6 +93,11 @@ export function findItems<Item>(
   return items.length > limit ? cutAfter(items.slice(0, limit)) : { items, rest };
 }
 
+/** Whether a scan has run out of its budget, so that `rest` need not be the place of a match. */
+export function isOutOfBudget({ items, rest }: Found<unknown>): boolean {
+  return rest !== undefined && rest !== keyAfter(items.at(-1)?.[0] ?? "");
+}
+
 function cutAfter<Item>(items: Found<Item>["items"]): Found<Item> {
   return { items, rest: keyAfter(items.at(-1)?.[0] ?? "") };
 }

@@ -1,0 +1,119 @@
+// The latest write that may have changed which entities a list has, or their order. With it, a page
+// or a count waits only for the writes that can change it. This continues recent_writes.ts.
+//
+// An answer leaves once the writes up to some number are durable. That is safe if no later write
+// has changed the answer: it is then the same after a crash, however many of those are lost.
+//
+// 1. A page shows fields and answers of its entities. It waits for each of them, as a query would.
+//    A page of keys and a count show no state.
+// 2. A write "moves" an entity if it creates or deletes it, or changes a field by which the list
+//    filters, sorts or counts. No other write can change the list's entities or their order.
+// 3. A move matters only if the entity matches the filter before or after it. For each condition
+//    with given values, it then has one of those values before or after.
+// 4. So each of 2 and 3 gives an upper bound for the last write that matters, and the answer waits
+//    for the lowest. Each write counts on its own, so moving an entity in and out again counts too.
+// 5. The bounds cover the whole list, and not only this page. So they also cover the entities that
+//    an `offset` has skipped, and the entity behind the page, which decides if there is a `next`.
+// 6. If `index` fails for an entity, it may belong in any list, and every list waits for its write.
+// 7. A scan that runs out of its budget ends at an entity that need not match, and its cursor names
+//    that entity. Such an answer waits for all writes, as do failures and refusals.
+// 8. Each shard waits for its own part of a list, so the merged page has waited for all of them.
+//
+// A step's records are lost or kept together, so only its first and last state of an entity count.
+
+import type { AgentDefinition } from "../../contract/definition.ts";
+import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
+import { differingFields } from "../index/index_rows.ts";
+import { presentFields } from "../index/recent_index.ts";
+import type { ListReads } from "../step.ts";
+import type { AgentData } from "../store/overlay.ts";
+import { RecentWrites } from "./recent_writes.ts";
+
+/** An entity's index fields; undefined if it does not exist, and an error if they are unknown. */
+type Fields = IndexedFields | Error | undefined;
+
+interface Agent {
+  readonly data: AgentData | undefined;
+  readonly definition: AgentDefinition;
+}
+
+/** The keys in `#moves`. Values with the same text, such as 7 and "7", share one. */
+const existenceKey = "exists";
+const fieldKey = (field: string): string => `field ${field}`;
+const valueKey = (field: string, value: IndexValue): string => `value ${field} ${value}`;
+
+/**
+ * Tracks the moves of one running agent's entities. The first list creates it, so that an agent
+ * that is never listed pays nothing.
+ *
+ * @internal
+ */
+export class ListWrites {
+  readonly #agent: Agent;
+  readonly #moves = new RecentWrites();
+  /** The fields that the changed entities had before their step. */
+  readonly #before = new Map<string, Fields>();
+
+  /** @param writes The agent's latest write so far, which may have moved any entity. */
+  constructor(agent: Agent, writes: number) {
+    this.#agent = agent;
+    this.#moves.addForAll(writes);
+  }
+
+  /** Call this before a record is applied to an entity. */
+  beforeRecord(key: string): void {
+    if (this.#before.has(key)) return;
+    const fields = this.#fieldsOf(key);
+    this.#before.set(key, fields instanceof Error ? fields : fields && copyOf(fields));
+  }
+
+  /** Call this after a step with records. An entity whose step was rolled back has not moved. */
+  afterStep(write: number): void {
+    for (const [key, before] of this.#before) this.#addMove(before, this.#fieldsOf(key), write);
+    this.#before.clear();
+  }
+
+  /** How many writes must be durable before it may be shown which entities a list has. */
+  of({ conditions, fields }: ListReads): number {
+    const moves = this.#moves;
+    let writes = moves.of(existenceKey);
+    for (const field of fields) writes = Math.max(writes, moves.of(fieldKey(field)));
+    for (const { field, values } of conditions) {
+      if (values === undefined || values.size === 0) continue;
+      let withValue = 0;
+      for (const value of values) withValue = Math.max(withValue, moves.of(valueKey(field, value)));
+      writes = Math.min(writes, withValue);
+    }
+    return writes;
+  }
+
+  #addMove(before: Fields, after: Fields, write: number): void {
+    const moves = this.#moves;
+    if (before instanceof Error || after instanceof Error) return moves.addForAll(write);
+    if (before === undefined && after === undefined) return;
+    const changed = before && after ? differingFields(before, after).map(fieldKey) : [existenceKey];
+    if (changed.length === 0) return;
+    for (const key of changed) moves.add(key, write);
+    for (const fields of [before ?? {}, after ?? {}]) {
+      for (const field in fields) {
+        for (const value of valuesOf(fields, field)) moves.add(valueKey(field, value), write);
+      }
+    }
+  }
+
+  #fieldsOf(key: string): Fields {
+    const { data, definition } = this.#agent;
+    try {
+      return data && presentFields(data.entities, definition, key);
+    } catch (cause) {
+      return new Error("its row cannot be read", { cause });
+    }
+  }
+}
+
+/** The result of `index` may be the state or share its arrays, which records change in place. */
+function copyOf(fields: IndexedFields): IndexedFields {
+  const copy = { ...fields };
+  for (const field in copy) if (Array.isArray(copy[field])) copy[field] = [...copy[field]];
+  return copy;
+}
