@@ -126,8 +126,9 @@ export function commitTo(
   database.exec(`pragma journal_size_limit = ${4096 * Math.max(16_384, changes.length)}`);
   database.exec("begin immediate");
   try {
-    for (const [table, own] of Map.groupBy(changes, ([table]) => table)) {
-      const values = new Map(own.map(([, key, value]) => [key, value]));
+    for (const table of new Set(changes.values().map(([table]) => table))) {
+      const values = new Map<string, string | null>();
+      for (const change of changes) if (change[0] === table) values.set(change[1], change[2]);
       const deleted: string[] = [];
       const rows: unknown[] = [];
       const checksums: unknown[] = [];

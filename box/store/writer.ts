@@ -91,6 +91,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
   };
   const shrinkLater = parts.shrinkingBy(shrink);
   const received: Change[] = [];
+  const collectedRowsMin = 10_000;
   let pacer: Pacer | undefined;
   let reportedAt = 0;
   return {
@@ -99,7 +100,9 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       if ("part" in request) {
         const { part } = request;
         for (let at = 0; at < part.length; at += 3) {
-          received.push([part[at], part[at + 1], part[at + 2]] as Change);
+          // The message has a copy of the table's name for each change.
+          const table = parts.tables.find((each) => each === part[at]);
+          received.push([table, part[at + 1], part[at + 2]] as Change);
         }
         return;
       }
@@ -125,14 +128,16 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
       return null;
     },
     afterAnswer({ path, changes }: Request, { why }) {
-      const earlier = received.splice(0);
+      const earlier = received.splice(0).length;
+      // An idle thread never collects its garbage, so it would keep the rows until the next flush.
+      if (earlier >= collectedRowsMin) Reflect.get(globalThis, "gc")?.();
       const database = open.get(path);
       if (database === undefined || changes === undefined) return;
       pacer?.copyAhead();
       parts.requireCopies(all, database, path, parts.restartLog(database));
       // A transaction that did not fit has left its pages in the log.
       if (why?.endsWith("disk is full")) shrink(path, true);
-      shrinkLater(path, earlier.length + changes.length, pacer !== undefined);
+      shrinkLater(path, earlier + changes.length, pacer !== undefined);
       // Each open connection has its own page cache, so free it if there are many.
       if (open.size > 2 && failure === undefined) database.exec("pragma shrink_memory");
     },
