@@ -99,10 +99,11 @@ export function compareEntity(
   rowKey: string,
   durable?: unknown,
 ): IndexedFields | undefined {
-  const { fields: indexed, unindexed } = parseFields(index.textOf(rowKey));
+  const key = textOfRowKey(rowKey);
+  const { fields: indexed, unindexed } = parseFields(entities.fieldsRowOf(key));
   try {
     const source = durable === undefined ? entities : { peek: () => durable };
-    const fields = presentFields(source, entities.code.definition, textOfRowKey(rowKey));
+    const fields = presentFields(source, entities.code.definition, key);
     if (fields instanceof Error) return indexed;
     if (!unindexed) index.markStale(differingFields(indexed, fields ?? {}));
     return fields;
