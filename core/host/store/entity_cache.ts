@@ -51,6 +51,9 @@ export interface CacheOptions {
   readonly size: number;
 }
 
+/** The most deferred records of an entity. Its first use applies them within one time limit. */
+export const deferredMax = 32;
+
 export class EntityCache {
   /**
    * The capacity in characters, from the next {@linkcode trim} on. A single entity may exceed it.
@@ -268,6 +271,19 @@ export class EntityCache {
     this.#add(entry, text, exists);
   }
 
+  /**
+   * Like {@linkcode keep}, for a record that cannot fail, and without decoding the entity's row.
+   * Returns false and adds nothing if the record should be applied now.
+   */
+  defer(key: string, text: string): boolean {
+    const entry = this.#use(key, false);
+    const isCurrent = entry.version === Infinity || entry.version === this.#code.definition.version;
+    const mayWait = isCurrent && entry.state === undefined &&
+      (entry.records?.length ?? 0) < deferredMax;
+    if (mayWait) this.#add(entry, text, true);
+    return mayWait;
+  }
+
   /** Drops the decoded state of an entity, because that object was changed outside the cache. */
   unload(key: string): void {
     this.#use(key).state = undefined;
@@ -355,7 +371,7 @@ export class EntityCache {
     return previous.unindexed ? [] : differingFields(previous.fields, next.fields);
   }
 
-  /** The `fields` row that the index has for an entity. A dirty entity keeps it for its flush. */
+  /** The `fields` row that the index has for an entity. An entity in memory keeps it. */
   fieldsRowOf(key: string): string {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey);
@@ -508,33 +524,33 @@ export class EntityCache {
    * Brings an entity into the cache, and returns its entry, ready to be changed. The entity is
    * encoded first if it was imported, or if a running flush or audit needs its current state.
    */
-  #use(key: string): Entry {
+  #use(key: string, decodes = true): Entry {
     if (this.#lastUsed?.key === key) return this.#lastUsed;
     const cached = this.#cached.get(key);
     if (cached !== undefined) cached.isUsed = true;
-    const entry = this.#lastUsed = cached ?? this.#admit(key);
+    const entry = this.#lastUsed = cached ?? this.#admit(key, decodes);
     const isNeeded = this.#flushing.size > 0 && this.#flushing.get(entry.rowKey) !== undefined;
     if (isNeeded || entry.isImported || this.#digests?.unaudited.has(entry)) this.#encodeRow(entry);
     return entry;
   }
 
-  #admit(key: string): Entry {
+  #admit(key: string, decodes: boolean): Entry {
     const rowKey = rowKeyOf(key);
-    const entry = this.#find(key, rowKey) ?? this.#read(key, rowKey);
+    const entry = this.#find(key, rowKey) ?? this.#read(key, rowKey, decodes);
     this.#pinned.delete(key);
     this.#cached.set(key, entry);
     this.#length += entry.length;
     return entry;
   }
 
-  #read(key: string, rowKey: string): Entry {
+  #read(key: string, rowKey: string, decodes: boolean): Entry {
     const entry = newEntry(key, rowKey);
     const row = this.#rowOf(rowKey);
     if (row === undefined) return entry;
     entry.exists = true;
     this.#noteRow(entry, row);
     try {
-      if (!this.isOutdated) entry.state = loadEntity(this.#code, key, row);
+      if (decodes && !this.isOutdated) entry.state = loadEntity(this.#code, key, row);
     } catch {
       // Defer the error until the state is needed, so that the entity can still be deleted.
     }

@@ -23,6 +23,7 @@ import {
 } from "../records/row_records.ts";
 import { readRecord } from "../records/stored_state.ts";
 import { hasOwnUpgrade } from "../records/upgrade_end.ts";
+import { isUpdateAt } from "../../schema/updates/updates.ts";
 import { unfinishedUpgrade } from "../../schema/updates/upgrade_errors.ts";
 import { EntityCache } from "./entity_cache.ts";
 import { GroupVersion } from "./group_version.ts";
@@ -407,14 +408,16 @@ export class KeyedData {
    * Applies a record of any kind that comes from the journal, the group's log or a copy.
    *
    * @param present The agent's code with the attrs of its current grid.
+   * @param isStarting Whether the box waits for this replay. Updates are then deferred.
    * @throws {Error} if the agent's code rejects the record.
    */
-  replay(text: string, present: EntityCode): void {
+  replay(text: string, present: EntityCode, isStarting = false): void {
     const { entities } = this;
     const { definition } = entities.code;
     if (!isLedgerRecord(text)) {
       try {
-        this.#replayToEntity(text);
+        if (!(isStarting && this.#deferUpdate(text))) this.#replayToEntity(text);
+        entities.trim();
       } catch (error) {
         if (!this.group && isLostRow(error)) {
           this.index.remove(firstStringOf(text));
@@ -459,7 +462,19 @@ export class KeyedData {
         this.#noteVersion(definition.version);
       }
     }
-    entities.trim();
+  }
+
+  /**
+   * Keeps a record of `ctx.update` as text until its entity is used, and returns whether it has.
+   * Without an upgrade such a record runs none of the agent's code, so no start would refuse it.
+   */
+  #deferUpdate(text: string): boolean {
+    const { entities, entities: { code: { definition } } } = this;
+    const isCurrent = (this.group?.version ?? this.#versions.oldest) === definition.version;
+    if (definition["~updates"] === undefined || !isCurrent || entities.isOutdated) return false;
+    if (!text.startsWith('["')) return false;
+    const key = firstStringOf(text);
+    return isUpdateAt(text, `[${JSON.stringify(key)},`.length) && entities.defer(key, text);
   }
 
   /** Stores a record with its entity without applying it, since this code is too old for it. */

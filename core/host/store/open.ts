@@ -88,7 +88,7 @@ export function* openData(
     if (index++ % recordsAtOnce === 0) yield;
     if (index <= stored) continue;
     try {
-      replayInto(data, record, code);
+      replayInto(data, record, code, true);
     } catch (error) {
       throw isStoreError(error) ? error : recordError(index, count, error);
     }
@@ -99,8 +99,13 @@ export function* openData(
 }
 
 /** Applies a record from a journal or a copy, including the record that starts an import. */
-export function replayInto(data: KeyedData, record: string, code: EntityCode): void {
-  if (!isArriving(record)) return data.replay(record, code);
+export function replayInto(
+  data: KeyedData,
+  record: string,
+  code: EntityCode,
+  isStarting = false,
+): void {
+  if (!isArriving(record)) return data.replay(record, code, isStarting);
   importState(data, parseArriving(record), code.definition.version);
   data.beginArrival();
 }

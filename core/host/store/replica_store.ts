@@ -349,7 +349,7 @@ export class ReplicaStore {
     const { damages } = data;
     try {
       for (const record of records) {
-        if (overlay === undefined) data.replay(record, this.#options.code);
+        if (overlay === undefined) data.replay(record, this.#options.code, this.#isOpening);
         else overlay.commit(record);
       }
       data.entities.trim();

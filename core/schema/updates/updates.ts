@@ -41,6 +41,10 @@ export function isUpdateRecord(record: unknown): record is UpdateRecord {
   return Array.isArray(record) && isFields(record[0]) && isFields(record[0][updateField]);
 }
 
+/** Whether the JSON of a record of `ctx.update` begins at this offset. This parses nothing. */
+export const isUpdateAt = (text: string, offset: number): boolean =>
+  text.startsWith(`[{"${updateField}":{`, offset);
+
 /** The fields that a record of `ctx.update` sets; undefined for each that it clears. */
 export function fieldsOfUpdate(record: unknown): Fields {
   assert(isUpdateRecord(record), "ctx.update has made the record");
