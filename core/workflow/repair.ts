@@ -19,7 +19,7 @@ import {
   readVerdicts,
   type Refusal,
 } from "./repair_words.ts";
-import { isOpen, isWait, type Run, type SetAsideStep, type Waiter } from "./run.ts";
+import { isOpen, isWait, type Run, type RunStep, type SetAsideStep, type Waiter } from "./run.ts";
 import { listedIds, listedSteps, matters, repairedRun, type Verdicts } from "./set_aside.ts";
 import { stopStep } from "./steps.ts";
 
@@ -43,7 +43,7 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
   const problem = validateReopening(run, ctx) ?? validateRedo(run, redo);
   if (problem !== undefined) return { refusal: problem };
   const repaired = repairedRun(run, nowOf(ctx), verdicts);
-  const { doubts, newInputs, preview: { trouble, ending } } = planRepair(
+  const { doubts, newInputs, preview: { trouble, ending, unmatched } } = planRepair(
     workflow,
     repaired,
     ctx.key,
@@ -58,10 +58,25 @@ export function repair(workflow: Workflow, run: Run, ctx: RunContext, named: Nam
   }
   const all = new Map([...stepsAfterRedo(repaired.repair?.steps ?? [], run, redo), ...doubts]);
   if (all.size > 0) return describeDoubts(context, all, newInputs);
-  setAside(run, ctx, verdicts);
+  const expected = expectedSteps(run, keep, unmatched);
+  setAside(run, ctx, { ...verdicts, ...expected.length > 0 && { expected } });
   const numbers = (steps: readonly number[]) => steps.map((step) => step + 1).join(",");
   ctx.note(repairedNote, { key: ctx.key, keep: numbers(keep), redo: numbers(redo) });
   return "done";
+}
+
+/** The kept steps that have had an effect, and that a preview has come to. */
+function expectedSteps(
+  run: Run,
+  keep: readonly number[],
+  unmatched: readonly SetAsideStep[],
+): number[] {
+  const listed = listedSteps(run);
+  const ids = listedIds(run);
+  const leftOut = new Set<number | undefined>(unmatched.map(({ id }) => id));
+  const hasEffect = (step: RunStep | undefined): boolean =>
+    step !== undefined && !isWait(step) && matters(step);
+  return keep.filter((at) => hasEffect(listed[at]) && !leftOut.has(ids[at]));
 }
 
 /** Records that a parent knows of a run's failure, so that no repair reopens the run. */

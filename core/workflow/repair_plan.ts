@@ -39,7 +39,7 @@ export function needsPlan({ repair }: Run, execution: Execution): boolean {
   const { matcher } = execution;
   if (repair === undefined || matcher === undefined) return false;
   return repair.cancels.length > 0 || cancelledSteps(execution).length > 0 ||
-    (!repair.isForced && matcher.unmatched.values().some(isUnnamed)) ||
+    (!repair.isForced && matcher.unmatched.values().some(mustComeAgain)) ||
     matcher.requests.values().some(({ command, earlier }) => !earlier && matcher.hasAlike(command));
 }
 
@@ -190,6 +190,12 @@ function nextRestarted(seen: Preview, isForced: boolean): SetAsideStep[] {
 
 const isUnnamed = (step: SetAsideStep): boolean => step.verdict === undefined && matters(step);
 
+/**
+ * Whether the code may not leave a step out. That includes a kept step whose result it was going to
+ * get: if a later deploy renames that step, the new name would repeat its effect.
+ */
+const mustComeAgain = (step: SetAsideStep): boolean => isUnnamed(step) || step.isExpected === true;
+
 function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): Plan {
   const seen = plan.preview;
   const doubts = new Map<number, Reason>();
@@ -215,7 +221,7 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
       if (earlier && !isWait(earlier) && isUnnamed(earlier)) doubt(earlier, "undo");
     }
   }
-  for (const step of ifKept.unmatched.filter(isUnnamed)) doubt(step, "missing");
+  for (const step of ifKept.unmatched.filter(mustComeAgain)) doubt(step, "missing");
   for (const step of afterNewSignalWaits(requestsOf(seen))) doubt(step, "earlierSignal");
   const newInputs = new Map(
     ifKept.certain.flatMap(({ command, earlier }) =>

@@ -107,6 +107,43 @@ for (const replays of [false, true]) {
     assertMatch(run.refusal(), /step 1 \(run a\).*may not come to it again/);
   });
 
+  /** A run whose kept `charge` comes after a new `audit`, which is under way. */
+  const beforeKeptCharge = (start) => {
+    const run = start(steps("charge"));
+    run.finish("charge", "paid");
+    run.deploy(function* (flow) {
+      yield* flow.run("b", "audit");
+      yield* steps("charge")(flow);
+    });
+    assertEquals(run.repair({ keep: [1] }).error, undefined);
+    return run;
+  };
+
+  test("a kept step that a later deploy renames does not run a second time", (start) => {
+    for (const verdict of ["keep", "redo"]) {
+      const run = beforeKeptCharge(start);
+      run.deploy(function* (flow) {
+        yield* flow.run("b", "audit");
+        return yield* flow.run("b", "charge");
+      });
+      run.finish("audit");
+      assertEquals([run.status().status, run.running()], ["stuck", []]);
+      assertMatch(run.refusal(), /step 2 \(run a\).*may not come to it again/);
+      assertEquals(run.repair({ [verdict]: ["a"] }).error, undefined);
+      assertEquals(run.running(), ["b charge"]);
+    }
+  });
+
+  test("a kept step gets its result after a later deploy that leaves it alone", (start) => {
+    const run = beforeKeptCharge(start);
+    run.deploy(function* (flow) {
+      yield* flow.run("b", "audit");
+      return yield* flow.run("a", "charge in cents");
+    });
+    run.finish("audit");
+    assertEquals(run.status(), { status: "done", output: "paid" });
+  });
+
   test("a redone step runs again, and the steps after it must be named", (start) => {
     const run = start(steps("charge", "sign", "post"));
     for (const name of ["charge", "sign", "post"]) {

@@ -122,6 +122,8 @@ export type SetAsideStep = RunStep & {
   readonly begunBefore?: number;
   /** What an operator has said of the step. It is `redone` once the new attempt has begun. */
   verdict?: "keep" | "redo" | "redone";
+  /** Set on a kept step that the code was going to ask for when the operator named it. */
+  isExpected?: true;
 };
 
 /** What the repairs of a run have left for its code to catch up with; see repair.ts. */

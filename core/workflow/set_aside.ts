@@ -22,6 +22,8 @@ import {
 export type Verdicts = {
   readonly keep: readonly number[];
   readonly redo: readonly number[];
+  /** The kept steps that the code is going to ask for. It may leave out only the other kept ones. */
+  readonly expected?: readonly number[];
   readonly isForced?: true;
 };
 
@@ -86,6 +88,7 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
   const earlierEndOf = earlierEndsOf(run, ends, stays);
   const keep = new Set(verdicts.keep);
   const redo = new Set(verdicts.redo);
+  const expected = new Set(verdicts.expected);
   const ids = listedIds(run);
   const steps = listed.flatMap((old, number): SetAsideStep[] => {
     // A child whose start was refused never ran.
@@ -98,6 +101,8 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
     if (earlierEnd !== undefined) Object.assign(step, { end: old.end, earlierEnd });
     if (step.verdict === "redone") return [step];
     if (keep.has(number)) step.verdict = "keep";
+    if (expected.has(number)) step.isExpected = true;
+    else if (keep.has(number) || redo.has(number)) delete step.isExpected;
     if (!redo.has(number)) return [step];
     const isStopped = !isWait(step) && step.end === undefined;
     return [{ ...step, verdict: "redo", ...isStopped && { work: null, end: ["cancelled", at] } }];
@@ -201,8 +206,8 @@ export function takeOverSetAside(repair: Repair, begun: readonly RunStep[]): rea
     if (step.isRedone && matters(earlier)) earlier.verdict = "redone";
     else gone.add(earlier);
     if (step.isRedone) return step;
-    const { verdict: _, begunAfter: _after, begunBefore: _before, place: _place, ...taken } =
-      earlier;
+    const { verdict: _, isExpected: _isExpected, ...unnamed } = earlier;
+    const { begunAfter: _after, begunBefore: _before, place: _place, ...taken } = unnamed;
     return { ...step, ...taken, digest: step.digest };
   });
   repair.steps = repair.steps.filter((step) => !gone.has(step));

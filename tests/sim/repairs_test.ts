@@ -27,6 +27,7 @@ const found = {
   "keep and redo tell apart two steps of one name that ran together": 9101612,
   "a deferred cancel does not wait for a signal whose time limit it holds back": 9110653,
   "a redone step gets its whole time limit, also if the run was stuck since it failed": 9504888,
+  "a kept step does not run again if a later deploy renames it": 9713641,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
