@@ -32,6 +32,7 @@ import type {
 } from "../../box/box_options.ts";
 import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
 import { earlyMsMax } from "../../box/links/post.ts";
+import type { KeyFields } from "../../box/journal/grid_record.ts";
 import { dismiss, enrolMore, readManifest } from "../../box/journal/manifest.ts";
 import { readEntered, writeEntered } from "../../box/journal/version.ts";
 import { deployVersion, stewarded } from "../deploy.ts";
@@ -48,6 +49,7 @@ import type { BoxStage } from "./stages.ts";
 import type { StartingPoint } from "./starting_point.ts";
 import type { Claim } from "./testimony.ts";
 import { describeStage } from "./version_news.ts";
+import { describeKeyChanges, keyFieldsOn } from "../key_fields.ts";
 import { withLegacyRules } from "../legacy/format4_agents.ts";
 
 /** What a box tells the program that has started it, if that can start and stop other boxes. */
@@ -229,6 +231,10 @@ export class BoxStageDriver implements StageDriver {
 
   replaced(type: string, by: Replacement): void {
     this.#options.stages.replaced(type, by);
+    const { box, known } = this.#options;
+    const definitions = new Map([[type, by.definition]]);
+    const replaced = keyFieldsOn([box], { grid: this.#running.grid, definitions });
+    if (replaced !== undefined) this.#recordKeyFields({ ...known.record.keyedBy, ...replaced });
   }
 
   hear(message: AnyMessage, answer: (message: AnyMessage) => void): void {
@@ -261,10 +267,18 @@ export class BoxStageDriver implements StageDriver {
     // A new box may have taken itself for a whole grid.
     if (this.standsBy) return known.update({ met: undefined });
     if (progress === undefined || isFinished(progress)) this.#pruneLegacyAgents();
+    this.#recordKeyFields(keyFieldsOn([this.#options.box], this.#running));
     if (progress === undefined) return known.run(0, this.#version);
     const { number, from, to } = progress.change;
     if (isFinished(progress)) known.run(number, to);
     else known.run(number - 1, from);
+  }
+
+  /** Writes down the `keyedBy` of the box's agents, and warns of each that has changed. */
+  #recordKeyFields(keyedBy: KeyFields | undefined): void {
+    const { known, log } = this.#options;
+    for (const text of describeKeyChanges(known.record.keyedBy, keyedBy)) log.warn(text);
+    known.update({ keyedBy });
   }
 
   /** An agent is no longer a legacy one once it has chosen the new rules, or has gone with its data. */

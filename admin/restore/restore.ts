@@ -5,6 +5,7 @@ import { dirname, join } from "@std/path";
 import { fingerprintOf, isFinished } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, byPresentNames, type Grid } from "../../core/grid/grid.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupName, groupsOf } from "../../box/groups.ts";
 import { exists } from "../../box/if_there.ts";
@@ -28,12 +29,14 @@ import { openBackup } from "../backup/open.ts";
 import { inDraft } from "../draft.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { dataFolder, fileNameOf, gridFolder } from "../folders.ts";
+import { describeKeyChangesIn } from "../key_fields.ts";
 import { journalsIn, recordsIn, restoreDraftPrefix } from "../offline/journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "../load.ts";
 import type { OnProgress } from "../progress.ts";
 import { findDamage, fitGroups } from "./restore_groups.ts";
 import { describeMissing, restoreLosses } from "./restore_losses.ts";
 import { chooseCopies, type Copy, leftOut } from "./restore_places.ts";
+import { describeUnconverted } from "./restore_versions.ts";
 import { readBoxes } from "../offline/stored_boxes.ts";
 import { versionOf } from "../versions.ts";
 import { writeImages } from "../offline/write_images.ts";
@@ -63,7 +66,7 @@ export interface RestoredGrid {
   readonly agents: readonly AgentId[];
   /** The groups of replicas that have no data yet. If there are any, start all boxes as new, this once. */
   readonly newGroups: readonly string[];
-  /** What may have been lost. */
+  /** What may have been lost, or may be misread by the present code. */
   readonly warnings: readonly string[];
   /** The time of the point, if it is one of a continuous backup. */
   readonly time?: Date;
@@ -97,6 +100,7 @@ export async function restoreGrid(
   return await openBackup(backup, { ...options, dir }, async (folder, time) => {
     const boxes = await readBoxes(folder, (why) => refusal(backup, why));
     const { images, warnings } = await restoredImages({ name: backup, boxes }, loaded, options);
+    warnings.push(...describeKeyChangesIn(folder, loaded));
     await writeBoxes(loaded, images, await recordAfter(folder, loaded), options);
     const newGroups = groupsOf(loaded).filter((group) => !hasData(group, images)).map(groupName);
     return { agents: [...images.keys()], newGroups, warnings, ...time && { time } };
@@ -224,9 +228,16 @@ export async function restoredImages(
       `it has data of ${names}, which the grid does not have; remove an agent from the grid file only after the restore`,
     );
   }
+  for (const { id, type } of grid.agents.values()) {
+    warnings.push(
+      ...describeUnconverted(entryOfData(id), manifest[id]?.version, definitions.get(type)),
+    );
+  }
   warnings.push(...describeMissing(file, images, { progress, boxes }));
   warnings.push(...restoreLosses(images, { drops: dropLost, option: nameOption("dropLost") }));
-  return { images: new Map([...images, ...await restoreGobby(file, images)]), warnings };
+  const all = new Map([...images, ...await restoreGobby(file, images)]);
+  // The shards of an agent mostly give the same warning about their version.
+  return { images: all, warnings: [...new Set(warnings)] };
 }
 
 /** Copies by the names that a grid has for them. */

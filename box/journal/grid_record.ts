@@ -12,6 +12,9 @@ export const fileName = "grid";
 /** The addresses of some boxes, by their names. */
 export type Addresses = { readonly [box: string]: string };
 
+/** The `keyedBy` of some agents, by their names in the grid file. */
+export type KeyFields = { readonly [agent: string]: string };
+
 /**
  * A start of a box without data: its first, or one after a disk loss. Backups use its id to tell
  * that the disk was replaced.
@@ -61,6 +64,8 @@ export interface GridRecord extends GridId {
   readonly emptyStart?: EmptyStart | undefined;
   /** The agents that default to the rules of release 0.1.0; undefined while that is unknown. */
   readonly legacyAgents?: readonly string[] | undefined;
+  /** The `keyedBy` with which the box last ran its agents. Releases before 0.6.0 record none. */
+  readonly keyedBy?: KeyFields | undefined;
   /** The grid's boxes when this box was last linked to all of them; undefined if it never was. */
   readonly met?: readonly string[] | undefined;
   /**

@@ -65,6 +65,9 @@ const ownWarnings: ReadonlyMap<string, string> = new Map(Object.entries({
     "it votes, but cannot run the agent unless another replica has converted entities to copy",
   "entity.unindexed":
     "lists have its former fields, or name it as failed, until its state or the code changes",
+  "index.stale":
+    "index() gives stored entities other values than before, so lists since the deploy may have missed some. " +
+    "They now wait until these fields are rebuilt. Raise version whenever you change a function that index() calls",
   "workflow.stuck": "the run keeps its steps, and goes on once the code is mended",
   "workflow.notice": "ovid entity shows the timeline of the run",
   "queue.old_format": "these activities wait until all boxes of the group run Ovid 0.2.0 or later",

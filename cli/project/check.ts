@@ -3,6 +3,7 @@
 import { definitionsOf } from "../../box/start/loader.ts";
 import { compareProblems, describeProblem } from "../../core/config/problem.ts";
 import { describeFields } from "../../core/config/field_report.ts";
+import { unlessThrown } from "../../core/error.ts";
 import { type FieldReport, isRefused } from "../../core/schema/field_check/tally.ts";
 import { hasCopies, placedAfter } from "../../core/config/change/placed.ts";
 import { parseGrid } from "../../core/config/parse.ts";
@@ -158,8 +159,9 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
 
 function printVerdicts(verdicts: readonly DataVerdict[]): void {
   const named = new Map<string, string | undefined>();
-  for (const { box, agent, records = 0, fault, entities = [] } of verdicts) {
+  for (const { box, agent, records = 0, fault, warning, entities = [] } of verdicts) {
     print(`${box}: ${fault ?? `${agent} can read its data, ${count(records, "record")}`}`);
+    if (warning !== undefined) print(`  warning: ${warning}`);
     if (entities.length === 0) continue;
     const lines = entities.slice(0, entitiesShownMax)
       .map(({ key, problem }) => printable(`  ${JSON.stringify(key)}: ${problem}`)).join("\n");
@@ -205,6 +207,7 @@ async function readData(
   const { FieldCheck } = await import("../../agents/field_check.ts");
   const { checkData } = await import("./check_data.ts");
   const { storedGridIn } = await import("../../admin/change/stored_version.ts");
+  const { describeKeyChangesIn } = await import("../../admin/key_fields.ts");
   const { legacyAgentsIn, withLegacyRules } = await import(
     "../../admin/legacy/format4_agents.ts"
   );
@@ -223,6 +226,8 @@ async function readData(
     );
   }
   const definitions = definitionsOf(file.loaded);
+  const rekeyed = unlessThrown(() => describeKeyChangesIn(folder, { grid, definitions })) ?? [];
+  for (const warning of rekeyed) printError(`ovid: ${warning}`);
   const fields = new FieldCheck(grid, definitions);
   const data = await checkData(folder, { grid, definitions, unchecked, fields }, printError);
   for (const loss of accepted) {

@@ -24,7 +24,7 @@ import { readSecret } from "../../admin/keys/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
 import { checkpointOf, countRecords, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import { type OnProgress, sometimes, type Tell } from "../../admin/progress.ts";
-import { checkRows, dataToCheck } from "./check_store.ts";
+import { checkIndex, checkRows, dataToCheck } from "./check_store.ts";
 import { UsageError } from "../shell/command.ts";
 import { fileError } from "../shell/files.ts";
 import type { RunnableGrid } from "../../admin/load.ts";
@@ -41,6 +41,8 @@ export interface DataVerdict {
   /** How many records were read after the snapshot, if there is one. */
   readonly records?: number;
   readonly fault?: string;
+  /** A risk of the deploy that does not fail the check. */
+  readonly warning?: string;
   /** The first entities for which `verify` has found a problem. */
   readonly entities?: readonly EntityProblem[];
 }
@@ -129,7 +131,7 @@ function hasLedger(image: DurableImage): boolean {
     [...piecesOf(image)].join("").includes(`"${ledgerField}"`);
 }
 
-type Findings = Pick<DataVerdict, "fault" | "entities">;
+type Findings = Pick<DataVerdict, "fault" | "warning" | "entities">;
 
 /** Loads the data of an agent or a replica with its code. */
 function tryAgent(
@@ -144,8 +146,11 @@ function tryAgent(
   try {
     const instance = loadOffline(entry, own, data);
     const found = checkAgent(instance, agent ?? own, tell);
-    if (instance.fieldWithNaN === undefined) return found;
-    throw nanError(instance.fieldWithNaN, `${countRecords(data.image)} records`);
+    if (instance.fieldWithNaN !== undefined) {
+      throw nanError(instance.fieldWithNaN, `${countRecords(data.image)} records`);
+    }
+    const warning = checkIndex(instance, tell);
+    return warning === undefined ? found : { ...found, warning };
   } catch (error) {
     return { fault: messageOf(error) };
   }

@@ -14,10 +14,19 @@ import {
 } from "../../core/host/records/image.ts";
 import { countForStore } from "../../core/host/store/open.ts";
 import type { AgentInstance } from "../../core/host/handlers/instance.ts";
+import { entityKeysIn } from "../../core/host/store/entity_cache.ts";
+import { compareEntity } from "../../core/host/store/index_sweep.ts";
 import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { findNaN, nanError } from "../../core/host/records/stored_state.ts";
-import { keysIn, storeError, type StoreView, tables, textOfRowKey } from "../../core/store.ts";
+import {
+  keysIn,
+  rowKeyOf,
+  storeError,
+  type StoreView,
+  tables,
+  textOfRowKey,
+} from "../../core/store.ts";
 import type { Tell } from "../../admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { AnswerCheck } from "./check_answers.ts";
@@ -62,6 +71,25 @@ export function dataToCheck(
   const pieces = () => piecesNaming(image, name, first);
   const stream = { count: countRecords(image), pieces, records: () => recordsOf(image) };
   return { storage, image: streamedImage(image.snapshot?.version, stream) };
+}
+
+/** A warning if `index` gives stored entities other values, and a start would not expect that. */
+export function checkIndex(
+  { stores: [data], entry }: AgentInstance,
+  tell: Tell,
+): string | undefined {
+  if (data?.index.from === undefined || data.index.findSkipped(1).length > 0) return undefined;
+  const { entities, index } = data;
+  let count = 0;
+  for (const key of entityKeysIn(entities)) {
+    if (!entities.isUnwritten(key)) compareEntity(data, rowKeyOf(key));
+    count++;
+    tell(() => `compared the index with ${count} of ${entities.size} entities of ${entry.id}`);
+  }
+  if (!index.hasUnforeseen) return undefined;
+  return `index() gives stored entities other values for ${index.takeUnforeseen().join(", ")}, ` +
+    "so lists may use the old ones for a while after the deploy. " +
+    "If you have changed a function that it calls, raise version";
 }
 
 /** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */

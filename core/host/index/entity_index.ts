@@ -69,6 +69,8 @@ export class EntityIndex {
    */
   readonly #stale: Set<string>;
   readonly #unsorted: Set<string>;
+  /** The result of {@linkcode takeUnforeseen}. */
+  readonly #unforeseen = new Set<string>();
   readonly #rows: Rows;
 
   constructor(rows: Rows, summary: IndexSummary | undefined) {
@@ -191,8 +193,21 @@ export class EntityIndex {
     assert(this.#from !== undefined, "the index is being compared");
     for (const field of fields.filter((each) => this.isReady(each))) {
       this.#stale.add(field);
+      this.#unforeseen.add(field);
       this.#startBuild();
     }
+  }
+
+  /** Whether {@linkcode takeUnforeseen} has any fields. */
+  get hasUnforeseen(): boolean {
+    return this.#unforeseen.size > 0;
+  }
+
+  /** The fields that were found stale since the last call, while list queries could use them. */
+  takeUnforeseen(): string[] {
+    const fields = [...this.#unforeseen];
+    this.#unforeseen.clear();
+    return fields;
   }
 
   markSampled(): void {

@@ -123,7 +123,7 @@ export class Sweep {
 
   get hasMore(): boolean {
     return this.#isCounting || this.#hasOlder || this.#isComparing || this.#needsNaming ||
-      this.#rechecks !== undefined;
+      this.#rechecks !== undefined || this.#data.index.hasUnforeseen;
   }
 
   get #isCounting(): boolean {
@@ -156,6 +156,7 @@ export class Sweep {
       this.#data.snapshot.requestNaming();
     }
     if (load < 1) this.#step(note);
+    if (index.hasUnforeseen) note("index.stale", { fields: index.takeUnforeseen().join(", ") });
     const isBusy = position >= this.#sweptAt + busyRecords;
     this.#sweptAt = position;
     // Hurry while the index is being built, since list queries wait for it. They do not wait while
