@@ -4,7 +4,7 @@
 import { fromFileUrl, toFileUrl } from "@std/path";
 import { isSurelyPlain } from "./compile/plain.ts";
 import { followPath, isScript, ownFiles, pathOf } from "./own_files.ts";
-import { isInstalled, Projects } from "./project.ts";
+import { isInstalled, Projects, realPath } from "./project.ts";
 import type { Rewriter } from "./rewriter.ts";
 import { essentials, mapped, needsOnlyEssentials, shortcut, whole } from "./shortcut.ts";
 
@@ -73,6 +73,8 @@ export async function needsOf(first: string): Promise<{ packages: boolean; allOf
   const files = ownFiles(first);
   const scripts = [...files].filter(([file]) => isScript(file));
   const all = { packages: true, allOfOvid: true };
+  // The runtime would run a file once for each path that leads to it.
+  if (new Set(scripts.map(([file]) => realPath(file))).size < scripts.length) return all;
   for (const [file, { text, imports }] of scripts) {
     const needsResolver = ([name, found]: [string, string | undefined]) => {
       // Such as ./lib, which means ./lib.ts.

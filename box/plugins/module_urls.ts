@@ -6,6 +6,7 @@ import { Compiler } from "./compile/compiler.ts";
 import { firstGeneration, type Generation } from "./generation.ts";
 import { isInstalled, realPath } from "./project.ts";
 import { isRemote, urlOf } from "./resolver.ts";
+import { shortcut } from "./shortcut.ts";
 
 // The runtime has one list of modules for the whole process, and so have we.
 const compilers = new Map<Generation, Compiler>();
@@ -38,6 +39,16 @@ export const isKnown = (url: string): boolean => known.has(url);
 /** Whether a URL only stands for its file. */
 export const isWrapped = (url: string): boolean => wrapped.has(url);
 
+/** Whether a URL stands for a CommonJS file. */
+export function isCommonJsUrl(url: string): boolean {
+  return isWrapped(url) && compilerOfUrl(url).resolver.isCommonJs(moduleAt(url));
+}
+
+/** The URL of one of Ovid's modules, or of Node's. */
+export function ownUrl(specifier: string, importer?: string, compiler?: Compiler): string {
+  return shortcut(specifier, importer, compiler?.resolver.read) ?? import.meta.resolve(specifier);
+}
+
 export function moduleAt(url: string): string {
   return wrapped.get(url) ?? (isRemote(url) ? url : fromFileUrl(url));
 }
@@ -46,8 +57,11 @@ export function moduleAt(url: string): string {
 export function adopt(file: string, compiler: Compiler): void {
   const isNewer = compiler.generation.number > compilerOfFile(file).generation.number;
   if (!isNewer || compiler.resolver.isPackaged(file)) return;
-  newest.set(file, compiler);
-  delete createRequire(file).cache[file];
+  // `require` knows a file by its real path.
+  for (const path of [compiler.firstPathOf(file), file, realPath(file)]) {
+    newest.set(path, compiler);
+    delete createRequire(file).cache[path];
+  }
 }
 
 /** Notes a file that `require` has found, whose own `import()` then passes the hooks. */
@@ -57,8 +71,9 @@ export function admitRequired(file: string, compiler: Compiler): void {
 }
 
 /** Notes a module as a user's, and returns the URL under which it runs. */
-export function admit(module: string, compiler: Compiler, query = ""): string {
+export function admit(path: string, compiler: Compiler, query = ""): string {
   const { resolver, generation: { number } } = compiler;
+  const module = compiler.firstPathOf(path);
   adopt(module, compiler);
   let url = urlOf(isInstalled(module) ? realPath(module) : module);
   const isCommonJs = resolver.isCommonJs(module);

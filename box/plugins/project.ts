@@ -7,7 +7,7 @@ import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable } from "../../core/text/escape.ts";
 import { foldersAbove, ifThere, isFolder, textIfThere } from "../if_there.ts";
-import { readTsconfig, type Tsconfig } from "./tsconfig.ts";
+import { type ConfigReader, readTsconfig, type Tsconfig } from "./tsconfig.ts";
 import { filesForZod4 } from "./legacy/zod_4.ts";
 import { withoutByteOrderMark } from "../../core/text/byte_order_mark.ts";
 
@@ -48,10 +48,18 @@ export class Projects {
   readonly problems = new Map<string, string>();
 
   readonly #given: ReadonlyMap<string, { readonly text: string }> | undefined;
+  readonly findPackagedBase: ConfigReader["findPackagedBase"];
 
-  /** @param given Files to take in place of those on the disk, by their paths. */
-  constructor(given?: ReadonlyMap<string, { readonly text: string }>) {
+  /**
+   * @param given Files to take in place of those on the disk, by their paths.
+   * @param findPackagedBase Needed for the options of a tsconfig.json, as a `Resolver` reads them.
+   */
+  constructor(
+    given?: ReadonlyMap<string, { readonly text: string }>,
+    findPackagedBase?: ConfigReader["findPackagedBase"],
+  ) {
     this.#given = given;
+    this.findPackagedBase = findPackagedBase;
   }
 
   #textOf(file: string): string | undefined {

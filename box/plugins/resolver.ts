@@ -22,6 +22,7 @@ import { isTypedCommonJs, type Plan, planFor } from "./compile/plan.ts";
 import { textOf } from "./shortcut.ts";
 import { isPath, type OwnFile, ownFiles, scriptAt, urlFrom } from "./own_files.ts";
 import { matchAlias, type Tsconfig } from "./tsconfig.ts";
+import { findPackagedBase } from "./tsconfig_bases.ts";
 import { type Fields, isInstalled, Projects, realPath, zodVersion } from "./project.ts";
 import { slashed } from "../system.ts";
 
@@ -61,7 +62,7 @@ export class Resolver {
   /** @param given Files to take in place of those on the disk, by their paths. */
   constructor(given: ReadonlyMap<string, OwnFile> = new Map()) {
     this.#given = given;
-    this.projects = new Projects(given);
+    this.projects = new Projects(given, findPackagedBase);
   }
 
   /** The text of a file; undefined if it cannot be read. */
@@ -162,7 +163,7 @@ export class Resolver {
 
   #resolve(specifier: string, importer: string, wanted: Conditions): Resolved {
     if (isOvids(specifier)) return { external: specifier };
-    if (isPath(specifier)) return this.#byUrl(urlFrom(specifier, urlOf(importer)), importer);
+    if (isPath(specifier)) return this.#byPath(specifier, importer);
     if (specifier === "@std/assert" && !this.isPackaged(importer)) return { external: specifier };
     if (
       specifier === "zod" && !this.isPackaged(importer) && !this.projects.mayHaveOwnZod(importer)
@@ -236,6 +237,16 @@ export class Resolver {
     const text = this.read(file) ?? "";
     if (!this.isPackaged(file) && !/\b(?:require|exports)\b/.test(text)) return false;
     return unlessThrown(() => new Function(text.replace(/^#!/, "//"))) !== undefined;
+  }
+
+  /** A file that is reached through a link has its neighbours there, or else where it really is. */
+  #byPath(specifier: string, importer: string): Resolved {
+    const from = (place: string) => this.#byUrl(urlFrom(specifier, urlOf(place)), place);
+    const isThere = ({ module }: Resolved) => module === undefined || exists(module);
+    const found = from(importer);
+    if (isRemote(importer) || isThere(found)) return found;
+    const real = from(realPath(importer));
+    return isThere(real) ? real : found;
   }
 
   #byUrl(url: URL, importer: string): Resolved {

@@ -1,13 +1,14 @@
 // Reads a tsconfig.json, with what it `extends`.
 
-import { dirname, join, resolve, SEPARATOR } from "@std/path";
+import { dirname, isAbsolute, resolve, SEPARATOR } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
 import { isFolder } from "../if_there.ts";
 
 /** The files of a project. */
 export interface ConfigReader {
   read(file: string): Readonly<Record<string, unknown>> | undefined;
-  installed(name: string, importer: string): string | undefined;
+  /** See tsconfig_bases.ts. Without it, no package is extended. */
+  readonly findPackagedBase?: ((name: string, config: string) => string | undefined) | undefined;
 }
 
 /** What a tsconfig.json says. All paths are absolute. */
@@ -17,6 +18,8 @@ export interface Tsconfig {
   readonly baseUrl: string | undefined;
   /** The tsconfig.json, and the files that it extends. */
   readonly files: readonly string[];
+  /** The packages that it extends, each with the file that names it. */
+  readonly packages: readonly { readonly file: string; readonly name: string }[];
   /** Each name in an `extends` that leads to no file, with the file that has it. */
   readonly missing: readonly { readonly file: string; readonly name: string }[];
   /** Its `compilerOptions`. */
@@ -54,11 +57,12 @@ export function readTsconfig(config: string, reader: ConfigReader): Tsconfig {
     return isNamed || ((lists("include", file) ?? isNamed ?? true) && !lists("exclude", file));
   };
   const options = Object.assign({}, ...files.toReversed().map(optionsIn));
-  const missing = files.flatMap((file) =>
-    basesOf(file, reader).filter(({ base }) => !base || !reader.read(base))
-      .map(({ name }) => ({ file, name }))
+  const bases = files.flatMap((file) => basesOf(file, reader).map((each) => ({ file, ...each })));
+  const missing = bases.filter(({ name, base }) =>
+    base === undefined ? isPath(name) || reader.findPackagedBase : !reader.read(base)
   );
-  return { paths, baseUrl, files, missing, options, includes };
+  const packages = bases.filter(({ name }) => !isPath(name));
+  return { paths, baseUrl, files, packages, missing, options, includes };
 }
 
 /** Whether a pattern with the wildcards `*`, `?` and `**` fits a file, or a folder above it. */
@@ -98,15 +102,13 @@ function basesOf(file: string, reader: ConfigReader): { name: string; base: stri
     .map((name) => ({ name, base: findExtended(name, file, reader) }));
 }
 
+const isPath = (name: string): boolean => /^\.\.?(?:[\\/]|$)/.test(name) || isAbsolute(name);
+
+/** A path is followed here, since the reader may have a file that is no longer on the disk. */
 function findExtended(name: string, file: string, reader: ConfigReader): string | undefined {
-  const [, packageName, subpath = name] = /^((?:@[^/]+\/)?[^./][^/]*)\/?(.*)/.exec(name) ?? [];
-  const folder = packageName === undefined ? dirname(file) : reader.installed(packageName, file);
-  if (folder === undefined) return undefined;
-  const manifest = packageName === undefined ? {} : reader.read(join(folder, "package.json"));
-  const exported = fieldsOf(manifest?.exports)[subpath === "" ? "." : `./${subpath}`];
-  const isExported = typeof exported === "string" && exported.endsWith(".json");
-  const path = resolve(folder, isExported ? exported : subpath);
-  return isFolder(path)
-    ? join(path, "tsconfig.json")
-    : path.replace(/(\.jsonc?)?$/, (end: string) => end || ".json");
+  if (!isPath(name)) return reader.findPackagedBase?.(name, file);
+  const path = resolve(dirname(file), name.replaceAll("\\", "/"));
+  if (!isFolder(path) && (path.endsWith(".json") || reader.read(path))) return path;
+  const isFolderMeant = isFolder(path) && !reader.read(`${path}.json`);
+  return isFolderMeant ? resolve(path, "tsconfig.json") : `${path}.json`;
 }

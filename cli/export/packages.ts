@@ -6,7 +6,7 @@ import { basename, dirname, join, relative, SEPARATOR, toFileUrl } from "@std/pa
 import { isFolder } from "../../box/if_there.ts";
 import { cachedFile, cachedText, parseRequest } from "../../box/plugins/deno_cache.ts";
 import type { ImportGraph } from "../../box/plugins/graph.ts";
-import { isInstalled, zodVersion } from "../../box/plugins/project.ts";
+import { isInstalled, type Projects, realPath, zodVersion } from "../../box/plugins/project.ts";
 import { isRemote, type Resolved } from "../../box/plugins/resolver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { backupOf, isBackupMarker } from "./backup_files.ts";
@@ -228,12 +228,26 @@ function filesOfPackage(folder: string): string[] {
   });
 }
 
+/** The files of a module's tsconfig.json, and what leads to the packages that it extends. */
+function placesOfTsconfig(projects: Projects, module: string): string[] {
+  const { files = [], packages = [] } = projects.tsconfig(module) ?? {};
+  const folders = packages.flatMap(({ file, name }) =>
+    projects.installed(parseRequest(name)?.name ?? name, file) ?? []
+  );
+  // The folder may be only a link to the package.
+  const manifests = folders.map((folder) => join(realPath(folder), "package.json"));
+  return [
+    ...[...files, ...manifests].filter((file) => projects.read(file) !== undefined),
+    ...folders.map((folder) => folder.replace(/(\/node_modules)\/.*/, "$1")),
+  ];
+}
+
 /** What a container must mount to find the packages where they are: files and folders of projects, and of Deno's cache. */
 export function placesOfPackages(graph: ImportGraph): { project: string[]; cached: string[] } {
   const { modules, resolver } = graph;
   const { projects } = resolver;
-  const configs = modules.keys().flatMap((module) => resolver.planFor(module)?.configs ?? []);
-  const project = new Set(configs.filter((file) => projects.read(file) !== undefined));
+  const configured = modules.keys().filter((module) => resolver.planFor(module)?.configs.length);
+  const project = new Set(configured.flatMap((module) => placesOfTsconfig(projects, module)));
   for (const [file] of mainsOf(graph)) project.add(file);
   if (!needsProject(graph)) return { project: [...project], cached: [] };
   const cached = new Set<string>();
@@ -246,7 +260,7 @@ export function placesOfPackages(graph: ImportGraph): { project: string[]; cache
       for (const file of [...nearest("package.json"), ...nearest("deno.lock")]) project.add(file);
       const aliases = projects.tsconfig(module);
       if (aliases?.paths.size || aliases?.baseUrl) {
-        for (const file of aliases.files) if (projects.read(file) !== undefined) project.add(file);
+        for (const place of placesOfTsconfig(projects, module)) project.add(place);
       }
       for (const [specifier] of imports.entries().filter(needsMapping)) {
         const mapping = projects.map(specifier, module);

@@ -33,6 +33,7 @@ import { inBackup, readUntil, untilFlag } from "../grid/until.ts";
 import type { DataVerdict } from "./check_data.ts";
 import { printable } from "../../core/text/escape.ts";
 import { print, printError } from "../shell/output.ts";
+import { checkModules } from "./check_modules.ts";
 import { checkDefinitions } from "./check_definitions.ts";
 import { checkTasks } from "../tasks/check_tasks.ts";
 
@@ -111,6 +112,7 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       allSandboxed: given.has("sandbox"),
     });
     const aging = file.grid === undefined ? [] : await warnOfExpiry(file.grid, file.source);
+    const plugins = [...file.loaded.types.values()].flatMap(({ file }) => file ?? []);
     const problems = [
       ...file.problems,
       ...simulation,
@@ -118,6 +120,7 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       ...aging,
       ...checkDefinitions(file),
       ...await checkTasks(file.loaded),
+      ...await checkModules([...plugins, ...activities.files]),
     ].sort(compareProblems);
     // Boxes ignore the simulation, but an error in it is an error in the file.
     const isWhole = simulation.length + activities.problems.length === 0;

@@ -2,7 +2,7 @@
 
 import { dirname, join, toFileUrl } from "@std/path";
 import { foldersAbove, isFolder } from "../../box/if_there.ts";
-import { type Fields, Projects } from "../../box/plugins/project.ts";
+import type { Fields, Projects } from "../../box/plugins/project.ts";
 import { Resolver } from "../../box/plugins/resolver.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
@@ -15,7 +15,7 @@ export async function writeTypesConfig(
   scripts: readonly string[],
   folder: string,
 ): Promise<string> {
-  const projects = new Projects();
+  const { projects } = new Resolver();
   // With a node_modules, the compiler insists on Node's types, and looks for them beside its configuration.
   const nodeTypes = join(folder, "node_modules/@types/node");
   const installed = projects.installed("@types/node", file);

@@ -9,6 +9,7 @@ import { messageOf } from "../../../core/error.ts";
 import { describeBuildError, withEsbuild } from "../bundled_imports.ts";
 import type { Generation } from "../generation.ts";
 import { isScript } from "../own_files.ts";
+import { realPath } from "../project.ts";
 import { Resolver } from "../resolver.ts";
 import type { Script } from "../rewriter.ts";
 import { scriptOf, withInlineMap } from "../rewriting.ts";
@@ -19,6 +20,8 @@ import { transformOptions } from "./transform.ts";
 
 const computedImport = /\b(?:import|require)\((?!\s*["'][^"']*["']\s*[,)])/;
 
+const namespaceImport = /\*\s*as\s[^;]{1,200}?\bfrom\s*(["'])(.*?)\1/g;
+
 /** Starts a process for each call. It is undefined until esbuild has been loaded. */
 let lowerNow: ((plan: Plan) => string) | undefined;
 
@@ -28,6 +31,9 @@ export class Compiler {
   /** By path. Like the runtime, the compiler reads each file only once. */
   readonly #plans = new Map<string, Plan | undefined>();
   readonly #lowered = new Map<string, string>();
+  readonly #wholeImporters = new Map<string, boolean>();
+  /** By real path. */
+  readonly #firstPaths = new Map<string, string>();
 
   constructor(generation: Generation) {
     this.generation = generation;
@@ -38,9 +44,9 @@ export class Compiler {
    * Lowers the files whose imports are written out. Hooks are synchronous, and could only start
    * esbuild once for each file.
    *
-   * @returns The user's ES modules that these files require.
+   * @returns The paths of the user's scripts that `first` imports, itself included.
    */
-  async prepare(first: string): Promise<Set<string>> {
+  async prepare(first: string): Promise<string[]> {
     // A package may have been installed, or the generation may have taken another tsconfig.json.
     const resolver = this.resolver = new Resolver(this.generation.files);
     const files = resolver.ownFiles(first);
@@ -48,12 +54,7 @@ export class Compiler {
     const open = plans.filter((plan) => plan.needsLowering && !this.#lowered.has(plan.file));
     const mayNeedMore = !lowerNow && files.values().some(({ text }) => computedImport.test(text));
     if (open.length > 0 || mayNeedMore) await this.#lower(open);
-    const required = plans.flatMap(({ file, required }) =>
-      required.flatMap((specifier) => resolver.follow(specifier, file) ?? [])
-    );
-    return new Set(
-      required.filter((file) => files.has(file) && isScript(file) && !resolver.isCommonJs(file)),
-    );
+    return [...files.keys()].filter(isScript);
   }
 
   /** Where esbuild cannot run, the files are left to the runtime, which suffices for many. */
@@ -73,12 +74,30 @@ export class Compiler {
     });
   }
 
+  /** The path by which a user's file was first found. Links may give it others, and it runs only once. */
+  firstPathOf(file: string): string {
+    if (this.resolver.isPackaged(file)) return file;
+    return this.#firstPaths.getOrInsert(realPath(file), file);
+  }
+
   /** Whether the hooks give the runtime a file's contents. Otherwise it reads them, to the same effect. */
   serves(file: string): boolean {
     if (this.resolver.isPackaged(file) || /\.(?:node|wasm)$/.test(file)) return false;
     if (!this.generation.isOnDisk(file)) return true;
     const plan = this.#planFor(file);
-    return plan !== undefined && (!plan.needsLowering || lowerNow !== undefined);
+    if (plan === undefined) return this.#importsWholeCommonJs(file);
+    return !plan.needsLowering || lowerNow !== undefined;
+  }
+
+  /** The hooks change such an import (../commonjs_imports.ts), and see only the files that they serve. */
+  #importsWholeCommonJs(file: string): boolean {
+    const { resolver } = this;
+    return this.#wholeImporters.getOrInsertComputed(file, () => {
+      const text = isScript(file) && resolver.read(file) || "";
+      return text.matchAll(namespaceImport).some(([, , specifier = ""]) =>
+        resolver.isCommonJs(resolver.follow(specifier, file) ?? "")
+      );
+    });
   }
 
   /**

@@ -42,8 +42,6 @@ export class Outline {
   readonly named = new Set<string>();
   /** The variables that it tests by `typeof`, or makes global. */
   readonly handled = new Set<string>();
-  /** The specifiers of `require` that are written out. */
-  readonly required: string[] = [];
   readonly decorators: Decorator[] = [];
   /** Each class, with the name that JavaScript gives it. */
   readonly classes = new Map<ast.Class, string | undefined>();
@@ -151,11 +149,8 @@ export class Outline {
       this.handled.add(dottedName(node.argument));
     } else if (node.type === "AssignmentExpression") {
       this.#noteAssignment(dottedName(node.left), node.right);
-    } else if (node.type === "CallExpression" && dottedName(node.callee) === "require") {
-      if (node.arguments[0]?.type === "StringLiteral") this.required.push(node.arguments[0].value);
     } else if (node.type === "TSExternalModuleReference") {
       this.named.add("require");
-      this.required.push(node.expression.value);
     }
   }
 

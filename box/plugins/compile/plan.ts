@@ -29,8 +29,6 @@ export interface Plan {
   readonly isCommonJs: boolean;
   readonly isStrict: boolean;
   readonly hasParameterProperties: boolean;
-  /** The specifiers of `require` that are written out. */
-  readonly required: readonly string[];
   /** The options of its tsconfig.json that apply to it. */
   readonly compilerOptions: Fields;
   /** The tsconfig.json that was consulted, if any, and the files that it extends. */
@@ -54,7 +52,7 @@ export function planFor(file: string, context: PlanContext): Plan | undefined {
   if (outline === undefined) return undefined;
   const isTyped = isTypeScript(file);
   const isCommonJs = context.isCommonJs?.(file) ?? isTypedCommonJs(file, text);
-  const { syntax, isStrict, required } = outline;
+  const { syntax, isStrict } = outline;
   const { compilerOptions, configs, needsLowering } = optionsFor(file, outline, context);
   const plan = {
     file,
@@ -68,7 +66,6 @@ export function planFor(file: string, context: PlanContext): Plan | undefined {
     isCommonJs,
     isStrict,
     hasParameterProperties: syntax.has("TSParameterProperty"),
-    required,
     compilerOptions,
     configs,
     variables: variablesOf(file, outline, isCommonJs),

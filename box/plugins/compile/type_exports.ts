@@ -75,15 +75,17 @@ export function typeExportEdits(
 
 const scheme = "ovid-optional:";
 
-/** The code of the module in between, if the specifier names one. */
+/**
+ * The code of the module in between, if the specifier names one.
+ *
+ * @param importOf Gives the statement that imports all exports of a module as `all`.
+ */
 export function optionalExport(
   specifier: string,
-  urlOf: (from: string) => string,
+  importOf: (from: string) => string,
 ): string | undefined {
   if (!specifier.startsWith(scheme)) return undefined;
   const [, name = "", ...from] = specifier.split(":");
-  const [url, key] = [urlOf(from.join(":")), decodeURIComponent(name)].map((it) =>
-    JSON.stringify(it)
-  );
-  return `import * as all from ${url}; export default all[${key}];`;
+  const key = JSON.stringify(decodeURIComponent(name));
+  return `${importOf(from.join(":"))} export default all[${key}];`;
 }

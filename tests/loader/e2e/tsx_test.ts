@@ -1,0 +1,18 @@
+// A few drawn projects beside the real tsx, and the canary of that comparison.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { compare, installTsx } from "../compare.ts";
+
+Deno.test("drawn projects run as in tsx: in a box, in an activity, and after a reload", async (test) => {
+  using tsx = await installTsx();
+  const seeds = Array.from({ length: 20 }, (_, at) => 41 + at);
+  assertEquals(await compare(tsx, seeds), { compared: 20, skipped: [], differences: [] });
+
+  await test.step("canary: a module that runs too early is noticed", async () => {
+    const { differences } = await compare(tsx, [56], (folder) => {
+      const entry = "p56/src/m0.ts";
+      folder.write({ [entry]: `import "m7";\n${Deno.readTextFileSync(folder.file(entry))}` });
+    });
+    assertMatch(differences.join(), /^p56, in a box: report 0 is "package m7 begins"/);
+  });
+});
