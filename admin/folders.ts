@@ -6,6 +6,7 @@ import type { BoxId } from "../core/id.ts";
 import { exists, foldersAbove, isFolder, isLink } from "../box/if_there.ts";
 import { makeFolderDurably, syncFolderOf } from "../box/journal/replace_file.ts";
 import { gridError } from "./error.ts";
+import { ignoreOvidFolder } from "./git/ignore_data.ts";
 import { makeFolderLink, systemHas } from "../box/system.ts";
 
 /** The usual name of the link to the release that runs, as in `current -> releases/2`. */
@@ -57,6 +58,7 @@ export function gridFolder(gridFile: string): string {
 /** Makes `link` lead to the folder `target`. */
 export function linkFolder(link: string, target: string): void {
   makeFolderDurably(dirname(link));
+  ignoreOvidFolder(link);
   makeFolderLink(link, target, relative(realOf(dirname(link)), realOf(target)));
   syncFolderOf(link);
 }

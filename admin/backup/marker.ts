@@ -7,13 +7,16 @@ import type { DurableImage } from "../../core/messages/envelope.ts";
 import { exists, textIfThere } from "../../box/if_there.ts";
 import { formatVersions } from "../../box/journal/markers.ts";
 import { replaceFile } from "../../box/journal/replace_file.ts";
+import { addIgnoreRules, ignoreFileName } from "../git/ignore_rules.ts";
 import { markerName, markerText } from "./checksums.ts";
 
 /** Writes the version of a backup, and keeps its folder out of git. */
 export function markBackup(folder: string, version: number = formatVersions.backup): void {
   const path = join(folder, markerName);
   const draft = `${path}.tmp`;
-  replaceFile(join(folder, ".gitignore"), "*\n", { draft });
+  // The user may have prepared the folder with a .gitignore.
+  if (exists(join(folder, ignoreFileName))) addIgnoreRules(folder, ["*"]);
+  else replaceFile(join(folder, ignoreFileName), "*\n", { draft });
   replaceFile(path, markerText(version), { draft });
 }
 

@@ -5,6 +5,8 @@ import { formatRevocation, type Right } from "../../transport/identity.ts";
 import { exists } from "../../box/if_there.ts";
 import { writeAll } from "../../box/streams.ts";
 import { gridError } from "../error.ts";
+import { ignoreKey, keysHere } from "./ignore_keys.ts";
+import { isInRepository } from "../git/ignore_rules.ts";
 import { describeFileError } from "../files.ts";
 import { fileNameOf } from "../folders.ts";
 import { clientName, type KeyFiles, ownFiles, writePem } from "./key_files.ts";
@@ -71,7 +73,15 @@ export async function writeKeys(
   }
   // The library that signs takes long to load.
   const { issueKeys } = await import("./issue_keys.ts");
-  return await issueKeys(files, { client, may, renew, days, authorityDays });
+  try {
+    return await issueKeys(files, { client, may, renew, days, authorityDays });
+  } finally {
+    // A call that fails may have written some keys.
+    for (const key of keysHere(files.path, files.security)) {
+      if (ignoreKey(key) || !isInRepository(key)) continue;
+      warn(`cannot write the .gitignore beside ${key}; keep that key out of git`);
+    }
+  }
 }
 
 /**

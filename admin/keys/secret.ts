@@ -17,6 +17,7 @@ import {
 } from "../../box/journal/checked_file.ts";
 import { makeFolderDurably } from "../../box/journal/replace_file.ts";
 import { gridFolder, realOf } from "../folders.ts";
+import { ignoreOvidFolder } from "../git/ignore_data.ts";
 
 const name = "secret";
 
@@ -50,6 +51,7 @@ export function makeSecret(grid: Grid): void {
   if (grid.security !== undefined || findSecret(grid) !== undefined) return;
   const folder = gridFolder(grid.file);
   makeFolderDurably(folder);
+  ignoreOvidFolder(folder);
   // Boxes that start together must not each draw their own.
   using lock = Deno.openSync(join(dirname(folder), ".lock"), { write: true, create: true });
   lock.lockSync(true);

@@ -29,6 +29,7 @@ import { openBackup } from "../backup/open.ts";
 import { inDraft } from "../draft.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { dataFolder, fileNameOf, gridFolder } from "../folders.ts";
+import { ignoreOvidFolder } from "../git/ignore_data.ts";
 import { describeKeyChangesIn } from "../key_fields.ts";
 import { journalsIn, recordsIn, restoreDraftPrefix } from "../offline/journals.ts";
 import { type LoadedGrid, loadGrid, type RunnableGrid } from "../load.ts";
@@ -132,6 +133,7 @@ async function writeBoxes(
   const begun = groupsOf({ grid, definitions }).filter((group) => hasData(group, all));
   const home = gridFolder(path);
   makeFolderDurably(home);
+  ignoreOvidFolder(home);
   const name = drawRestoreName();
   // With the data of only some boxes the grid would start, and the rest would be missing.
   await inDraft({ dir: home, prefix: restoreDraftPrefix, signal }, async (draft) => {

@@ -22,7 +22,10 @@ import { AddressBook } from "../address_book.ts";
 import { addressesOf, boxOf, findBox, type ReachOptions, validateAddress } from "../addresses.ts";
 import { deploy, type DeployOptions } from "../deploy.ts";
 import { firstDeployment } from "./first_deployment.ts";
-import { dataFolder, gridFolder, settleFolder } from "../folders.ts";
+import { dataFolder, gridFolder, namedAfter, settleFolder } from "../folders.ts";
+import { ignoreBoxData, ignoreOvidFolder } from "../git/ignore_data.ts";
+import { ignoreKey, keysHere } from "../keys/ignore_keys.ts";
+import { isInRepository } from "../git/ignore_rules.ts";
 import { type LoadedGrid, loadGrid } from "../load.ts";
 import { groupNews } from "./news.ts";
 import { followSecret } from "../keys/secret.ts";
@@ -198,6 +201,7 @@ export async function prepareBox(
   opened.defer(() => links?.close?.());
   const journal = await openData(folder, log);
   opened.defer(() => journal.journal.close());
+  keepOutOfGit(loaded, folder);
   const record = readGridRecord(join(folder, "journal"));
   const mayBeRemote = loaded.insecure || grid.security !== undefined;
   const book = new AddressBook({
@@ -249,6 +253,17 @@ export async function prepareBox(
     },
     filesFolder: join(folder, "files"),
   };
+}
+
+/** Runs at each start, since earlier releases have left their data, secrets and keys without a .gitignore. */
+function keepOutOfGit({ path, grid, definitions }: LoadedGrid, folder: string): void {
+  const hasFiles = grid.agents.values()
+    .some(({ type }) => definitions.get(type)?.devices?.includes("file"));
+  ignoreBoxData(folder, hasFiles);
+  // The secret is in the grid's folder, even if the box has its data elsewhere.
+  for (const each of new Set([namedAfter(path), gridFolder(path)])) ignoreOvidFolder(each);
+  if (grid.security === undefined) return;
+  for (const key of keysHere(path, grid.security).filter(isInRepository)) ignoreKey(key);
 }
 
 function namesNoReplica(journal: string): boolean {

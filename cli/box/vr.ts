@@ -11,6 +11,7 @@ import { builtIns } from "../../agents/registry.ts";
 import { type KvOperation, type KvResult, readKvResult } from "../../agents/machine/kv.ts";
 import { parseOperation } from "../../agents/group/client/tty.ts";
 import { exists } from "../../box/if_there.ts";
+import { ignoreBoxData, ignoreOvidFolder } from "../../admin/git/ignore_data.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { tcp } from "../../transport/tcp.ts";
 import { addressFlags, readAddresses } from "../grid/addresses.ts";
@@ -142,6 +143,8 @@ async function runServer(members: readonly BoxId[], call: Call): Promise<number>
   }
   if (bootstrap) log.info("first start: this replica may begin with an empty disk");
   const journal = await openJournal(join(folder, "journal"));
+  if (call.has("data")) ignoreBoxData(folder);
+  else ignoreOvidFolder(folder);
   await Deno.writeTextFile(
     `${folder}.founded`,
     "This replica has been started; its data are beside this file.\n",

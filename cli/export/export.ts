@@ -38,6 +38,7 @@ import { findImageProject, taggedImage, tokenWarning } from "./project_image.ts"
 import { envFileOf } from "../grid/env_file.ts";
 import { type GridFiles, isWithin, readGridFiles } from "./files.ts";
 import { writeFolder } from "./folder.ts";
+import { ignoreCopy } from "./ignore_copy.ts";
 import { ownModules, placesOfPackages } from "./packages.ts";
 import { podFiles } from "./kubernetes/pod_files.ts";
 import {
@@ -156,9 +157,10 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     });
     const own = await readGridFiles(grid.file, ownModules(graph));
     if (what === "folder") {
-      print(
-        `wrote ${printable(await writeFolder(own, graph, out ?? ""))}, and all that it imports`,
-      );
+      const copy = await writeFolder(own, graph, out ?? "");
+      print(`wrote ${printable(copy)}, and all that it imports`);
+      const warning = ignoreCopy(grid, copy);
+      if (warning !== undefined) printError(printable(`ovid: warning: ${warning}`));
       return exitCodes.fine;
     }
     const home = out === undefined ? Deno.cwd() : dirname(resolve(out));
@@ -184,6 +186,8 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
     if (system === "kubernetes" && out !== undefined && !isOpenToAll(grid.file)) {
       restrictToOwner(out);
     }
+    const secret = system === "kubernetes" && out !== undefined ? ignoreCopy(grid, out) : undefined;
+    if (secret !== undefined) warnings.push(secret);
     if (system !== undefined) recordVolumes(system, grid, deployment.volumes);
     const access = accessWarning(what, deployment);
     if (access !== undefined) warnings.push(access);

@@ -1,6 +1,7 @@
 // `ovid lab`: runs one server of a lab, a box whose agent has its master for a terminal.
 
 import { join } from "@std/path";
+import { ignoreBoxData } from "../../admin/git/ignore_data.ts";
 import type { Box } from "../../box/box.ts";
 import { TextWriter } from "../../box/devices/devices.ts";
 import { openJournal } from "../../box/journal/journal.ts";
@@ -48,10 +49,14 @@ ${Object.entries(ownLabs).map(([name, { synopsis }]) => `  ${name} ${synopsis}`)
     const log = openLog({ debug: call.has("debug"), format: readLogFormat(call), name: agent });
     const folder = call.value("data");
     const master = new MasterTerminal(port, agent);
+    const journal = folder === undefined
+      ? memoryJournal()
+      : await openJournal(join(folder, "journal"));
+    if (folder !== undefined) ignoreBoxData(folder);
     return await runBox({
       ...server,
       transport: tcp,
-      journal: folder === undefined ? memoryJournal() : await openJournal(join(folder, "journal")),
+      journal,
       out: new TextWriter((bytes) => master.write(bytes)),
       log,
       debug: call.has("debug"),

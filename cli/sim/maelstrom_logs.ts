@@ -1,6 +1,7 @@
 // Keeps what the nodes of `ovid maelstrom` write to standard error, in a file for each.
 
 import { join } from "@std/path";
+import { ignoreOvidFolder } from "../../admin/git/ignore_data.ts";
 import { quote } from "../../core/text/wording.ts";
 import { describeFileError, fileError } from "../shell/files.ts";
 import { printError } from "../shell/output.ts";
@@ -28,6 +29,7 @@ export class NodeLogs implements Disposable {
   constructor(readonly dir: string, nodes: readonly string[], lengthMax = 256 * 2 ** 20) {
     try {
       Deno.mkdirSync(dir, { recursive: true });
+      ignoreOvidFolder(dir);
       for (const node of nodes) {
         const path = join(dir, `${node}.log`);
         Deno.writeTextFileSync(path, "");
