@@ -1,6 +1,6 @@
 // `ovid new`: writes the first files of a user's own project.
 
-import { basename, dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
+import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { shellWord } from "../../core/text/wording.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import {
@@ -19,6 +19,7 @@ import { gridSchema } from "../../core/config/schema.ts";
 import { drawSecret } from "../../transport/secret.ts";
 import { withDraft } from "../shell/files.ts";
 import { print } from "../shell/output.ts";
+import { type NewFile, writeFiles } from "./new_files.ts";
 
 /** An agent in examples/own_agent/, whose files are copied under another name. */
 interface Template {
@@ -54,8 +55,6 @@ const templates: { readonly [kind in "typed" | "text"]: Template } = {
     boxFlags: " --attach ann",
   },
 };
-
-type NewFile = readonly [name: string, content: string | Uint8Array];
 
 /** The JSON Schema of grid files, by which editors complete and check them. */
 const schemaName = "grid.schema.json";
@@ -109,6 +108,7 @@ function sharedFiles(needsConfig: boolean): NewFile[] {
 
 async function newAgent(name: string, call: Call): Promise<string[]> {
   refuseFlags(call, ["agents"], "for an agent, expected it for a lab");
+  refuseFlags(call, ["add"], "for an agent, expected it for a service");
   const template = call.has("text") ? templates.text : templates.typed;
   const into = call.value("into") ?? ".";
   requireName(name);
@@ -143,21 +143,6 @@ async function newAgent(name: string, call: Call): Promise<string[]> {
   ];
 }
 
-/** Writes all files, or none. */
-async function writeFiles(folder: string, files: readonly NewFile[]): Promise<void> {
-  await Deno.mkdir(folder, { recursive: true });
-  await withDraft({ dir: folder, prefix: ".new-" }, async (draft) => {
-    for (const [name, text] of files) {
-      for (const place of [draft, folder]) {
-        await Deno.mkdir(dirname(join(place, name)), { recursive: true });
-      }
-      const bytes = typeof text === "string" ? new TextEncoder().encode(text) : text;
-      await Deno.writeFile(join(draft, name), bytes);
-    }
-    for (const [name] of files) await Deno.rename(join(draft, name), join(folder, name));
-  });
-}
-
 function requireName(name: string): void {
   const refuse = (why: string) =>
     new UsageError(`Cannot name an agent ${JSON.stringify(name)}, ${why}`);
@@ -188,7 +173,11 @@ export const command: Command = {
   doc:
     `ovid new service NAME writes a folder with a Node project: an agent on one box with entities, a list, an alarm
 and an activity, an HTTP gateway, and tests in vitest. The project gets a copy of this Ovid, in vendor/. Run npm install
-in it, then npm test and npm run dev.
+in it, then npm test and npm run dev. Its AGENTS.md has the rules for a coding assistant.
+
+With --add, the folder gets only the service's files, and belongs to the project of the nearest package.json. Its tests
+use that project's vitest, or else node:test. A project without Ovid gets the copy in vendor/. None of your files is
+changed: the commands that remain are printed, for your package manager.
 
 ovid new agent writes NAME.ts, NAME.json, NAME_invariant.ts and NAME_test.ts into this folder, with grid.schema.json and
 .vscode/settings.json for editors if they are missing. If Ovid runs from its sources, a deno.json says where they are.
@@ -203,6 +192,7 @@ Existing files are never overwritten: exit code 2.`,
   operands: [2, 2],
   alternatives: [["typed", "text", "agents"]],
   flags: {
+    "--add": "Add the service to the project that is here, in place of writing a new project",
     "--typed": "An agent with typed messages; the default",
     "--text": "An agent that speaks text at numbered ports",
     "--agents": "A lab with a skeleton, a solution and a simulation of agents",
@@ -210,6 +200,10 @@ Existing files are never overwritten: exit code 2.`,
   },
   examples: {
     "ovid new service meter": "A Node project with a service and its tests",
+    "ovid new service orders --add": {
+      doc: "A service in the project of this folder",
+      after: ["echo {} > package.json"],
+    },
     "ovid new agent counter": "A durable counter",
     "ovid new agent letters --text --into ./letters": "Letters that all arrive",
     "ovid new lab chat": "An assignment: write a chatroom",
@@ -225,46 +219,11 @@ Existing files are never overwritten: exit code 2.`,
 };
 
 async function newService(path: string, call: Call): Promise<string[]> {
-  refuseFlags(call, ["typed", "text", "agents"], "for a service");
-  const folder = isAbsolute(path) ? path : join(call.value("into") ?? ".", path);
-  const name = basename(resolve(folder));
-  requireServiceName(name);
-  const { curlLine, serviceFiles, VENDORED } = await import("./service_files.ts");
-  const { ownArchive } = await import("./own_package.ts");
-  const texts = await serviceFiles(name);
-  const there = [...texts.keys(), VENDORED].filter((file) => exists(join(folder, file)));
-  if (there.length > 0) {
-    const files = there.map((file) => join(folder, file)).join(", ");
-    throw new UsageError(`Cannot write service ${name}: ${files} is there already`);
-  }
-  const files = [...texts, [VENDORED, await ownArchive()] as const];
-  await writeFiles(folder, files);
-  return [
-    ...files.map(([file]) => `wrote ${join(folder, file)}`),
-    "",
-    "Next:",
-    ...relative(Deno.cwd(), folder) === "" ? [] : [`  cd ${shellWord(folder)}`],
-    "  npm install",
-    "  npm test",
-    "  npm run dev",
-    "and while it runs, in another terminal:",
-    `  ${curlLine(name)}`,
-  ];
-}
-
-/** The name is that of a package, an agent and its type, and a part of a URL. */
-function requireServiceName(name: string): void {
-  const refuse = (why: string) =>
-    new UsageError(`Cannot name a service ${JSON.stringify(name)}${why}`);
-  if (!/^[a-z][a-z0-9_-]{0,31}$/.test(name)) {
-    throw refuse(", expected up to 32 of a to z, 0 to 9, _ and -, a letter first");
-  }
-  if (["ovid", "zod", "vitest", "web"].includes(name) || builtIns.has(name)) {
-    throw refuse(": the project needs that name for something else");
-  }
+  return await (await import("./new_service.ts")).newService(path, call);
 }
 
 async function newLab(name: string, call: Call): Promise<string[]> {
+  refuseFlags(call, ["add"], "for a lab, expected it for a service");
   if (call.has("typed") || call.has("text")) {
     throw new UsageError("Cannot use --typed or --text for a lab, expected them for an agent");
   }

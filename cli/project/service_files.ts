@@ -4,6 +4,7 @@ import { zodVersion } from "../../box/plugins/project.ts";
 import { jsonWord } from "../../box/system.ts";
 import { backupRules } from "../export/backup_files.ts";
 import { dockerFiles } from "../export/dockerfile.ts";
+import { assistantGuide, guideName } from "./assistant_guide.ts";
 import { ARCHIVE } from "./own_package.ts";
 
 const copied: Readonly<Record<string, URL>> = {
@@ -26,16 +27,40 @@ export function curlLine(
   return `curl --json ${jsonWord(body)} localhost:8080/${name}/${path}`;
 }
 
-/** The texts of a service's files, by their names. */
-export async function serviceFiles(name: string): Promise<Map<string, string>> {
-  const files = new Map([["README.md", readme(name)], ["package.json", manifest(name)]]);
+/**
+ * The texts of the example's files for a service of this name, by their names.
+ *
+ * @param installed The path of the package `ovid`, from the service's folder.
+ */
+export async function exampleFiles(name: string, installed: string): Promise<Map<string, string>> {
+  const files = new Map<string, string>();
   for (const [file, url] of Object.entries(copied)) {
     const text = (await Deno.readTextFile(url)).replaceAll('"meter"', `"${name}"`);
-    files.set(file, text.replace("../../docs/", "./node_modules/ovid/docs/"));
+    files.set(file, text.replace("../../docs/", () => `${installed}/docs/`));
   }
+  return files;
+}
+
+/** The texts of a new project's files, by their names. */
+export async function serviceFiles(name: string): Promise<Map<string, string>> {
+  const files = new Map([
+    ["README.md", readme(name)],
+    [
+      guideName,
+      assistantGuide({
+        check: "npm run check",
+        manual: "`node_modules/ovid/docs/` after `npm install`",
+      }),
+    ],
+    ["package.json", manifest(name)],
+    ...await exampleFiles(name, "./node_modules/ovid"),
+  ]);
   for (const [file, text] of dockerFiles("grid.json")) files.set(file, text);
   return files.set("agent.test.ts", test(name)).set("vitest.config.ts", testSettings)
-    .set("tsconfig.json", compilerSettings).set(".gitignore", untracked + backupRules);
+    .set("tsconfig.json", compilerSettings).set(
+      ".gitignore",
+      `node_modules\n${secretRules}${backupRules}`,
+    );
 }
 
 /**
@@ -48,6 +73,18 @@ function boxScript(words: string): string {
   return `ovid= \${IFS:+exec} ovid box ${words} --new-if-empty`;
 }
 
+/** The one command that checks a service. Its quick parts come first. */
+export function checkScript(types: string, grid: string, tests: string): string {
+  return `${types} && ovid check ${grid} --run-plugins && ${tests} && ovid sim ${grid} 1 --runs 20`;
+}
+
+/** The packages that the checks of a service need. */
+export const toolVersions = {
+  "@types/node": "20.19.43",
+  typescript: "6.0.3",
+  vitest: "4.1.12",
+} as const;
+
 function manifest(name: string): string {
   const fields = {
     name,
@@ -58,15 +95,16 @@ function manifest(name: string): string {
       start: boxScript("grid.json"),
       dev: boxScript("grid.json --watch"),
       test: "vitest run",
-      check: "tsc && ovid check grid.json --run-plugins",
+      check: checkScript("tsc", "grid.json", "vitest run"),
     },
     dependencies: { ovid: `file:${VENDORED}`, zod: zodVersion },
-    devDependencies: { "@types/node": "20.19.43", typescript: "6.0.3", vitest: "4.1.12" },
+    devDependencies: toolVersions,
   };
   return `${JSON.stringify(fields, undefined, 2)}\n`;
 }
 
-const untracked = "node_modules\n.ovid\n*.env\n.env.*\n!.env.example\nkeys\n";
+/** Lines for the .gitignore beside a grid file. */
+export const secretRules = ".ovid\n*.env\n.env.*\n!.env.example\nkeys\n";
 
 const compilerSettings = `{
   "compilerOptions": {
@@ -82,7 +120,7 @@ const compilerSettings = `{
 }
 `;
 
-const testSettings = `import { defineConfig } from "vitest/config";
+export const testSettings = `import { defineConfig } from "vitest/config";
 
 export default defineConfig({
   test: {
@@ -147,7 +185,7 @@ A durable service with an HTTP gateway. It runs in one process, called a box.
 \`\`\`sh
 npm install
 npm test      # unit tests and simulations; npx vitest runs them after each edit
-npm run check # the types and the grid
+npm run check # the types, the grid, the tests and 20 simulated runs
 npm start     # the service, until Ctrl-C
 npm run dev   # the same, and loads each edit that you save; the data stay
 \`\`\`
@@ -169,6 +207,7 @@ npx ovid status
 | \`invariant.ts\`  | what must hold in every simulated run                            |
 | \`grid.json\`     | the boxes, the HTTP gateway, and what the simulation checks      |
 | \`Dockerfile\`    | the image that \`npx ovid export\` names for Compose and Kubernetes |
+| \`AGENTS.md\`     | the rules for a coding assistant                                 |
 | \`vendor/\`       | Ovid itself. Commit it: the package \`ovid\` on npm is another one |
 
 To add a request, give \`agent.ts\` its schema under \`protocol\`, its answer under \`requests\`, and its

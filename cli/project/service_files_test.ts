@@ -1,5 +1,5 @@
-import { assertEquals } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { projectPath, Workspace } from "../../tests/e2e/support.ts";
 import { serviceFiles } from "./service_files.ts";
 
 Deno.test("the scripts of a new service replace their shell, and pass arguments on", async () => {
@@ -15,4 +15,14 @@ Deno.test("the scripts of a new service replace their shell, and pass arguments 
   const box = `${Deno.pid},box,grid.json`;
   assertEquals(run(scripts.dev), `${box},--watch,--new-if-empty,`);
   assertEquals(run(`${scripts.start} --plugins 'a b'`), `${box},--new-if-empty,--plugins,a b,`);
+});
+
+Deno.test("the AGENTS.md of a new service is short, and names only pages and files that exist", async () => {
+  const files = await serviceFiles("shop");
+  const guide = files.get("AGENTS.md") ?? "";
+  assert(guide.split("\n").length <= 25);
+  for (const [page] of guide.matchAll(/[\w/]+\.md/g)) Deno.statSync(projectPath("docs", page));
+  for (const [file] of guide.matchAll(/\w+\.(?:ts|json)\b/g)) assert(files.has(file), file);
+  const { scripts } = JSON.parse(files.get("package.json") ?? "");
+  assertMatch(scripts.check, /^tsc && ovid check .* && vitest run && ovid sim .* --runs 20$/);
 });

@@ -105,14 +105,33 @@ export async function tryService(test: Deno.TestContext, installed: string): Pro
   const install = ["install", "--no-audit", "--no-fund", "--prefer-offline"];
 
   await test.step("ovid new service writes a project that installs elsewhere, and has types", async () => {
+    await Deno.mkdir(join(installed, "my-shop"));
+    await Deno.writeTextFile(join(installed, "my-shop/AGENTS.md"), "Mine.");
     await fine("npx", ["ovid", "new", "service", "my-shop"], { cwd: installed });
     await Deno.rename(join(installed, "my-shop"), cwd);
+    assertEquals(await Deno.readTextFile(join(cwd, "AGENTS.md")), "Mine.");
     await fine("npm", [...install, "ms@2.1.3"], { cwd });
     await fine("npm", ["run", "check"], { cwd });
+    await Deno.stat(join(cwd, "node_modules/ovid/docs/README.md"));
     const bundler = ["--module", "preserve", "--moduleResolution", "bundler"];
     // Ovid's declarations are checked too, so they name nothing that only Deno has.
     const flags = ["--ignoreConfig", "--noEmit", "--strict", "--allowImportingTsExtensions"];
     await fine("npx", ["tsc", ...flags, ...bundler, "invariant.ts"], { cwd });
+  });
+
+  await test.step("a service that --add gives to a project passes the check that it prints", async () => {
+    for (const [name, tool] of [["with-vitest", "vitest"], ["with-jest", "jest"]] as const) {
+      // These projects use the packages of the one above them.
+      const host = join(cwd, name);
+      const manifest = { type: "commonjs", dependencies: { ovid: "*", zod: "4", [tool]: "*" } };
+      await Deno.mkdir(host);
+      await Deno.writeTextFile(join(host, "package.json"), JSON.stringify(manifest));
+      const add = ["new", "service", "orders", "--add"];
+      const { stdout } = await fine(join(cwd, "node_modules/.bin/ovid"), add, { cwd: host });
+      const [setScript = "", check = ""] = stdout.match(/npm (?:pkg|run) .*/g) ?? [];
+      await fine("sh", ["-c", `${setScript} && ${check}`], { cwd: host });
+      await Deno.remove(host, { recursive: true });
+    }
   });
 
   await test.step("vitest fails with a seed for a wrong request, and passes once it is repaired", async () => {

@@ -1,0 +1,207 @@
+// What `ovid new service --add` writes into a user's project, and the commands that it leaves to the user. It edits none of
+// the project's files: their package manager does that, in their own format.
+
+import { dirname, join, relative } from "@std/path";
+import { exists } from "../../box/if_there.ts";
+import { Projects, zodVersion } from "../../box/plugins/project.ts";
+import { slashed } from "../../box/system.ts";
+import { shellWord } from "../../core/text/wording.ts";
+import { assistantGuide, guideName } from "./assistant_guide.ts";
+import type { HostProject, PackageManager } from "./host_project.ts";
+import {
+  checkScript,
+  curlLine,
+  exampleFiles,
+  secretRules,
+  testSettings,
+  toolVersions,
+  VENDORED,
+} from "./service_files.ts";
+
+/** A service that is to join a project. */
+export interface AddedService {
+  readonly name: string;
+  /** Its folder, as an absolute path. */
+  readonly folder: string;
+  readonly project: HostProject;
+}
+
+/** How each package manager adds a package, and runs the command of one. */
+const managerWords: Readonly<Record<PackageManager, { add: string; exec: string }>> = {
+  npm: { add: "npm install", exec: "npx" },
+  pnpm: { add: "pnpm add", exec: "pnpm exec" },
+  yarn: { add: "yarn add", exec: "yarn" },
+  bun: { add: "bun add", exec: "bunx" },
+};
+
+/** The texts of the service's files, by their names in its folder. */
+export async function addedFiles(service: AddedService): Promise<Map<string, string>> {
+  const { name, folder, project } = service;
+  const installed = slashed(relative(folder, packageFolder(project)));
+  const files = await exampleFiles(name, installed);
+  if (project.runner === "vitest") {
+    files.set("agent.test.ts", vitestTest(name)).set("vitest.config.ts", testSettings);
+  } else {
+    files.set(nodeTestName(project), nodeTest(name));
+  }
+  const check = `${project.manager} run ${scriptName(service)}`;
+  const manual = exists(join(project.root, ".pnp.cjs"))
+    ? "`docs/`, beside the file that `yarn node -p 'require.resolve(\"ovid/package.json\")'` prints"
+    : `\`${installed}/docs/\`, from this folder`;
+  files.set("tsconfig.json", compilerSettings).set(".gitignore", secretRules)
+    .set(guideName, assistantGuide({ check, manual }));
+  if (zodOf(project).startsWith("3.")) {
+    for (const [file, text] of files) files.set(file, text.replace('from "zod"', 'from "zod/v4"'));
+  }
+  return files;
+}
+
+/**
+ * The name of the tests for `node:test`, which jest must not take for its own. In a CommonJS project `node --test` must not
+ * take them either, since it would refuse their imports.
+ */
+function nodeTestName({ isCommonJs }: HostProject): string {
+  return isCommonJs ? "tests.ts" : "agent_test.ts";
+}
+
+/** Whether the project must get a copy of this Ovid. */
+export function needsArchive({ folder, packages }: HostProject): boolean {
+  return !("ovid" in packages) && !exists(join(folder, VENDORED));
+}
+
+/** The lines that tell the user what is left to do. */
+export function remainingSteps(service: AddedService): string[] {
+  const { name, folder, project } = service;
+  const path = slashed(relative(project.folder, folder));
+  const word = shellWord(path);
+  const grid = shellWord(`${path}/grid.json`);
+  const tests = project.runner === "vitest"
+    ? `vitest run --root ${word}`
+    : `ovid test ${project.isCommonJs ? shellWord(`${path}/${nodeTestName(project)}`) : word}`;
+  const script = scriptName(service);
+  const setting = `scripts.${script}=${checkScript(`tsc -p ${word}`, grid, tests)}`;
+  const way = relative(Deno.cwd(), project.folder);
+  return [
+    ...exclusionAdvice(folder),
+    "Next:",
+    ...way === "" ? [] : [`  cd ${shellWord(way)}`],
+    ...installCommands(project).map((line) => `  ${line}`),
+    `  npm pkg set ${shellWord(setting)}`,
+    `  ${project.manager} run ${script}`,
+    `  ${managerWords[project.manager].exec} ovid box ${grid} --watch --new-if-empty`,
+    "and while it runs, in another terminal:",
+    `  ${curlLine(name)}`,
+  ];
+}
+
+/** A project's own compiler may refuse the service's imports of .ts files, or write the service into its build. */
+function exclusionAdvice(folder: string): string[] {
+  const config = new Projects().tsconfig(folder);
+  const file = config?.files[0];
+  if (file === undefined || !config?.includes(join(folder, "agent.ts"))) return [];
+  const entry = JSON.stringify(slashed(relative(dirname(file), folder)));
+  const place = relative(Deno.cwd(), file);
+  return [
+    `The service has its own compiler settings, so add ${entry} to "exclude" in ${place}.`,
+    "",
+  ];
+}
+
+/** A name that no script of the project has. */
+function scriptName({ name, project }: AddedService): string {
+  let script = `check:${name}`;
+  while (script in project.scripts) script += ":ovid";
+  return script;
+}
+
+/** Where Ovid is installed, or will be. Only pnpm keeps a member's packages out of the workspace's root. */
+function packageFolder({ folder, root, manager, packages }: HostProject): string {
+  const found = "ovid" in packages &&
+    new Projects().installed("ovid", join(folder, "package.json"));
+  return found || join(manager === "pnpm" ? folder : root, "node_modules", "ovid");
+}
+
+/** The version of the project's zod: the installed one, or else the lowest that it accepts. Empty if it has none. */
+function zodOf({ folder, packages }: HostProject): string {
+  if (!("zod" in packages)) return "";
+  const projects = new Projects();
+  const installed = projects.installed("zod", join(folder, "package.json"));
+  const version = installed === undefined ? packages.zod : projects.manifest(installed).version;
+  return /\d+(?:\.\d+)?/.exec(`${version}.0`)?.[0] ?? "";
+}
+
+function installCommands(project: HostProject): string[] {
+  const { folder, manager, packages, tools } = project;
+  const [major, minor = 0] = zodOf(project).split(".").map(Number);
+  const forService = [
+    ..."ovid" in packages ? [] : [`ovid@file:${VENDORED}`],
+    ..."zod" in packages ? [] : [`zod@${zodVersion}`],
+    // Older versions of zod 3 lack "zod/v4".
+    ...major === 3 && minor < 25 ? ["zod@3.25"] : [],
+  ];
+  const forChecks = (["typescript", "@types/node"] as const).filter((name) => !(name in tools))
+    .map((name) => `${name}@${toolVersions[name]}`);
+  const isRoot = manager === "pnpm" && exists(join(folder, "pnpm-workspace.yaml"));
+  const add = `${managerWords[manager].add}${isRoot ? " -w" : ""}`;
+  return [
+    ...forService.length === 0 ? [] : [`${add} ${forService.join(" ")}`],
+    ...forChecks.length === 0 ? [] : [`${add} -D ${forChecks.join(" ")}`],
+  ];
+}
+
+/** These work whatever the "type" of the project's package.json is. */
+const compilerSettings = `{
+  "compilerOptions": {
+    "target": "es2022",
+    "lib": ["es2023"],
+    "module": "esnext",
+    "moduleResolution": "bundler",
+    "strict": true,
+    "noEmit": true,
+    "allowImportingTsExtensions": true,
+    "verbatimModuleSyntax": true,
+    "skipLibCheck": true,
+    "types": ["node"]
+  }
+}
+`;
+
+const serviceImports = `import agent from "./agent.ts";
+import invariant from "./invariant.ts";
+import provider from "./stand_in.ts";`;
+
+/** The tests name no file, so they pass in any working folder. */
+const tests = (name: string, expectTotal: string): string =>
+  `// A rig runs one agent. The test plays its callers and its clock.
+
+test("a repeated request counts once, also after a crash", () => {
+  const meter = rig(agent);
+  const added = meter.request("web", { type: "add", customer: "ann", amount: 2 });
+  meter.restart();
+  added.repeat();
+  ${expectTotal}
+});
+
+// In the simulator, each seed has its own requests, crashes and lost messages.
+
+test("no fault loses or doubles a charge", { timeout: 300_000 }, async () => {
+  const agents = { "${name}": { type: agent, box: "127.0.0.1:5100" } };
+  const simulation = { activities: { "${name}": provider }, invariants: [invariant] };
+  await simulate({ agents, simulation }, { runs: 10 });
+});
+`;
+
+const vitestTest = (name: string): string =>
+  `import { rig, simulate } from "ovid/sim";
+import { expect, test } from "vitest";
+${serviceImports}
+
+${tests(name, "expect(added.answer).toMatchObject({ total: 2 });")}`;
+
+const nodeTest = (name: string): string =>
+  `import assert from "node:assert/strict";
+import { test } from "node:test";
+import { rig, simulate } from "ovid/sim";
+${serviceImports}
+
+${tests(name, "assert.equal(added.answer?.total, 2);")}`;

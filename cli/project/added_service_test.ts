@@ -1,0 +1,77 @@
+import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { Project } from "../../tests/e2e/packages_support.ts";
+import { UsageError } from "../shell/command.ts";
+import { addedFiles, remainingSteps } from "./added_service.ts";
+import { readHostProject } from "./host_project.ts";
+
+/** What a project with these files gets for a service in `path`. */
+async function plan(
+  own: Readonly<Record<string, unknown>>,
+  path = "orders",
+): Promise<{ files: Map<string, string>; steps: string }> {
+  using project = new Project().write(own);
+  const folder = project.file(path);
+  const service = { name: "orders", folder, project: readHostProject(folder) };
+  return { files: await addedFiles(service), steps: remainingSteps(service).join("\n") };
+}
+
+Deno.test("an added service uses the vitest of a package.json with a BOM, CRLF and tabs", async () => {
+  const { files, steps } = await plan({
+    "package.json": '\uFEFF{\r\n\t"devDependencies": { "vitest": "5", "typescript": "6" }\r\n}\r\n',
+    "tsconfig.json": { files: [] },
+  });
+  assertStringIncludes(files.get("agent.test.ts") ?? "", 'from "vitest"');
+  assert(!files.has("package.json"));
+  assert(!/Deno\.|apply\(/.test([...files.values()].join()));
+  assertStringIncludes(steps, "npm install ovid@file:vendor/ovid-");
+  assertStringIncludes(steps, "npm install -D @types/node@");
+  assertStringIncludes(steps, "&& vitest run --root orders &&");
+  assert(!steps.includes("exclude"));
+});
+
+Deno.test("an added service gives jest no file that it would run", async () => {
+  const { files, steps } = await plan({
+    "package.json": { scripts: { test: "jest" }, devDependencies: { jest: "30", vitest: "5" } },
+  });
+  assertEquals([...files.keys()].filter((name) => /test/.test(name)), ["agent_test.ts"]);
+  assertStringIncludes(steps, "&& ovid test orders &&");
+});
+
+Deno.test("an added service follows its workspace's package manager to the manual", async () => {
+  const member = { "apps/api/package.json": {} };
+  const workspaces = ["apps/*"];
+  const cases = [
+    [{ "pnpm-workspace.yaml": "" }, "pnpm add ovid@", "../"],
+    [{ "package.json": { workspaces } }, "npm install ovid@", "../../../"],
+    [{ "package.json": { workspaces }, "yarn.lock": "" }, "yarn add ovid@", "../../../"],
+    [{ "package.json": { workspaces, packageManager: "bun@1.3.0" } }, "bun add ovid@", "../../../"],
+    [{ "pnpm-workspace.yaml": "", "apps/api/package-lock.json": "" }, "npm install ovid@", "../"],
+  ] as const;
+  for (const [root, install, way] of cases) {
+    const { files, steps } = await plan({ ...root, ...member }, "apps/api/orders");
+    assertStringIncludes(steps, `  ${install}`);
+    assertStringIncludes(files.get("AGENTS.md") ?? "", `\`${way}node_modules/ovid/docs/\``);
+  }
+  const { steps } = await plan({ "package.json": {}, "pnpm-workspace.yaml": "" });
+  assertStringIncludes(steps, "pnpm add -w ovid@");
+});
+
+Deno.test("an added service fits a project's modules, zod, scripts and tsconfig.json", async () => {
+  const dependencies = { ovid: "git+file:///ovid", zod: "^3.22.0" };
+  const { files, steps } = await plan({
+    "package.json": { type: "commonjs", dependencies, scripts: { "check:orders": "mine" } },
+    "tsconfig.json": { include: ["**/*.ts"] },
+  });
+  assertStringIncludes(files.get("agent.ts") ?? "", 'from "zod/v4"');
+  assert(files.has("tests.ts"));
+  assertStringIncludes(steps, "&& ovid test orders/tests.ts &&");
+  assertStringIncludes(steps, "npm install zod@3.25\n");
+  assertStringIncludes(steps, "npm run check:orders:ovid\n");
+  assertStringIncludes(steps, 'add "orders" to "exclude"');
+});
+
+Deno.test("readHostProject() names a package.json that it cannot read", () => {
+  using project = new Project().write({ "package.json": '{ "name": ' });
+  const read = () => readHostProject(project.file("orders"));
+  assertThrows(read, UsageError, `Cannot read ${project.file("package.json")}`);
+});

@@ -1,0 +1,39 @@
+// The AGENTS.md of a service: what a coding assistant must know before it edits one. The assistant reads it in every task, so
+// it stays at about 20 lines, and leaves the rest to the manual.
+
+export const guideName = "AGENTS.md";
+
+/** What differs between projects. */
+export interface GuideOptions {
+  /** The command that checks the work. */
+  readonly check: string;
+  /** Where the installed manual is, in Markdown. */
+  readonly manual: string;
+}
+
+export function assistantGuide({ check, manual }: GuideOptions): string {
+  return `# Working on this Ovid service
+
+Check every change with \`${check}\`: it runs \`tsc\`, \`ovid check\`, the tests and 20 simulated runs.
+A failed run prints the command that repeats it. Fix the cause, and never weaken an invariant to pass.
+
+Do not guess Ovid's API, and never install \`ovid\` from the npm registry, where it is another package.
+The manual is in ${manual}; \`README.md\` there lists its pages.
+Begin with \`services/entities.md\`, \`services/activities.md\`, \`services/workflows.md\` and \`testing/unit_tests.md\`.
+
+- An agent (\`agent.ts\`) is a state machine with one durable state for each value of its \`keyedBy\` field.
+  Every message that it handles needs that field. Set \`strict: true\` and \`recover: true\` in agents and workflows.
+- Give each message a schema in \`protocol\`. Name its answer in \`requests\`, or in \`queries\` if it changes nothing.
+- Handlers are synchronous: no \`await\`, network, files, timers, or module variables that change.
+  Use \`ctx.wallNow\`, \`ctx.random()\` and \`ctx.setAlarm\` for the time, for chance and for acting later.
+- Change \`durable\` only with \`ctx.update({ ... })\`. Each of its fields is optional or has a constant default.
+- Reply with \`ctx.answer({ type, ... })\`, not with \`return\`. To refuse a request, answer so: a throw is a bug.
+- All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It may run twice,
+  so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.
+- A workflow (\`defineWorkflow\`) is a generator that is replayed: write \`yield*\` before each step, and do no I/O in it.
+- Add each new agent or workflow to \`agents\` in \`grid.json\`, with its \`activities\`, and to the gateway's \`expose\`.
+  Name its stand-in and its invariants (rules as in \`invariant.ts\`) under \`simulation\` there.
+- \`.ovid/\` holds real data: do not edit or delete it. Before you rename or retype a stored field, or change the steps
+  of a workflow that has runs, read \`changes/schemas_and_code.md\` in the manual.
+`;
+}
