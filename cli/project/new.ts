@@ -1,6 +1,6 @@
 // `ovid new`: writes the first files of a user's own project.
 
-import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
+import { basename, dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { shellWord } from "../../core/text/wording.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import {
@@ -219,7 +219,31 @@ Existing files are never overwritten: exit code 2.`,
 };
 
 async function newService(path: string, call: Call): Promise<string[]> {
-  return await (await import("./new_service.ts")).newService(path, call);
+  refuseFlags(call, ["typed", "text", "agents"], "for a service");
+  const folder = isAbsolute(path) ? path : join(call.value("into") ?? ".", path);
+  if (exists(join(folder, "package.json"))) {
+    const cannot = `Cannot write service ${basename(resolve(folder))}`;
+    throw new UsageError(
+      `${cannot}: ${join(folder, "package.json")} is there already. ` +
+        "To add a service to that project, run ovid new service NAME --add in its folder",
+    );
+  }
+  const name = basename(resolve(folder));
+  requireServiceName(name);
+  const { addService, newProject } = await import("./new_service.ts");
+  return await (call.has("add") ? addService(name, folder) : newProject(name, folder));
+}
+
+/** The name is that of a package, an agent and its type, and a part of a URL. */
+function requireServiceName(name: string): void {
+  const refuse = (why: string) =>
+    new UsageError(`Cannot name a service ${JSON.stringify(name)}${why}`);
+  if (!/^[a-z][a-z0-9_-]{0,31}$/.test(name)) {
+    throw refuse(", expected up to 32 of a to z, 0 to 9, _ and -, a letter first");
+  }
+  if (["ovid", "zod", "vitest", "web"].includes(name) || builtIns.has(name)) {
+    throw refuse(": the project needs that name for something else");
+  }
 }
 
 async function newLab(name: string, call: Call): Promise<string[]> {
