@@ -6,6 +6,7 @@ import { count } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { callsSvg } from "../../sim/checker/clash_svg.ts";
 import { parseHistoryFile } from "../../sim/checker/history_file.ts";
+import { findInitialValues } from "../../sim/checker/initial_values.ts";
 import type { FileHistory } from "../../sim/checker/jepsen.ts";
 import {
   inOriginal,
@@ -73,7 +74,8 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
   async run(call) {
     const [path = ""] = call.operands;
     const { lines, failed, unsortedLine } = await readHistory(path);
-    const { model, calls } = await translated(path, lines, call.value("model"));
+    const name = call.value("model");
+    const { model, calls } = await translated(path, lines, name);
     // A model of one's own may fail.
     const found = givenByUser(() => checkLinearizable([...calls.keys()], model));
     const verdict = inOriginal(found, calls);
@@ -81,6 +83,9 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
     print(report.map(printable).join("\n"));
     if (lines.size === 0) {
       printError("ovid: every call ended with fail, so no answer was checked");
+    }
+    if (verdict.kind === "not linearizable" && (name === undefined || knownModels.includes(name))) {
+      printInitialValues(findInitialValues([...calls.keys()], model));
     }
     if (verdict.kind === "not linearizable" && failed > 0) {
       const left = `${count(failed, "call")} that ended with fail`;
@@ -99,6 +104,24 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
     return verdict.kind === "unknown" ? verdictCodes.unknown : verdictCodes.safety;
   },
 };
+
+/** How many keys the hint about initial values names. */
+const keysShownMax = 3;
+
+function printInitialValues(values: ReadonlyMap<string, string>): void {
+  if (values.size === 0) return;
+  const named = [...values].slice(0, keysShownMax).map(([key, value]) =>
+    `${key === "" ? "its value" : `the key ${key}`} begins at ${
+      value.replace(/(?<=^.{100}).+/s, "...")
+    }`
+  );
+  const more = values.size - named.length;
+  const others = more > 0 ? `, and likewise for ${count(more, "more key")}` : "";
+  const advice = "if so, begin the history with a write";
+  printError(
+    printable(`ovid: the history is linearizable if ${named.join(", ")}${others}; ${advice}`),
+  );
+}
 
 async function readHistory(path: string): Promise<FileHistory> {
   const text = await readText("history", path);

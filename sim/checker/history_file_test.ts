@@ -128,6 +128,7 @@ Deno.test("parseHistoryFile() reads Jepsen's logs, and passes over their other l
       "",
       "INFO  jepsen.util - ",
       "2024-01-02 03:04:05,678{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ",
+      "2024-01-02 03:04:05,678{GMT}\tINFO\t[jepsen worker 0] jepsen.util: [ 1200300 ] ",
     ]
   ) {
     const other = prefix === ""
@@ -271,4 +272,16 @@ Deno.test("parseHistoryFile() notices the logs of two clients that were joined w
      {:process ${process} :type :ok :f :read :time ${time + 5}}\n`;
   assertEquals(parseHistoryFile(log(0, 0) + log(1, 2), "h").unsortedLine, 3);
   assertEquals(parseHistoryFile(log(0, 0) + log(1, 5), "h").unsortedLine, undefined);
+});
+
+Deno.test("parseHistoryFile() takes the time before an event in columns, and notices if it goes back", () => {
+  const text = [
+    "[ 1000000 ] :nemesis\t:info\t:start\tnil",
+    "[ 2000000 ] 0\t:invoke\t:write\t[1]",
+    "[5000000] 0\t:ok\t:write\t[1]",
+    "[ 4000000 ] 1\t:invoke\t:read\tnil",
+  ].join("\n");
+  const { lines, unsortedLine } = parseHistoryFile(text, "h");
+  const [write] = lines.keys();
+  assertEquals([write?.invokeUs, write?.returnUs, unsortedLine], [2000, 5000, 4]);
 });

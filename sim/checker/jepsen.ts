@@ -126,13 +126,16 @@ export function hasLostDigits(value: Json | undefined): boolean {
 
 /** What the logger writes before an event, in any of Jepsen's versions. */
 const logger = /^(?![ \t]*[{;])[^\n"]{0,200}?\bjepsen\.(?:util|print|core)\b[-: \t]*/;
+/** Some forks of Jepsen write an event's time before it, in nanoseconds: `[ 4875494987 ] 9 :ok :read 0`. */
+const stamp = /^[ \t]*\[[ \t]*(\d+)[ \t]*\][ \t]*/;
 const columns =
   /^[ \t]*(\d+|:[\w-]+)[ \t]+:(invoke|ok|fail|info)[ \t]+:?([^\s:]\S*)(?:[ \t]+(.*))?$/is;
 
 /** The events of a text that has them in columns: process, type, f and value. Undefined for any other text. */
 export function readColumns(text: string, refuse: Refuse): Iterable<Entry> | undefined {
   if (/^\s*(?:[[(]\s*)?(?:#[\w.]+\s*)?\{/.test(text)) return undefined;
-  const rows = text.split("\n").map((row) => row.replace(logger, ""));
+  const stamped = text.split("\n").map((row) => row.replace(logger, ""));
+  const rows = stamped.map((row) => row.replace(stamp, ""));
   const isEvent = (row: string) => /^\s*(?:\d|:nemesis\b)/.test(row) && columns.test(row);
   if (!rows.some(isEvent)) return undefined;
   const isLog = new RegExp(logger, "m").test(text);
@@ -150,6 +153,8 @@ export function readColumns(text: string, refuse: Refuse): Iterable<Entry> | und
     const value = /fail|info/i.test(type)
       ? null
       : readValue(rest, (problem) => refuse(line, problem));
-    return [{ line, map: { process: Number(process), type, f, value } }];
+    const [, time] = stamp.exec(stamped[index] ?? "") ?? [];
+    const map = { process: Number(process), type, f, value };
+    return [{ line, map: time === undefined ? map : { ...map, time: Number(time) } }];
   });
 }

@@ -35,6 +35,19 @@ Deno.test("ovid judge: says that it has left out calls, whose values an answer m
   await Deno.remove(file);
 });
 
+Deno.test("ovid judge: says if a register that begins at 0 would explain a jepsen.log", async () => {
+  const file = await Deno.makeTempFile({ suffix: ".log" });
+  const logger = "2024-01-02 03:04:05,678{GMT}\tINFO\t[jepsen worker 0] jepsen.util:";
+  await Deno.writeTextFile(
+    file,
+    `${logger} [ 1000 ] 0\t:invoke\t:read\tnil\n${logger} [ 9000 ] 0\t:ok\t:read\t0\n`,
+  );
+  const { code, stderr: err } = await judge(file);
+  assertEquals(code, 10);
+  assertStringIncludes(err, "the history is linearizable if its value begins at 0; if so, begin");
+  await Deno.remove(file);
+});
+
 Deno.test("ovid judge: takes JSON lines, and a model of one's own", async () => {
   const folder = await Deno.makeTempDir();
   const file = join(folder, "history.jsonl");
