@@ -11,11 +11,12 @@ import { perhaps, quote } from "../../core/text/wording.ts";
 import { rewindType } from "../../core/workflow/protocol.ts";
 import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
+import { keylessIn } from "../../core/config/keyless.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Finding } from "../../core/config/field.ts";
 import { unusableNames } from "./check_names.ts";
 
-/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent, of workflows and agents that may give up work for lack of `recover`, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
+/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent or that lack the key, of workflows and agents that may give up work for lack of `recover`, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = new Problems(source.file);
@@ -33,6 +34,7 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
     const findings = seen.has(type) ? [] : [
       ...misspeltOptions(type, shape),
       ...unsendableParts(type, shape),
+      ...keylessMessages(type, shape),
       ...unusableNames(type, shape),
       ...missingRecover(type, shape),
     ];
@@ -73,6 +75,20 @@ function unsendableParts(type: string, shape: AgentShape): Finding[] {
     // A program that never sends an optional part works.
     ...!isOptional && { failsCheck: true },
   }));
+}
+
+/** Only a warning, since a caller that sends the key in spite of the schema reaches its entity. */
+function keylessMessages(type: string, shape: AgentShape): Finding[] {
+  const field = quote(shape.keyedBy ?? "");
+  return Array.from(Map.groupBy(keylessIn(shape), ({ fault }) => fault), ([fault, messages]) => {
+    const schemas = messages.map((message) => `protocol.${message.type}`).join(", ");
+    const what = fault === "missing" ? "is missing from" : "takes neither a string nor a number in";
+    return {
+      found: printable(`is ${quote(type)}, whose keyedBy field ${field} ${what} ${schemas}`),
+      wanted: "that field in each message that the agent handles, as a string or a number",
+      hint: "a message without its key is refused",
+    };
+  });
 }
 
 function missingRecover(type: string, shape: AgentShape): Finding[] {

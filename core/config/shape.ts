@@ -42,6 +42,12 @@ export interface AgentShape
    * @internal
    */
   readonly "~unsendable"?: readonly Unsendable[];
+  /**
+   * The result of `keylessIn`, if its schemas are in a sandbox.
+   *
+   * @internal
+   */
+  readonly "~keyless"?: readonly Keyless[];
   /** Its option `recover`. */
   readonly recover?: boolean;
   /** Set if its entities can be listed. */
@@ -64,6 +70,17 @@ export interface Unsendable {
   readonly kind: string;
   /** Whether a sender can do without the part. */
   readonly isOptional: boolean;
+}
+
+/**
+ * A message of an agent with `keyedBy`, whose schema does not describe a key.
+ *
+ * @internal
+ */
+export interface Keyless {
+  readonly type: string;
+  /** `missing`: the schema lacks the field. `unfit`: the field takes neither a string nor a number. */
+  readonly fault: "missing" | "unfit";
 }
 
 /** Finds the definition of a type: undefined for an unknown one, an error for a plugin that does not load. */

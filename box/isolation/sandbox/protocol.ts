@@ -137,6 +137,8 @@ const shapeSchema = z.object({
   unsendable: z.array(z.object({ path: boundedText, kind: boundedText, isOptional: z.boolean() }))
     .max(1000).optional(),
   keyChange: z.string().max(1000).optional(),
+  keyless: z.array(z.object({ type: boundedText, fault: z.enum(["missing", "unfit"]) })).max(1000)
+    .optional(),
   /** Whether it has `onStop`. */
   stops: z.boolean(),
   /** The problems of each of the attrs that were sent, in the same order. */

@@ -30,6 +30,7 @@ import {
   type StepRequest,
 } from "./protocol.ts";
 import { keyChangeOf } from "../../../core/config/key_change.ts";
+import { keylessIn } from "../../../core/config/keyless.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { unknownOptionsOf } from "../../../core/config/agent_options.ts";
 import { unsendableIn } from "../../../core/config/unsendable.ts";
@@ -153,6 +154,7 @@ function describe(definition: AgentDefinition, { attrs, entries }: DescribeReque
     unique: definition.unique,
     unsendable: unsendableIn(definition),
     keyChange: keyChangeOf(definition),
+    keyless: keylessIn(definition),
     recover: definition.recover,
     unknownFields: definition.unknownFields,
     unknownOptions: unknownOptionsOf(definition),
