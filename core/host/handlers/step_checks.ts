@@ -47,6 +47,6 @@ export function checkStep(step: CheckedStep, effects: Effects, result: unknown):
   if (scope === undefined) return;
   const isDone = scope.answer ||
     (scope.isAnswered && !scope.hasSent && step.completed === undefined);
-  if (scope.caller !== undefined && !isDone) checkAnswerable(step, scope, scope.caller);
+  if (scope.caller !== undefined && !isDone) checkAnswerable(step, scope, scope.caller, result);
   scope.isVerified = true;
 }

@@ -27,12 +27,15 @@ import {
 import { abandonedEvent, type Report } from "../reports.ts";
 import { isWaiting } from "../requests/waiting.ts";
 
+const returnedHint = "the handler returned a value, which is ignored; to answer, call ctx.answer";
+
 /**
  * After a handler has returned, checks that its request or query is answered or still can be.
  *
+ * @param returned What the handler has returned. Its author may have meant that as the answer.
  * @throws {TypeError} if the agent is `strict`, and this step is at fault.
  */
-export function checkAnswerable(step: Step, scope: Scope, caller: Caller): void {
+export function checkAnswerable(step: Step, scope: Scope, caller: Caller, returned: unknown): void {
   const isFirst = scope.work === undefined && step.completed === undefined;
   if (scope.isRefused || !isJudged(step, caller)) return;
   if (scope.repeated !== undefined) return checkRetry(step, caller, scope.repeated);
@@ -55,12 +58,13 @@ export function checkAnswerable(step: Step, scope: Scope, caller: Caller): void 
     if (withoutHolder(step, scope.key, [caller], budget).length === 0) return;
   }
   const type = scope.type ?? typesAnsweredBy(step, scope, caller).join(" or ");
+  const hint = returned === undefined ? undefined : returnedHint;
   // A later step is reported even with `strict`. Its request has taken effect and still waits, so
   // an operator must be able to end that wait.
-  if (!definition.strict || !isFirst) report(step, { caller, type, key: scope.key });
+  if (!definition.strict || !isFirst) report(step, { caller, type, key: scope.key }, hint);
   if (!definition.strict || !(isFirst || isAtFault(step, scope))) return;
   const error = new TypeError(
-    `Cannot leave ${type} with no way to an answer: ${adviceFor(step, scope)}`,
+    `Cannot leave ${type} with no way to an answer: ${hint ?? adviceFor(step, scope)}`,
   );
   // The handler has returned, so the stack would show only Ovid's own frames.
   throw Object.assign(error, { stack: String(error) });
@@ -189,12 +193,17 @@ function typesAnsweredBy({ instance }: Step, { isQuery }: Scope, { answer }: Cal
 const idOf = (caller: Caller, key: string | undefined): string =>
   `request-${digestOf([key ?? null, identityOf(caller)]).toString(36)}`;
 
-function report(step: Step, found: Pick<Report, "caller" | "type" | "key">): void {
+function report(step: Step, found: Pick<Report, "caller" | "type" | "key">, hint?: string): void {
   const { caller, type, key } = found;
   const { reports } = step.instance;
   const id = idOf(caller, key);
   if (reports.get(id) === undefined) {
-    step.note(abandonedEvent, { type, ...key !== undefined && { key }, from: caller.agent });
+    step.note(abandonedEvent, {
+      type,
+      ...key !== undefined && { key },
+      from: caller.agent,
+      ...hint !== undefined && { hint },
+    });
   }
   // A query is not listed for operators: it is not deduplicated, so a retry runs it again.
   if (caller.slot !== undefined) reports.add({ ...found, id }, step.wallNow);

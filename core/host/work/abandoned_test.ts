@@ -30,6 +30,28 @@ Deno.test("strict refuses a first step that deletes its entity, and forgets to a
   assertEquals(remove(false).answer?.code, "deleted");
 });
 
+Deno.test("a handler that returns its answer is told to call ctx.answer", () => {
+  const advice = "the handler returned a value, which is ignored; to answer, call ctx.answer";
+  const query = { requests: {}, queries: { knock: "ok" } };
+  for (const parts of [{}, keyed, query, { ...keyed, ...query }]) {
+    const door = (strict) => doorOf({ ...parts, strict }, () => ({ type: "ok" }));
+    assertThrows(() => door(true).request("ann", knock), Error, advice);
+    const lenient = door(false);
+    lenient.deliver("ann", { ...knock, id: 1 });
+    assertEquals(lenient.notes.map(({ event, detail }) => [event, detail.hint]), [
+      ["request.abandoned", advice],
+    ]);
+  }
+});
+
+Deno.test("a handler that answers may return a value too", () => {
+  const door = doorOf(
+    { ...keyed, strict: true },
+    (_state, _knock, ctx) => (ctx.answer({ type: "ok" }), { type: "ok" }),
+  );
+  assertEquals(door.request("ann", knock).answer?.type, "ok");
+});
+
 Deno.test("strict refuses a first step that only publishes, in a state of any size", () => {
   const durable = z.object({ lines: z.array(z.string()).default(Array(10_000).fill("")) });
   const door = doorOf(
