@@ -11,9 +11,9 @@ import type { IndexedFields, IndexFields } from "./index_fields.ts";
 import type { IndexField, IndexResult, ScalarField } from "./index_types.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import type {
+  AnswerByType,
   AnswerMessage,
   Answers,
-  AnswerTo,
   Asks,
   DirectMessage,
   Message,
@@ -51,7 +51,21 @@ export type Done = void | undefined;
  *
  * @internal
  */
-type Synchronous = [Done | "A handler cannot be async: await in an activity, and call ctx.run"][0];
+type Handled = [Done | "Return nothing. To answer, call ctx.answer; for async work, ctx.run"][0];
+
+/**
+ * Like `Handled`, for `apply`.
+ *
+ * @internal
+ */
+type Applied = [Done | "Return nothing. Change the state in place, without async"][0];
+
+/**
+ * Like `Handled`, for `check`.
+ *
+ * @internal
+ */
+type Checked = [Done | "Return nothing. Throw if an invariant is broken, without async"][0];
 
 /**
  * Advice for the compiler's error.
@@ -179,7 +193,10 @@ export interface Context<
    *
    * @throws {TypeError} if the handler serves no request or query, and the message in hand has no `id`.
    */
-  answer(message: AnswerMessage<P> | AnswerTo<P, Ans>, request?: string): void;
+  answer(
+    message: AnswerMessage<P> | AnswerByType<P, Ans>[keyof P & string],
+    request?: string,
+  ): void;
   /**
    * Sets or restarts the timer `timer`, or its timer for `key`. From a range, the host draws the delay at random. Timers
    * do not survive a crash.
@@ -471,7 +488,7 @@ export interface Agent<
    */
   durable?: { make(attrs: A): D }["make"] | ([F] extends [never] ? never : Schema<F>);
   /** Changes the durable state by one record, both live and on replay, so it must depend on nothing else. */
-  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Synchronous;
+  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Applied;
   /** Makes the volatile state at every start; default: none. */
   init?(attrs: A, self: AgentId): V;
   /**
@@ -484,14 +501,14 @@ export interface Agent<
     state: State<Durable<D, F>, V>,
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
     why: StartReason,
-  ): Synchronous;
+  ): Handled;
   /** A handler for each type of message that it takes. Other messages are refused before it sees them. */
   readonly on: {
     readonly [K in In]: (
       state: State<Durable<D, F>, V>,
       message: Received<P, K>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
-    ) => Synchronous;
+    ) => Handled;
   };
   /**
    * Handles the answers to a question. `ctx.from` is the sender of the message that led to the question, so `ctx.reply`
@@ -503,7 +520,7 @@ export interface Agent<
       answers: Answers<P, Q[K]>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       question: Received<P, K>,
-    ) => Synchronous;
+    ) => Handled;
   };
   /**
    * Called when `timeoutMs` have passed without enough answers; `ctx.from` is as in `onAnswer`. Without `onFailure`, it is
@@ -517,7 +534,7 @@ export interface Agent<
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       why?: string,
       refusal?: { readonly code: string; readonly field?: string },
-    ) => Synchronous;
+    ) => Handled;
   };
   /**
    * Called when handlers of the asked agents have thrown for a question, so that too few are left to answer it; `why` is
@@ -532,7 +549,7 @@ export interface Agent<
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       why: string,
       refusal?: { readonly code: string; readonly field?: string },
-    ) => Synchronous;
+    ) => Handled;
   };
   /** Handles the result of an activity, once. `ctx.from` is as in `onAnswer`. Without it, operators see a failure, and can retry it. */
   readonly onResult?: {
@@ -541,7 +558,7 @@ export interface Agent<
       result: ActivityResult<Infer<Act[K]["output"]>>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       input: DeepReadonly<Infer<Act[K]["input"]>>,
-    ) => Synchronous;
+    ) => Handled;
   };
   /** Called when a timer or an alarm is due, with the `key` with which it was set. */
   readonly onTimer?: {
@@ -549,7 +566,7 @@ export interface Agent<
       state: State<Durable<D, F>, V>,
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
       key: string | undefined,
-    ) => Synchronous;
+    ) => Handled;
   };
   /** Handles the events of its devices. */
   readonly onDevice?: {
@@ -557,7 +574,7 @@ export interface Agent<
       state: State<Durable<D, F>, V>,
       event: DeviceEvents[K],
       ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
-    ) => Synchronous;
+    ) => Handled;
   };
   /**
    * Called when its box is about to stop, as after SIGTERM, so that it can hand over its work. It goes on until it calls
@@ -567,14 +584,14 @@ export interface Agent<
   onStop?(
     state: State<Durable<D, F>, V>,
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
-  ): Synchronous;
+  ): Handled;
   /** What `ovid status` shows of it. The context is for reading only. */
   status?(
     state: State<Durable<D, F>, V>,
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
   ): AgentStatus;
   /** Throws if an invariant is broken. Runs after every step in tests and simulation. */
-  check?(state: State<Durable<D, F>, V>): Synchronous;
+  check?(state: State<Durable<D, F>, V>): Checked;
   /** Converts durable state of an older version to the current one. */
   upgrade?(durable: Data, fromVersion: number): [F] extends [never] ? D : NoInfer<Partial<F>>;
 }

@@ -22,19 +22,22 @@ export type Received<P extends Protocol, K extends keyof P> =
 /**
  * A message as its sender writes it: its type, and the input of that type's schema.
  *
+ * The tuple makes the compiler print these fields in an error, instead of this name with the schemas of the whole protocol.
+ *
  * @internal
  */
-export type Written<P extends Protocol, K extends keyof P> =
-  & { readonly type: K }
-  & Body<InferInput<P[K]>>;
+export type Written<P extends Protocol, K extends keyof P> = [
+  { readonly type: K } & Body<InferInput<P[K]>>,
+][0];
 
 /**
- * An answer. Programs get it as it was sent, so no field with a default may be left out.
+ * An answer. Programs get it as it was sent, so no field with a default may be left out. The first
+ * branch is `Received` spelled out, so that an error shows its fields.
  *
  * @internal
  */
 export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] extends
-  [InferInput<P[K]>] ? Received<P, K> : Written<P, K>;
+  [InferInput<P[K]>] ? { readonly type: K } & Body<Infer<P[K]>> : Written<P, K>;
 
 /**
  * Any message of a protocol but plain text, as its sender writes it.
@@ -81,11 +84,18 @@ export type Answering<P extends Protocol, Ans> = keyof Ans extends never ? P
   : P & { readonly [answerTypes]?: Ans };
 
 /** An answer to one of these requests and queries. If its schema has a number `id`, that is filled in. */
-export type AnswerTo<P extends Protocol, Ans> = {
+export type AnswerTo<P extends Protocol, Ans> = AnswerByType<P, Ans>[keyof P & string];
+
+/**
+ * Each answer by its type. If a parameter indexes this instead of naming `AnswerTo`, the compiler's error lists the answers.
+ *
+ * @internal
+ */
+export type AnswerByType<P extends Protocol, Ans> = {
   [K in keyof P & string]: K extends Ans[keyof Ans]
     ? K extends Numbered<P> ? WithoutId<Complete<P, K>> : Complete<P, K>
     : never;
-}[keyof P & string];
+};
 
 /** A question as an agent writes it. If its schema has a number `id`, that may be left out, and is filled in. */
 export type Question<P extends Protocol, Q extends keyof P> = Q extends Numbered<P>

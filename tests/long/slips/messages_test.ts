@@ -1,0 +1,54 @@
+// What tsc says about common slips. The last line of its first error must name the slip, or be one
+// that docs/services/debugging.md explains.
+
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { compile } from "./compile.ts";
+import { counter, generic, service, workflow } from "./programs.ts";
+
+type Slip = readonly [
+  program: string,
+  right: string,
+  wrong: string,
+  says: string,
+  lengthMax: number,
+];
+
+const total = 'ctx.answer({ type: "total", cents: durable.cents });';
+const toAnswer = "To answer, call ctx.answer";
+
+const slips: readonly Slip[] = [
+  [service, total, 'return { type: "total", cents: durable.cents };', toAnswer, 850],
+  [service, 'ctx.answer({ type: "ok" });', 'return { type: "ok" };', toAnswer, 650],
+  [service, "pay({", "async pay({", "for async work, ctx.run", 850],
+  [counter, "durable.total += amount;", "return { total: amount };", "state in place", 400],
+  [counter, 'throw new Error("negative")', "return false", "Throw if an invariant", 550],
+  [service, total, 'ctx.answer({ type: "total" });', "Property 'cents' is missing", 520],
+  [service, total, "ctx.answer({ cents: 1 });", "Property 'type' is missing", 520],
+  [service, 'type: "total"', 'type: "totl"', `Did you mean '"total"'`, 100],
+  [service, '"reserve", item', '"reserve"', "Property 'item' is missing", 280],
+  [service, "{ paid: result.ok }", "{ payed: result.ok }", "'payed' does not exist", 250],
+  [service, 'setAlarm("expire"', 'setAlarm("expir"', "Declare this name in timers", 150],
+  [service, 'asks: { reserve: "reserved" },', "", "parameter of type 'never'", 120],
+  [service, "get({ durable }, _,", "get({ durable },", "does not exist on type 'Received<", 250],
+  [workflow, "yield* flow.signal", "yield flow.signal", "Property 'waitsFor' is missing", 1400],
+  [workflow, "yield* flow.signal", "flow.signal", "does not exist on type 'Task<", 100],
+  [workflow, '"rejected"', "0", "not assignable to type 'RunResult<", 1300],
+];
+
+/** Slips that only a running handler shows. Programs of 0.5.0 may have them in code that never runs. */
+const accepted: readonly string[] = [
+  service.replace(total, 'ctx.answer({ type: "ok" });'),
+  service.replace('ctx.answer({ type: "state"', "ctx.update({ paid: true }); $&"),
+];
+
+Deno.test("tsc names each planted slip, and accepts the programs without them", async () => {
+  const right = [service, counter, workflow, generic, ...accepted];
+  const planted = slips.map(([program, before, after]) => program.replace(before, after));
+  const messages = await compile([...planted, ...right]);
+  assertEquals(messages.slice(slips.length).flat(), []);
+  for (const [at, [, , wrong, says, lengthMax]] of slips.entries()) {
+    const [first = ""] = messages[at] ?? [];
+    assertStringIncludes(first.split("\n").at(-1) ?? "", says, `${wrong}: ${first}`);
+    assert(first.length <= lengthMax, `${wrong}: ${first.length} characters in ${first}`);
+  }
+});
