@@ -52,6 +52,10 @@ export function formatDuration(ms: number): string {
   return `${formatNumber(Math.round(ms / size))} ${unit}`;
 }
 
+/** Like {@linkcode formatDuration}, but a short time keeps its milliseconds. */
+export const formatSpan = (ms: number): string =>
+  ms < 2000 ? `${Math.round(ms)} ms` : formatDuration(ms);
+
 /** A time of day, by its distance from now and in UTC. */
 export function moment(at: number): ComponentChild {
   const ms = at - Date.now();
@@ -65,12 +69,21 @@ export function moment(at: number): ComponentChild {
 
 export type Row = { readonly id: string; readonly cells: readonly ComponentChild[] };
 
-/** On a narrow screen each row is a block, whose cells have the names of their columns. */
+/**
+ * On a narrow screen each row is a block, whose cells have the names of their columns.
+ *
+ * @param lastHeading What the heading of the last column shows instead of its name.
+ */
 export function table(
   label: string,
   columns: readonly string[],
   rows: readonly Row[],
+  lastHeading?: ComponentChild,
 ): ComponentChild {
+  const heading = (name: string, at: number) =>
+    at === columns.length - 1 && lastHeading !== undefined
+      ? h("th", { scope: "col", "aria-label": name }, lastHeading)
+      : h("th", { scope: "col" }, name);
   const cell = (content: ComponentChild, at: number) =>
     at === 0
       ? h("th", { scope: "row" }, content)
@@ -81,7 +94,7 @@ export function table(
     h(
       "table",
       { "aria-label": label },
-      h("thead", null, h("tr", null, columns.map((name) => h("th", { scope: "col" }, name)))),
+      h("thead", null, h("tr", null, columns.map(heading))),
       h("tbody", null, rows.map(({ id, cells }) => h("tr", { key: id }, cells.map(cell)))),
     ),
   );

@@ -1,4 +1,5 @@
-// The view of one entity: its work, its alarms, its steps and its state.
+// The view of one entity: its work, its alarms, its steps and its state. A run shows its status
+// and its steps first, since its work and its alarms only serve those.
 
 import { type ComponentChild, h } from "preact";
 import { printableLines } from "../../core/text/escape.ts";
@@ -7,6 +8,7 @@ import { useAnswer } from "./ask.ts";
 import { Correction } from "./correction.ts";
 import { answered, link, quiet, userText } from "./elements.ts";
 import { RunRepairs } from "./run_repairs.ts";
+import { RunSummary } from "./run_summary.ts";
 import { stepTable, waitNote } from "./steps.ts";
 import { shownLengthMax, valueLines } from "./values.ts";
 import { type AgentProps, controlHint, workTable } from "./work.ts";
@@ -26,27 +28,21 @@ export function Entity(props: AgentProps): ComponentChild {
       userText(key, Infinity),
     ),
     answered(found, (entity) => {
-      const { alarms, others } = Object.groupBy(
-        entity.work,
-        ({ kind }) => kind === "alarm" ? "alarms" : "others",
-      );
-      const { timeline = [], timelineProblem } = entity;
+      const { isRun, timeline = [], timelineProblem } = entity;
       const hasSteps = timeline.length > 0;
-      return [
-        waitNote(entity),
-        h(RunRepairs, { ...props, entity, key: `${agent} ${entity.key}` }),
-        valueLines(agent, entity, runValueIds),
-        (others || !hasSteps) && [
-          h("h3", null, "Work"),
-          others ? workTable("Work", others, props) : quiet("No activity or question is pending."),
-        ],
-        alarms && [h("h3", null, "Alarms"), workTable("Alarms", alarms, props)],
-        entity.hasMoreWork &&
-        quiet("It has more work than is shown. Work with an error comes first."),
-        entity.work.length > 0 && controlHint(props),
+      const work = workOf(entity, props, hasSteps);
+      const steps = [
         hasSteps && [h("h3", null, "Steps"), stepTable(agent, entity)],
         timelineProblem !== undefined &&
         h("p", { class: "note warned" }, userText(timelineProblem, Infinity)),
+      ];
+      return [
+        isRun
+          ? h(RunSummary, { ...props, entity, key: `summary ${agent} ${entity.key}` })
+          : waitNote(entity),
+        h(RunRepairs, { ...props, entity, key: `${agent} ${entity.key}` }),
+        valueLines(agent, entity, runValueIds),
+        isRun ? [steps, work] : [work, steps],
         h("h3", null, "State"),
         hasSteps
           ? h("details", null, h("summary", null, "Stored data"), stateOf(entity))
@@ -57,6 +53,24 @@ export function Entity(props: AgentProps): ComponentChild {
       ];
     }),
   ];
+}
+
+function workOf(entity: EntityView, props: AgentProps, hasSteps: boolean): ComponentChild {
+  const { alarms, others } = Object.groupBy(
+    entity.work,
+    ({ kind }) => kind === "alarm" ? "alarms" : "others",
+  );
+  return h(
+    "div",
+    { id: "work", tabIndex: -1 },
+    (others || !hasSteps) && [
+      h("h3", null, "Work"),
+      others ? workTable("Work", others, props) : quiet("No activity or question is pending."),
+    ],
+    alarms && [h("h3", null, "Alarms"), workTable("Alarms", alarms, props)],
+    entity.hasMoreWork && quiet("It has more work than is shown. Work with an error comes first."),
+    entity.work.length > 0 && controlHint(props),
+  );
 }
 
 function stateOf({ exists, state, problem, excerpt, previews }: EntityView): ComponentChild {

@@ -1,4 +1,4 @@
-// The timeline of an entity: where it waits, and a table of its steps.
+// The timeline of an entity: where it waits, and a table of its steps on a time axis.
 
 import { type ComponentChild, h } from "preact";
 import {
@@ -8,35 +8,30 @@ import {
   valueIdsOf,
   withGaps,
 } from "../../core/messages/inspection.ts";
-import {
-  foldedText,
-  formatDuration,
-  formatNumber,
-  link,
-  moment,
-  table,
-  userText,
-} from "./elements.ts";
+import { foldedText, formatNumber, formatSpan, link, moment, table, userText } from "./elements.ts";
+import { type TimeAxis, timeAxis } from "./time_axis.ts";
 import { valueLines } from "./values.ts";
 
 /** How many of the waiting steps are named above the table. */
 const waitsMax = 3;
 
-export function waitNote({ timeline = [], timelineWaiting = 0 }: TimelineView): ComponentChild {
-  const open = timeline.filter(({ endedAt }) => endedAt === undefined);
+export function waitNote(view: TimelineView): ComponentChild {
+  const open = view.timeline?.filter(({ endedAt }) => endedAt === undefined) ?? [];
   const stuck = open.find(({ status }) => status === "stuck");
-  if (stuck !== undefined) {
-    return h(
-      "div",
-      { class: "note failed" },
-      h("b", null, "Stuck: "),
-      userText(stuck.detail ?? stuck.name, Infinity),
-    );
+  if (stuck === undefined) {
+    return open.length > 0 && h("div", { class: "note waits" }, waitLines(view));
   }
-  const waits = open.slice(0, waitsMax);
-  return waits.length > 0 && h(
+  return h(
     "div",
-    { class: "note waits" },
+    { class: "note failed" },
+    h("b", null, "Stuck: "),
+    userText(stuck.detail ?? stuck.name, Infinity),
+  );
+}
+
+export function waitLines({ timeline = [], timelineWaiting = 0 }: TimelineView): ComponentChild {
+  const waits = timeline.filter(({ endedAt }) => endedAt === undefined).slice(0, waitsMax);
+  return waits.length > 0 && [
     waits.map(({ number, name, detail }) =>
       h(
         "div",
@@ -47,36 +42,68 @@ export function waitNote({ timeline = [], timelineWaiting = 0 }: TimelineView): 
       )
     ),
     timelineWaiting > waits.length && `and at ${formatNumber(timelineWaiting - waits.length)} more`,
-  );
+  ];
 }
 
 export function stepTable(agent: string, view: EntityView): ComponentChild {
+  const now = Date.now();
+  const axis = timeAxis(
+    view.timeline?.flatMap(({ since, endedAt = now }) => [since, endedAt]) ?? [],
+  );
   const rows = withGaps(view).map((entry) => {
     if ("count" in entry) {
       const place = { view: "entities", agent, key: view.key, step: `${entry.from}` } as const;
       const gap = link(place, `${formatNumber(entry.count)} not shown`);
       return { id: `from ${entry.from}`, cells: [gap, null, null, null, null] };
     }
+    const { number, detail } = entry;
     const values = valueLines(agent, view, valueIdsOf(entry));
-    return { id: `${entry.number}`, cells: cellsOf(entry, values) };
+    const last = [barOf(entry, axis, now), detail !== undefined && foldedText(detail), values];
+    return { id: `${number}`, cells: [...cellsOf(entry, now), last] };
   });
-  return table("Steps", ["Step", "Status", "Began", "Duration", "Detail"], rows);
+  return table("Steps", ["Step", "Status", "Began", "Duration", "Detail"], rows, tickLabels(axis));
 }
 
-function cellsOf(entry: NumberedEntry, values: ComponentChild): ComponentChild[] {
-  const { number, name, status, since, endedAt, dueAt, detail } = entry;
+function levelOf({ status, endedAt }: NumberedEntry): string {
+  if (status === "failed" || status === "stuck") return "failed";
+  return endedAt === undefined ? "waits" : "";
+}
+
+function cellsOf(entry: NumberedEntry, now: number): ComponentChild[] {
+  const { number, name, status, since, endedAt, dueAt } = entry;
   const isOpen = endedAt === undefined;
-  const ms = Math.max(0, (endedAt ?? Date.now()) - since);
-  const level = status === "failed" || status === "stuck" ? "failed" : isOpen ? "waits" : "";
   return [
     [h("span", { class: "quiet" }, `${formatNumber(number)}. `), userText(name)],
-    h("span", { class: level }, userText(status)),
+    h("span", { class: levelOf(entry) }, userText(status)),
     moment(since),
     [
-      ms < 2000 ? `${Math.round(ms)} ms` : formatDuration(ms),
+      formatSpan(Math.max(0, (endedAt ?? now) - since)),
       isOpen && " so far",
       isOpen && dueAt !== undefined && h("small", null, "due ", moment(dueAt)),
     ],
-    [detail !== undefined && foldedText(detail), values],
   ];
+}
+
+function tickLabels({ ticks }: TimeAxis): ComponentChild {
+  return h(
+    "div",
+    { class: "axis", title: "The time since the earliest step that is shown" },
+    ticks.map(({ x, label }) => h("span", { style: { left: `${x}%` } }, label)),
+  );
+}
+
+/** Screen readers skip a bar, since the cells before it give its times. */
+function barOf(entry: NumberedEntry, { ticks, xOf }: TimeAxis, now: number): ComponentChild {
+  const left = xOf(entry.since);
+  const width = Math.max(0, xOf(entry.endedAt ?? now) - left);
+  const level = levelOf(entry) || (entry.status === "done" ? "fine" : "");
+  return h(
+    "div",
+    {
+      class: "track",
+      "aria-hidden": true,
+      style: { backgroundSize: `${ticks[1]?.x ?? 100}% 100%` },
+    },
+    h("div", { class: `bar ${level}`, style: { left: `${left}%`, width: `${width}%` } }),
+  );
 }

@@ -1,0 +1,93 @@
+// The head of a run's page: its status, its error, and what it waits for.
+
+/// <reference lib="dom" />
+
+import { type ComponentChild, h } from "preact";
+import type { EntityView, WorkView } from "../../core/messages/inspection.ts";
+import { printableLines } from "../../core/text/escape.ts";
+import { button } from "../viewer/view.ts";
+import { useAnswer } from "./ask.ts";
+import { formatDuration, formatSpan, userText } from "./elements.ts";
+import { waitLines } from "./steps.ts";
+import type { AgentProps } from "./work.ts";
+
+type SummaryProps = AgentProps & { readonly entity: EntityView };
+
+const levels: ReadonlyMap<string, string> = new Map([
+  ["running", "waits"],
+  ["done", "fine"],
+  ["stuck", "failed"],
+  ["failed", "failed"],
+  ["cancelled", "warned"],
+]);
+
+export function RunSummary(props: SummaryProps): ComponentChild {
+  return props.place.step ? h(LatestSummary, props) : summaryOf(props.entity);
+}
+
+/** A page of earlier steps lacks the run's end and its waits, so this asks for the latest steps too. */
+function LatestSummary({ agent, entity, revision }: SummaryProps): ComponentChild {
+  const { answer } = useAnswer({ type: "entity", agent, key: entity.key }, revision);
+  return summaryOf(answer ?? { ...entity, timeline: [] });
+}
+
+function summaryOf(run: EntityView): ComponentChild {
+  const status = String(run.index?.status ?? "unknown");
+  // The last entry of a run that is stuck or has ended has that status, and the error.
+  const last = run.timeline?.at(-1);
+  const end = last?.status === status ? last : undefined;
+  // The error of any other run says what its failed work would.
+  const troubled = status === "running" ? run.work.find(isTroubled) : undefined;
+  const level = troubled ? "warned" : levels.get(status) ?? "";
+  return h(
+    "section",
+    { class: `note ${level}`, "aria-label": "Status" },
+    h(
+      "div",
+      { class: "run-status" },
+      h("b", null, run.index?.status === "unknown" ? "not started" : userText(status)),
+      h("span", { class: "quiet" }, timesOf(run, status, end?.since).join(" · ")),
+    ),
+    end?.detail !== undefined &&
+      h("div", { class: "run-error" }, h("bdi", null, printableLines(end.detail))),
+    status === "running" && waitLines(run),
+    troubled && troubleOf(troubled),
+  );
+}
+
+/** @param endedAt When it has ended or got stuck. */
+function timesOf({ index, work }: EntityView, status: string, endedAt?: number): string[] {
+  const now = Date.now();
+  const until = (later: number, earlier: number): string =>
+    formatDuration(Math.max(0, later - earlier));
+  const startedAt = status === "unknown" ? undefined : index?.startedAt;
+  const expiry = work.find(({ kind, name }) => kind === "alarm" && name === "delete");
+  const times = typeof startedAt === "number" ? [`started ${until(now, startedAt)} ago`] : [];
+  if (endedAt !== undefined && status === "stuck") times.push(`stuck for ${until(now, endedAt)}`);
+  else if (endedAt !== undefined && typeof startedAt === "number") {
+    times.push(`took ${formatSpan(Math.max(0, endedAt - startedAt))}`);
+  }
+  if (expiry?.status === "waiting" && expiry.nextAt !== undefined) {
+    times.push(`kept for another ${until(expiry.nextAt, now)}`);
+  }
+  return times;
+}
+
+const isTroubled = ({ status, error }: WorkView): boolean =>
+  status === "held" || (error !== undefined && status !== "givenUp");
+
+/** The table of work is below the steps, which may fill many screens. */
+function troubleOf({ name, status, error }: WorkView): ComponentChild {
+  return h(
+    "p",
+    { class: "buttons" },
+    h(
+      "span",
+      null,
+      h("b", null, userText(name)),
+      status === "held" ? " is held" : " has failed",
+      error !== undefined && [": ", userText(error, 400)],
+    ),
+    button("Go to its work", () => document.getElementById("work")?.focus()),
+  );
+}
