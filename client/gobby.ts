@@ -387,7 +387,8 @@ export class GobbyClient implements AsyncDisposable {
   }
 
   /**
-   * Watches the events of `target` from now on, or from a revision that is still kept.
+   * Watches the events of `target` from now on, or from a revision that is still kept. To keep a
+   * copy of some keys, await the watch's `started()` before you list them.
    *
    * @example
    * ```ts ignore

@@ -74,6 +74,11 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   "docs/services/workflows.md": {
     "await": using("expenses as client"),
+    "let decision": using(
+      "type FlowOf, z",
+      `const parts = { signals: { decide: z.object({ call: z.int() }) } };
+      function* run(flow: FlowOf<typeof parts>, call: number) { ${hole} }`,
+    ),
     "const isExpected": inShipping(),
     "let isBug": inShipping("isExpected: (error: unknown) => boolean"),
     "": using(
