@@ -47,25 +47,21 @@ export type {
 export type Done = void | undefined;
 
 /**
+ * `Done`, and the advice that the types of 0.5.0 accept as a result. The compiler prints only this name.
+ *
+ * @internal
+ */
+type Synchronous = Done | "A handler cannot be async: await in an activity, and call ctx.run";
+
+/**
  * `Done`, with advice for the compiler's error. The tuple makes the compiler print the advice instead of this name.
+ * `apply` and `check` have it too, since a program may pass the result of one function on as that of another.
  *
  * @internal
  */
-type Handled = [Done | "Return nothing. To answer, call ctx.answer; for async work, ctx.run"][0];
-
-/**
- * Like `Handled`, for `apply`.
- *
- * @internal
- */
-type Applied = [Done | "Return nothing. Change the state in place, without async"][0];
-
-/**
- * Like `Handled`, for `check`.
- *
- * @internal
- */
-type Checked = [Done | "Return nothing. Throw if an invariant is broken, without async"][0];
+type Handled = [
+  Synchronous | "Return nothing. To answer, call ctx.answer; to await, use ctx.run",
+][0];
 
 /**
  * Advice for the compiler's error.
@@ -488,7 +484,7 @@ export interface Agent<
    */
   durable?: { make(attrs: A): D }["make"] | ([F] extends [never] ? never : Schema<F>);
   /** Changes the durable state by one record, both live and on replay, so it must depend on nothing else. */
-  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Applied;
+  apply?(durable: Durable<D, F>, record: DeepReadonly<Rec>): Handled;
   /** Makes the volatile state at every start; default: none. */
   init?(attrs: A, self: AgentId): V;
   /**
@@ -591,7 +587,7 @@ export interface Agent<
     ctx: Context<A, P, R, T, Rec, Dev, keyof Q & keyof P, Req & Qry, Act, Key, Update<F>>,
   ): AgentStatus;
   /** Throws if an invariant is broken. Runs after every step in tests and simulation. */
-  check?(state: State<Durable<D, F>, V>): Checked;
+  check?(state: State<Durable<D, F>, V>): Handled;
   /** Converts durable state of an older version to the current one. */
   upgrade?(durable: Data, fromVersion: number): [F] extends [never] ? D : NoInfer<Partial<F>>;
 }

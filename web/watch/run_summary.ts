@@ -36,7 +36,7 @@ function summaryOf(run: EntityView): ComponentChild {
   // The last entry of a run that is stuck or has ended has that status, and the error.
   const last = run.timeline?.at(-1);
   const end = last?.status === status ? last : undefined;
-  // The error of any other run says what its failed work would.
+  // A stuck or failed run has an error of its own, which its work would only repeat.
   const troubled = status === "running" ? run.work.find(isTroubled) : undefined;
   const level = troubled ? "warned" : levels.get(status) ?? "";
   return h(

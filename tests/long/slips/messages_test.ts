@@ -19,9 +19,9 @@ const toAnswer = "To answer, call ctx.answer";
 const slips: readonly Slip[] = [
   [service, total, 'return { type: "total", cents: durable.cents };', toAnswer, 850],
   [service, 'ctx.answer({ type: "ok" });', 'return { type: "ok" };', toAnswer, 650],
-  [service, "pay({", "async pay({", "for async work, ctx.run", 850],
-  [counter, "durable.total += amount;", "return { total: amount };", "state in place", 400],
-  [counter, 'throw new Error("negative")', "return false", "Throw if an invariant", 550],
+  [service, "pay({", "async pay({", "to await, use ctx.run", 850],
+  [counter, "durable.total += amount;", "return { total: amount };", "Return nothing", 400],
+  [counter, 'throw new Error("negative")', "return false", "Return nothing", 600],
   [service, total, 'ctx.answer({ type: "total" });', "Property 'cents' is missing", 520],
   [service, total, "ctx.answer({ cents: 1 });", "Property 'type' is missing", 520],
   [service, 'type: "total"', 'type: "totl"', `Did you mean '"total"'`, 100],
