@@ -12,6 +12,9 @@ const unreadableImport = /\bimport\(\s*[^\s"')]|\brequire\(["']|\bmodule\.export
 const jsonWithoutType = /\b(?:from|import)[\s(]*["'][^"']*\.json["'](?!\s*(?:with\b|,))/;
 const alwaysThere = /^(?:ovid(?:\/\w+)?|@std\/assert|node:.*)$/;
 
+const mayBeCommonJs = (file: string, text: string): boolean =>
+  file.endsWith(".cjs") || (file.endsWith(".js") && /\bexports\b/.test(text));
+
 /** The imports that rewrite, which take turns: the runtime's hooks are those of the whole process. */
 let rewritings: Promise<unknown> = Promise.resolve();
 
@@ -82,7 +85,8 @@ export async function needsOf(first: string): Promise<{ packages: boolean; allOf
       return name === "zod" ? projects.mayHaveOwnZod(file) : !alwaysThere.test(name);
     };
     if (
-      isInstalled(file) || unreadableImport.test(text) || jsonWithoutType.test(text) ||
+      isInstalled(file) || mayBeCommonJs(file, text) || unreadableImport.test(text) ||
+      jsonWithoutType.test(text) ||
       [...imports].some(needsResolver)
     ) {
       return all;

@@ -12,7 +12,7 @@ import { noteLoaded } from "./commonjs_modules.ts";
 import { admit, admitRequired, compilerOfFile, ownUrl } from "./module_urls.ts";
 import { isPath, isScript, scriptAt } from "./own_files.ts";
 import { isInstalled, realPath } from "./project.ts";
-import { isLoaded, requireLoaded } from "./required_modules.ts";
+import { requireLoaded } from "./required_modules.ts";
 import { isOvids, type Resolver, urlOf } from "./resolver.ts";
 
 /** The module hooks of hooks.ts. */
@@ -38,9 +38,7 @@ export function extendRequire(hooks: Hooks): void {
   const load: (file: string) => void = Reflect.get(Module.prototype, "load");
   const extendedLoad = (module: Module, file: string): void => {
     const url = isInstalled(file) && !expected.has(file) ? undefined : esModuleUrl(file);
-    if (url !== undefined && isLoaded(url)) {
-      return hooks.set(true, () => runLoaded(module, file, url));
-    }
+    if (url !== undefined && hooks.set(true, () => runLoaded(module, file, url))) return;
     hooks.set(false, () => runCompiled(module, file) || load.call(module, file));
     noteLoaded(module);
   };
@@ -86,11 +84,14 @@ function esModuleUrl(file: string): string | undefined {
   return compiler.resolver.isCommonJs(file) ? undefined : admit(file, compiler);
 }
 
-function runLoaded(module: Module, file: string, url: string): void {
+/** Runs an ES module if it has been loaded ahead, and tells whether it has. */
+function runLoaded(module: Module, file: string, url: string): boolean {
   // In a circle, the cache would give a second `require` this module, whose exports are still empty.
   const cache: Record<string, Module> = Reflect.get(Module, "_cache");
   delete cache[file];
-  cache[file] = Object.assign(module, { exports: requireLoaded(url), loaded: true });
+  const found = requireLoaded(url);
+  cache[file] = Object.assign(module, found && { ...found, loaded: true });
+  return found !== undefined;
 }
 
 /** Runs a file if it is CommonJS or JSON that the hooks serve, and tells whether it is. */

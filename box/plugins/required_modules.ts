@@ -37,14 +37,31 @@ export async function runAwaitingImports(url: string): Promise<void> {
   if (all !== undefined) loaded.set(url, all);
 }
 
-export const isLoaded = (url: string): boolean => loaded.has(url);
-
-/** Runs a loaded module unless it has begun to run, and returns what `require` gives for it. */
-export function requireLoaded(url: string): unknown {
+/**
+ * Runs a loaded module unless it has begun to run, and returns what `require` gives for it.
+ * Returns undefined if the runtime must run the file itself.
+ */
+export function requireLoaded(url: string): { readonly exports: unknown } | undefined {
+  if (!loaded.has(url)) return undefined;
   const deferred = loaded.get(url);
-  // A deferred namespace runs its module when it is used, but throws in a circle.
-  const all = deferred && unlessThrown(() => Reflect.ownKeys(deferred)) ? deferred : runNow(url);
-  return Reflect.get(all, "module.exports") ?? views.getOrInsertComputed(url, () => viewOf(all));
+  const all = deferred !== undefined && runDeferred(deferred) ? deferred : runNow(url);
+  if (!("module.exports" in all)) {
+    return { exports: views.getOrInsertComputed(url, () => viewOf(all)) };
+  }
+  // The runtime takes a file without imports and exports for CommonJS, and imports it through a
+  // module that requires it. This throws if that module is the caller.
+  return unlessThrown(() => ({ exports: Reflect.get(all, "module.exports") }));
+}
+
+/** Using a deferred namespace runs its module. Returns false in a circle, where that cannot be done. */
+function runDeferred(all: object): boolean {
+  try {
+    Reflect.ownKeys(all);
+    return true;
+  } catch (error) {
+    if (error instanceof TypeError && error.message.startsWith("Deferred module")) return false;
+    throw error;
+  }
 }
 
 /** Returns a module's namespace. With code of its own, Deno's `_compile` needs no lock, and allows a circle. */
