@@ -28,7 +28,7 @@ class OneStep extends Map<string, string> {
   }
 }
 
-/** The file that `name` means in the `extends` of `config`; undefined if there is none. */
+/** The file that `name` means in the `extends` of `config`; undefined if it means no file. */
 export function findPackagedBase(name: string, config: string): string | undefined {
   const step = new OneStep(name);
   unlessThrown(() => parseTsconfig(config, step));
