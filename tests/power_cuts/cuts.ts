@@ -35,11 +35,12 @@ export function likelyCuts(
   const is = (operation: string, name: string) => (moment: number): boolean =>
     calls[moment]?.operation === operation && nameOf(calls[moment].path) === name;
   const moments = [...calls.keys()].slice(from);
-  const renames = moments.filter(is("rename", "store-*-#-draft.sqlite"));
-  const byBox = Map.groupBy(renames, (moment) => calls[moment]?.owner);
+  const firstOfEachBox = (found: readonly number[]): number[] =>
+    [...Map.groupBy(found, (moment) => calls[moment]?.owner).values()].map(([first]) => first);
+  const removals = moments.filter(is("remove", "journal-#"));
   return [
-    ...moments.filter(is("remove", "journal-#")).slice(-3).map((moment) => moment + 1),
-    ...byBox.values().flatMap((own) => own.slice(0, 1)),
+    ...[...firstOfEachBox(removals), ...removals.slice(-3)].map((moment) => moment + 1),
+    ...firstOfEachBox(moments.filter(is("rename", "store-*-#-draft.sqlite"))),
   ].map((moment): Cut => ({ moment, unsynced: "names" })).concat(
     { moment: calls.length, unsynced: "nothing" },
     Array.from({ length: drawn }, () => pick(random, all) ?? []).flat(),
