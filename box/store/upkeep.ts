@@ -1,4 +1,5 @@
-// Scrubs a box's stores, and repairs the unreplicated ones. A replica is only told of its damage.
+// Scrubs a box's stores, and repairs the unreplicated ones. A replica is only told of its damage,
+// and fetches a copy from the others.
 //
 //   damage -> flushes wait, and the agent goes on -> salvage into a draft -> the agent restarts from the draft and the journal
 //
@@ -39,6 +40,10 @@ const readAttemptsMax = 4;
 /** The most lost rows that are named in the box's status, and in one log line. */
 const namedMax = { status: 5, line: 50 };
 
+const worksAgain = "its store was unavailable, and works again";
+
+const withoutStack = (why: string): Error => Object.assign(new Error(why), { stack: why });
+
 export interface UpkeepOptions {
   readonly host: Host;
   readonly clock: Clock;
@@ -66,6 +71,8 @@ export class StoreUpkeep {
   readonly #repairs = new Map<AgentId, Repair>();
   /** The unreplicated agents that are reading their data, by store name. */
   readonly #reading = new Map<string, AgentId>();
+  /** The replicas' data whose unavailable stores are tried again. */
+  readonly #watched = new Set<KeyedData>();
   readonly #troubles = new Map<AgentId, string>();
   readonly #stop = new AbortController();
   #isStarted = false;
@@ -107,9 +114,15 @@ export class StoreUpkeep {
     read: () => Promise<void>,
   ): Promise<void> {
     const instance = this.#options.host.instanceOf(agent);
-    // Nothing to repair here for a replica, or for an agent that still has its `data`, as one
-    // without `keyedBy` does after its handler has thrown.
-    if (!instance || instance.definition.replica || instance.data) return await read();
+    if (instance?.definition.replica) {
+      await read();
+      const data = instance.replicaStore?.data;
+      if (data !== undefined) this.#watchReplica(agent, data, data.fault);
+      return;
+    }
+    // Nothing to repair here for an agent that still has its `data`, as one without `keyedBy` does
+    // after its handler has thrown.
+    if (!instance || instance.data) return await read();
     const store = checkpointOf(image)?.name;
     using reading = new DisposableStack();
     if (store !== undefined) {
@@ -170,7 +183,8 @@ export class StoreUpkeep {
     const { host, note } = this.#options;
     const [data, agent = this.#reading.get(store)] =
       host.stored.entries().find(([data]) => data.store.name === store) ?? [];
-    if (agent === undefined || data?.group !== undefined || this.#repairs.has(agent)) return;
+    if (agent === undefined || this.#repairs.has(agent)) return;
+    if (data?.group !== undefined) return this.#watchReplica(agent, data, error);
     const why = messageOf(error);
     this.#folder.open(store).awaitsSalvage = true;
     note({ agent, event: faultEventOf(error), detail: why });
@@ -200,6 +214,29 @@ export class StoreUpkeep {
         if (isStoreError(error) && !isUnavailable(error)) return messageOf(error);
         if (!this.#isStarted) throw new Error(`Cannot start agent ${agent}: ${why}`);
       }
+    }
+  }
+
+  #watchReplica(agent: AgentId, data: KeyedData, error: unknown): void {
+    if (!isUnavailable(error) || this.#watched.has(data)) return;
+    this.#watched.add(data);
+    this.#inBackground(this.#reopenReplica(agent, data).finally(() => this.#watched.delete(data)));
+  }
+
+  /**
+   * Restarts a replica that an unavailable store has stopped, once that store works again. It need
+   * not if a copy comes first. But the others may have none to give, since one cause can strike all.
+   */
+  async #reopenReplica(agent: AgentId, data: KeyedData): Promise<void> {
+    const { host, restart } = this.#options;
+    const present = () => host.instanceOf(agent)?.replicaStore;
+    const isWaiting = () => present()?.data === data && data.isStopped && isUnavailable(data.fault);
+    while (true) {
+      await this.#wait(retryMs.least);
+      if (!isWaiting()) return;
+      if (present()?.incoming !== undefined) continue;
+      const works = await this.#folder.reopen(data.store.name).then(() => true, () => false);
+      if (works && isWaiting()) return restart(agent, withoutStack(worksAgain));
     }
   }
 
@@ -237,8 +274,8 @@ export class StoreUpkeep {
       else {
         const why = remedy === "salvaged"
           ? "its store was damaged, and it starts again from a sound one"
-          : "its store was unavailable, and works again";
-        return restart(agent, Object.assign(new Error(why), { stack: why }));
+          : worksAgain;
+        return restart(agent, withoutStack(why));
       }
     }
   }

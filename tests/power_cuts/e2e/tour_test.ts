@@ -37,6 +37,11 @@ const tour: Record<string, Trial> = {
     ...indexCanary.control,
     neighbour: "writable",
   },
+  "a start in which no replica can open its store": {
+    boxes: 3,
+    scene: "a stop with a full log",
+    faults: [{ operation: "create", name: storeNames.log, count: 1, error: "EIO" }],
+  },
 };
 
 for (const [name, trial] of Object.entries(tour)) {
