@@ -51,7 +51,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--debug": "Log the agents' debug notes",
     "--log FILE": "Log to this file as well",
     ...logFormatFlag,
-    "--data FOLDER": "Folder for the box's data; default: .ovid/ beside the grid file",
+    "--data FOLDER": "Folder for the data of BOX; default: .ovid/ beside the grid file",
     ...addressFlags,
     "--gateway-host HOST": "Let gateways listen on this address, such as 0.0.0.0 in a container",
     "--gobby-gateway-host HOST": "Let Gobby's gateways listen on this address",

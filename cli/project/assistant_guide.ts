@@ -16,10 +16,11 @@ export function assistantGuide({ check, manual }: GuideOptions): string {
 
 Check every change with \`${check}\`: it runs \`tsc\`, \`ovid check\`, the tests and 20 simulated runs.
 A failed run prints the command that repeats it. Fix the cause, and never weaken an invariant to pass.
+Between checks, run one test file. To try real boxes with free ports and throwaway data, use \`startGrid\` in a test.
 
 Do not guess Ovid's API, and never install \`ovid\` from the npm registry, where it is another package.
 The manual is in ${manual}; \`README.md\` there lists its pages.
-Begin with \`services/entities.md\`, \`services/activities.md\`, \`services/workflows.md\` and \`testing/unit_tests.md\`.
+Begin with \`services/entities.md\`, and read on about activities, workflows, calling agents, lists and unit tests.
 
 - An agent (\`agent.ts\`) is a state machine with one durable state for each value of its \`keyedBy\` field.
   Every message that it handles needs that field. Set \`strict: true\` and \`recover: true\` in agents and workflows.
@@ -31,8 +32,8 @@ Begin with \`services/entities.md\`, \`services/activities.md\`, \`services/work
 - All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It may run twice,
   so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.
 - A workflow (\`defineWorkflow\`) is a generator that is replayed: write \`yield*\` before each step, and do no I/O in it.
-- Add each new agent or workflow to \`agents\` in \`grid.json\`, with its \`activities\`, and to the gateway's \`expose\`.
-  Name its stand-in and its invariants (rules as in \`invariant.ts\`) under \`simulation\` there.
+- Add each new agent or workflow to \`agents\` in \`grid.json\`, with its \`activities\`, and its stand-in and invariants under
+  \`simulation\`. If you add it to the gateway's \`expose\`, list in its \`fromClients\` what HTTP callers may send.
 - \`.ovid/\` holds real data: do not edit or delete it. Before you rename or retype a stored field, or change the steps
   of a workflow that has runs, read \`changes/schemas_and_code.md\` in the manual.
 `;

@@ -48,7 +48,11 @@ async function runWithTsx(tsx: Project, folder: Project, name: string): Promise<
   const args = ["--import", tsx.file("node_modules/tsx/dist/loader.mjs"), "run.ts"];
   const output = await new Deno.Command("node", { args, cwd: folder.file(name) }).output();
   const [stdout, stderr] = [output.stdout, output.stderr].map((it) => new TextDecoder().decode(it));
-  return output.success ? JSON.parse(stdout) : new Error(/^\w*Error.*/m.exec(stderr)?.[0]);
+  if (!output.success) return new Error(/^\w*Error.*/m.exec(stderr)?.[0]);
+  const reports: string[] = JSON.parse(stdout);
+  // With "type": "module", tsx does so for an imported .cts file that is required in a circle.
+  const again = reports.find((line, at) => line.endsWith(" begins") && reports.indexOf(line) < at);
+  return again === undefined ? reports : new Error(`${again} twice`);
 }
 
 function serviceFiles(names: readonly string[], version: number): Record<string, string> {
