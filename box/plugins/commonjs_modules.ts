@@ -37,6 +37,9 @@ const namespaces = new WeakMap<Required, object>();
 /** What the modules do once a file has ended that they have imported while it ran. */
 const waiting = new WeakMap<Required, (() => void)[]>();
 
+/** For each file that a module is running now, the function that sets that module's exports. */
+const starters = new Map<string, (module: Required) => void>();
+
 /** The code of a file's own module. */
 export function ownModuleCode(file: string, names: readonly string[]): string {
   return exportsCode({ file, names: [...new Set(["default", ...names])] });
@@ -60,28 +63,34 @@ export function inBetweenCode(url: string, extra: Take, isSeenWhole: boolean): s
 
 function exportsCode(wanted: Take): string {
   Reflect.set(globalThis, Symbol.for(takeKey), take);
-  if (wanted.names.length === 0) return "";
   const variables = wanted.names.map((_, at) => `v${at}`);
   const exported = wanted.names.map((name, at) => `v${at} as ${quote(name)}`);
-  return `var ${variables}; export { ${exported} };
+  return `${variables.map((each) => `var ${each};`).join("")} export { ${exported} };
 ${takeCall}(${quote(wanted)}, (values) => [${variables}] = values);`;
 }
 
 /** Runs a file unless it has run, and passes on its exports. In a circle, it does so again when the file has ended. */
 function take({ file, names, asked }: Take, give: (values: unknown[]) => void): void {
   const require = createRequire(file);
-  const exports = require(file);
+  const giveAll = (module: Required) => give(names.map((name) => exportOf(module, name)));
+  const starter = starters.getOrInsert(file, giveAll);
+  let exports;
+  try {
+    exports = require(file);
+  } finally {
+    if (starter === giveAll) starters.delete(file);
+  }
   // A file may remove itself from the cache.
   const module: Required = require.cache[require.resolve(file)] ?? { exports, loaded: true };
-  const giveAll = () => give(names.map((name) => exportOf(module, name)));
   const end = () => {
     const missing = names.find((name) => name !== namespaceName && !(name in exportsOf(module)));
-    if (asked === undefined || missing === undefined) return giveAll();
+    if (asked === undefined || missing === undefined) return giveAll(module);
     const what = `The requested module '${asked.specifier}' does not provide an export`;
     throw new SyntaxError(`${what} named '${missing}' at ${asked.place}`);
   };
   if (module.loaded) return end();
-  giveAll();
+  // The module that has started the file is still waiting for it, and has no exports yet.
+  for (const each of new Set([starter, giveAll])) each(module);
   waiting.getOrInsert(module, []).push(end);
 }
 
