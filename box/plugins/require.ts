@@ -127,11 +127,10 @@ function required(
   if (isOvids(specifier)) return fromFileUrl(ownUrl(specifier));
   if (isPath(specifier)) {
     const file = unlessThrown(byRuntime) ?? scriptAt(resolve(dirname(importer), specifier));
-    if (isFile(file) || resolver.isGiven(file)) return file;
-    // The resolver also looks where a linked importer really is.
-    const other = resolver.follow(specifier, importer);
-    if (other === undefined) return byRuntime();
-    return resolver.isGiven(other) ? other : isFile(other) ? realPath(other) : byRuntime();
+    const isThere = (path: string) => isFile(path) || resolver.isGiven(path);
+    // The resolver knows the files that were given, and looks where a linked importer really is.
+    const found = isThere(file) ? file : resolver.follow(specifier, importer) ?? file;
+    return isThere(found) ? realPath(found) : byRuntime();
   }
   if (resolver.isLeftToRuntime(specifier, importer)) {
     const file = unlessThrown(byRuntime);

@@ -5,8 +5,9 @@ import { compare, installTsx } from "../compare.ts";
 
 Deno.test("drawn projects run as in tsx: in a box, in an activity, and after a reload", async (test) => {
   using tsx = await installTsx();
-  // In 142089, an ES module imports names of the CommonJS file that is requiring it.
-  const seeds = [...Array.from({ length: 19 }, (_, at) => 41 + at), 142089];
+  // In 142089, an ES module imports names of the CommonJS file that is requiring it. In 142109, a
+  // file behind a link requires through that link.
+  const seeds = [...Array.from({ length: 18 }, (_, at) => 41 + at), 142089, 142109];
   assertEquals(await compare(tsx, seeds), { compared: 20, skipped: [], differences: [] });
 
   await test.step("canary: a module that runs too early is noticed", async () => {
