@@ -8,6 +8,7 @@ import { dirname, join, resolve } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";
 import { importBlob } from "./import_blob.ts";
 import { isScript } from "./own_files.ts";
+import { realPath } from "./project.ts";
 
 // The runtime has one list of modules for the whole process, so this state is global too.
 /** The modules that are loaded, by URL, each with its deferred namespace if it has one. */
@@ -108,8 +109,9 @@ const guessedMax = 200;
  */
 export function guessRequired(file: string, text: string, orOwnFolder: boolean): string[] {
   const folders = text.matchAll(computedRequire).flatMap(([, , start]) => {
-    if (start !== undefined) return [join(dirname(file), start.replace(/[^/]*$/, ""))];
-    return orOwnFolder ? [dirname(file)] : [];
+    if (start === undefined && !orOwnFolder) return [];
+    const folder = start?.replace(/[^/]*$/, "") ?? "";
+    return [file, realPath(file)].map((place) => join(dirname(place), folder));
   });
   return [...new Set(folders)].flatMap((folder) => scriptsBelow(folder).take(guessedMax).toArray());
 }
