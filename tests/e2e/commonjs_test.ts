@@ -49,7 +49,7 @@ Deno.test("a package gets the names of CommonJS that only running it tells", asy
   assertEquals(await outputOf(files, 'import both from "new";', "both"), "[1,2]");
 });
 
-Deno.test("a name that CommonJS lacks is an error with its place, and a type is none", async () => {
+Deno.test("a name that CommonJS lacks is an error with its place, unless it is a type", async () => {
   const files = { "lib.cjs": "exports.region = 1;" };
   const typed = 'import { region, Region } from "./lib.cjs"; const it: Region = region;';
   assertEquals(await outputOf(files, typed, "it"), "1");
