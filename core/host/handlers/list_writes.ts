@@ -51,8 +51,11 @@ const valueKey = (field: string, value: IndexValue): string => `value ${field} $
 export class ListWrites {
   readonly #agent: Agent;
   readonly #moves = new RecentWrites();
-  /** The fields that the changed entities had before their step. */
-  readonly #before = new Map<string, Fields>();
+  /** The fields that the changed entities had before their step, and those after it if they are known. */
+  readonly #changed = new Map<
+    string,
+    { readonly before: Fields; after?: IndexedFields | undefined }
+  >();
 
   /** @param writes The agent's latest write so far, which may have moved any entity. */
   constructor(agent: Agent, writes: number) {
@@ -62,15 +65,24 @@ export class ListWrites {
 
   /** Call this before a record is applied to an entity. */
   beforeRecord(key: string): void {
-    if (this.#before.has(key)) return;
+    const known = this.#changed.get(key);
+    if (known !== undefined) return known.after = undefined;
     const fields = this.#fieldsOf(key);
-    this.#before.set(key, fields instanceof Error ? fields : fields && copyOf(fields));
+    this.#changed.set(key, { before: fields instanceof Error ? fields : fields && copyOf(fields) });
   }
 
-  /** Call this after a step with records. An entity whose step was rolled back has not moved. */
+  /** Takes the fields that the check of a step has computed, which saves a call of `index`. */
+  noteFields(key: string, fields: IndexedFields): void {
+    const known = this.#changed.get(key);
+    if (known !== undefined) known.after = fields;
+  }
+
+  /** Call this after a step with records. An entity whose step was rolled back may count as moved. */
   afterStep(write: number): void {
-    for (const [key, before] of this.#before) this.#addMove(before, this.#fieldsOf(key), write);
-    this.#before.clear();
+    for (const [key, { before, after = this.#fieldsOf(key) }] of this.#changed) {
+      this.#addMove(before, after, write);
+    }
+    this.#changed.clear();
   }
 
   /** How many writes must be durable before it may be shown which entities a list has. */
@@ -91,14 +103,15 @@ export class ListWrites {
     const moves = this.#moves;
     if (before instanceof Error || after instanceof Error) return moves.addForAll(write);
     if (before === undefined && after === undefined) return;
-    const changed = before && after ? differingFields(before, after).map(fieldKey) : [existenceKey];
-    if (changed.length === 0) return;
-    for (const key of changed) moves.add(key, write);
-    for (const fields of [before ?? {}, after ?? {}]) {
-      for (const field in fields) {
-        for (const value of valuesOf(fields, field)) moves.add(valueKey(field, value), write);
-      }
-    }
+    const changed = before && after && differingFields(before, after);
+    if (changed?.length === 0) return;
+    for (const key of changed?.map(fieldKey) ?? [existenceKey]) moves.add(key, write);
+    const addValues = (fields: IndexedFields, field: string): void => {
+      for (const value of valuesOf(fields, field)) moves.add(valueKey(field, value), write);
+    };
+    const latest = after ?? before ?? {};
+    for (const field in latest) addValues(latest, field);
+    for (const field of changed ?? []) addValues(before ?? {}, field);
   }
 
   #fieldsOf(key: string): Fields {

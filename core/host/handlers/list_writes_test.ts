@@ -105,6 +105,15 @@ Deno.test("a list waits for an entity that has passed through it, unless within 
   assertEquals(waits(red, green), [5, 6]);
 });
 
+Deno.test("a list waits for an entity that one step has changed and deleted, in either order", () => {
+  const { set, waits } = start();
+  const keysOf = (color: string) => ({ where: { color }, onlyKeys: true });
+  set("b", "delete", { rank: 1 });
+  assertEquals(waits(keysOf("green"), keysOf(""), keysOf("red")), [3, 3, 2]);
+  set("a", { color: "blue" }, "delete");
+  assertEquals(waits(keysOf("red"), keysOf("blue")), [4, 2]);
+});
+
 Deno.test("a list notices an array that an update has extended", () => {
   const { set, waits } = start();
   const tags = Array.from({ length: 100 }, (_, at) => `old tag ${at}`);

@@ -21,6 +21,7 @@ export function checkEntity(step: CheckedStep, effects: Effects, result: unknown
   if (scope?.isChanged && instance.definition.index) {
     const fields = indexFieldsOf(instance.definition, durable, scope.key);
     if (scope.claims) requireUnique(step, scope.claims, fields);
+    if (scope.key !== undefined) instance.listWrites?.noteFields(scope.key, fields);
   }
   if (scope?.orphans !== undefined) failOrphans(step);
   effects.requireLength();
