@@ -19,7 +19,7 @@ import {
 } from "./commonjs_imports.ts";
 import { namespaceName } from "./commonjs_modules.ts";
 import { isTypeScript } from "./compile/plain.ts";
-import { optionalExport } from "./compile/type_exports.ts";
+import { optionalExport, type WholeExports } from "./compile/type_exports.ts";
 import { cachedText } from "./deno_cache.ts";
 import { firstGeneration, type Generation } from "./generation.ts";
 import { loadAhead, noteCommonJs, noteEsModule, runEarly } from "./load_ahead.ts";
@@ -101,7 +101,7 @@ const resolveHook: ResolveHookSync = (specifier, context, next) => {
   try {
     if (isKnown(parentURL)) {
       const find = (name: string) => imported(name, parentURL, () => next(name, context).url);
-      const optional = optionalExport(specifier, (from) => wholeImportOf(find(from)));
+      const optional = optionalExport(specifier, (from) => wholeExportsOf(find(from)));
       if (optional !== undefined) {
         return { url: generate(optional, () => optional), shortCircuit: true };
       }
@@ -127,12 +127,10 @@ function generate(key: string, codeOf: () => string): string {
   return url;
 }
 
-/** The statement that imports all exports of a module as `all`. */
-function wholeImportOf(url: string): string {
-  if (!isCommonJsUrl(url)) return `import * as all from ${JSON.stringify(url)};`;
+function wholeExportsOf(url: string): WholeExports {
+  if (!isCommonJsUrl(url)) return { url };
   noteCommonJs(moduleAt(url));
-  const from = JSON.stringify(generate(`* ${url}`, () => namespaceCode(url)));
-  return `import { "${namespaceName}" as all } from ${from};`;
+  return { url: generate(`* ${url}`, () => namespaceCode(url)), name: namespaceName };
 }
 
 /** The URL of the module through which an importer gets the CommonJS file at `url`. */

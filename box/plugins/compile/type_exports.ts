@@ -75,17 +75,21 @@ export function typeExportEdits(
 
 const scheme = "ovid-optional:";
 
-/**
- * The code of the module in between, if the specifier names one.
- *
- * @param importOf Gives the statement that imports all exports of a module as `all`.
- */
+/** A module that has all exports of a file. With `name`, they are one export of it. */
+export interface WholeExports {
+  readonly url: string;
+  readonly name?: string;
+}
+
+/** The code of the module in between, if the specifier names one. */
 export function optionalExport(
   specifier: string,
-  importOf: (from: string) => string,
+  find: (from: string) => WholeExports,
 ): string | undefined {
   if (!specifier.startsWith(scheme)) return undefined;
   const [, name = "", ...from] = specifier.split(":");
-  const key = JSON.stringify(decodeURIComponent(name));
-  return `${importOf(from.join(":"))} export default all[${key}];`;
+  const whole = find(from.join(":"));
+  const [url, key] = [whole.url, decodeURIComponent(name)].map((it) => JSON.stringify(it));
+  const taken = whole.name === undefined ? "* as all" : `{ ${JSON.stringify(whole.name)} as all }`;
+  return `import ${taken} from ${url}; export default all[${key}];`;
 }

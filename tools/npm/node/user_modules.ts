@@ -132,7 +132,10 @@ const require = ovid$createRequire(${JSON.stringify(file)});`,
 /** @param urlOf Where the module of a user's file will be. */
 function importsByUrl(resolver: Resolver, urlOf: (file: string) => string): esbuild.Plugin {
   function place(specifier: string, importer: string, isData: boolean): esbuild.OnResolveResult {
-    const optional = optionalExport(specifier, (from) => place(from, importer, false).path ?? "");
+    const optional = optionalExport(
+      specifier,
+      (from) => ({ url: place(from, importer, false).path ?? "" }),
+    );
     if (optional !== undefined) {
       return { path: `data:text/javascript,${encodeURIComponent(optional)}`, external: true };
     }
