@@ -46,7 +46,7 @@ const canaries = [
   {
     what: "the writes of its own entities",
     breakage: without(/^[a-z]$/),
-    seeds: { "one box": 3, vr: 4, shards: 15 },
+    seeds: { "one box": 3, vr: 4, shards: 6 },
   },
   {
     what: "creations and deletions",
@@ -56,7 +56,7 @@ const canaries = [
   {
     what: "a field of its filter",
     breakage: misread(({ fields }) => ({ fields: fields.filter((each) => each === "rank") })),
-    seeds: { "one box": 2, vr: 2 },
+    seeds: { "one box": 3, vr: 4 },
   },
   {
     what: "the field of its order or its count",
@@ -66,7 +66,7 @@ const canaries = [
   {
     what: "the elements of an array",
     breakage: without(/^value tags /),
-    seeds: { "one box": 3 },
+    seeds: { "one box": 2 },
   },
   {
     what: "all values of a condition but the first",

@@ -101,15 +101,17 @@ function drawQuestion(random: Random) {
   };
 }
 
-/** The answer that these versions give, by plain comparisons. */
+/** The answer that these versions give, by plain comparisons. `last` has ended the page before. */
 function expectedOf(question, versions: readonly Version[]) {
-  const all = versions.filter(({ index }) => index && matches(index, question));
+  const { last, orderBy } = question;
+  const all = versions.filter(({ index }) => index && matches(index, question))
+    .filter((each) => last === undefined || compareListed(last, each, orderBy) < 0);
   if (question.type === "ovid.count") {
     const values = all.flatMap(({ index }) => index[question.by] ?? []);
     const counts = Map.groupBy(values, String).entries().map(([by, { length }]) => [by, length]);
     return { count: all.length, counts: [...counts].sort() };
   }
-  const items = all.sort((a, b) => compareListed(a, b, question.orderBy)).slice(0, question.limit)
+  const items = all.sort((a, b) => compareListed(a, b, orderBy)).slice(0, question.limit)
     .map(({ key, index, value }) =>
       question.onlyKeys ? [key] : [key, index, question.ask && value]
     );
@@ -175,11 +177,13 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
   }
 
   for (let reader = 0; reader < readers; reader++) {
+    let nextPage;
     repeat((next) => {
-      const question = drawQuestion(random);
+      const question = nextPage ?? drawQuestion(random);
       const oldest = entities.map(({ acked }) => acked - 1);
       const isList = question.type === "ovid.list";
-      const asked = isList ? beginList(question).question : question;
+      const { last: _, ...query } = question;
+      const asked = isList ? beginList(query).question : query;
       world.operator.ask("card", asked, (result) => {
         if (result.type !== resultType) violated(`A list has failed: ${result.why}`);
         const allowed = entities.map(({ versions, acked }, at) =>
@@ -187,7 +191,7 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
             number >= oldest[at] && (number < acked || synced.copiesOf(value) >= quorum)
           )
         );
-        const progress = beginList(question);
+        const progress = beginList(query);
         if (isList) advanceList(progress, result);
         const shown = shownOf(question, isList ? progress.page : result);
         const isOneStep = !("shard" in place) || !isList || question.onlyKeys;
@@ -195,6 +199,16 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
           const texts = [question, shown, allowed].map((each) => JSON.stringify(each));
           violated(`${texts[0]} shows ${texts[1]}, which no durable versions explain: ${texts[2]}`);
         }
+        const { items, next: after } = progress.page;
+        // Half of the next pages have only keys, as those by which a client skips an `offset`.
+        nextPage = after !== undefined && items.at(-1)?.index !== undefined
+          ? {
+            ...query,
+            after,
+            last: items.at(-1),
+            ...random() < 0.5 && { ask: undefined, onlyKeys: true },
+          }
+          : undefined;
         next();
       });
     });
