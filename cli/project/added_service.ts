@@ -10,6 +10,7 @@ import { assistantGuide, guideName } from "./assistant_guide.ts";
 import type { HostProject, PackageManager } from "./host_project.ts";
 import {
   checkScript,
+  compilerSettingsWith,
   curlLine,
   exampleFiles,
   secretRules,
@@ -150,21 +151,12 @@ function installCommands(project: HostProject): string[] {
 }
 
 /** These work whatever the "type" of the project's package.json is. */
-const compilerSettings = `{
-  "compilerOptions": {
-    "target": "es2022",
-    "lib": ["es2023"],
-    "module": "esnext",
-    "moduleResolution": "bundler",
-    "strict": true,
-    "noEmit": true,
-    "allowImportingTsExtensions": true,
-    "verbatimModuleSyntax": true,
-    "skipLibCheck": true,
-    "types": ["node"]
-  }
-}
-`;
+const compilerSettings = compilerSettingsWith([
+  '"target": "es2022"',
+  '"lib": ["es2023"]',
+  '"module": "esnext"',
+  '"moduleResolution": "bundler"',
+]);
 
 const serviceImports = `import agent from "./agent.ts";
 import invariant from "./invariant.ts";

@@ -106,10 +106,11 @@ function manifest(name: string): string {
 /** Lines for the .gitignore beside a grid file. */
 export const secretRules = ".ovid\n*.env\n.env.*\n!.env.example\nkeys\n";
 
-const compilerSettings = `{
+/** The text of a service's tsconfig.json, given its options for the language and for modules. */
+export const compilerSettingsWith = (options: readonly string[]): string =>
+  `{
   "compilerOptions": {
-    "target": "es2023",
-    "module": "nodenext",
+    ${options.join(",\n    ")},
     "strict": true,
     "noEmit": true,
     "allowImportingTsExtensions": true,
@@ -119,6 +120,8 @@ const compilerSettings = `{
   }
 }
 `;
+
+const compilerSettings = compilerSettingsWith(['"target": "es2023"', '"module": "nodenext"']);
 
 export const testSettings = `import { defineConfig } from "vitest/config";
 
