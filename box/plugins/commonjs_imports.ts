@@ -14,9 +14,8 @@ import { withoutTypes } from "./compile/compiler.ts";
 import { edited } from "./compile/edits.ts";
 import { isTypeScript } from "./compile/plain.ts";
 import { type ImportStatement, importStatementsIn, wantedBy } from "./es_imports.ts";
-import { compilerOfFile, compilerOfUrl, isCommonJsUrl, moduleAt } from "./module_urls.ts";
+import { compilerOfFile, compilerOfUrl, isCommonJsUrl, moduleAt, textAt } from "./module_urls.ts";
 import { isRemote } from "./resolver.ts";
-import { cachedText } from "./deno_cache.ts";
 
 // The runtime has one list of modules for the whole process, so this state is global too.
 /** The imports of each ES module, by its URL. Those that the hooks do not serve are read when they are needed. */
@@ -115,10 +114,6 @@ function statementsOf(url: string): readonly ImportStatement[] {
 }
 
 const urlPath = (module: string): string => isRemote(module) ? new URL(module).pathname : module;
-
-function textAt(url: string): string {
-  return (isRemote(url) ? cachedText(url) : compilerOfUrl(url).resolver.read(moduleAt(url))) ?? "";
-}
 
 /** The names that a package seems to take from a namespace. One that was built for bundlers may need more than Node finds. */
 function membersUsedIn(url: string, namespace: string): string[] {

@@ -20,7 +20,6 @@ import {
 import { namespaceName } from "./commonjs_modules.ts";
 import { isTypeScript } from "./compile/plain.ts";
 import { optionalExport, type WholeExports } from "./compile/type_exports.ts";
-import { cachedText } from "./deno_cache.ts";
 import { firstGeneration, type Generation } from "./generation.ts";
 import { loadAhead, noteCommonJs, noteEsModule, runEarly } from "./load_ahead.ts";
 import {
@@ -34,12 +33,13 @@ import {
   isWrapped,
   moduleAt,
   ownUrl,
+  textAt,
 } from "./module_urls.ts";
 import { isPath, isScript } from "./own_files.ts";
 import { isInstalled, positionIn } from "./project.ts";
 import { extendRequire } from "./require.ts";
 import { dataUrl } from "./required_modules.ts";
-import { isRemote, requireModule, type Resolver, urlOf, withPlace } from "./resolver.ts";
+import { isRemote, requireModule, urlOf, withPlace } from "./resolver.ts";
 
 // The runtime has one list of hooks for the whole process, so this state is global too.
 let hooks: { deregister(): void } | undefined;
@@ -142,7 +142,7 @@ function inBetween(specifier: string, parentUrl: string, url: string): string {
       specifier,
       parentUrl,
       url,
-      place: () => placeOf(specifier, moduleAt(parentUrl), compilerOfUrl(parentUrl).resolver),
+      place: () => placeOf(specifier, parentUrl),
       runEarly: () => runEarly(file),
     }));
 }
@@ -196,7 +196,7 @@ function imported(specifier: string, parentUrl: string, byRuntime: () => string)
     if (module === undefined) return ownUrl(external, importer, compiler);
     return admit(module, resolver.isPackaged(importer) ? compilerOfFile(module) : compiler, query);
   } catch (error) {
-    throw new Error(withPlace(error, placeOf(specifier, importer, resolver)));
+    throw new Error(withPlace(error, placeOf(specifier, parentUrl)));
   }
 }
 
@@ -207,13 +207,13 @@ function isServedModule(url: string): boolean {
   return isScript(file) && !compilerOfUrl(url).resolver.isCommonJs(file);
 }
 
-/** Where `importer` names `specifier`; hooks are not told. */
-function placeOf(specifier: string, importer: string, resolver: Resolver): string {
-  const text = isRemote(importer) ? cachedText(importer) : resolver.read(importer);
+/** Where the module at `parentUrl` names `specifier`; hooks are not told. */
+function placeOf(specifier: string, parentUrl: string): string {
+  const importer = moduleAt(parentUrl);
+  const text = textAt(parentUrl);
   const name = RegExp.escape(specifier);
-  const offset = text?.search(new RegExp(`(?<=\\b(?:from|import)[\\s(]*)["'\`]${name}["'\`]`)) ??
-    -1;
-  return offset < 0 ? importer : `${importer}:${positionIn(text ?? "", offset)}`;
+  const offset = text.search(new RegExp(`(?<=\\b(?:from|import)[\\s(]*)["'\`]${name}["'\`]`));
+  return offset < 0 ? importer : `${importer}:${positionIn(text, offset)}`;
 }
 
 /** The text of a file that is imported with a `type`, if the runtime cannot read it itself. */
@@ -228,7 +228,7 @@ function dataOf(url: string, type: string): string | undefined {
 function sourceOf(url: string): string | undefined {
   if (!isKnown(url)) return generated.get(url)?.();
   if (isRemote(url)) {
-    const text = cachedText(url) ?? "";
+    const text = textAt(url);
     return /\.m?ts$/.test(url) ? stripTypeScriptTypes(text, { mode: "transform" }) : text;
   }
   if (isServedModule(url)) {

@@ -3,6 +3,7 @@
 import { createRequire } from "node:module";
 import { fromFileUrl } from "@std/path";
 import { Compiler } from "./compile/compiler.ts";
+import { cachedText } from "./deno_cache.ts";
 import { firstGeneration, type Generation } from "./generation.ts";
 import { isInstalled, realPath } from "./project.ts";
 import { isRemote, urlOf } from "./resolver.ts";
@@ -51,6 +52,11 @@ export function ownUrl(specifier: string, importer?: string, compiler?: Compiler
 
 export function moduleAt(url: string): string {
   return wrapped.get(url) ?? (isRemote(url) ? url : fromFileUrl(url));
+}
+
+/** The text of the module at a URL; empty if it cannot be read. */
+export function textAt(url: string): string {
+  return (isRemote(url) ? cachedText(url) : compilerOfUrl(url).resolver.read(moduleAt(url))) ?? "";
 }
 
 /** Lets `require` run a user's file anew if it is now part of a newer generation. */
