@@ -174,6 +174,8 @@ export class Flushes {
     for (const [data, agent] of this.#duties.stored()) {
       if (data.unwritten !== undefined) this.#adopt(data, agent);
       if (!data.isChanged || this.#flushes.has(data)) continue;
+      // What a crash has left unflushed was not due before the crash, so it is not due now.
+      data.rowsFactor ??= this.#duties.rowsFactor?.() ?? 1;
       const dueLoad = this.#options.dueShare * (this.#duties.dueLoad?.() ?? 1);
       if (data.load >= dueLoad) this.#begin(data, agent);
       else this.#flushLater(data, agent);
@@ -244,7 +246,8 @@ export class Flushes {
     const { length } = data.rows;
     const flush: Flush = { agent, writes: this.#path.written(), transaction: undefined, length };
     this.#flushes.set(data, flush);
-    const encoding = data.beginFlush(this.#duties.rowsFactor?.());
+    data.rowsFactor = this.#duties.rowsFactor?.() ?? 1;
+    const encoding = data.beginFlush();
     const encodeSlice = (): void => {
       if (data.isStopped) return this.#end(data, flush);
       // Each slice blocks requests, so slices are short. They grow as the next flush comes due, so

@@ -72,28 +72,27 @@ Deno.test("a flush is written once the journal has synced its records, and has n
   ], ["1", "1"]]);
 });
 
-Deno.test("a factor lets more rows wait for the next flush, which encodes them in order", () => {
+Deno.test("a factor lets more rows wait for a flush, the first one too, which encodes them in order", () => {
   const { path, change, pass, endWrite } = bench(2);
   const logAfter = (...keys) => (change(...keys), path.synced(), pass());
-  assertEquals(logAfter("a", "b", "c"), ["write a,b,c"]);
+  assertEquals(logAfter("a", "b", "c"), []);
+  assertEquals(logAfter("x", "y", "z"), ["write a,b,c,x,y,z"]);
   endWrite();
   assertEquals(logAfter("f", "e", "d", "c", "b"), ["resume"]);
   assertEquals(logAfter("a"), ["write a,b,c,d,e,f"]);
 });
 
 Deno.test("a snapshot comes early if it can take the place of a flush", () => {
-  const { path, journal, change, pass, endWrite } = bench(10);
+  const { path, journal, change, pass } = bench(10);
   const logAfter = (...keys) => (change(...keys), path.synced(), pass());
-  logAfter("a", "b", "c");
-  endWrite();
   journal.bytesSinceSnapshot = compactBytesWithStores / 2;
-  assertEquals(logAfter(...Array.from({ length: 28 }, (_, at) => `k${at}`)), ["resume"]);
+  assertEquals(logAfter(...Array.from({ length: 28 }, (_, at) => `k${at}`)), []);
   assertEquals(logAfter("a"), ["compact"]);
 });
 
 Deno.test("the factor applies twice to index rows and answers", () => {
   const { data } = bench();
-  data.beginFlush(2);
+  data.rowsFactor = 2;
   for (const key of "abcdef") {
     data.rows.set("indexed", key, "");
     data.rows.set("answer", key, "");

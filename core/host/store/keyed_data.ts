@@ -122,7 +122,11 @@ export class KeyedData {
   #isTouched = false;
   /** How many entities there were when the last flush began. */
   #flushedSize: number;
-  #rowsFactor = 1;
+  /**
+   * How many times `limits.rows` may change before the next flush is due. flushes.ts sets it when
+   * it first sees the store, and at each flush.
+   */
+  rowsFactor: number | undefined;
   /** The undo log of the running handler; undefined between handlers. */
   #undo: (() => void)[] | undefined;
   readonly #undoes: (() => void)[] = [];
@@ -558,7 +562,7 @@ export class KeyedData {
 
   /** The dirty data as a fraction of their limits. A flush is due at 1. */
   get load(): number {
-    return this.loadAt(this.#rowsFactor);
+    return this.loadAt(this.rowsFactor ?? 1);
   }
 
   /** The {@linkcode load} if a flush may have `rowsFactor` times `limits.rows`. */
@@ -618,10 +622,8 @@ export class KeyedData {
   /**
    * Begins a flush of all changes so far. The generator encodes them, yields the characters
    * processed in each piece, and returns the transaction. Handlers may run between the pieces.
-   *
-   * @param rowsFactor How many times `limits.rows` may change before the next flush is due.
    */
-  beginFlush(rowsFactor = 1): Generator<number, Change[]> {
+  beginFlush(): Generator<number, Change[]> {
     assert(this.#undo === undefined, "a flush begins between two handlers");
     assert(this.#begun === this.#flushed, "one flush at a time");
     const { rows, entities } = this;
@@ -631,7 +633,6 @@ export class KeyedData {
     rows.beginFlush();
     entities.beginFlush();
     this.#begun++;
-    this.#rowsFactor = rowsFactor;
     this.#recordsLength = 0;
     this.#isChanged = this.#isTouched = this.#isUrgent = false;
     this.#flushedSize = entities.size;
