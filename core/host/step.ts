@@ -59,6 +59,8 @@ export interface ListReads {
   readonly fields: readonly string[];
   /** The keys of the entities of which it shows fields or answers. */
   readonly shown: readonly string[];
+  /** Whether its scan has run out of its budget, so that its cursor may name any entity. */
+  readonly isOutOfBudget: boolean;
 }
 
 /**

@@ -217,11 +217,11 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
 }
 
 /** The grid and the definitions of the service. `place` is as in a grid file. */
-export function cardGrid(place: object) {
+export function cardGrid(place: object, definition = card) {
   const agents = { card: { type: "./card.ts", ...place } };
   const { grid, problems } = parseGrid(JSON.stringify({ agents }), "grid.json");
   assert(grid !== undefined, JSON.stringify(problems));
-  return { grid, definitions: withParts(new Map([...builtIns, ["./card.ts", card]]), grid) };
+  return { grid, definitions: withParts(new Map([...builtIns, ["./card.ts", definition]]), grid) };
 }
 
 /** Writers and readers of a few cards, under all faults. */

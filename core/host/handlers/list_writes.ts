@@ -86,7 +86,8 @@ export class ListWrites {
   }
 
   /** How many writes must be durable before it may be shown which entities a list has. */
-  of({ conditions, fields }: ListReads): number {
+  of({ conditions, fields, isOutOfBudget }: ListReads): number {
+    if (isOutOfBudget) return Infinity;
     const moves = this.#moves;
     let writes = moves.of(existenceKey);
     for (const field of fields) writes = Math.max(writes, moves.of(fieldKey(field)));

@@ -46,7 +46,7 @@ export function countEntities(
   };
   // This shard adds nothing if its index lacks a field, or an earlier step has counted the shard.
   if (problems.length > 0) return before;
-  const reads = { conditions, fields, shown: [] };
+  const reads = { conditions, fields, shown: [], isOutOfBudget: false };
   if (shard < (start?.shard ?? 0)) return { ...before, reads };
   if (conditions.length === 0 && by === undefined) {
     return { ...before, count: before.count + dataOf(step).entities.size, reads };
@@ -64,7 +64,7 @@ export function countEntities(
     count: before.count + count,
     counts,
     ...rest !== undefined && { resume: { shard, shards, from: rest } },
-    ...!isOutOfBudget(own) && { reads },
+    reads: { ...reads, isOutOfBudget: isOutOfBudget(own) },
   };
 }
 

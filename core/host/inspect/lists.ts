@@ -84,9 +84,9 @@ export function listEntities(
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
   if (unplaced.length > 0) return { found: { ...found, unplaced }, texts };
   const hasFailed = problems.length > 0 || found.items.some(([, { error }]) => error !== undefined);
-  if (showsWork || hasFailed || isOutOfBudget(own)) return { found, texts };
+  if (showsWork || hasFailed) return { found, texts };
   const shown = question.onlyKeys ? [] : found.items.map(([, { key }]) => key);
-  return { found, texts, reads: { conditions, fields, shown } };
+  return { found, texts, reads: { conditions, fields, shown, isOutOfBudget: isOutOfBudget(own) } };
 }
 
 /**
