@@ -165,8 +165,12 @@ export function copyJsonAt(value: unknown, depth: number, tally: Tally = { lengt
     const copy = [...value];
     tally.length += partLength * copy.length;
     for (let i = 0; i < copy.length; i++) {
-      const copied = copyJsonAt(copy[i], depth + 1, tally);
-      if (!Object.is(copied, copy[i])) copy[i] = copied;
+      const element = copy[i];
+      if (typeof element === "string") tally.length += element.length;
+      else {
+        const copied = copyJsonAt(element, depth + 1, tally);
+        if (!Object.is(copied, element)) copy[i] = copied;
+      }
     }
     return copy;
   }

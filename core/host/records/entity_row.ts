@@ -92,7 +92,9 @@ function isJsonTree(value: unknown, seen: Set<object>, depth: number): boolean {
   }
   if (!isPlainObject(value)) return false;
   for (const key in value) {
-    if (key.startsWith("$") || !isJsonTree(value[key], seen, depth + 1)) return false;
+    if (key.startsWith("$")) return false;
+    const part = value[key];
+    if (typeof part !== "string" && !isJsonTree(part, seen, depth + 1)) return false;
   }
   return true;
 }
