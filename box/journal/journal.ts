@@ -484,6 +484,7 @@ class FileJournal implements Journal {
   }
 
   async #write(group: Group): Promise<void> {
+    assert((group.records === 0) === (group.lines === ""), "a group counts each of its records");
     this.#writing = group;
     if (group.records === 0) return group.synced && await this.#probe(group);
     const bytes = encodeGroupLines(this.#nextSequence, group.lines);
@@ -527,7 +528,9 @@ class FileJournal implements Journal {
   async #preallocate(bytes: number): Promise<void> {
     const { roomBytes = 1 } = this.#files;
     this.#allocated = roomBytes * Math.ceil((bytes + Math.min(bytes, spareBytesMax)) / roomBytes);
-    await attempt("write", this.#current().path, () => this.#file.truncate(this.#allocated));
+    const current = this.#current();
+    assert(this.#allocated > current.bytes, "preallocation truncates no synced group");
+    await attempt("write", current.path, () => this.#file.truncate(this.#allocated));
   }
 
   /** Truncates the file to `more` bytes after its last group. */
@@ -547,6 +550,7 @@ class FileJournal implements Journal {
   async #startGeneration(): Promise<void> {
     await this.#trimPadding(0);
     const header = { generation: this.#current().generation + 1, sequence: this.#nextSequence };
+    assert(header.generation === this.#compactingTo, "only a compaction begins a generation");
     const { file, bytes } = await createJournal(this.#files, this.#folder, header);
     this.#file.close();
     this.#file = file;
@@ -557,6 +561,9 @@ class FileJournal implements Journal {
   /** Gives the snapshot its final name, durably, and then removes the older generations. */
   async #installSnapshot(generation: number, file: JournalFile, bytes: number): Promise<void> {
     try {
+      // Otherwise the removal below would lose records that the snapshot lacks, or the snapshot.
+      assert(generation === this.#current().generation, "a snapshot begins the current journal");
+      assert(generation > (this.#base ?? -1), "a snapshot is newer than the one that it replaces");
       const path = snapshotPath(this.#folder, generation);
       await this.#watch(giveName(this.#files, this.#folder, file, path));
     } finally {

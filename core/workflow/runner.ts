@@ -6,7 +6,7 @@ import type { Json } from "../data/data.ts";
 import { digestOf } from "../data/digest.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { weakField } from "../data/weak_field.ts";
-import { errorLengthMax } from "../error.ts";
+import { assert, errorLengthMax } from "../error.ts";
 import { cancelChildren } from "./children.ts";
 import { atOnce, hasFormat4Rules, isFormat4, nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
@@ -59,6 +59,7 @@ export class Runner {
   }
 
   start(run: Run, ctx: RunContext, input: Json | undefined): void {
+    assert(run.status === "unknown", "a run starts once");
     if (run.history.length > 0) ctx.clearAlarm("delete");
     this.#begin(run, ctx, input, []);
     if (ctx.tracing.spans) ctx.tracing.beginWork(ctx.self, traceIdOf(run, ctx));
@@ -139,6 +140,7 @@ export class Runner {
 
   /** Ends a run without any further step. */
   end(run: Run, ctx: RunContext, ending: Ending, progress: Json | undefined): void {
+    assert(isOpen(run) || run.status === "unknown", "a run ends once");
     if (ctx.tracing.spans) ctx.tracing.endWork(ctx.self, traceIdOf(run, ctx));
     this.#executions.set(run, undefined);
     if (this.#workflow.progress) this.#progress.set(run, undefined);
@@ -159,6 +161,7 @@ export class Runner {
     }
     const ended = ["ended", nowOf(ctx), fields] as const;
     ctx.append(hasHistory ? [...ended, true] : ended);
+    assert(run.pending === null, "an ended run waits for no activity or question");
     if (ending.status === "failed") ctx.note(failedRunNote, { key: ctx.key, error: ending.error });
     this.#answerWaiting(run, ctx);
   }
@@ -207,6 +210,7 @@ export class Runner {
   }
 
   #execute(run: Run, ctx: RunContext, restarts: number, isResumed: boolean): void {
+    assert(isOpen(run), "only an open run begins steps");
     const known = this.#executions.get(run);
     this.#executions.set(run, undefined);
     let execution = known instanceof Execution && known.follows(run)
@@ -233,6 +237,8 @@ export class Runner {
       forceRepair(this.#workflow, run, ctx, divergence);
       return this.#advance(run, ctx, 0, true);
     }
+    // Otherwise the next replay would find other steps than the stored ones, and be stuck.
+    assert(execution.follows(run), "the stored steps are those that the code has begun");
     // After a rewind of format 5 or 6, a step gets its stored result at once, as a new event.
     const hasNewEvents = !execution.isOver && run.handled < run.history.length;
     if (!execution.isRecorded || hasNewEvents) ctx.setAlarm("resume", ctx.wallNow);
@@ -275,6 +281,7 @@ export class Runner {
   }
 
   #answerWaiting(run: Run, ctx: RunContext): void {
+    assert(!isOpen(run), "callers get the result of a run only after its end");
     const { clients, parents } = run.waiting;
     const most = Math.min(Math.ceil(atOnce.length / jsonLength(run.output ?? 0)), atOnce.steps);
     for (const waiter of ["parents", "clients"] as const) {

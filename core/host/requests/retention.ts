@@ -6,6 +6,7 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { RequestTag } from "../../contract/tags.ts";
+import { assert } from "../../error.ts";
 import {
   type AnswerTable,
   findSession,
@@ -209,7 +210,9 @@ export function recordRequest(
   if (kind !== "peers") rotateIfDue(step, kind, tag);
   if (kind === "sessions" && table !== undefined) {
     const { answersOfSession, answersById } = requestLimits;
-    const size = findSession(table, slot)?.answers.size ?? 0;
+    const answers = findSession(table, slot)?.answers;
+    assert(!answers?.get(number), "an answered request does not take effect again");
+    const size = answers?.size ?? 0;
     if (size >= (tag ? answersOfSession : answersById)) step.appendToLedger(["trim", name, !!tag]);
   }
   const sentAt = tag?.[1];

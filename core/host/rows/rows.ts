@@ -169,8 +169,9 @@ export class Rows implements StoreReader {
    * which a row counts like one encoded character.
    */
   *transaction(): Generator<number, Change[]> {
+    assert(this.#flushing !== undefined, "a flush has begun");
     const changes: Change[] = [];
-    for (const [table, rows] of this.#flushing ?? []) {
+    for (const [table, rows] of this.#flushing) {
       for (const [key, value] of rows.entries()) {
         if (changes.push([table, key, value]) % listedAtOnce === 0) yield listedAtOnce;
       }

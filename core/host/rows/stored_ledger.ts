@@ -3,6 +3,7 @@
 
 import { finish } from "../../data/capture.ts";
 import { readJson } from "../../data/json.ts";
+import { assert } from "../../error.ts";
 import { keysIn, rowKeyOf, sortable, type Table, textOfRowKey } from "../../store.ts";
 import {
   applyToAnswers,
@@ -304,7 +305,10 @@ export class StoredLedger {
     const ledger = this.#ledger;
     const generations = this.#generations;
     const queues = this.#queues;
+    assert(!this.#isFork, "a fork has uncommitted records, and is never flushed");
+    assert(queues.values().every((size) => size > 0), "each piece of work leaves its queue once");
     if (ledger === undefined) return { ledger, generations, queues };
+    assert(ledger.work.size === 0, "pending work is only in rows");
     this.#sessions?.write(ledger.answers, generations.sessions);
     return { ledger: withoutSessions(ledger), generations, queues };
   }

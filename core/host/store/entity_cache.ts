@@ -468,6 +468,7 @@ export class EntityCache {
 
   /** Hands all dirty entries to a new flush. Later changes belong to the next flush. */
   beginFlush(): void {
+    assert(this.#flushing.size === 0, "the last flush has encoded all of its entities");
     this.#lastUsed = undefined;
     this.#flushing = this.#changed;
     this.#changed = new SortedMap();

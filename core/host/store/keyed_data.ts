@@ -120,6 +120,8 @@ export class KeyedData {
   #isChanged = false;
   #isUrgent = false;
   #isTouched = false;
+  /** The position at which the last flush began, or to which rows were last copied. */
+  #positionMin: number;
   /** How many entities there were when the last flush began. */
   #flushedSize: number;
   /**
@@ -165,7 +167,7 @@ export class KeyedData {
       },
     });
     this.#versions = meta?.versions ?? { oldest: version, newest: version, sweptTo: "" };
-    this.#position = meta?.position ?? 0;
+    this.#position = this.#positionMin = meta?.position ?? 0;
     this.#attrs = meta?.attrs;
     this.#isArriving = meta?.isArriving ?? false;
     this.#sources = { ...meta?.sources };
@@ -320,7 +322,7 @@ export class KeyedData {
    */
   copiedTo(position: number, bookmark?: string): void {
     assert(this.#undo === undefined, "rows are copied between two handlers");
-    this.#position = position;
+    this.#position = this.#positionMin = position;
     this.#bookmark = bookmark;
   }
 
@@ -627,6 +629,9 @@ export class KeyedData {
     assert(this.#undo === undefined, "a flush begins between two handlers");
     assert(this.#begun === this.#flushed, "one flush at a time");
     const { rows, entities } = this;
+    // With a lower position, the next start would apply records that the rows already reflect.
+    assert(this.#position >= this.#positionMin, "a store's position never decreases");
+    assert(entities.size >= 0 || this.#damages > 0, "each deleted entity was counted");
     if (this.options.checks) entities.check();
     const meta: Meta = { ...this.summary, ...this.ledger.write() };
     rows.set("meta", metaKey, encodeData(meta));
@@ -635,6 +640,7 @@ export class KeyedData {
     this.#begun++;
     this.#recordsLength = 0;
     this.#isChanged = this.#isTouched = this.#isUrgent = false;
+    this.#positionMin = this.#position;
     this.#flushedSize = entities.size;
     return (function* () {
       yield* entities.encode();
