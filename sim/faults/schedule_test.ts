@@ -7,13 +7,8 @@ import {
   assertNotEquals,
   assertStringIncludes,
 } from "@std/assert";
-import {
-  drawFaultProfile,
-  drawSchedule,
-  type FaultScene,
-  type FaultStep,
-  withoutFaults,
-} from "./schedule.ts";
+import { drawFaultProfile, drawSchedule, withoutFaults } from "./draw.ts";
+import type { FaultScene, FaultStep } from "./schedule.ts";
 import { formatStep } from "./step_words.ts";
 import { aimedFaults, faultNames } from "../../core/config/fault_kinds.ts";
 import { slow } from "../../tests/rigs/slow.ts";

@@ -1,7 +1,6 @@
 // Adds to the play of a grid's clients all that its runs check: invariants, replicas and pending work. It also gets an
 // operator, who acts on that work and lists entities, and the faults that are aimed at the work.
 
-import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -30,27 +29,6 @@ import type { World } from "../world/world.ts";
 
 /** The agents that a grid file names, with their definitions. */
 type OwnAgents = readonly (readonly [name: string, definition: AgentDefinition])[];
-
-/** The faults about work that the runs of a grid may have. To an agent, held work looks like a slow system or like lost mail. */
-export function workFaultsOf(
-  agents: OwnAgents,
-  { spares, adds = [] }: Simulation["faults"],
-): (WorkFault | AimedFault)[] {
-  const some = (has: (definition: AgentDefinition) => unknown) =>
-    agents.some(([, definition]) => has(definition));
-  const allows = (...kinds: FaultKind[]) => !kinds.some((kind) => spares.includes(kind));
-  if (!some(({ activities, requests }) => activities ?? requests)) return [];
-  const faults: (WorkFault | AimedFault)[] = ["busyCrash"];
-  if (allows("idle")) faults.push("longIdle");
-  if (some(({ asks }) => asks) && allows("idle", "delay", "reorder")) faults.push("slowReceiver");
-  if (some(({ activities }) => activities) && allows("idle", "lateAnswer")) {
-    faults.push("alarmRace");
-    if (allows("failBefore", "failAfter")) faults.push("outage");
-  }
-  if (!some(({ activities, asks, requests }) => activities ?? (asks && requests))) return faults;
-  if (allows("lateAnswer", "loss", "delay")) faults.push("holdWork");
-  return [...faults, "retryWork", ...adds];
-}
 
 export interface OperatedOptions {
   readonly agents: OwnAgents;

@@ -2,6 +2,12 @@
 // clients, and what must be true.
 
 import { asNew } from "../../agents/new_group.ts";
+import {
+  aimedFaults,
+  type FaultKind,
+  faultNames,
+  workFaults,
+} from "../../core/config/fault_kinds.ts";
 import type { Simulation } from "../../core/config/simulation.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { proxiesOf } from "../../core/grid/proxies.ts";
@@ -13,6 +19,8 @@ import { validate } from "../../core/schema/schema.ts";
 import type { NamedInvariant, Shown } from "../checks/invariant.ts";
 import { ignoredResults } from "../checks/ignored_results.ts";
 import { counterModel, kvModel, type Model } from "../checker/model.ts";
+import { appliesToGrid } from "../faults/applicability.ts";
+import type { GridTraits } from "../faults/fault.ts";
 import { plainGrid } from "../world/plain_grid.ts";
 import { groupsIn, quorumIn, Replicated, sparableDisks } from "../workload/replicated.ts";
 import { defineScenario, type Exposure, type Scenario, type Sizes } from "../search/scenario.ts";
@@ -25,7 +33,7 @@ import { withCallbacks } from "../workload/callback_sender.ts";
 import { generatedWorkload } from "../workload/generated.ts";
 import { withGeneratedStandIns } from "../workload/generated_stand_ins.ts";
 import { declaredIn, mailWorkload } from "../workload/mail.ts";
-import { operated, workFaultsOf } from "./operated.ts";
+import { operated } from "./operated.ts";
 import { countPeerMail, peersIn, quorumAdvice } from "./quorum_advice.ts";
 import { probeProtocol } from "./probe.ts";
 import { countTimers, type TimedAgents, unfiredAdvice } from "./timer_marks.ts";
@@ -102,12 +110,9 @@ export function gridScenario(given: GridSimulation): Scenario {
     ...standIns && { standIns },
     ...simulation.date && { date: simulation.date },
     hasAlarms: agents.some(([, definition]) => maySetAlarms(definition)),
-    workFaults: workFaultsOf(agents, simulation.faults),
-    ...wrongClocksOf(parts),
+    ...faultsOf(parts, agents.map(([, definition]) => definition)),
     ...churnOf(parts),
     livenessMs,
-    // No lease survives a clock that jumps forward.
-    spares: [...simulation.faults.spares, ...hasLeases(parts) ? ["jump"] as const : []],
     exposure: () => exposureOf(parts),
     protocol: () =>
       (probed ??= { protocol: protocolOf(scenario, parts, workload, timed) }).protocol,
@@ -169,13 +174,28 @@ function churnOf(parts: GridSimulation): Pick<Scenario, "churnShare" | "churnMs"
   return { churnShare: 2 / 3, ...isMail && { churnMs: 15_000 } };
 }
 
-/** The checks of the host are about activities. */
-function wrongClocksOf(
-  { simulation: { faults }, standIns = {} }: GridSimulation,
-): Pick<Scenario, "wrongClocks"> {
-  if (faults.survivesWrongClocks) return { wrongClocks: "all" };
-  const isSpared = Object.keys(standIns).length === 0 || faults.spares.includes("jump");
-  return isSpared ? {} : { wrongClocks: "host" };
+/** The options of a scenario that select the faults which apply to a grid. */
+function faultsOf(
+  parts: GridSimulation,
+  agents: readonly AgentDefinition[],
+): Pick<Scenario, "spares" | "workFaults" | "wrongClocks"> {
+  const { simulation: { faults: settings }, standIns = {} } = parts;
+  const traits: GridTraits = {
+    agents,
+    settings,
+    hasStandIns: Object.keys(standIns).length > 0,
+    hasLeases: hasLeases(parts),
+  };
+  const applies = (kind: FaultKind) => appliesToGrid(kind, traits);
+  const onWork = [...workFaults, ...aimedFaults];
+  // A scenario has these faults only if it asks for them, and all others unless it spares them.
+  const optIn: readonly FaultKind[] = [...onWork, "wrongClock"];
+  const inapplicable = faultNames.filter((kind) => !optIn.includes(kind) && !applies(kind));
+  return {
+    spares: [...settings.spares, ...inapplicable],
+    workFaults: onWork.filter(applies),
+    ...applies("wrongClock") && { wrongClocks: settings.survivesWrongClocks ? "all" : "host" },
+  };
 }
 
 /** An alarm is a record, and has the name of a timer. */

@@ -10,6 +10,7 @@ import { alertBlocks } from "./alerts.ts";
 import { apiPages } from "./api.ts";
 import { commandBlocks } from "./commands.ts";
 import { contractBlocks } from "./contract.ts";
+import { faultBlocks } from "./faults.ts";
 import { formatBlocks } from "./formats.ts";
 import { gridBlocks, gridSchemaText } from "./grid.ts";
 
@@ -24,6 +25,7 @@ const pages: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   "docs/reference/contract.md": contractBlocks,
   "docs/reference/formats.md": formatBlocks,
   "docs/reference/grid.md": gridBlocks,
+  "docs/reference/simulator.md": faultBlocks,
 };
 
 const blockPattern = /^(<!-- deno task docs: (\w+) -->)$.*?^(<!-- end -->)$/gms;
