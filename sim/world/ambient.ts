@@ -1,6 +1,7 @@
-// Makes the real clock, randomness, timers, files, network and language throw inside simulated handlers. A handler that
-// used them would act differently in each run or on each machine, and no seed could repeat it. The error names what to
-// use instead. A package may still read them, from simulated_machine.ts. The functions are only replaced for as long as
+// Makes the real clock, randomness, timers, files, network and locale throw inside simulated
+// handlers. A handler that used them would act differently in each run or on each machine, and no
+// seed could repeat it. The error names what to use instead. A third-party package may still read
+// them, and gets values from simulated_machine.ts. The functions are only replaced for as long as
 // needed, since a test runner shares them.
 
 import { fieldsOf } from "../../core/data/record.ts";
@@ -9,13 +10,13 @@ import { packageCalling } from "./call_site.ts";
 import { readMachine } from "./simulated_machine.ts";
 import { type Real, type Substitute, substitutes, withLocaleAt } from "./substitutes.ts";
 
-/** Thrown for a step that breaks a rule of all agents. No workload can expect that. */
+/** Thrown when a step breaks a rule that holds for all agents. It is never an expected failure. */
 export class StepError extends TypeError {}
 
 /** Thrown when a handler uses something that the seed does not control. */
 export class AmbientError extends StepError {
   override readonly name = "AmbientError";
-  /** The message if a scripted client has made the call. @internal */
+  /** The error message to use instead if a scripted client made the forbidden call. @internal */
   declare forClient?: string;
 }
 
@@ -30,7 +31,7 @@ export function takeRefusal(): AmbientError | undefined {
 
 let isMuted = false;
 
-/** Calls `act`, whose handlers print nothing. */
+/** Calls `act` with the console output of handlers suppressed. */
 export function muted<T>(act: () => T): T {
   const before = isMuted;
   isMuted = true;
@@ -42,8 +43,9 @@ export function muted<T>(act: () => T): T {
 }
 
 /**
- * Calls `act`, which runs handlers. Calls may nest, as when a box is started. Guards that it has to put up stay until the
- * caller awaits something: putting them up takes longer than a hundred steps.
+ * Calls `act`, which runs handlers, with the nondeterministic globals guarded. Calls may nest, as
+ * when a box is started. Guards that this call installs stay until the caller awaits something,
+ * because installing them takes longer than a hundred steps.
  */
 export function inHandlers<T>(act: () => T): T {
   if (holders === 0) void Promise.resolve().then(guardHandlers());
@@ -84,7 +86,9 @@ const forbidden: readonly (readonly [owner: string, names: Names, instead: Advic
 
 const formats = ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"];
 
-/** Functions that take the machine's language unless the argument with this index names a locale. */
+/**
+ * Functions that take the machine's language unless the argument with this index names a locale.
+ */
 const localized: readonly (readonly [owner: string, names: Names, index: number])[] = [
   ["String.prototype", ["localeCompare"], 1],
   ["String.prototype", ["toLocaleLowerCase", "toLocaleUpperCase"], 0],
@@ -97,16 +101,19 @@ const localized: readonly (readonly [owner: string, names: Names, index: number]
 // deno-lint-ignore ovid/virtual -- what is replaced here is what the rule forbids
 const surroundings: object = globalThis;
 
-/** How many want the guards up. */
+/** How many callers of `guardHandlers` still need the guards. */
 let holders = 0;
-/** For each guard that is up, what takes it down. */
+/** For each installed guard, the function that removes it. */
 const restorers: (() => void)[] = [];
-/** What each guard stands for. One may come back after it was taken down, from a test that had mocked it. */
+/**
+ * The original function behind each guard. A test that mocked a guard may restore that guard after
+ * it was removed.
+ */
 const originals = new WeakMap<AnyFunction, AnyFunction>();
 
 /**
- * Replaces these functions until the result is called. Call it before plugins are loaded: a function that a module took
- * earlier is not guarded.
+ * Replaces the forbidden functions by guards, and returns a function that restores them. Call it
+ * before plugins are loaded: a function that a module saved earlier is not guarded.
  */
 export function guardHandlers(): () => void {
   if (holders++ === 0) putUpGuards();
@@ -140,7 +147,10 @@ function putUpGuards(): void {
   replaceAll("console", "rest", () => outside);
 }
 
-/** The functions of `owner` that are not listed under `path`. Only `Deno.inspect` needs nothing but its arguments. */
+/**
+ * The names of the functions of `owner` that `forbidden` does not list under `path`. `Deno.inspect`
+ * is left out, since it depends only on its arguments.
+ */
 function restOf(owner: object, path: string): string[] {
   const others = new Set(["inspect"]);
   for (const [of, names] of forbidden) {
@@ -162,7 +172,7 @@ function replaceAll(path: string, names: Names, trapOf: (name: string) => Trap):
 type AnyFunction = Function;
 type Trap = ProxyHandler<AnyFunction>;
 
-/** Skips functions that this runtime lacks or does not let us replace. */
+/** Wraps `owner[name]` in a proxy, unless this runtime lacks it or does not let us replace it. */
 function replace(owner: object, name: string, trap: Trap): void {
   const found: unknown = Reflect.get(owner, name);
   if (typeof found !== "function") return;
@@ -183,12 +193,12 @@ function replace(owner: object, name: string, trap: Trap): void {
 interface Exceptions {
   /** Whether a call with these arguments is deterministic. */
   readonly isFine?: (args: readonly unknown[], isNew: boolean) => boolean;
-  /** What a package gets; default: what `substitutes` has for the call. */
+  /** Answers the call if a package makes it; default: the call's entry in `substitutes`. */
   readonly substitute?: Substitute;
 }
 
 function refusing(what: string, instead: Advice, { isFine, substitute }: Exceptions = {}): Trap {
-  /** @param trap The function that the handler has reached by its call. */
+  /** @param trap The proxy trap that was called. The caller is the stack frame below it. */
   function guard(trap: AnyFunction, call: string, args: unknown[], real: Real): unknown {
     const known = substitute ?? substitutes.get(call);
     const caller = known && packageCalling(trap);
@@ -217,7 +227,10 @@ function refusing(what: string, instead: Advice, { isFine, substitute }: Excepti
   return { apply, construct };
 }
 
-/** Gives packages the variables of the simulated machine. In Node, no function lies behind `process.env`. */
+/**
+ * Gives packages the environment variables of the simulated machine. In Node, `process.env` calls
+ * no function that could be guarded, so it needs a proxy of its own.
+ */
 function replaceVariables(): void {
   const process = fieldsOf(fieldsOf(surroundings).process);
   const { env } = process;
@@ -226,7 +239,7 @@ function replaceVariables(): void {
     const caller = isInHandlers() ? packageCalling(trap) : undefined;
     return caller && readMachine({ ...caller, of: "environment", call });
   };
-  /** The variables that `trap` is to see. */
+  /** The environment that the caller of `trap` sees: simulated for a package, otherwise real. */
   const visible = (trap: AnyFunction, name: string | symbol): object => {
     const isVariable = typeof name === "string" && !(name in Object.prototype);
     const readings = isVariable ? readingsFor(trap, `process.env.${name}`) : undefined;
@@ -241,7 +254,7 @@ function replaceVariables(): void {
       Reflect.getOwnPropertyDescriptor(visible(traps.getOwnPropertyDescriptor, name), name),
     ownKeys: () =>
       Reflect.ownKeys(readingsFor(traps.ownKeys, "process.env")?.machine.variables ?? env),
-    // Node refuses the descriptor by which a proxy would set it.
+    // Without this trap, the proxy would define the variable with a descriptor that Node refuses.
     set: (_, name, value) => Reflect.set(env, name, value),
   };
   const replaced = new Proxy(env, traps);

@@ -10,7 +10,9 @@ export interface PackageCall {
   readonly frame: string;
 }
 
-/** The name of a package in a path: in node_modules, in Deno's cache of npm, or in JSR. */
+/**
+ * Patterns that find a package's name in a path: in node_modules, Deno's npm cache, JSR or a URL.
+ */
 const packagePaths = [
   /.*\/node(?:_|%5F)modules\/((?:@[^/]+\/)?[^/]+)\//,
   /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d+\.\d+\.\d+[^/]*\//,
@@ -23,7 +25,9 @@ function packageIn(text: string): string | undefined {
   return packagePaths.values().map((each) => each.exec(path)?.[1]).find(Boolean);
 }
 
-/** Ovid may be installed as a package too. */
+/**
+ * Ovid's own package name, if it is installed as a package. Its calls do not count as a package's.
+ */
 const ovid = packageIn(import.meta.url);
 
 /** The stack of the code that has called `callee`, whatever limit a test runner has set. */
@@ -36,14 +40,16 @@ export function stackBelow(callee: Callee, framesMax: number): string {
   return holder.stack;
 }
 
-/** The frames of the runtime, such as that of `Array.from`, count as a part of their caller. */
+/**
+ * Whether a frame is in a source file. Runtime frames, as of `Array.from`, count as their caller.
+ */
 const isInFile = (frame: string): boolean =>
   /:\d+:\d+\)?$/.test(frame) && !/[ (](?:ext|node):/.test(frame);
 
 /** The package that has called `callee`; undefined if the user's own code has. */
 export function packageCalling(callee: Callee): PackageCall | undefined {
   const callerAmong = (frames: number) => stackBelow(callee, frames).split("\n").find(isInFile);
-  // Each frame takes time, and mostly the first is enough.
+  // Capturing frames is slow, and the first is usually enough.
   const frame = callerAmong(1) ?? callerAmong(12) ?? "";
   const name = packageIn(frame);
   return name === undefined || name === ovid ? undefined : { package: name, frame };

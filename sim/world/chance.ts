@@ -1,22 +1,24 @@
-// Randomness in a simulated world: how long things take, and how often they fail. Integers only, and no functions of
-// Math that may differ between machines.
+// Randomness in a simulated world: how long things take, and how often they fail. Integers only,
+// and no functions of Math that may differ between machines.
 
 import { type Random, randomInteger } from "../../core/random.ts";
 
-/** How long something takes, in whole microseconds, both ends included. Each use draws a new value. */
+/**
+ * How long something takes, in whole microseconds, both ends included. Each use draws a new value.
+ */
 export interface Delay {
   /** The shortest time. */
   readonly minUs: number;
   /** The longest time. */
   readonly maxUs: number;
   /**
-   * Default false: uniform. With true nearly all draws are near `minUs` and a few are huge: the probability of more
-   * than x falls as 1/x, as on a network or disk that has a bad day.
+   * Default false: uniform. With true, nearly all draws are near `minUs` and a few are huge: the
+   * probability of a delay above x falls as 1/x, as on an overloaded network or disk.
    */
   readonly heavyTail?: boolean;
 }
 
-// The shortest step of a heavy tail is this part of the whole range: half of all draws lie within it.
+// Half of all heavy-tailed draws lie within the first 1/1024 of the range.
 const heavyTailSteps = 1024;
 
 /** Draws a delay from its distribution. */
@@ -38,7 +40,7 @@ export function medianOf({ minUs, maxUs, heavyTail }: Delay): number {
   return minUs + Math.ceil((maxUs - minUs) / (heavyTail ? heavyTailSteps : 2));
 }
 
-/** So many of a list, drawn one after the other. */
+/** Draws `count` elements of a list, without replacement. */
 export function drawSome<T>(random: Random, all: readonly T[], count: number): T[] {
   const left = [...all];
   const draw = () => left.splice(randomInteger(random, 0, left.length - 1), 1);

@@ -1,5 +1,6 @@
-// A chatroom of simulated boxes: the membership code of real boxes over links in virtual time, without agents. Links
-// lose nothing and no box is paused, so a link ends only when one of its boxes does.
+// A chatroom of simulated boxes: the membership code of real boxes over links in virtual time,
+// without agents. Links lose nothing and no box is paused, so a link ends only when one of its
+// boxes does.
 
 import type { BoxId } from "../../core/id.ts";
 import { heartbeatMs, Membership } from "../../core/messages/membership.ts";
@@ -13,11 +14,13 @@ const latencyUsMax = 500;
 export interface ChatroomOptions {
   /** Whether the names of boxes are numbers, and are sorted as such. */
   readonly numeric?: boolean;
-  /** Latency of each line; 0 by default. */
+  /** The seed from which the latency of each line is drawn; default 0. */
   readonly seed?: bigint;
 }
 
-/** One run of a box. After a restart, old links see a different box. */
+/**
+ * One run of a box, from start to crash. A restart makes a new one, which old links do not reach.
+ */
 interface Run {
   readonly name: BoxId;
   readonly knows: (peer: string) => boolean;
@@ -152,7 +155,8 @@ export class SimulatedChatroom {
 
   #receive(from: Run, to: Run, line: Line): void {
     if (!this.#isRunning(to)) return;
-    // A peer that has restarted has a new link. Lines on its old link say nothing about the new one.
+    // A peer that has restarted has a new link. Lines on its old link say nothing about the new
+    // one.
     const current = to.links.get(from.name)?.to === from;
     if (typeof line === "object") to.membership.received(line.text);
     if (!current) return;
@@ -166,10 +170,11 @@ export class SimulatedChatroom {
 
   #tick(run: Run): void {
     if (!this.#isRunning(run)) return;
-    // No peer is silent for long enough to be dropped.
+    // `tick` never drops a peer here, since none is silent for long enough.
     const { ping, nextAt } = run.membership.tick(this.now);
     for (const peer of ping) this.#send(run, peer, "ping");
-    // Wait at least 1 ms, as real boxes do: after rounding, the time of a ping may seem to be slightly ahead.
+    // Wait at least 1 ms, as real boxes do: after rounding, the time of a ping may seem to be
+    // slightly ahead.
     const waitMs = Math.min(Math.max(nextAt - this.now, 1), heartbeatMs.busy);
     this.#timeline.schedule(this.#timeline.nowUs + toUs(waitMs), () => this.#tick(run));
   }

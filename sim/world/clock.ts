@@ -2,12 +2,13 @@
 
 import { type Random, randomInteger } from "../../core/random.ts";
 
-// A thousand seconds, far more than any run lasts, so that the clocks of two boxes never agree by luck.
+// A thousand seconds, far more than any run lasts, so that the clocks of two boxes never agree by
+// luck.
 const originUsMax = 1_000_000_000;
 
 /**
- * The time of day at which a world begins by default: 2025-06-02, 09:00 UTC. A Gobby store that is made before 2026 counts its
- * revisions from 0, which its judge expects.
+ * The time of day at which a world begins by default: 2025-06-02, 09:00 UTC. A Gobby store that is
+ * created before 2026 counts its revisions from 0, which Gobby's checker expects.
  */
 export const firstWallMs = 1_748_854_800_000;
 
@@ -18,8 +19,8 @@ export const skewUsMax = 50_000;
 export const driftPpmMax = 500_000;
 
 /**
- * No clock of a running machine is this slow. A slower one stands for a machine that is suspended now and then: its
- * wall clock includes the time that the monotonic one has lost.
+ * No clock of a running machine is this slow. A slower one stands for a machine that is suspended
+ * now and then: its wall clock includes the time that the monotonic one has lost.
  */
 const suspendedPpm = -200_000;
 
@@ -27,15 +28,17 @@ const suspendedPpm = -200_000;
 export const standstillPpm = -1_000_000;
 
 /**
- * Monotonic milliseconds since a moment drawn at each start of a box, as on a real machine. This exposes agents that
- * compare the times of two boxes, or of one box before and after a crash.
+ * Monotonic milliseconds since a moment drawn at each start of a box, as on a real machine. This
+ * exposes agents that compare the times of two boxes, or of one box before and after a crash.
  */
 export class Clock {
-  /** What it showed at `#sinceUs` of the world. It has run at its own rate since then. */
+  /** The clock's reading at world time `#sinceUs`. It has run at its own rate since then. */
   #shownUs: number;
   #sinceUs: number;
   #driftPpm: number;
-  /** How far the wall clock was ahead of the monotonic one at `#sinceUs`. A suspension adds to it. */
+  /**
+   * How far the wall clock was ahead of the monotonic one at `#sinceUs`. A suspension adds to it.
+   */
   #aheadUs = 0;
 
   /**
@@ -56,8 +59,8 @@ export class Clock {
   }
 
   /**
-   * The time of day in whole milliseconds, as `Date.now()` gives it. It runs as the monotonic clock does, and goes on
-   * while the machine is suspended.
+   * The time of day in whole milliseconds, as `Date.now()` gives it. It runs as the monotonic clock
+   * does, and goes on while the machine is suspended.
    */
   wallNow(worldUs: number): number {
     return Math.floor((this.#showsUs(worldUs) + this.#aheadUs + this.#losesUs(worldUs)) / 1000);
@@ -67,14 +70,17 @@ export class Clock {
   reaches(ms: number): number {
     const missingUs = ms * 1000 - this.#shownUs;
     if (this.standsStill) return missingUs > 0 ? Infinity : this.#sinceUs;
-    // Products are rounded. One moment too early, and a timer would not be due when its box wakes.
+    // Start early and count up, because the division rounds. A result that is one microsecond too
+    // early would wake a box before its timer is due.
     let worldUs = this.#sinceUs - 2 +
       Math.floor(missingUs * 1_000_000 / (1_000_000 + this.#driftPpm));
     while (this.now(worldUs) < ms) worldUs++;
     return worldUs;
   }
 
-  /** The first moment of the world at which the wall clock shows `ms` or more, to the microsecond. */
+  /**
+   * The first moment of the world at which the wall clock shows `ms` or more, to the microsecond.
+   */
   wallReaches(ms: number): number {
     const monotonicMs = (1000 * Math.ceil(ms) - this.#aheadUs) / 1000;
     if (this.#driftPpm > suspendedPpm) return this.reaches(monotonicMs);
@@ -97,7 +103,7 @@ export class Clock {
     this.#jumpTo(worldUs, this.#showsUs(worldUs) + byUs);
   }
 
-  /** Lets time pass that the world does not count. */
+  /** Advances the clock for `World.skip`, which does not advance the world's virtual time. */
   skip(worldUs: number, byUs: number): void {
     if (this.standsStill) this.#aheadUs += byUs;
     else this.jump(worldUs, byUs);

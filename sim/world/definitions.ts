@@ -5,13 +5,16 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { WorldOptions } from "./options.ts";
 
-/** A grid, and the definitions by the names that it has for them. */
+/** A grid, and the agent definitions by the type names that the grid uses. */
 export interface Program {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
 }
 
-/** The types of the agents of a grid, as their definitions call them. One that lives on several boxes has its own. */
+/**
+ * The types of a grid's agents, as their definitions name them. A suffix such as `#actor`, which
+ * marks a part of an agent with `boxes`, is removed.
+ */
 export function typesIn(
   { agents }: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,

@@ -18,15 +18,15 @@ import { standstillPpm } from "./clock.ts";
 import type { RunningHash } from "./running_hash.ts";
 
 /**
- * The fate of a message between boxes. `flying`: none yet. `delivered`: its box received it. `lost`: by chance. `cut`:
- * its link was cut when it was sent or when it arrived. `down`: its box was down. `unsent`: the sender crashed while it
- * was still in its buffers.
+ * The fate of a message between boxes. `flying`: none yet. `delivered`: its box received it.
+ * `lost`: by chance. `cut`: its link was cut when it was sent or when it arrived. `down`: its box
+ * was down. `unsent`: the sender crashed while it was still in its buffers.
  */
 export type Fate = "flying" | "delivered" | "lost" | "cut" | "down" | "unsent";
 
 /** A message between boxes, recorded once its fate is known. */
 export interface Mail {
-  /** Distinguishes it from other events. */
+  /** The tag that distinguishes a message from other events. */
   readonly kind: "mail";
   /** The box of the sender. */
   readonly from: BoxId;
@@ -34,11 +34,11 @@ export interface Mail {
   readonly to: BoxId;
   /** The message, with its sender and receiver. */
   readonly envelope: Envelope;
-  /** When it was sent, in microseconds of virtual time. */
+  /** When the message was sent, in microseconds of virtual time. */
   readonly sentAtUs: number;
-  /** When its fate was decided. */
+  /** When the message was delivered or dropped. */
   readonly atUs: number;
-  /** What became of it. */
+  /** Whether the message was delivered, or why it was not. */
   readonly fate: Fate;
 }
 
@@ -46,22 +46,24 @@ export interface Mail {
 export type BoxEvent =
   & { readonly atUs: number; readonly box: BoxId }
   & (
-    /** It started, with this many records in its journal, after cutting a torn tail of this many bytes. */
+    /**
+     * The box started, with this many journal records, after truncating a torn tail of `tornBytes`.
+     */
     | { readonly kind: "start"; readonly records: number; readonly tornBytes: number }
-    /** It is about to start with the new code for the first time, on what the old code has left on its disk. */
+    /** The box is about to start with the new code for the first time, on the old code's data. */
     | { readonly kind: "upgrade"; readonly hasSnapshot: boolean; readonly records: number }
-    /** It went down, on command or through a fault of its own. */
+    /** The box went down, on command or through a fault of its own. */
     | { readonly kind: "crash"; readonly why: string }
     | { readonly kind: "pause" }
     | { readonly kind: "resume" }
-    /** This timer was due, and perhaps others; or work was left from the previous step. */
+    /** The box woke up: `timer` was due, and perhaps others, or the previous step had left work. */
     | {
       readonly kind: "wake";
       readonly timer?:
         | { readonly agent: AgentId; readonly name: string; readonly key: string | undefined }
         | undefined;
     }
-    /** Handed to the journal; durable after the next sync. */
+    /** A record was handed to the journal. It is durable after the next sync. */
     | { readonly kind: "append"; readonly append: Append }
     /** This many records are durable now. */
     | {
@@ -84,11 +86,11 @@ export type BoxEvent =
     | { readonly kind: "fault"; readonly fault: Fault }
     /** An agent ended gracefully, and all its effects are carried out. */
     | { readonly kind: "end"; readonly agent: AgentId }
-    /** From now on each of its steps takes this long; 0 for no time. */
+    /** From now on each step of the box takes this long; 0 for no time. */
     | { readonly kind: "slow"; readonly stepUs: number }
-    /** Its clock jumped forward, and now drifts by this many parts per million. */
+    /** The box's clock jumped forward, and now drifts by this many parts per million. */
     | { readonly kind: "clock"; readonly jumpUs: number; readonly driftPpm: number }
-    /** Its disk was replaced by an empty one, or has room for this many bytes from now on. */
+    /** The box's disk was replaced by an empty one, or has room for this many bytes from now on. */
     | { readonly kind: "disk"; readonly bytesMax: number | "lost" }
   );
 
@@ -134,8 +136,8 @@ const fates: readonly Fate[] = ["flying", "lost", "cut", "down", "unsent"];
 const kindWords = new Map(kinds.map((kind, index) => [kind, index]));
 
 /**
- * Feeds an event to a hash: all of it, so that runs with equal hashes have equal transcripts. Only the timer of a box that
- * wakes is left out, since it follows from the events before.
+ * Feeds an event to a hash: all of it, so that runs with equal hashes have equal transcripts. Only
+ * the timer of a box that wakes is left out, since it follows from the events before.
  */
 export function hashEvent(hash: RunningHash, event: WorldEvent): void {
   if (event.kind === "mail") return hashMail(hash, event);
@@ -151,7 +153,9 @@ export function hashEvent(hash: RunningHash, event: WorldEvent): void {
   hashBoxEvent(hash, event);
 }
 
-/** Mail has no word for its kind, only one for each fate, all of them negative. */
+/**
+ * Hashes a message. Its first word encodes its fate, and is negative to differ from other kinds.
+ */
 function hashMail(hash: RunningHash, { fate, atUs, sentAtUs, envelope }: Mail): void {
   const word = fate === "delivered" ? -1 : -2 - fates.indexOf(fate);
   hash.fate(word, atUs, atUs - sentAtUs, hash.words.ends(envelope.from, envelope.to));
@@ -170,7 +174,7 @@ export function isLink(event: WorldEvent): event is LinkEvent {
 
 const none: readonly string[] = [];
 
-/** The agents that a change ends or restarts in this event. */
+/** The agents that a grid change ends or restarts in this event. */
 export function endedIn(event: WorldEvent): readonly string[] {
   if (event.kind !== "note" || event.note.event !== enteredNote) return none;
   const { ended } = fieldsOf(event.note.detail);
@@ -252,7 +256,7 @@ export function formatEvent(event: WorldEvent): string {
   return `${formatMs(event.atUs).padStart(12)}  ${describeEvent(event)}`;
 }
 
-/** The same without its time. */
+/** An event as a line of the transcript, without its time. */
 export function describeEvent(event: WorldEvent): string {
   if (isLink(event)) return `${event.from} -> ${event.to}  ${describeLink(event)}`;
   return event.kind === "mail" ? describeMail(event) : describeBoxEvent(event);

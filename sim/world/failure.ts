@@ -1,4 +1,5 @@
-// Why a simulated run fails, as data. An agent that throws ends its run, unless a client is there to judge that.
+// Why a simulated run fails, as data. An agent that throws ends the run, unless the error goes to a
+// client, which then judges it.
 
 import type { Fault } from "../../core/messages/envelope.ts";
 import { type Grid, typeOf } from "../../core/grid/grid.ts";
@@ -7,9 +8,12 @@ import { StepError } from "./ambient.ts";
 import { describeThrown, placeOfThrow, type StackOf } from "./thrown.ts";
 import { OvidError } from "../../core/error.ts";
 
-/** Why a run has failed. Two runs show the same bug if they agree in `kind` and `subject`, or without one in `place`. */
+/**
+ * Why a run has failed. Two runs show the same bug if they agree in `kind` and `subject`, or in
+ * `kind` and `place` if there is no subject.
+ */
 export interface Finding {
-  /** `host`: Ovid has made the mistake, and no agent. `tooLong`: a search has given up the run. */
+  /** The kind of failure. `host`: a bug in Ovid, not in an agent. `tooLong`: a search gave up. */
   readonly kind:
     | "invariant"
     | "history"
@@ -23,19 +27,19 @@ export interface Finding {
     | "other";
   /** What was wrong, for people. */
   readonly text: string;
-  /** Which one of its kind: the name of the invariant, or what the run has waited for. */
+  /** What failed: the name of the invariant, or what the run was waiting for. */
   readonly subject?: string;
   /** Where the user's code has thrown, as `/own/counter.ts:3:7`. */
   readonly place?: string | undefined;
   /** The handler that acts differently when it is repeated, as `on.add`, with its entity. */
   readonly culprit?: { readonly handler: string; readonly agent: string; readonly key: unknown };
-  /** For an invariant: whether its own code has failed, so that it says nothing about the agents. */
+  /** For an invariant: whether its own code has failed, which says nothing about the agents. */
   readonly isCodeError?: boolean;
   /** For an invariant: what it expects, and what it has seen. */
   readonly mismatch?: { readonly expected: string; readonly seen: string };
 }
 
-/** Ends a run. */
+/** The error that ends a failed run. */
 export class RunFailure extends OvidError {
   /** The message without the last events, which a result has in its own field. */
   readonly summary: string;
@@ -51,17 +55,20 @@ export class RunFailure extends OvidError {
   }
 }
 
-/** Something has happened that must never happen. */
+/** Fails the run with a safety violation. */
 export function failRun(finding: Finding): never {
   throw new RunFailure("safety", finding);
 }
 
-/** A failure that is no mistake of an agent. */
+/** A failure that is caused by a bug in Ovid itself, and not in an agent. */
 export function brokenPromise(what: string): RunFailure {
   return new RunFailure("safety", { kind: "host", text: `Ovid has broken a promise: ${what}` });
 }
 
-/** @param why What is still missing, which differs between runs with the same bug. */
+/**
+ * @param why What is still missing. It is not part of `subject`, since it differs between runs with
+ * the same bug.
+ */
 export function timedOut(withinMs: number, subject: string, why = ""): Finding {
   const text = `Timed out after ${withinMs} virtual ms waiting for ${subject}${why && `: ${why}`}`;
   return { kind: "timeout", text, subject };
@@ -69,7 +76,7 @@ export function timedOut(withinMs: number, subject: string, why = ""): Finding {
 
 /** An agent that faulted. */
 export interface Failure {
-  /** When it happened, in virtual milliseconds. */
+  /** When the agent faulted, in virtual milliseconds. */
   readonly atMs: number;
   /** The box that ran the agent. */
   readonly box: BoxId;
@@ -77,7 +84,7 @@ export interface Failure {
   readonly fault: Fault;
 }
 
-/** Whether only a message has failed, of an agent that stands for a client and hears of that. */
+/** Whether a fault only fails one message of a client agent, which is told of the error. */
 export function isForClient({ client, then, error }: Fault, { agents }: Grid): boolean {
   if (client === undefined || then === "stopped" || error instanceof StepError) return false;
   return agents.get(client)?.isClient === true;
@@ -86,7 +93,7 @@ export function isForClient({ client, then, error }: Fault, { agents }: Grid): b
 /**
  * What an agent has thrown, and where.
  *
- * @param which Words for the code that it ran, if there are two.
+ * @param which Says whether the old or the new code ran, in an upgrade; otherwise empty.
  */
 export function describeFault(
   fault: Fault,

@@ -1,18 +1,25 @@
-// Tells checkers of each handler that runs in a world. Events are too coarse for that: one step of a host may run many
-// handlers, and those of an agent with `boxes` run inside a handler of its executor.
+// Tells checkers of each handler that runs in a world. Events are too coarse for that: one step of
+// a host may run many handlers, and those of an agent with `boxes` run inside a handler of its
+// executor.
 
 import type { Acting } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 
-/** It is called in the middle of a step, so it must neither throw nor change the world. */
+/** Observes handlers. It is called in mid-step, so it must neither throw nor change the world. */
 export interface HandlerObserver {
-  /** An agent has its stored state, and is about to run its first handler. */
+  /** Called when an agent has loaded its stored state, and is about to run its first handler. */
   starting?(box: BoxId, agent: AgentId): void;
-  /** A handler has returned, or has thrown and been taken back. An agent with `boxes` has its own name. */
+  /**
+   * Called when a handler has returned, or has thrown and been rolled back. An agent with `boxes`
+   * is reported under its own name, not its executor's.
+   */
   ended(box: BoxId, agent: AgentId): void;
 }
 
-/** Observes the timers that handlers set, and those that fire. It must neither throw nor change the world. */
+/**
+ * Observes the timers that handlers set, and those that fire. It must neither throw nor change the
+ * world.
+ */
 export interface TimerObserver {
   set?(agent: AgentId, name: string, ms: number): void;
   fired?(agent: AgentId, name: string): void;
@@ -40,7 +47,7 @@ export class Handlers {
   /**
    * The hooks for one host.
    *
-   * @param isWhole Whether all agents of the box can be looked at.
+   * @param isWhole Whether all agents of the box can be inspected now.
    * @param also Further hooks of that host.
    */
   actingOn(box: BoxId, isWhole: () => boolean, also?: Acting): Acting {

@@ -1,4 +1,4 @@
-// What a rig and a world share when they ask the questions of core/messages/inspection.ts.
+// Asks the inspection questions of core/messages/inspection.ts, for both the rig and the world.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -21,15 +21,15 @@ import {
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import { withoutTags } from "../../core/contract/tags.ts";
 
-/** The name of the client that asks them. */
+/** The name of the client that sends inspection questions. */
 export const operatorName = "ovid.operator" as AgentId;
 
-/** The questions to one agent. Each throws a `TypeError` if it is wrong, or the agent refuses it. */
+/** Inspects one agent. Each method throws a `TypeError` if its question is invalid or refused. */
 export class Inspector {
   /** @param exchange Sends a question to the agent, and returns its result or its failure. */
   constructor(readonly agent: string, readonly exchange: (question: AnyMessage) => AnyMessage) {}
 
-  /** A full page, although those of a host may be short. */
+  /** Returns a full page of entities, asking again if the host returns a short page. */
   list<Page>(options: object): Page {
     return this.#complete("list", (errorOf) => listCall(options, errorOf, console.warn)) as Page;
   }

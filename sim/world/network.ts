@@ -1,5 +1,6 @@
-// The simulated network: a link in each direction between any two boxes, with delay, loss, duplication, reordering and
-// cuts. Each link has its own random stream, so traffic elsewhere does not change what happens on it.
+// The simulated network: a link in each direction between any two boxes, with delay, loss,
+// duplication, reordering and cuts. Each link has its own random stream, so traffic elsewhere does
+// not change what happens on it.
 
 import { copyJson } from "../../core/data/data.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
@@ -17,13 +18,19 @@ export interface NetworkOptions {
   readonly loss?: number;
   /** The probability that a message arrives twice; default 0. Real links do not do this. */
   readonly duplicate?: number;
-  /** The probability that a message overtakes others or is overtaken; default 0, which is FIFO, as real links are. */
+  /**
+   * The probability that a message overtakes others or is overtaken; default 0, which is FIFO, as
+   * real links are.
+   */
   readonly reorder?: number;
-  /** The share of messages that take this much longer, and are overtaken by later ones; default: none. */
+  /**
+   * The share of messages that take this much longer, and are overtaken by later ones; default:
+   * none.
+   */
   readonly late?: Late;
 }
 
-/** Messages that are late. */
+/** How many messages are late, and by how much. */
 export interface Late extends Delay {
   /** The share of messages that are late, from 0 to 1. */
   readonly share: number;
@@ -46,7 +53,7 @@ const calmOptions: Required<NetworkOptions> = {
   late: { share: 0, minUs: 0, maxUs: 0 },
 };
 
-/** What a network has done to mail; each copy of a message counts. */
+/** Counts what happened to the messages of a network; each copy of a message counts. */
 export interface NetworkCounters {
   /** Sent by a box to another one. */
   sent: number;
@@ -70,8 +77,9 @@ export interface NetworkCounters {
 export const cloggedMax = 1000;
 
 /**
- * Sees each message that is about to travel. If it returns true, the message travels only once `release` is called,
- * even if its sender has crashed since. With "cut" it is dropped, as on a link that is cut.
+ * Sees each message that is about to travel. If it returns true, the message travels only once
+ * `release` is called, even if its sender has crashed since. With "cut" it is dropped, as on a link
+ * that is cut.
  */
 export type Interceptor = (mail: Mail, release: () => void) => boolean | "cut";
 
@@ -140,7 +148,7 @@ export class Network {
   readonly #options: Required<NetworkOptions>;
   #seed: bigint;
   readonly #world: NetworkSurroundings;
-  /** By the boxes that they lead from and to. */
+  /** The links by source box, then by target box. */
   readonly #links = new Map<BoxId, Map<BoxId, Link>>();
 
   /** @throws {RangeError} if an option is out of range. */
@@ -178,7 +186,7 @@ export class Network {
 
   /** Decides whether a packet that is due reaches its box, which is `up` or not. */
   arrive(nowUs: number, packet: Packet, up: boolean): boolean {
-    // It was taken back when the sender crashed.
+    // `takeBack` dropped the packet when its sender crashed.
     if (packet.fate !== "flying") return false;
     const fate = packet.link.cut ? "cut" : up ? "delivered" : "down";
     this.#meet(nowUs, packet, fate);
@@ -186,8 +194,8 @@ export class Network {
   }
 
   /**
-   * Takes back what was still in the buffers of `box` when it crashed: for each of its links the last few of `pending`,
-   * or none, or all.
+   * Drops the messages that were still in the send buffers of `box` when it crashed: on each of its
+   * links, a random number of the last packets in `pending`.
    */
   takeBack(nowUs: number, box: BoxId, pending: Iterable<Packet>): void {
     const isFlying = ({ from, fate }: Packet) => from === box && fate === "flying";
@@ -217,7 +225,7 @@ export class Network {
     return () => this.#interceptors = this.#interceptors.filter((each) => each !== interceptor);
   }
 
-  /** From now on chance is that of another seed. */
+  /** Draws all later delays and faults from another seed. */
   reseed(seed: bigint): void {
     this.#seed = seed;
     for (const links of this.#links.values()) {
@@ -301,17 +309,19 @@ export class Network {
   }
 }
 
-/** Draws only for what can happen: an option that is off costs nothing. */
+/** Whether an event of this probability happens. A probability of 0 consumes no random number. */
 const happens = (random: Random, chance: number): boolean => chance > 0 && random() < chance;
 
-/** When a message has left a link under load, behind the earlier ones; undefined if the queue has no room for it. */
+/**
+ * When a message leaves a link under load, after the earlier ones; undefined if the queue is full.
+ */
 function transmit(nowUs: number, link: Link, envelope: Envelope, load: Load): number | undefined {
   const leftUs = Math.max(link.takenUntilUs, nowUs) + load.transmitUs(envelope);
   if (leftUs - nowUs > load.queueUsMax) return undefined;
   return link.takenUntilUs = leftUs;
 }
 
-/** Whether this message is one that `drop` drops; if so, one less is left to drop. */
+/** Whether `Network.drop` has asked to drop this message. If so, decrements the count to drop. */
 function isDoomed({ doomed }: Link, { message }: Envelope): boolean {
   if (doomed.size === 0) return false;
   const count = doomed.get(message.type) ?? 0;

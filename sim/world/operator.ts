@@ -1,5 +1,6 @@
-// The operator of a simulated world: a client that lists entities and acts on pending work. It is connected to every
-// box, and is no agent of the grid, so a run in which it asks nothing is the same as one without it.
+// The operator of a simulated world: a client that lists entities and acts on pending work. It is
+// connected to every box, and is no agent of the grid, so a run in which it asks nothing is the
+// same as one without it.
 
 import type { AnyMessage, Protocol } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -19,7 +20,7 @@ import { answerField, requestField } from "../../core/contract/tags.ts";
 import { Inspector, operatorName } from "./inspections.ts";
 import type { RunUntilOptions } from "./options.ts";
 
-/** How long it waits for an answer before it asks again, through the next box. */
+/** How long the operator waits for an answer before it asks again, through the next box. */
 const retryMs = 250;
 
 /**
@@ -36,16 +37,19 @@ export interface OperatedWorld {
   runUntil(reached: () => boolean, options: RunUntilOptions): void;
 }
 
-/** Lists the entities of a world's agents, and acts on their work. Time passes until each call has its answer. */
+/**
+ * Lists the entities of a world's agents, and acts on their work. Time passes until each call has
+ * its answer.
+ */
 export class Operator {
   /**
-   * The only boxes that it asks; default: all.
+   * The only boxes that the operator asks; default: all.
    *
    * @internal
    */
   boxes: readonly string[] | undefined;
   /**
-   * Is told whenever a handler takes the result of an activity.
+   * Called whenever a handler receives the result of an activity.
    *
    * @internal
    */
@@ -62,7 +66,10 @@ export class Operator {
     this.#visit = visit;
   }
 
-  /** A page of the entities of an agent with `index`, as `client.list` gives it. Waits for an index that is being built. */
+  /**
+   * A page of the entities of an agent with `index`, as `client.list` gives it. Waits for an index
+   * that is being built.
+   */
   list<K extends string | undefined = undefined>(
     agent: string,
     options: PageOptions<Protocol, K> = {},
@@ -91,7 +98,8 @@ export class Operator {
   }
 
   /**
-   * Repeats a question until it has a result or a failure, or until the returned function is called.
+   * Repeats a question until it has a result or a failure, or until the returned function is
+   * called.
    *
    * @internal
    */
@@ -116,7 +124,7 @@ export class Operator {
   }
 
   /**
-   * Takes what a box sends to it.
+   * Receives an answer that a box sends to the operator.
    *
    * @internal
    */
@@ -124,7 +132,7 @@ export class Operator {
     if (answer.code === "indexing") return;
     const then = this.#open.get(answer[answerField]);
     this.#open.delete(answer[answerField]);
-    // Not within the step of the box.
+    // Run the callback after the box's current step.
     if (then !== undefined) this.#world.at(this.#world.now, () => then(answer));
   }
 

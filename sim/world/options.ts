@@ -1,4 +1,4 @@
-// What a simulated world is made of.
+// The options of a simulated world, and their validation.
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -18,38 +18,41 @@ export interface WorldOptions {
   /** The grid to simulate. `plainGrid` makes one from a few lines. */
   readonly grid: Grid;
   /**
-   * The grid for every start of a box but its first, for attrs that apply only to the first start; default: `grid`. It
-   * has the same agents on the same boxes.
+   * The grid for every start of a box but its first, for attrs that apply only to the first start;
+   * default: `grid`. It has the same agents on the same boxes.
    */
   readonly laterGrid?: Grid;
   /** The definition of each type in the grid: a list, or a map by the names that the grid uses. */
   readonly definitions: readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
-  /** What plays the activities of each agent that has any. */
+  /** The stand-in for each agent that has activities. */
   readonly standIns?: StandIns;
-  /** What some boxes run instead, until `World.upgrade`; default: all have the code above from the beginning. */
+  /**
+   * The old code that some boxes run until `World.upgrade`; default: all start with the new code.
+   */
   readonly old?: OldCode;
   /**
-   * What the boxes run if their grid changes in the run. `grid` then has all boxes that ever take part.
+   * What the boxes run if their grid changes in the run. `grid` then has all boxes that ever take
+   * part.
    *
    * @internal
    */
   readonly stages?: GridStages;
   /** From 0 to 2^64 - 1: all randomness comes from it, and equal seeds give equal runs. */
   readonly seed: bigint;
-  /** The time of day at which it begins, in milliseconds; default: 2025-06-02, 09:00 UTC. */
+  /** The time of day at which the world begins, in milliseconds; default: 2025-06-02, 09:00 UTC. */
   readonly startedAt?: number;
   /** How the links behave; default: a message takes 0.1 to 1 ms, and none is lost. */
   readonly network?: NetworkOptions;
   /**
-   * Whether a group gives a leader that is silent on an open link a second, as on real boxes and in a third of a
-   * scenario's runs. By default it waits only for its election timeout.
+   * Whether a group waits one second for a leader that is silent on an open link, as on real boxes
+   * and in a third of a scenario's runs. By default it waits only for its election timeout.
    */
   readonly waitsOnOpenLinks?: boolean;
   /** How fast disks are, and what a crash leaves of unsynced data. */
   readonly disk?: DiskOptions;
   /**
-   * The present size of the disk of a box, in bytes; default: no limit. As a real box does, it refuses new data when about
-   * 4 MiB are left.
+   * The present size of the disk of a box, in bytes; default: no limit. As a real box does, it
+   * refuses new data when about 4 MiB are left.
    */
   readonly diskBytes?: (box: string) => number;
   /**
@@ -58,13 +61,22 @@ export interface WorldOptions {
    * @internal
    */
   readonly ignoresRoom?: boolean;
-  /** The probability that any message is lost, even within a box, as with `--loss` of a box; default 0. */
+  /**
+   * The probability that any message is lost, even within a box, as with `--loss` of a box; default
+   * 0.
+   */
   readonly loss?: number;
   /** Whether each agent's `check` runs after every handler; default true. */
   readonly checks?: boolean;
-  /** Whether a run goes on after an agent has faulted; default false. Faults are listed in `failures` either way. */
+  /**
+   * Whether a run goes on after an agent has faulted; default false. Faults are listed in
+   * `failures` either way.
+   */
   readonly allowFaults?: boolean;
-  /** Asked at each start of a box: whether it holds all work until an operator retries it; default: never. */
+  /**
+   * Called at each start of a box: whether the box holds all work until an operator retries it;
+   * default: never.
+   */
   readonly holdsWork?: (box: string) => boolean;
   /**
    * See `HostOptions.monitor`.
@@ -75,25 +87,25 @@ export interface WorldOptions {
   /** How many events the transcript keeps; default 1000. */
   readonly transcriptLines?: number;
   /**
-   * Lets boxes send and print before their records are durable, which is wrong; default false. A test of durability
-   * that passes with it tests nothing.
+   * Lets boxes send and print before their records are durable, which is wrong; default false. A
+   * test of durability that passes with it tests nothing.
    */
   readonly sendBeforeSync?: boolean;
   /**
-   * Returns the stack of an error that an agent of a type threw, if the agent did not run from its own file; undefined
-   * to use the error's own stack.
+   * Returns the stack of an error that an agent of a type threw, if the agent did not run from its
+   * own file; undefined to use the error's own stack.
    */
   readonly stackOf?: StackOf;
 }
 
 /** How long `World.runUntil` waits, and for what. */
 export interface RunUntilOptions {
-  /** In virtual milliseconds; default 60,000. */
+  /** The time limit, in virtual milliseconds; default 60,000. */
   readonly withinMs?: number;
-  /** What it waits for, for the error: `the answer`. */
+  /** What is awaited, for the error message; for example `the answer`. */
   readonly what?: string;
   /**
-   * Called when the time is up, in the place of `what`.
+   * Called when the time is up, to describe the failure in place of `what`.
    *
    * @internal
    */

@@ -12,7 +12,9 @@ import {
 } from "../../core/id.ts";
 import type { Compatibility } from "../../core/contract/compatibility.ts";
 
-/** The targets of virtual destinations: agents, or agents and the ports at which text reaches them. */
+/**
+ * The targets of virtual destinations: agents, or agents and the ports at which text reaches them.
+ */
 export type PlainRoutes = {
   readonly [destination: string]: readonly string[] | { readonly [agent: string]: number };
 };
@@ -25,11 +27,14 @@ export interface PlainAgent {
   readonly box: string;
   /** As in a grid file. Default: none, so that the schema's defaults apply. */
   readonly attrs?: { readonly [name: string]: Json };
-  /** The agents behind each destination that it sends to; default: none. */
+  /** The agents behind each destination that this agent sends to; default: none. */
   readonly routes?: PlainRoutes;
-  /** The release whose rules it follows, as in a grid file; default "0.2". */
+  /** The release whose rules the agent follows, as in a grid file; default "0.2". */
   readonly compatibility?: Compatibility;
-  /** Whether it stands for a client: if a handler throws for its message, it is told so, and the run goes on. */
+  /**
+   * Whether the agent represents a client. If a handler throws on one of its messages, this agent
+   * is told, and the run goes on.
+   */
   readonly isClient?: true;
 }
 
@@ -46,7 +51,8 @@ export interface PlainAgent {
  * });
  * ```
  *
- * @throws {SyntaxError} if an id is no token, or a route leads to an agent that the grid does not have.
+ * @throws {SyntaxError} if an id is no token, or a route leads to an agent that the grid does not
+ * have.
  */
 export function plainGrid(agents: { readonly [id: string]: PlainAgent }): Grid {
   const entries = new Map<AgentId, AgentEntry>();
@@ -95,7 +101,7 @@ export function boxId(name: string): BoxId {
   return agentId(name) as string as BoxId;
 }
 
-/** The type of the agents that a simulation adds to a grid, through which its clients ask. */
+/** The type of the agents that a simulation adds to a grid to send its clients' requests. */
 export const askerType = "simulation/asker";
 
 /** The type of the agents through which stand-ins call back. */

@@ -1,12 +1,12 @@
-// A hash over a whole run, updated as it goes: 64 bits from two lanes of 32-bit integer arithmetic, which gives the
-// same digits on every machine. It distinguishes runs; it is not cryptographic.
+// A hash over a whole run, updated as it goes: 64 bits from two lanes of 32-bit integer arithmetic,
+// which gives the same digits on every machine. It distinguishes runs; it is not cryptographic.
 //
-// Values are fed in postfix order, parts before the whole, each with its kind, so that no two sequences of values feed
-// the same words.
+// Values are fed in postfix order, parts before the whole, each with its kind, so that no two
+// sequences of values feed the same words.
 
 import type { Json } from "../../core/data/data.ts";
 
-/** Feed it in a fixed order; equal feeds give equal digests. */
+/** A hash that is fed value by value. The same values in the same order give the same digest. */
 export class RunningHash {
   #a = 0x811c_9dc5 | 0;
   #b = 0x9e37_79b9 | 0;
@@ -16,7 +16,7 @@ export class RunningHash {
     this.words = words;
   }
 
-  /** A small integer: a kind, a count, a flag. */
+  /** Feeds a small integer, such as a kind, a count or a flag. */
   word(word: number): void {
     this.#feed(word, word);
   }
@@ -59,12 +59,12 @@ export class RunningHash {
     this.#b = b;
   }
 
-  /** A text out of a few that are repeated often: ids, kinds. */
+  /** Feeds a text that recurs often, such as an id or a kind. Its hash is cached. */
   name(text: string): void {
     this.word(this.words.name(text));
   }
 
-  /** Depends on the order of keys, as a transcript does. */
+  /** Feeds a JSON value. The order of keys matters, as it does in a transcript. */
   json(value: Json | undefined): void {
     switch (typeof value) {
       case "string":
@@ -82,12 +82,12 @@ export class RunningHash {
   }
 
   /**
-   * The fate of a message, its time, the time in flight, and its sender and receiver, for which `ends` is the word of
-   * {@linkcode HashWords}. Most events of a run are fates, so small numbers take a fast path.
+   * Feeds a message's fate, time, time in flight, and `ends`, which `HashWords.ends` makes of its
+   * sender and receiver. Most events of a run are messages, so small numbers take a fast path.
    */
   fate(fate: number, atUs: number, flightUs: number, ends: number): void {
     if ((atUs | 0) !== atUs || (flightUs | 0) !== flightUs) {
-      // A different fate, since the words that follow have another format.
+      // Feed a different code for the fate, since the words that follow have another format.
       this.word(fate - 16);
       this.number(atUs);
       this.number(flightUs);
@@ -142,8 +142,8 @@ export class RunningHash {
   }
 }
 
-// Each value is fed together with its kind. The two lanes get the same word with different tags, so words of two kinds
-// can agree in one lane at most.
+// Each value is fed together with its kind. The two lanes get the same word with different tags, so
+// words of two kinds can agree in one lane at most.
 const tagA = {
   undefined: 0x1f83_d9ab,
   null: 0x5be0_cd19,
@@ -189,18 +189,18 @@ function hex(word: number): string {
   return (word >>> 0).toString(16).padStart(8, "0");
 }
 
-// The words that stand for texts in a hash: for frequent names, and for the keys of objects. Each is a function of the
-// text alone; remembering them only saves reading every letter again.
+// The 32-bit hash words of frequent names, and of the keys of objects. Each word is a function of
+// the text alone; the caches only save reading every letter again.
 
 /** How many names are remembered, and how many sequences of keys. */
 const rememberedMax = 4096;
 
 /**
- * A sequence of keys, as objects have them, with a link to each longer one. Messages of one type nearly always have the
- * same keys in the same order, so the link that was followed last is usually the next one.
+ * A node in a trie of the key sequences of objects. Messages of one type nearly always have the
+ * same keys in the same order, so the child that was used last is tried first.
  */
 export class Keys {
-  /** Stands for the whole sequence. */
+  /** The hash of the whole sequence. */
   readonly word: number;
   readonly #budget: { left: number };
   #lastStep = "";
@@ -238,11 +238,11 @@ export class Keys {
   }
 }
 
-/** What hashes remember of texts. Any number of hashes may share it. */
+/** Caches the hash words of texts. Any number of hashes may share one. */
 export class HashWords {
-  /** No keys at all. */
+  /** The empty key sequence: the root of the trie. */
   readonly keys = new Keys(0, { left: rememberedMax });
-  /** The two halves of a number that is not small and whole. */
+  /** A scratch buffer for splitting a float into two 32-bit words. */
   readonly float = new DataView(new ArrayBuffer(8));
   readonly #names = new Map<string, number>();
 
@@ -271,7 +271,7 @@ function digestOf(text: string): number {
   return scramble(word ^ text.length);
 }
 
-/** The finish of MurmurHash3 by Appleby: every bit of the result depends on every bit of the word. */
+/** The finalizer of Appleby's MurmurHash3: each bit of the result depends on each bit of `word`. */
 export function scramble(word: number): number {
   let mixed = word;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85eb_ca6b);

@@ -1,4 +1,4 @@
-// How stories tell what a host does for a service: the records of its ledger, and the attempts of activities.
+// The wording of ledger records and of activity attempts in the story of a run.
 
 import type { ActivityEvent, ActivityOutput } from "../../core/contract/activity.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -19,10 +19,10 @@ import {
 } from "../../core/host/records/ledger.ts";
 import { formatSpan } from "../../core/text/span.ts";
 
-/** The note of time that passes for all boxes at once. */
+/** The name of the note that `World.skip` records when it moves all clocks forward. */
 export const skipNote = "time.skipped";
 
-/** A note that only a story has. Its detail is the sentence. */
+/** The name of a note that adds a sentence to the story of a run. Its detail is the sentence. */
 export const remarkNote = "story.remark";
 
 /**
@@ -38,16 +38,21 @@ export interface AgentRemark {
   readonly reviver?: string;
 }
 
-/** How a remark ends that says `AGENT: HANDLER of KEY` has brought an entity back. */
+/**
+ * The end of the remark `AGENT: HANDLER of KEY ...`, for a handler that revives a deleted entity.
+ */
 export const revivalWords = "stores the deleted entity again";
 
-/** The note of a box that enters a stage of a change. Its detail has the `stage`, its `words`, and who has `ended`. */
+/**
+ * The name of the note that a box records when it enters a stage of a grid change. Its detail has
+ * the `stage`, a description in `words`, and the agents that have `ended`.
+ */
 export const enteredNote = "grid.entered";
 
-/** The same as a remark, on what people do about a change. */
+/** Like `remarkNote`, for a sentence about what an operator does during a grid change. */
 export const applyNote = "story.apply";
 
-/** Whether the states and steps of this type of agent are Ovid's own. */
+/** Whether an agent type is part of Ovid's infrastructure: a gateway, or a part of a protocol. */
 export const isInfrastructure = (type: string): boolean =>
   /^(gateway|(vr|paxos|gobby)_(replica|member|client|server|gateway))$/.test(type);
 
@@ -56,10 +61,10 @@ export const shortId = (id: string) => `#${id.slice(-4)}`;
 
 const nameOfWork = (id: string) => id.includes(" ") ? id : `activity ${shortId(id)}`;
 
-/** The words of a line, among which the keys of entities are looked for. */
+/** Splits a line into words, so that the keys of entities can be found in it. */
 export const wordsOf = (line: string): Set<string> => new Set(line.split(/[\s,;:"'()[\]{}]+/));
 
-/** Some pending work: `activity charge {"cents":5} of key1`. */
+/** Describes pending work, as in `activity charge {"cents":5} of key1`. */
 export function describeWork(work: Work): string {
   const of = work.origin.entity === undefined ? "" : ` of ${work.origin.entity}`;
   switch (work.kind) {
@@ -72,7 +77,7 @@ export function describeWork(work: Work): string {
   }
 }
 
-/** A record as it is, or in words if it is one of a ledger. */
+/** Describes a journal record: one of Ovid's own in words, and an agent's own as its JSON. */
 export function describeRecord(text: string): string {
   if (text === discardRecord) return "(its data are deleted)";
   if (isAttrsRecord(text)) return "(its attrs are stored)";
@@ -128,7 +133,7 @@ function describeAmendment(fields: Amendment): string {
   return isHeld === null ? "may go on" : `now has ${JSON.stringify(fields)}`;
 }
 
-/** A command for an attempt, or how one has ended. */
+/** Describes a host's command for an attempt, or an event of that attempt. */
 export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
   switch (told.type) {
     case "start":
@@ -163,7 +168,7 @@ export function describeAttempt(told: ActivityOutput | ActivityEvent): string {
   }
 }
 
-/** What the notes about an attempt say that it does. */
+/** The story's wording for each note about an attempt. */
 export const attemptNotes: ReadonlyMap<string, string> = new Map([
   ["activity.acts", "acts"],
   ["fault.failBefore", "fails before it acts"],
@@ -172,14 +177,17 @@ export const attemptNotes: ReadonlyMap<string, string> = new Map([
   ["fault.lateAnswer", "is held up"],
 ]);
 
-/** The detail of the note `work.action`. */
+/** Describes an operator's action, given the detail of the note `work.action`. */
 export function describeAction(detail: Note["detail"]): string {
   const { name, id, action, kind } = fieldsOf(detail);
   const what = `${kind} ${name}${kind === "activity" ? ` ${shortId(String(id))}` : ""}`;
   return `an operator ${action === "retry" ? "retries" : `${action}s`} ${what}`;
 }
 
-/** A note of the simulator about an attempt or about time, or one of an operator's action; undefined for any other. */
+/**
+ * Describes a note about an attempt, skipped time, a remark or an operator's action. Returns
+ * undefined for any other note.
+ */
 export function describeServiceNote({ agent, event, detail }: Note): string | undefined {
   const { name, id, ms, key } = fieldsOf(detail);
   if (event === "work.action") {

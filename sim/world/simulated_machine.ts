@@ -1,6 +1,7 @@
-// The clock, random numbers, environment and locale that packages see inside simulated handlers. Many packages read
-// these as defaults, and then do not use them. The values follow from the seed, so a run is the same everywhere.
-// sim/search/package_reads.ts repeats such a run with other values.
+// The clock, random numbers, environment and locale that packages see inside simulated handlers.
+// Many packages read these as defaults, and then do not use them. The values follow from the seed,
+// so a run is the same everywhere. sim/search/package_reads.ts repeats such a run with other
+// values.
 
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import type { PackageCall } from "./call_site.ts";
@@ -27,7 +28,8 @@ export const usualMachine: Machine = {
   variables: {},
 };
 
-// One is decades earlier and one later. At any moment, one of their time zones has another date than UTC.
+// One alternative machine is decades before the usual one, and one is decades after. At any moment,
+// one of their time zones has a different date than UTC.
 const earlierMachine: Machine = {
   startMs: 1_068_760_058_291, // 2003-11-13, in the evening
   tickMs: 7,
@@ -45,21 +47,21 @@ const laterMachine: Machine = {
   otherVariables: "true",
 };
 
-/** The machine on which a seed is repeated. */
+/** The alternative machine on which the run of a seed is repeated. */
 export const otherMachineOf = (seed: bigint): Machine =>
   seed % 2n === 0n ? earlierMachine : laterMachine;
 
-/** A package asks for something that differs between machines. */
+/** One read, by a package, of something that differs between machines. */
 export interface PackageRead extends PackageCall {
   readonly of: "clock" | "random numbers" | "environment" | "locale" | "time zone";
   /** Such as `Date.now()`. */
   readonly call: string;
 }
 
-/** Is told of each read, and says which machine answers it. */
+/** Called for each read by a package. Returns the machine that answers it. */
 export type MachineChooser = (read: PackageRead) => Machine;
 
-/** The answers to one read. */
+/** The values that a simulated machine gives to packages. */
 export interface Readings {
   readonly machine: Machine;
   /** The milliseconds since the process began. */
@@ -74,13 +76,13 @@ let seed = 0n;
 const readers = new Set<string>();
 const readings = new Map<Machine, Readings>();
 
-/** Sets the clocks back, and lets the random numbers follow from this seed. */
+/** Resets the clocks of all simulated machines, and reseeds their random numbers. */
 export function restartMachines(newSeed: bigint): void {
   seed = newSeed;
   readings.clear();
 }
 
-/** The packages that have read a machine in this process. */
+/** The packages that have read from a simulated machine in this process. */
 export const readingPackages: ReadonlySet<string> = readers;
 
 /** Calls `act`, during which `chooser` decides what packages read. */

@@ -1,5 +1,5 @@
-// What the boxes of a world do for their config agents, if their grid changes in a run (see core/grid/change.ts). Other worlds
-// have no config agents.
+// Does for the config agents what a real box does for them, in a run whose grid changes (see
+// core/grid/change.ts). Other worlds have no config agents.
 
 import { LateMail } from "../../agents/config_agent/late_mail.ts";
 import { readConfigAgent } from "../../agents/config_agent/on_box.ts";
@@ -21,27 +21,29 @@ import type { Mail } from "./event.ts";
 
 export type Images = ReadonlyMap<AgentId, DurableImage>;
 
-/** What one box runs at one time. */
+/** The grid and definitions that one box runs at one stage of a grid change. */
 export interface Setting extends Pick<Code, "grid" | "definitions"> {
-  /** The agents whose data it deletes. */
+  /** The agents whose data the box deletes. */
   readonly discarded: readonly AgentId[];
-  /** Grows from each stage to the next, also across changes; 0 before the first. */
+  /**
+   * The position of the stage. It grows with each stage, also across changes; 0 before the first.
+   */
   readonly order: number;
-  /** The number of its grid change; 0 before the first. */
+  /** The number of the grid change; 0 before the first. */
   readonly number: number;
-  /** What stories call its stage, and what happens in it; undefined outside a change. */
+  /** The stage's name and description in the story of a run; undefined outside a change. */
   readonly title?: { readonly stage: string; readonly words: string };
 }
 
-/** All that the boxes of a world may come to run. */
+/** The settings that the boxes of a world may run as its grid changes. */
 export interface GridStages {
-  /** The agents of all stages. Of those with one name, the last. */
+  /** A grid with the agents of all stages. Of several agents with one name, it has the last. */
   readonly all: Grid;
-  /** What a box runs at this progress, or by its own file if it has none. */
+  /** The setting of a box at `progress`; without progress, the setting of its own grid file. */
   settingOf(box: BoxId, progress: Progress | undefined, images: Images, isNew?: boolean): Setting;
 }
 
-/** A box, as far as its changes need it. */
+/** The parts of a box that `Staging` uses. */
 interface Staged {
   readonly disk: Pick<Disk, "images" | "bytesMax" | "append" | "startSync" | "endSync">;
   readonly agents: Pick<Host, "stateOf"> | undefined;
@@ -51,18 +53,22 @@ interface Staged {
 
 interface StagedBoxes {
   get(act: string, box: string): Staged;
-  /** Is told who lives where, whenever that changes. */
+  /** Called with the new placement of agents whenever it changes. */
   follow(grid: Grid): void;
 }
 
-/** The name of the program that applies a change. Several have a number after it. */
+/**
+ * The client name of the program that applies a change. If there are several, each adds a number.
+ */
 export const applierName = "ovid.apply";
 
 /** Takes the boxes of one world through their stages. */
 export class Staging {
-  /** Gets what config agents answer to the programs that apply changes. */
+  /** Called with each answer of a config agent to a program that applies a change. */
   onReport: (box: BoxId, envelope: Envelope) => void = () => {};
-  /** Called when a box runs a stage, and has deleted what it no longer needs. Also after each start. */
+  /**
+   * Called when a box runs a stage, and has deleted what it no longer needs. Also after each start.
+   */
   onEntered: (box: BoxId, progress: Progress) => void = () => {};
   readonly #stages: GridStages;
   readonly #first: Grid;
@@ -70,7 +76,10 @@ export class Staging {
   readonly #settings = new Map<BoxId, Setting>();
   /** The stage that the config agent of each box has asked for last. */
   readonly #wanted = new Map<BoxId, Progress>();
-  /** They outlive their boxes, since the mail of a simulated link does. */
+  /**
+   * The filter of stale messages for each box. It survives restarts of the box, since messages on a
+   * simulated link do.
+   */
   readonly #late = new Map<BoxId, LateMail>();
   /** When each box entered its latest change. */
   readonly #changedAtUs = new Map<BoxId, number>();
@@ -81,7 +90,10 @@ export class Staging {
     this.#boxes = boxes;
   }
 
-  /** A box takes no link from one that its grid does not have, and no mail of agents that have gone. */
+  /**
+   * Whether a message may be delivered. A box refuses messages from boxes that are not in its grid,
+   * and from agents that a change has removed.
+   */
   admits({ from, to, envelope, sentAtUs }: Mail): boolean {
     const sender = this.#settings.get(from);
     const receiver = this.#settings.get(to);
@@ -99,17 +111,17 @@ export class Staging {
     return this.#settings.get(box as BoxId)?.order ?? 0;
   }
 
-  /** What the config agent of a box has written of the latest change. */
+  /** The progress of the latest change, as the config agent of a box has stored it. */
   progressOf(box: string): Progress | undefined {
     return readConfigAgent(box as BoxId, this.imagesOf(box).get(configAgentOn(box))).progress;
   }
 
-  /** What a box has written of each agent. */
+  /** The durable image of each agent on the disk of a box. */
   imagesOf(box: string): Images {
     return this.#boxOf(box as BoxId).disk.images();
   }
 
-  /** What a box runs, or ran before it went down. */
+  /** The grid that a box runs, or ran before it went down. */
   gridOf(box: BoxId): Grid {
     return this.#settings.get(box)?.grid ?? this.#first;
   }
@@ -119,7 +131,7 @@ export class Staging {
     return this.#boxOf(box).disk.bytesMax === Infinity;
   }
 
-  /** Stores what a box has learned from others, before it starts. */
+  /** Stores the progress that a box has learned from other boxes, before it starts. */
   store(box: BoxId, progress: Progress): void {
     const { disk } = this.#boxOf(box);
     disk.append([{ agent: configAgentOn(box), record: JSON.stringify({ progress }) }]);
@@ -130,18 +142,23 @@ export class Staging {
   readonly isGuest = (agent: AgentId): boolean =>
     agent === boxItself || agent.startsWith(applierName);
 
-  /** The state of an agent on one box. A box that is behind may run one whose name has gone to another. */
+  /**
+   * The state of an agent on one box. A box in an earlier stage may still run an agent whose name
+   * now belongs to an agent elsewhere.
+   */
   stateOn(box: BoxId, agent: AgentId): object | undefined {
     return this.#boxOf(box).agents?.stateOf(agent);
   }
 
-  /** What a box starts with: its file, unless its config agent has stored a change. */
+  /**
+   * The setting that a box starts with: its grid file's, unless its config agent stored a change.
+   */
   settingAtStart(box: BoxId, images: Images, isNew: boolean): Setting {
     const { progress } = readConfigAgent(box, images.get(configAgentOn(box)));
     return this.#stages.settingOf(box, progress, images, isNew);
   }
 
-  /** A box has begun to run this. Its links to the others are new if it has started. */
+  /** Records that a box now runs `setting`. With `hasStarted`, all of its links count as new. */
   runs(box: BoxId, setting: Setting, atUs: number, hasStarted: boolean): void {
     const before = hasStarted ? [] : this.#settings.get(box)?.grid.boxes ?? [];
     const hasMoved = this.orderOf(box) !== setting.order;
@@ -159,13 +176,16 @@ export class Staging {
     }
   }
 
-  /** Hands a message to the config agent of a box. It is lost if the box is down, or has none. */
+  /**
+   * Hands a message to the config agent of a box. It is lost if the box is down or has no such
+   * agent.
+   */
   post(box: BoxId, from: AgentId, message: AnyMessage): void {
     const to = configAgentOn(box);
     if (this.#settings.get(box)?.grid.agents.has(to)) this.#boxOf(box).visit({ from, to, message });
   }
 
-  /** Takes what the config agent of a box sends to a client. */
+  /** Receives a message that the config agent of a box sends to a client or to the box itself. */
   take(box: BoxId, envelope: Envelope): void {
     if (envelope.to !== boxItself) return this.onReport(box, envelope);
     this.enter(box, envelope.message.progress as Progress);
@@ -174,7 +194,8 @@ export class Staging {
   /** Lets a box run a stage, as soon as it can. */
   enter(box: BoxId, progress: Progress): void {
     this.#wanted.set(box, progress);
-    // A busy box enters later. It must not stand by then, if its config agent has gone on meanwhile.
+    // A busy box enters the stage later. If its config agent has left the stage `standingBy` by
+    // then, the box enters the newer stage.
     const due = () => progress.stage === standingBy ? this.#wanted.get(box) ?? progress : progress;
     let entering = progress;
     this.#boxOf(box).enter(
@@ -191,7 +212,10 @@ export class Staging {
     return this.#boxes().get("change", box);
   }
 
-  /** The agents that each box runs. If two have one of the same name, the box that has come further counts. */
+  /**
+   * A grid of the agents that the boxes run now. If two boxes run agents of the same name, the box
+   * in the later stage wins.
+   */
   #present(): Grid {
     const inOrder = this.#first.boxes.toSorted((a, b) => this.orderOf(a) - this.orderOf(b));
     const entries = inOrder.flatMap((box) => agentsOf(this.gridOf(box), box))

@@ -28,7 +28,7 @@ function drawBoundary(random: Random): number {
   return pick(random, boundaries) ?? midnight;
 }
 
-/** A time of day in the form that `date` takes. */
+/** Formats a timestamp in ISO 8601, as the `date` of a grid's "simulation" takes it. */
 export const formatDate = (ms: number): string => new Date(ms).toISOString();
 
 /**

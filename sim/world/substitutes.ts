@@ -1,4 +1,5 @@
-// What a package gets from each guarded function that it may call: an answer from the simulated machine.
+// What a package gets from each guarded function that it may call: an answer from the simulated
+// machine.
 
 import { randomInteger } from "../../core/random.ts";
 import type { PackageRead, Readings } from "./simulated_machine.ts";
@@ -58,7 +59,7 @@ const zoned = (conversion?: string) =>
     return conversion === undefined ? time : callMethod(time, conversion);
   });
 
-/** By the call, as an error names it. */
+/** The substitute for each call, keyed by the call's name in error messages. */
 export const substitutes: ReadonlyMap<string, Substitute> = new Map([
   ["Math.random()", ofChance(({ random }) => random())],
   ["crypto.getRandomValues()", filled],
@@ -81,7 +82,7 @@ export const substitutes: ReadonlyMap<string, Substitute> = new Map([
   ["Deno.env.toObject()", ofEnvironment(({ machine }) => ({ ...machine.variables }))],
 ]);
 
-/** For a function whose argument with this index is a locale. */
+/** The substitute for a function that takes a locale as its argument at `index`. */
 export const withLocaleAt = (index: number): Substitute => ({
   of: "locale",
   answer: ({ machine }, args, real) =>

@@ -16,15 +16,19 @@ const guards = [
   "../search/package_reads.ts",
   "../search/time_zone.ts",
 ];
-// What a handler or an invariant calls: its context or view, the traps of this folder, and
-// packages. In the executable the whole program lies in one folder.
+// The paths whose stack frames are skipped, because a handler or an invariant calls into them: its
+// context or view, and the guards of this folder. Packages are skipped too. In the executable the
+// whole program lies in one folder.
 const called = pathOf(import.meta.url).endsWith(".ts")
   ? ["../../core/", "../checks/purity/", "../workload/scripted_code.ts", ...guards, ...views]
     .map(pathTo)
   : [pathTo(".")];
 const packages = /\/(?:node_modules|npm)\//;
 
-/** The message of an error, and where it was thrown if its stack says so: `boom at /own/counter.ts:3:7`. */
+/**
+ * The message of an error, and where it was thrown if its stack says so:
+ * `boom at /own/counter.ts:3:7`.
+ */
 export function describeThrown(error: unknown, stack = fieldsOf(error).stack): string {
   const place = placeOfThrow(error, stack);
   return place === undefined ? messageOf(error) : `${messageOf(error)} at ${place}`;
@@ -36,7 +40,7 @@ export function placeOfThrow(error: unknown, stack = fieldsOf(error).stack): str
   for (const [, url = "", position = ""] of frames) {
     // Compared as paths, since stacks do not percent-encode their URLs.
     const path = pathOf(url);
-    // Frames from the checks down are callers of the handler.
+    // The frame of step_checks.ts and all frames below it are callers of the handler.
     if (path === checks) return undefined;
     if (called.some((own) => path.startsWith(own)) || packages.test(path)) continue;
     return path + position;
@@ -44,7 +48,7 @@ export function placeOfThrow(error: unknown, stack = fieldsOf(error).stack): str
 }
 
 function pathOf(url: string): string {
-  // A path of Windows begins with its drive.
+  // A Windows path begins with its drive letter, so drop the slash before it.
   const path = new URL(url).pathname.replace(/^\/(?=[A-Za-z]:\/)/, "");
   return unlessThrown(() => decodeURIComponent(path)) ?? path;
 }

@@ -3,7 +3,10 @@
 import { OvidError } from "../../core/error.ts";
 import { popHeap, pushHeap } from "../../core/heap.ts";
 
-/** How many events may be pending: agents that answer each message with two would exhaust any memory. */
+/**
+ * How many events may be pending: agents that answer each message with two would exhaust any
+ * memory.
+ */
 const pendingMaxDefault = 1_000_000;
 
 interface Entry<E> {
@@ -15,7 +18,10 @@ interface Entry<E> {
 
 /** A clock that jumps from event to event, in whole microseconds. */
 export class Timeline<E> {
-  /** A binary heap on (time, order of scheduling), so that the order of events depends on nothing else. */
+  /**
+   * A binary heap on (time, order of scheduling), so that the order of events depends on nothing
+   * else.
+   */
   readonly #heap: Entry<E>[] = [];
   readonly #pendingMax: number;
   #sequence = 0;

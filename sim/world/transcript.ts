@@ -8,7 +8,10 @@ import { type AgentRemark, remarkNote } from "./service_words.ts";
 /** How many events a transcript keeps by default. */
 export const transcriptLinesDefault = 1000;
 
-/** Sees every event of a world, in order. It must not change the world; it may do so later through `World.at`. */
+/**
+ * Sees every event of a world, in order. It must not change the world; it may do so later through
+ * `World.at`.
+ */
 export type Observer = (event: WorldEvent) => void;
 
 /** Remembers the last events and hashes all of them. Events are formatted only on demand. */
@@ -67,7 +70,10 @@ export class Transcript {
     return this.#events;
   }
 
-  /** Sixteen digits that depend on every event so far: equal runs have equal hashes, on every machine. */
+  /**
+   * Sixteen digits that depend on every event so far: equal runs have equal hashes, on every
+   * machine.
+   */
   get hash(): string {
     return this.#hash.digest();
   }

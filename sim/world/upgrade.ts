@@ -1,4 +1,5 @@
-// The code of a simulated box before and after an upgrade, and what must hold when the one takes over from the other.
+// The code of a simulated box before and after an upgrade, and the checks that the new code reads
+// the old code's data correctly.
 
 import { NewerDataError } from "../../agents/group/leader/versions.ts";
 import { finish } from "../../core/data/capture.ts";
@@ -16,7 +17,7 @@ import type { StackOf } from "./thrown.ts";
 import { recordedWhole } from "../../core/schema/updates/updates.ts";
 import { RunFailure } from "./failure.ts";
 
-/** What a box runs. */
+/** The grids and definitions that a box runs. */
 export interface Code {
   /** The grid for its first start. */
   readonly grid: Grid;
@@ -26,15 +27,18 @@ export interface Code {
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
 }
 
-/** The code that an upgrade replaces. Its grids have the same agents on the same boxes as the new ones. */
+/**
+ * The code that an upgrade replaces. Its grids have the same agents on the same boxes as the new
+ * ones.
+ */
 export interface OldCode extends Code {
-  /** The boxes that begin with it. */
+  /** The boxes that start with the old code. */
   readonly boxes: readonly string[];
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
 }
 
-/** What to do when the old and the new code make different states of one log. */
+/** The advice to print when the old and the new code build different states from one log. */
 export const sameVersionAdvice =
   "Under one version, the same records must give the same state. If it is meant to change, raise `version` and write upgrade()";
 
@@ -56,10 +60,12 @@ export function refusal(box: BoxId, error: unknown): RunFailure {
 }
 
 /**
- * Checks that an agent whose version stays the same gets the same state from its disk as before. Clients have had
- * answers from that state. Replicas are left out: they compare their states with each other.
+ * Checks that an agent whose version stays the same gets the same state from its disk as before.
+ * Clients have had answers from that state. Replicas are left out: they compare their states with
+ * each other.
  *
- * @throws {OvidError} `sim.safety` if the new code refuses the data, or makes another state of them.
+ * @throws {OvidError} `sim.safety` if the new code refuses the data, or makes another state of
+ * them.
  */
 export function requireSameStates(
   box: BoxId,
@@ -70,7 +76,7 @@ export function requireSameStates(
   const read = ({ laterGrid: grid, definitions }: Code, agent: AgentId) => {
     const host = new Host({ box, grid, definitions, seed: 0n });
     finish(host.rebuild(agent, images.get(agent)));
-    // Without the ledger, which no code of the agent makes.
+    // Leave out the ledger, which the agent's own code does not produce.
     return fieldsOf(host.inspect(agent)?.state).durable;
   };
   for (const { id, type } of agentsOf(next.grid, box)) {

@@ -13,15 +13,15 @@ import { isOpen, type Run } from "../../core/workflow/run.ts";
 import { inHandlers, muted, takeRefusal } from "./ambient.ts";
 import type { World } from "./world.ts";
 
-/** An agent or a shard that runs. */
+/** A running agent or shard. */
 export interface Running {
   readonly definition: AgentDefinition;
   readonly state: object;
-  /** 0 on a single box. */
+  /** The term of the agent's group; 0 on a single box. */
   readonly term: number;
-  /** Whether its group has all of its steps; true on a single box. */
+  /** Whether the agent's group has committed all of its steps; true on a single box. */
   readonly isCommitted: boolean;
-  /** The host within its executor; undefined on a single box. */
+  /** The inner host in which the executor runs the agent; undefined on a single box. */
   readonly host?: Host;
 }
 
@@ -41,7 +41,10 @@ export function runningAt(world: World, entry: AgentEntry): Running | undefined 
   return roleOf(entry.type) ? agentIn(state) : { state, definition, term: 0, isCommitted: true };
 }
 
-/** No time is skipped for the alarm that deletes an ended run: invariants would then find none. */
+/**
+ * Whether `work` is the alarm that deletes an ended workflow run. Time is not skipped to that
+ * alarm, since invariants would then find no runs.
+ */
 export const isRetention = ({ definition }: Running, work: Work): boolean =>
   work.kind === "alarm" && work.name === "delete" && isWorkflow(definition);
 

@@ -1,5 +1,6 @@
-// A simulated world: every box of a grid, the network between them and their disks, in virtual time, from one seed. The
-// agents have the same definitions as on real boxes, and run in the same host.
+// A simulated world: every box of a grid, the network between them and their disks, in virtual
+// time, from one seed. The agents have the same definitions as on real boxes, and run in the same
+// host.
 
 import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -56,7 +57,8 @@ interface Action {
 type Due = Packet | BoxWakeUp | DeviceInput | Action;
 
 /**
- * A whole grid in virtual time. Everything happens inside the calls that let time pass; nothing is asynchronous.
+ * A whole grid in virtual time. Everything happens inside the calls that let time pass; nothing is
+ * asynchronous.
  *
  * @example An agent whose box crashes.
  * ```ts
@@ -88,11 +90,11 @@ type Due = Packet | BoxWakeUp | DeviceInput | Action;
 export class World {
   /** @internal */
   readonly staging: Staging | undefined;
-  /** The types of its agents, as their definitions call them. */
+  /** The types of the world's agents, as their definitions name them. */
   readonly types: ReadonlySet<string>;
-  /** The seed of all its randomness. */
+  /** The seed of all randomness in the world. */
   readonly seed: bigint;
-  /** The time of day at which it began. */
+  /** The time of day at which the world began. */
   readonly startedAt: number;
   /** Randomness for the test itself: independent of what the world draws. */
   readonly random: Random;
@@ -126,7 +128,8 @@ export class World {
    * Makes a world whose boxes are all down: call {@linkcode start}.
    *
    * @throws {RangeError} if an option is out of range.
-   * @throws {TypeError} if a definition or a stand-in is missing; `start` throws the same if attrs do not match a type's schema.
+   * @throws {TypeError} if a definition or a stand-in is missing; `start` throws the same if attrs
+   * do not match a type's schema.
    */
   constructor(options: WorldOptions) {
     const { grid, seed } = options;
@@ -181,7 +184,7 @@ export class World {
     });
   }
 
-  /** The grid that it simulates. During a change: the agents that each box runs now. */
+  /** The simulated grid. During a grid change, it has the agents that each box runs now. */
   get grid(): Grid {
     return this.#boxes.grid;
   }
@@ -191,12 +194,15 @@ export class World {
     return this.#timeline.nowUs / 1000;
   }
 
-  /** The same in microseconds, as events have it. */
+  /** Virtual microseconds since the world was made, the unit that events use. */
   get nowUs(): number {
     return this.#timeline.nowUs;
   }
 
-  /** The true time of day in whole milliseconds, with all that was skipped. The clock of each box is a little off. */
+  /**
+   * The true time of day in whole milliseconds, with all that was skipped. The clock of each box is
+   * a little off.
+   */
   get wallNow(): number {
     return this.startedAt + Math.floor((this.#timeline.nowUs + this.#skippedUs) / 1000);
   }
@@ -206,7 +212,7 @@ export class World {
     return this.#skippedUs / 1000;
   }
 
-  /** How many messages met each fate. */
+  /** How many messages were sent, delivered, and dropped for each reason. */
   get mail(): Readonly<NetworkCounters> {
     return this.#network.counters;
   }
@@ -223,15 +229,19 @@ export class World {
   }
 
   /**
-   * Crashes a box: it loses its memory, and everything that its disk has not synced. With `kept` as "written" its disk
-   * keeps all that was written, as when a process is killed and its machine goes on.
+   * Crashes a box: it loses its memory, and everything that its disk has not synced. With `kept` as
+   * "written" its disk keeps all that was written, as when a process is killed and its machine goes
+   * on.
    */
   crash(box: string, kept: "synced" | "written" = "synced"): void {
     const why = kept === "written" ? "killed" : "its power fails";
     this.#boxes.up("crash", box).crash(why, kept);
   }
 
-  /** Stops a box gracefully: its attempts may end, its agents may hand over their work, and then it goes down. */
+  /**
+   * Stops a box gracefully: its attempts may end, its agents may hand over their work, and then it
+   * goes down.
+   */
   stop(box: string): void {
     this.#boxes.up("stop", box).stop(this.#activities);
   }
@@ -249,7 +259,10 @@ export class World {
     upgrading.upgrade();
   }
 
-  /** The boxes that have not started with the new code yet; none unless the world rehearses an upgrade. */
+  /**
+   * The boxes that have not started with the new code yet; none unless the world rehearses an
+   * upgrade.
+   */
   get oldBoxes(): readonly string[] {
     return this.#options.old?.boxes.filter((box) => this.#boxes.get("look at", box).isOld) ?? [];
   }
@@ -260,8 +273,8 @@ export class World {
   }
 
   /**
-   * Pauses a box as if its machine was suspended, until {@linkcode resume}: its monotonic clock stands still, and the
-   * time of day goes on.
+   * Pauses a box as if its machine was suspended, until {@linkcode resume}: its monotonic clock
+   * stands still, and the time of day goes on.
    */
   suspend(box: string): void {
     this.#running("suspend", box).suspend();
@@ -281,8 +294,8 @@ export class World {
   }
 
   /**
-   * Makes each step of a box take `stepMs`, and as long again for every 500 characters that it appends; 0 for no time.
-   * Each sync takes `diskSlowness` times as long.
+   * Makes each step of a box take `stepMs`, and as long again for every 500 characters that it
+   * appends; 0 for no time. Each sync takes `diskSlowness` times as long.
    */
   slow(box: string, stepMs: number, diskSlowness = 1): void {
     this.#boxes.get("slow down", box).slow(toUs(stepMs), diskSlowness);
@@ -293,7 +306,10 @@ export class World {
     this.#boxes.get("set the clock of", box).setClock(toUs(ms));
   }
 
-  /** Moves all clocks forward at once, as if all boxes and the network had paused. {@linkcode now} stays. */
+  /**
+   * Moves all clocks forward at once, as if all boxes and the network had paused. {@linkcode now}
+   * does not change.
+   */
   skip(ms: number): void {
     const us = toUs(ms);
     this.#skippedUs += us;
@@ -313,7 +329,10 @@ export class World {
     this.#boxes.get("set the clock of", box).setClock(0, ppm);
   }
 
-  /** The clock of a box, read-only: what it shows at a moment of the world in microseconds, and when it shows what. */
+  /**
+   * The clock of a box, read-only. It converts between world time in microseconds and the box's own
+   * time.
+   */
   clock(box: string): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
     return this.#boxes.get("look at", box).clock;
   }
@@ -329,8 +348,8 @@ export class World {
   }
 
   /**
-   * Lets the journal of a box grow by this many bytes and no further, Infinity for no limit. A write that needs more
-   * crashes the box.
+   * Lets the journal of a box grow by this many bytes and no further, Infinity for no limit. A
+   * write that needs more crashes the box.
    */
   limitDisk(box: string, moreBytes: number): void {
     this.#boxes.get("limit", box).limitDisk(moreBytes);
@@ -353,14 +372,20 @@ export class World {
     return this.inboxOf(box).isPaused;
   }
 
-  /** Cuts the links between two boxes; with `oneWay` only that from `a` to `b`, while `b` still reaches `a`. */
+  /**
+   * Cuts the links between two boxes; with `oneWay` only that from `a` to `b`, while `b` still
+   * reaches `a`.
+   */
   cut(a: string, b: string, options: OneWay = {}): void {
     for (const [from, to] of this.#boxes.links("cut off", a, b, options)) {
       this.#network.setCut(this.nowUs, from, to, true);
     }
   }
 
-  /** Heals both directions between two boxes; with `oneWay` only that from `a` to `b`; without names everything. */
+  /**
+   * Heals both directions between two boxes; with `oneWay` only that from `a` to `b`; without names
+   * everything.
+   */
   heal(a?: string, b?: string, options: OneWay = {}): void {
     for (const [from, to] of this.#boxes.links("heal", a, b, options)) {
       this.#network.setCut(this.nowUs, from, to, false);
@@ -394,7 +419,7 @@ export class World {
   }
 
   /**
-   * Lets `interceptor` hold back mail between boxes from now on. Returns what ends that.
+   * Lets `interceptor` hold back messages between boxes. Returns a function that removes it.
    *
    * @internal
    */
@@ -413,14 +438,15 @@ export class World {
   }
 
   /**
-   * Replaces the durable state of each agent that runs on a box by what a snapshot gives back of it. The agents go on
-   * without a restart. Returns how many there were.
+   * Replaces the durable state of each agent that runs on a box by the result of writing and
+   * reading its snapshot. The agents go on without a restart. Returns how many states were
+   * replaced.
    */
   replaceBySnapshot(box: string): number {
     return this.#boxes.get("take a snapshot of", box).replaceBySnapshot();
   }
 
-  /** From now on the network delays and loses mail as another seed says. */
+  /** Draws the network's later delays and losses from another seed. */
   reseedNetwork(seed: bigint): void {
     this.#network.reseed(deriveSeed(seed, "network"));
   }
@@ -450,7 +476,10 @@ export class World {
     return this.hostOf(agent)?.inspect(agent as AgentId);
   }
 
-  /** The state of an agent that is running, read-only; undefined if it has ended, or its box is down. */
+  /**
+   * The state of an agent that is running, read-only; undefined if it has ended, or its box is
+   * down.
+   */
   stateOf(agent: string): object | undefined {
     return this.#boxes.probe(agent).state;
   }
@@ -460,7 +489,9 @@ export class World {
     return this.#boxes.probe(agent);
   }
 
-  /** What `ovid status` would show of an agent; undefined if it says nothing, or its box is down. */
+  /**
+   * What `ovid status` would show of an agent; undefined if it says nothing, or its box is down.
+   */
   statusOf(agent: string): AgentStatus | undefined {
     return this.#boxes.probe(agent).box.statusOf(agent as AgentId);
   }
@@ -502,8 +533,9 @@ export class World {
   /**
    * Runs the next event. Returns whether there was one.
    *
-   * @throws {OvidError} `sim.safety` if an agent faulted and faults are not allowed; `sim.determinism` if that was
-   * because it used a clock, chance or anything else that no seed decides.
+   * @throws {OvidError} `sim.safety` if an agent faulted and faults are not allowed;
+   * `sim.determinism` if that was because it used a clock, randomness or anything else that the
+   * seed does not control.
    */
   step(): boolean {
     return this.#advance(Infinity);
@@ -519,7 +551,8 @@ export class World {
   /**
    * Lets time pass until `reached` returns true; it is called after every event.
    *
-   * @throws {OvidError} `sim.liveness` if that does not happen in time; the message ends with the last events.
+   * @throws {OvidError} `sim.liveness` if that does not happen in time; the message ends with the
+   * last events.
    */
   runUntil(reached: () => boolean, options: RunUntilOptions = {}): void {
     const { withinMs = 60_000 } = options;
@@ -528,7 +561,7 @@ export class World {
       if (this.#advance(endUs)) continue;
       this.#timeline.pass(endUs);
       if (reached()) return;
-      // Read only now, so that a getter can say what is missing.
+      // Read `what` only now, so that a getter can say what is still missing.
       const { what = "what was asked" } = options;
       throw this.#error("liveness", options.explain?.() ?? timedOut(withinMs, what));
     }
@@ -550,7 +583,9 @@ export class World {
     return false;
   }
 
-  /** Returns whether the event had any effect; a timer that was replaced has none. */
+  /**
+   * Runs or defers an event. Returns whether it had any effect; a timer that was replaced has none.
+   */
   #happen(due: Due): boolean {
     if (due.kind === "action") {
       due.act();
@@ -562,7 +597,7 @@ export class World {
     return due.kind === "input";
   }
 
-  /** Delivers something that is due to a box that is not busy. Returns whether it still mattered. */
+  /** Delivers a due event to a box that is not busy. Returns whether the event had any effect. */
   #reach(due: Exclude<Due, Action>): boolean {
     if (due.kind === "mail") {
       const { link: { addressee }, fate } = due;

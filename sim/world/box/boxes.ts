@@ -10,7 +10,10 @@ export interface OneWay {
   readonly oneWay?: boolean;
 }
 
-/** Reads the state of one agent without looking for its box. Judges do that many times for each event. */
+/**
+ * Reads the state of one agent without looking up its box each time. Checkers read states many
+ * times for each event.
+ */
 export class Probe {
   box: SimulatedBox;
   readonly #agent: AgentId;
@@ -32,7 +35,7 @@ export class Boxes {
   readonly #boxes = new Map<string, SimulatedBox>();
   readonly #probes = new Map<string, Probe>();
 
-  /** @param all Also has the agents that a change adds or removes. */
+  /** @param all A grid that also has the agents that a grid change adds or removes. */
   constructor(grid: Grid, all: Grid, make: (box: BoxId) => SimulatedBox) {
     this.#grid = grid;
     this.#all = all;
@@ -43,7 +46,7 @@ export class Boxes {
     return this.#grid;
   }
 
-  /** A change has put agents on other boxes. */
+  /** Switches to a new grid, after a grid change has moved agents to other boxes. */
   follow(grid: Grid): void {
     this.#grid = grid;
     for (const [agent, probe] of this.#probes) probe.box = this.get("find", this.entry(agent).box);
@@ -53,7 +56,7 @@ export class Boxes {
     return this.#boxes.values();
   }
 
-  /** @throws {RangeError} if there is no such box to `act` on. */
+  /** @throws {RangeError} if there is no such box. `act` is the verb for the error message. */
   get(act: string, name: string): SimulatedBox {
     const box = this.#boxes.get(name);
     if (box !== undefined) return box;
@@ -68,7 +71,10 @@ export class Boxes {
     return box;
   }
 
-  /** The links between two boxes, in one direction or both; the links of all boxes if names are omitted. */
+  /**
+   * The links between two boxes, in one direction or both; the links of all boxes if names are
+   * omitted.
+   */
   links(
     act: string,
     a: string | undefined,

@@ -1,5 +1,5 @@
-// The driver of a simulated host: carries out the effects of its steps on a simulated disk and in virtual time, by the
-// commit path that real boxes use. Each start of a box has a new one.
+// The driver of a simulated host: carries out the effects of its steps on a simulated disk and in
+// virtual time, by the commit path that real boxes use. Each start of a box has a new one.
 
 import { finish } from "../../../core/data/capture.ts";
 import { type CommitDuties, type CommitOptions, CommitPath } from "../../../core/host/commit.ts";
@@ -10,7 +10,7 @@ import type { Clock } from "../clock.ts";
 import type { Disk } from "../disk/disk.ts";
 import type { BoxEvent } from "../event.ts";
 
-/** An event without its time and its box. */
+/** A `BoxEvent` without its time and its box. */
 export type Happening = BoxEvent extends infer E
   ? E extends BoxEvent ? Omit<E, "atUs" | "box"> : never
   : never;
@@ -24,19 +24,22 @@ export interface DriverOptions
   /** Undefined for a disk without a limit. */
   readonly capacity: Capacity | undefined;
   readonly time: { readonly nowUs: number };
-  /** Calls `act` at that time, unless the box has gone down since. `act` returns false if it had no effect. */
+  /**
+   * Calls `act` at that time, unless the box has gone down since. `act` returns false if it had no
+   * effect.
+   */
   at(atUs: number, act: () => boolean | void): void;
   /** Steps the host for its timers. */
   wake(): void;
   tell(event: Happening): void;
-  /** The disk is full: the state of the box is ahead of it, and must not become visible. */
+  /** Called when the disk is full. The box's unwritten state must then not become visible. */
   full(): void;
 }
 
 /** The time between two slices of a flush, in which handlers may run. */
 const sliceUs = 10;
 
-/** Makes the commit path of one life of a simulated box. */
+/** Makes the commit path of a simulated box, which lasts from one start until the box goes down. */
 export function drive(options: DriverOptions): CommitPath {
   const { host, clock, disk, time, at, tell } = options;
   const after = (durationUs: number, act: () => void) => at(time.nowUs + durationUs, act);
@@ -61,7 +64,7 @@ export function drive(options: DriverOptions): CommitPath {
         if (host.queued > 0) options.wake();
       },
     },
-    // A refusal changes nothing that an agent could see.
+    // A refused store transaction is not recorded: it changes nothing that an agent could see.
     note: (note) => note.event === "store.refused" || options.note(note),
     now: () => time.nowUs,
     reaches: (ms) => clock.reaches(ms),
@@ -81,7 +84,7 @@ export function drive(options: DriverOptions): CommitPath {
     },
     rebuild: (agent) => after(disk.timeOf(disk.bytesSinceSnapshot), () => revive(agent)),
     compact() {
-      // In a few chunks, even if the snapshot is small.
+      // Write the snapshot in several chunks, even if it is small.
       const slicing = { entriesMin: 1, length: Math.max(64, disk.snapshotBytes >> 2) };
       disk.startSnapshot(host.capture(slicing), slicing.length, commit.storesNamed);
       commit.flushAll(() => disk.reachCheckpoints());
@@ -102,7 +105,7 @@ export function drive(options: DriverOptions): CommitPath {
     commit.compacted(true);
   }
 
-  // A box that sends before its sync does not hold local mail either.
+  // A box that sends before its sync does not hold back local messages until the sync either.
   if (options.mayLeave !== undefined) disk.delay.holdsMail = false;
   disk.delay.attach({ host, commit, after, note: options.note, wake: options.wake });
   return commit;

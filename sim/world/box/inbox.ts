@@ -1,4 +1,4 @@
-// What waits for a simulated box while it is busy or paused.
+// The queue of events that wait for a simulated box while it is busy or paused.
 
 import type { Append, Input } from "../../../core/messages/envelope.ts";
 import { OvidError } from "../../../core/error.ts";
@@ -7,7 +7,7 @@ import { budgetMs } from "../../../core/host/budget.ts";
 /** How many events may wait for a box. */
 const waitingMax = 200_000;
 
-/** Records of this many characters take a slow box as long as a step. */
+/** On a slow box, appending this many characters of records takes as long as one more step. */
 const stepLength = 500;
 
 /** The events that wait for a box, in order of arrival. @internal */
@@ -15,8 +15,9 @@ export class Inbox {
   /** How long each step takes. */
   stepUs = 0;
   /**
-   * Whether the box schedules as a real one does: all inputs that have waited become one step, and steps have a budget.
-   * Otherwise each input is a step, which keeps the stories of protocols simple. Set it before the box starts.
+   * Whether the box schedules as a real one does: all waiting inputs become one step, and steps
+   * have a time budget. Otherwise each input is a step, which keeps the traces of protocols simple.
+   * Set this before the box starts.
    */
   takesBatches = false;
   /** How long the handlers of the running step have taken. */
@@ -24,7 +25,7 @@ export class Inbox {
   /** Whether the last step has left work for a later one. */
   hasBacklog = false;
   #isGathering = false;
-  /** The inputs of the step that ends a catch-up; undefined if no event has asked for a step. */
+  /** The inputs that `catchUp` has collected for one step; undefined if no event needs a step. */
   #batch: Input[] | undefined;
   #isPaused = false;
   #busyUntilUs = 0;
@@ -53,7 +54,7 @@ export class Inbox {
     return this.#isBusy || this.#events.length > 0;
   }
 
-  /** Whether agents may have local mail that they have not taken yet. */
+  /** Whether agents may have local messages that they have not handled yet. */
   get isBehind(): boolean {
     return this.hasBacklog || (this.takesBatches && !this.#isPaused && this.waits);
   }
@@ -62,7 +63,9 @@ export class Inbox {
     return this.#isPaused || this.#busyUntilUs > this.#time.nowUs;
   }
 
-  /** A step begins now. A slow box is busy until it ends, which takes longer if it appends much. */
+  /**
+   * Begins a step. A slow box is busy until the step ends, and longer the more the step appends.
+   */
   beginStep(appends: readonly Append[]): void {
     this.prolong(this.spentUs);
     this.spentUs = 0;
@@ -71,7 +74,7 @@ export class Inbox {
     this.stall(this.stepUs * (1 + Math.floor(length / stepLength)));
   }
 
-  /** The step that has just begun takes this much longer. */
+  /** Makes the step that has just begun take `us` microseconds longer. */
   prolong(us: number): void {
     if (us > 0) this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#time.nowUs) + us;
   }
@@ -81,12 +84,14 @@ export class Inbox {
     this.#busyUntilUs = Math.max(this.#busyUntilUs, this.#time.nowUs + us);
   }
 
-  /** The running handler uses up the budget, so the rest of the agents' work waits for a later step. */
+  /** Uses up the step's time budget, so that the agents' remaining work waits for a later step. */
   spendBudget(): void {
     this.spentUs = 1000 * (budgetMs + 1);
   }
 
-  /** Steps the host with these inputs and its due timers, together with all other inputs that wait. */
+  /**
+   * Steps the host with these inputs and its due timers, together with all other inputs that wait.
+   */
   take(inputs: readonly Input[]): void {
     if (this.#isGathering) (this.#batch ??= []).push(...inputs);
     else if (this.takesBatches && this.#isBusy) this.defer(() => this.take(inputs));
@@ -131,7 +136,7 @@ export class Inbox {
     if (!this.#isPaused && this.#events.length > 0) this.#continueLater();
   }
 
-  /** The box is down, neither busy nor paused. Returns the waiting events, which will find it down. */
+  /** Resets the inbox when the box goes down. Returns the waiting events for the caller to run. */
   clear(): readonly (() => void)[] {
     this.#isPaused = false;
     this.#busyUntilUs = 0;

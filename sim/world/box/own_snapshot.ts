@@ -1,7 +1,8 @@
-// Replaces the durable state of a running agent by what its snapshot gives back.
+// Replaces the durable state of a running agent by the result of writing and reading its snapshot.
 //
-// The agent does not restart, and its volatile state may rightly point into the durable one. So the state that was read
-// takes over the objects of the old one wherever they correspond. A state that survives its snapshot is not touched.
+// The agent does not restart, and its volatile state may hold references into the durable state. So
+// the state that was read reuses the old objects wherever they correspond. A state that comes back
+// unchanged is not touched.
 
 import { agentIn } from "../../../core/host/whole_agents.ts";
 import { Capture, finish } from "../../../core/data/capture.ts";
@@ -14,7 +15,7 @@ import type { AgentId } from "../../../core/id.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
 import { entriesIn } from "../../../core/text/difference.ts";
 
-/** In a few pieces, even if the state is small. */
+/** Splits a snapshot into several pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };
 
 /**
@@ -25,7 +26,7 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
   return host.agents.flatMap((id): [AgentId, object][] => {
     const own = host.inspect(id);
     if (own?.status !== "running" || own.definition.replica !== undefined) return [];
-    // Entities in a store are written and read all the time.
+    // Skip entities in a store: normal operation already writes and reads them all the time.
     if (host.instanceOf(id)?.hasEntities || host.declaredBy(id)?.keyedBy) return [];
     const agent = roleOf(own.definition.type) === "executor" ? agentIn(own.state) : { id, ...own };
     const durable = agent && fieldsOf(agent.state).durable;
@@ -34,7 +35,8 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
 }
 
 /**
- * Writes a state as a box does, reads it again, and makes it equal to what was read. Returns the places that changed.
+ * Serializes a state as a box does, reads it back, and changes the state in place to equal what was
+ * read. Returns the paths that changed.
  *
  * @throws {OvidError} `sim.safety` if the state cannot be written or read.
  */
@@ -47,10 +49,12 @@ export function replaceBySnapshot(agent: AgentId, durable: object): string[] {
   }
 }
 
-/** Makes `state` equal to `read`, also in which objects are shared. Returns the places that changed. */
+/**
+ * Changes `state` in place to equal `read`, shared references included. Returns the changed paths.
+ */
 export function graft(state: object, read: unknown): string[] {
   const changed: string[] = [];
-  /** For each object that was read, the one that stands for it from now on. */
+  /** For each object in `read`, the object that represents it in the resulting state. */
   const targets = new Map<object, object>();
   const taken = new Set<object>();
   const open: [target: object, read: object, place: string][] = [];
@@ -94,13 +98,13 @@ type Part = readonly [key: unknown, value: unknown];
 const isSame = (a: Part, b: Part | undefined): boolean =>
   b !== undefined && Object.is(a[0], b[0]) && Object.is(a[1], b[1]);
 
-/** Whether one object can stand for another, once it has the same parts. */
+/** Whether `old` can be reused in place of `read`, once its entries are replaced. */
 function isAlike(old: object, read: object): boolean {
   if (old instanceof Date && read instanceof Date) return Object.is(old.getTime(), read.getTime());
   if (old instanceof Uint8Array && read instanceof Uint8Array) {
     return old.length === read.length && old.every((byte, index) => byte === read[index]);
   }
-  // A capture gives a Map a prototype of its own for a while.
+  // Do not compare the prototypes of Maps: a `Capture` replaces them temporarily.
   if (old instanceof Map && read instanceof Map) return true;
   if (isPlainObject(old) && isPlainObject(read)) return true;
   return Object.getPrototypeOf(old) === Object.getPrototypeOf(read);
@@ -118,7 +122,7 @@ function refill(object: object, parts: readonly Part[]): void {
   } else {
     if (Array.isArray(object)) object.length = 0;
     for (const key of Object.keys(object)) Reflect.deleteProperty(object, key);
-    // Not by assignment, which takes the key `__proto__` for the prototype.
+    // Assignment would treat the key `__proto__` as the prototype, so define each property.
     const open = { writable: true, enumerable: true, configurable: true };
     for (const [key, value] of parts) {
       Reflect.defineProperty(object, String(key), { value, ...open });

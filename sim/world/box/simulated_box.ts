@@ -1,4 +1,5 @@
-// A box of a simulated world and its machine: a disk and a clock that faults can change, and a host while it is up.
+// A box of a simulated world and its machine: a disk and a clock that faults can change, and a host
+// while it is up.
 
 import type { OverdueAttempt } from "../../../core/contract/activity.ts";
 import { drain } from "../../../core/host/drain.ts";
@@ -50,9 +51,9 @@ export interface BoxWakeUp {
   /** `ready`: the previous step is over; everything else waits while a box is slow or paused. */
   readonly kind: "wakeUp" | "ready";
   readonly box: SimulatedBox;
-  /** The start of the box that scheduled it: later ones ignore it. */
+  /** The `Life` of the box that scheduled this wake-up. After a restart the wake-up is ignored. */
   readonly life: Life | undefined;
-  /** Returns false if it had no effect. */
+  /** Runs the wake-up. Returns false if it had no effect. */
   readonly act: () => boolean | void;
 }
 
@@ -62,14 +63,14 @@ type SimulatedTime = Pick<Timeline<BoxWakeUp>, "nowUs" | "schedule">;
 /** The parts of a simulated box, and the world around it. */
 export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code | "network"> {
   readonly box: BoxId;
-  /** Decides what it runs, if the grid changes in this run. */
+  /** Decides which grid the box runs, if the grid changes in this run. */
   readonly staging: Staging | undefined;
   readonly operator: Pick<Operator, "take" | "onResult">;
   readonly handlers: Handlers;
   readonly timeline: SimulatedTime;
   readonly network: Network;
   readonly output: (output: Output) => void;
-  /** Times the attempts of activities, if given. Observers of the world never see this command. */
+  /** Times the attempts of activities, if given. Observers never see the `overdue` command. */
   readonly overdue?: ((agent: AgentId, attempt: OverdueAttempt) => void) | undefined;
   readonly transcript: { record(event: WorldEvent): void };
   readonly fault: (fault: Fault) => void;
@@ -83,22 +84,24 @@ type StoppingActivities = Pick<SimulatedActivities, "admitOnly" | "runOn">;
 interface Life {
   readonly host: Host;
   readonly commit: CommitPath;
-  /** While it stops: the agents that have not ended. */
+  /** While the box stops: the agents that have not ended yet. */
   awaited?: Set<AgentId>;
-  /** What it runs, if the grid changes in this run. */
+  /** The grid and definitions that the box runs, if the grid changes in this run. */
   setting: Setting | undefined;
 }
 
-/** How many places a note names at which a snapshot differs from its state. */
+/** How many differing paths the note `snapshot.differs` lists at most. */
 const placesMax = 3;
 
-/** How soon a box tries again to enter a stage. */
+/** How long a busy box waits before it tries again to enter a stage of a grid change. */
 const busyUs = 500;
 
-/** How long a real box takes to look at its sockets. */
+/** The wait before a time budget is renewed: how long a real box takes to poll its sockets. */
 const renewalUs = 1000;
 
-/** Caches of one to four entities, flushes after a few changes, and short logs. */
+/**
+ * Draws tiny limits: caches of one to four entities, flushes after a few changes, and short logs.
+ */
 function drawStoreLimits(seed: bigint): StoreLimits {
   const random = seededRandom(deriveSeed(seed, "stores"));
   const entities = randomInteger(random, 1, 4);
@@ -130,9 +133,11 @@ export class SimulatedBox {
     wallNow: () => this.#clock.wallNow(this.#time.nowUs),
   });
   load: Load | undefined;
-  /** Whether its links are closed. A machine that loses its power closes none. */
+  /** Whether peers see the box's links as closed. A machine that loses power closes none. */
   hasClosedLinks = true;
-  /** Renews the budget of this life when needed; undefined if handlers have no cost. */
+  /**
+   * Schedules a renewal of the host's time budget if needed; undefined if handlers have no cost.
+   */
   #keepBudget: (() => void) | undefined;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
@@ -143,7 +148,7 @@ export class SimulatedBox {
   #starts = 0;
   #clock: Clock;
   #driftPpm = 0;
-  /** The code that it has not been upgraded from yet, and whether its next start does that. */
+  /** The old code, until the box is upgraded, and whether its next start uses the new code. */
   #old: Code | undefined;
   #hasNewCode = false;
 
@@ -177,22 +182,22 @@ export class SimulatedBox {
     return this.#life?.host ?? this.#booting;
   }
 
-  /** What an agent says of itself; undefined while the box is down. */
+  /** The result of an agent's `status()`; undefined while the box is down. */
   statusOf(agent: AgentId): AgentStatus | undefined {
     return this.#life?.host.statuses(this.#now).find((each) => each.agent === agent)?.says;
   }
 
-  /** Whether it has not started with the new code yet. */
+  /** Whether the box has not started with the new code yet. */
   get isOld(): boolean {
     return this.#old !== undefined;
   }
 
-  /** Its next start is with the new code. */
+  /** Makes the box use the new code from its next start on. */
   upgrade(): void {
     this.#hasNewCode = true;
   }
 
-  /** Starts the box with what its disk holds; `loss` applies to this life. */
+  /** Starts the box from its disk. `loss` is the probability of message loss until it goes down. */
   start(loss = this.#options.loss ?? 0): void {
     const { box, seed, staging } = this.#options;
     const atUs = this.#time.nowUs;
@@ -208,8 +213,8 @@ export class SimulatedBox {
     const { definitions } = setting ?? code;
     const plain = setting?.grid ?? (this.#starts === 0 ? code.grid : code.laterGrid);
     const grid = this.load?.scale(plain) ?? plain;
-    // Each life has its own seed: a nonce drawn before the crash must not be drawn again. Starts have odd
-    // numbers, which the seeds in tests/sim/canaries.json rely on.
+    // Each start has its own seed: a nonce drawn before the crash must not be drawn again. Starts
+    // have odd numbers, which the seeds in tests/sim/canaries.json rely on.
     const lifeSeed = deriveSeed(seed, `${box} life ${2 * this.#starts++ + 1}`);
     const { diskBytes, ignoresRoom, checks = true } = this.#options;
     const capacity = diskBytes && new Capacity(this.disk, () => diskBytes(box));
@@ -247,7 +252,8 @@ export class SimulatedBox {
     } catch (error) {
       if (this.#hasNewCode) throw refusal(box, error);
       if (this.#old === undefined || !isNewerData(error)) throw error;
-      // An operator would now do what the error says, before it is this box's turn.
+      // The old code cannot read the data. Upgrade this box early, as the error tells an operator
+      // to.
       this.#emitEvent({ kind: "note", note: { agent: undefined, event: "box.needs_new_code" } });
       this.upgrade();
       return this.start(loss);
@@ -263,7 +269,9 @@ export class SimulatedBox {
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
   }
 
-  /** Gives a host a budget of time, if its handlers have a cost. Call the result after each step. */
+  /**
+   * Gives a host a budget of time, if its handlers have a cost. Call the result after each step.
+   */
   #limit(host: Host): (() => void) | undefined {
     if (!this.inbox.takesBatches && this.load?.spentUs === undefined) return undefined;
     const budget = new Budget({
@@ -279,7 +287,8 @@ export class SimulatedBox {
     return () => {
       if (isRenewing || !budget.needsRenewal) return;
       isRenewing = true;
-      // The first wait ends with the step. The second lets in what has arrived during it.
+      // The outer wait lasts until the step ends. The inner one lets events that arrived during the
+      // step run first.
       this.#at(this.#time.nowUs, () => this.#at(this.#time.nowUs + renewalUs, renew));
     };
   }
@@ -302,12 +311,15 @@ export class SimulatedBox {
     }
   }
 
-  /** Takes mail from a client, unless it is down. */
+  /** Delivers a message from a client, unless the box is down. */
   visit(envelope: Envelope): void {
     if (this.up) this.#at(this.#time.nowUs, () => this.takeMail({ kind: "mail", envelope }));
   }
 
-  /** Runs a stage of a change, unless it has come further, and deletes the data that it no longer needs. */
+  /**
+   * Enters a stage of a grid change, unless the box is in a later one, and deletes the data that
+   * the box no longer needs.
+   */
   enter(settingOf: (images: Images) => Setting, entered: () => void, afterUs = 0): void {
     const life = this.#life;
     if (life === undefined) return;
@@ -315,7 +327,8 @@ export class SimulatedBox {
       this.inbox.flush();
       if (this.#life !== life) return;
       const { host, commit } = life;
-      // Agents that restart get a copy of their state, which must be what was written, and in no other capture.
+      // Agents that restart get a copy of their state. Wait until each state matches what was
+      // written, and no snapshot is capturing it.
       if (commit.isCompacting || host.agents.some((id) => host.inspect(id)?.tainted)) {
         return this.enter(settingOf, entered, busyUs);
       }
@@ -350,7 +363,10 @@ export class SimulatedBox {
     this.#life.commit.take({ ...nothing, appends: discarding(agents) });
   }
 
-  /** Ends the box at once. It loses its memory, and what its disk had not synced, or not even written. */
+  /**
+   * Ends the box at once. It loses its memory, and what its disk has not synced; with `kept` as
+   * "written", only what the disk has not written.
+   */
   crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
     this.#life?.commit.close();
     this.#life = undefined;
@@ -360,13 +376,14 @@ export class SimulatedBox {
     this.#emitEvent({ kind: "crash", why });
     // A box that ends gracefully lets its links send what they have.
     if (why !== "stopped" && why !== "an agent ends it") this.#options.crashed();
-    // Waiting events find the box down.
+    // Run the deferred events, which now find the box down.
     for (const event of waiting) event();
   }
 
   /**
-   * Lets the running attempts end, and then tells the agents that the box stops. It goes down once those with `onStop`
-   * have ended, or their time is up. An agent in another box sees no difference to a box that was killed then.
+   * Lets the running attempts end, and then tells the agents that the box stops. The box goes down
+   * once the agents with `onStop` have ended, or their time is up. To agents on other boxes, this
+   * looks the same as a kill at that moment.
    */
   stop(activities: StoppingActivities): void {
     if (this.#life === undefined) return;
@@ -454,7 +471,7 @@ export class SimulatedBox {
 
   /** See `World.replaceBySnapshot`. */
   replaceBySnapshot(): number {
-    // A state is in one capture at a time.
+    // Only one snapshot at a time can capture a state.
     if (this.#life === undefined || this.#life.commit.isCompacting) return 0;
     const states = durableStatesIn(this.#life.host);
     for (const [agent, durable] of states) {
@@ -466,7 +483,7 @@ export class SimulatedBox {
     return states.length;
   }
 
-  /** Moves the clock forward, and sets its drift, for this life and all later ones. */
+  /** Moves the clock forward, and sets its drift. Both last across restarts. */
   setClock(jumpUs: number, driftPpm = this.#driftPpm): void {
     const atUs = this.#time.nowUs;
     this.#driftPpm = driftPpm;
@@ -483,7 +500,7 @@ export class SimulatedBox {
   }
 
   takeMail(mail: MailInput): void {
-    // A load gives each message its own cost.
+    // With a `Load`, each message has its own cost, so messages are not batched.
     if (this.inbox.takesBatches && this.load === undefined) return this.inbox.take([mail]);
     this.inbox.flush();
     if (this.#life) this.#carryOut(this.#life.host.deliver(this.#now, mail), mail.envelope);
@@ -508,7 +525,7 @@ export class SimulatedBox {
     if (this.#life) this.#carryOut(this.#life.host.step(this.#now, inputs));
   }
 
-  /** What it runs now. */
+  /** The grid and definitions that the box runs now. */
   get #program(): Program {
     return this.#life?.setting ?? this.#old ?? this.#options;
   }
@@ -580,7 +597,7 @@ export class SimulatedBox {
   }
 
   #emitEvent(event: Happening): void {
-    // Completed in place: a spread of objects with so many shapes is slow.
+    // Add the fields in place: spreading objects of so many shapes is slow.
     const told: Happening & { atUs?: number; box?: BoxId } = event;
     told.atUs = this.#time.nowUs;
     told.box = this.id;
@@ -588,7 +605,10 @@ export class SimulatedBox {
   }
 }
 
-/** The public type of an output omits this command, which only drivers that time attempts get. */
+/**
+ * The `overdue` command in an output, if any. The public type of an output omits this command,
+ * because only drivers that time attempts get it.
+ */
 function overdueIn({ output: { device, output } }: Output): OverdueAttempt | undefined {
   const command = output as { readonly type: string };
   return device === "activity" && command.type === "overdue"

@@ -1,5 +1,5 @@
-// The time of day of a simulated box, whose clock may be set wrong. As on a real box, core/grid/grid_clock.ts decides which
-// time its agents get.
+// The time of day of a simulated box, whose clock may be set wrong. As on a real box,
+// core/grid/grid_clock.ts decides which time its agents get.
 
 import { GridClock } from "../../../core/grid/grid_clock.ts";
 import type { HostOptions } from "../../../core/host/host.ts";
@@ -7,7 +7,7 @@ import type { AgentId, BoxId } from "../../../core/id.ts";
 
 /** @internal */
 export class TimeOfDay {
-  /** How far the clock is set ahead, or behind if negative. It stays so across restarts. */
+  /** How far the wall clock is set ahead, or behind if negative. The offset survives restarts. */
   aheadMs = 0;
   readonly #clock: { now(): number; wallNow(): number };
   #grid = new GridClock();
@@ -27,7 +27,10 @@ export class TimeOfDay {
     return this.#grid.timeAt(this.own, this.#clock.now());
   }
 
-  /** The box starts, and knows no other clock. Returns what gives each agent of its host the time. */
+  /**
+   * Forgets the other boxes' clocks when the box starts. Returns the host's hooks that give each
+   * agent its time of day.
+   */
   start(
     needsOwn: (agent: AgentId | undefined) => boolean,
   ): Pick<HostOptions, "wallNow" | "acting"> {
@@ -42,7 +45,7 @@ export class TimeOfDay {
     };
   }
 
-  /** Takes what the clock of each other box shows; undefined for one that is not linked. */
+  /** Records the time of day of each other box; undefined means that the box is not linked. */
   hear(times: ReadonlyMap<BoxId, number | undefined>): void {
     this.#grid.follow([...times.keys()]);
     for (const [peer, time] of times) {

@@ -1,8 +1,10 @@
-// The device "activity" of a simulated world: stand-ins play the attempts that hosts start. They are outside the boxes,
-// so an attempt that has begun may act after it was cancelled, or after its box has died.
+// The device "activity" of a simulated world: stand-ins run the attempts that hosts start.
+// Stand-ins are outside the boxes, so an attempt that has begun may act after it was cancelled, or
+// after its box has crashed.
 //
-// A stand-in cannot wait for the committed state. So the first attempt of an activity that reads it is cut short and
-// played again, and all later ones ask their host before they act.
+// A stand-in is synchronous, so it cannot wait for the committed state. The first attempt of an
+// activity that reads the state is therefore aborted and run again, and all later attempts fetch
+// the state from their host before they act.
 
 import type { Code } from "../upgrade.ts";
 import type {
@@ -40,14 +42,14 @@ import type { Transcript } from "../transcript.ts";
 /** For each fault of activities, the share of attempts that have it; default 0. */
 export type ActivityFaults = { readonly [K in ActivityFault]?: number };
 
-/** The way to the other system, and the way back. */
+/** The usual delay of a request to the external system, and of its answer. */
 const usual: Delay = { minUs: 200, maxUs: 5_000 };
 const late: Delay = { minUs: 10_000, maxUs: 3_000_000, heavyTail: true };
 
-/** The share of late attempts that wait until their host has given them up. */
+/** The share of late attempts that hang until their host has abandoned them. */
 const hangingShare = 0.25;
 
-/** The share of the attempts that act twice because they are interrupted, and started again. */
+/** The share of `runTwice` faults in which the attempt is interrupted and started again. */
 const interruptedShare = 0.5;
 
 /** What attempts need of their world. */
@@ -69,20 +71,23 @@ export interface ActivityWorld extends HttpWorld {
 }
 
 /**
- * What becomes of an attempt, in place of the faults that chance draws.
+ * A prescribed outcome of an attempt, which replaces the randomly drawn faults.
  *
  * @internal
  */
 export interface Trouble {
-  /** Whether it acts first. */
+  /** Whether the stand-in acts before the outcome below. */
   readonly acts: boolean;
-  /** It then fails with this error. */
+  /** If set, the attempt fails with this error. */
   readonly error?: string;
-  /** Whether that error is not retried. */
+  /** Whether `error` is final, so that the activity is not retried. */
   readonly isFinal?: boolean;
-  /** Or its process ends, as when another attempt crashes it. */
+  /** If true, the attempt is interrupted, as when another attempt crashes its process. */
   readonly isInterrupted?: boolean;
-  /** Or it waits for `goOn`, acts if it has not, and answers. Its host may have given it up by then. */
+  /**
+   * If set, the attempt waits until `goOn` is called, acts unless it already has, and answers. Its
+   * host may have abandoned it by then.
+   */
   hold?(goOn: () => void, isAwaited: () => boolean): void;
 }
 
@@ -90,17 +95,17 @@ export interface Trouble {
 export interface Attempt {
   readonly box: BoxId;
   readonly agent: AgentId;
-  /** How often its box had crashed before, or a change had ended its agent there. */
+  /** How often, before this attempt, its box had crashed or a grid change had ended its agent. */
   readonly life: number;
   readonly standIn: StandIn | undefined;
   readonly start: ActivityStart;
-  /** The world's time of day when its box got the command, from which its timeout counts. */
+  /** The world's time of day when the box got the start command. The timeout counts from here. */
   readonly begunAt: number;
   readonly emitter: Emitter | undefined;
-  /** The number of its call for the state, and the reply. */
+  /** The number of the attempt's call for the committed state, and the host's reply. */
   call?: number;
   reply?: ActivityReply;
-  /** Whether it has wanted the state without that. */
+  /** Whether the attempt read the state before it had a reply, and so must be run again. */
   isReplayed?: boolean;
 }
 
@@ -147,7 +152,12 @@ const interruptionOf = ({ start: { id, run } }: Attempt): ActivityEvent => ({
 export class SimulatedActivities {
   /** The faults of the attempts that start from now on. */
   faults: ActivityFaults = {};
-  /** Is asked for each attempt that begins, and told whether chance has a fault for it. @internal */
+  /**
+   * Called as each attempt begins, to prescribe its outcome. `hasFault` says whether a random fault
+   * was drawn for it.
+   *
+   * @internal
+   */
   troubleOf: ((attempt: Attempt, hasFault: boolean) => Trouble | undefined) | undefined;
   /** The state of each stand-in, by its name. */
   readonly states: ReadonlyMap<string, unknown>;
@@ -159,11 +169,11 @@ export class SimulatedActivities {
   /** Draws which attempts are interrupted. */
   readonly #interrupts: Random;
   readonly #lives = new Map<string, number>();
-  /** The attempts that go on only once their hosts have given them up. */
+  /** The hanging attempts, each with the function that resumes it once its host abandons it. */
   readonly #hanging = new Map<Attempt, () => void>();
-  /** The attempts that have neither ended nor been given up. */
+  /** The attempts that have neither ended nor been abandoned. */
   readonly #running = new Set<Attempt>();
-  /** For the boxes that stop: the only agents that may start attempts. */
+  /** For each box that is stopping: the only agents that may start attempts. */
   readonly #admitted = new Map<BoxId, readonly AgentId[]>();
   #underWay = 0;
   #calls = 0;
@@ -191,7 +201,7 @@ export class SimulatedActivities {
     });
   }
 
-  /** Whether an attempt or a callback is on its way. An attempt that hangs is not. */
+  /** Whether an attempt or a callback is in progress. A hanging attempt does not count. */
   get isBusy(): boolean {
     return this.#underWay > 0 || this.callbacks.isBusy;
   }
@@ -229,7 +239,7 @@ export class SimulatedActivities {
     return (this.#lives.get(box) ?? 0) + (this.#lives.get(`${box} ${agent}`) ?? 0);
   }
 
-  /** Gives up the attempts of a box, or of one agent there. */
+  /** Abandons the attempts of a box, or of one agent on that box. */
   #end(box: BoxId, agent?: string): void {
     const key = agent === undefined ? box : `${box} ${agent}`;
     this.#lives.set(key, (this.#lives.get(key) ?? 0) + 1);
@@ -278,7 +288,10 @@ export class SimulatedActivities {
     this.#begin(attempt);
   }
 
-  /** Sends events, or without any asks for the state. Returns the number of the call. */
+  /**
+   * Sends an attempt's events to its host, or asks for the state if there are no events. Returns
+   * the number of the call.
+   */
   #call(attempt: Attempt, events: readonly AnyMessage[] = []): number {
     const { id, run } = attempt.start;
     const number = ++this.#calls;

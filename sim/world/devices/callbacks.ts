@@ -13,7 +13,7 @@ import type { Callback } from "./stand_in.ts";
 /** The longest time until a callback is sent: usually, if reordered, and if delayed. */
 const lagMsMax = { usual: 5, reorder: 20, delay: 300 };
 
-/** In a run that has a kind of fault, the share of callbacks that it strikes. */
+/** In a run that has a kind of fault, the share of callbacks that get this fault. */
 const faultShare = 0.3;
 
 /** Time is not skipped while a callback is due sooner than this. */
@@ -30,17 +30,19 @@ interface CallbackWorld extends Pick<HttpWorld, "at" | "observe"> {
 export interface Delivery extends Callback {
   /** The name of the stand-in. */
   readonly from: string;
-  /** The key of the entity whose activity has caused it. */
+  /** The key of the entity whose activity made the callback. */
   readonly cause: string | undefined;
-  /** When the stand-in has made it, by `World.nowUs`. */
+  /** When the stand-in made the callback, by `World.nowUs`. */
   readonly madeAtUs: number;
-  /** The time of day at which it is sent. */
+  /** The time of day at which this copy is due to be sent. */
   dueAt: number;
 }
 
 /** @internal */
 export class Callbacks {
-  /** The kinds of faults of the run. They last to its end, since many callbacks follow alarms. */
+  /**
+   * The run's kinds of faults. They last until the run ends, since many callbacks follow alarms.
+   */
   faults: readonly FaultKind[] = [];
   /** Sends a delivery, and calls `arrived` once its agent has it. */
   send = ({ from }: Delivery, _arrived: () => void): void => {
@@ -51,7 +53,7 @@ export class Callbacks {
   /** In the order in which they are due. */
   readonly #waiting: Delivery[] = [];
   readonly #underWay = new Set<Delivery>();
-  /** Counts the plans to send: those before the last one are ignored. */
+  /** Counts the calls of `#plan`. Only the send that the latest call scheduled takes effect. */
   #plans = 0;
 
   constructor(world: CallbackWorld) {
@@ -106,7 +108,10 @@ export class Callbacks {
     });
   }
 
-  /** May let the next delivery of the same cause overtake this one, even if that is days ahead. */
+  /**
+   * May postpone a delivery until after the next one for the same entity, even if that is days
+   * ahead. Returns whether it did.
+   */
   #holdBack(delivery: Delivery): boolean {
     const later = this.#waiting.find(({ cause, message }) =>
       cause === delivery.cause && message !== delivery.message

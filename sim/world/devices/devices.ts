@@ -1,5 +1,6 @@
-// The simulated devices of all boxes: the lines that agents have printed, and the files they have written. Devices are
-// outside the boxes, like a person at a terminal: printed lines survive a crash.
+// The simulated devices of all boxes: the lines that agents have printed, and the files they have
+// written. Devices are outside the boxes, like a person at a terminal: printed lines survive a
+// crash.
 
 import type { Output } from "../../../core/messages/envelope.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -14,7 +15,7 @@ export class Devices {
   readonly #files = new Map<BoxId, Map<string, string>>();
 
   take(nowUs: number, box: BoxId, { agent, output: { device, output } }: Output): void {
-    // The world handles boxes, http.ts requests, and activities.ts attempts.
+    // Other code handles these devices: `runProcesses`, http.ts and activities.ts.
     if (device === "process" || device === "http" || device === "activity") return;
     if (device === "file") {
       const files = this.#files.getOrInsertComputed(box, () => new Map());
@@ -53,22 +54,22 @@ interface ProcessWorld extends HttpWorld {
   crash(box: string): void;
 }
 
-/** What the device does to the boxes of its world. */
+/** The functions with which the device `process` starts and ends boxes. */
 interface ProcessActs {
   readonly start: (box: BoxId, loss: number) => void;
   readonly end: (box: BoxId) => void;
 }
 
 /**
- * The device `process`: agents start and kill boxes of the world. Boxes that an agent has started go down with its box,
- * as child processes do with their parent.
+ * The device `process`: agents start and kill boxes of the world. Boxes that an agent has started
+ * go down with its box, as child processes do with their parent.
  */
 export function runProcesses(world: ProcessWorld, acts: ProcessActs): void {
-  /** By box that runs: the agent that has started it, and the box of that agent. */
+  /** For each box that an agent has started: that agent, and its box. */
   const parents = new Map<BoxId, { readonly agent: AgentId; readonly box: BoxId }>();
   const tell = (agent: AgentId, event: ProcessEvent) =>
     world.tell(agent, { device: "process", event });
-  // Both happen when the current step is over.
+  // Crashes and commands are handled after the current step.
   world.observe((event) => {
     if (event.kind === "crash") world.at(world.now, () => onCrash(event.box));
     if (event.kind !== "output") return;
@@ -86,7 +87,7 @@ export function runProcesses(world: ProcessWorld, acts: ProcessActs): void {
       return world.crash(box);
     }
     if (world.isUp(box)) return fail("it runs already");
-    // Its parent went down before the start was carried out.
+    // The parent box went down before the start was carried out.
     if (!world.isUp(from)) return;
     parents.set(box, { agent, box: from });
     acts.start(box, output.loss);

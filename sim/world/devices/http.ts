@@ -1,5 +1,6 @@
-// The simulated device `http`: a test sends requests to the agents of a world, and sees their answers. Framing is not
-// simulated, and requests arrive whole; headers, limits, deadlines and disconnects work as in a real box.
+// The simulated device `http`: a test sends requests to the agents of a world, and sees their
+// answers. Framing is not simulated, and requests arrive whole; headers, limits, deadlines and
+// disconnects work as in a real box.
 
 import {
   type DeviceEvent,
@@ -68,7 +69,7 @@ interface Port {
   readonly box: string;
   readonly rules: PortRules;
   readonly open: Map<number, OpenExchange>;
-  /** Those of `open` that count as streams. */
+  /** The ids in `open` that count as streams. */
   readonly streams: Set<number>;
 }
 
@@ -79,7 +80,8 @@ interface OpenExchange {
 }
 
 /**
- * The ports of a world's agents. Create it before the world starts, so that it sees where they listen.
+ * The ports of a world's agents. Create it before the world starts, so that it sees where they
+ * listen.
  *
  * @example
  * ```ts
@@ -160,7 +162,7 @@ export class SimulatedHttp {
     const request = { type: "request", id, method, path, query, headers: told, body } as const;
     const event = isInReserve ? { ...request, "~reserveShare": 1 / requests } : request;
     const { now } = this.#world;
-    // After the `listening` event, which may still be on its way.
+    // Deliver the request after the `listening` event, which may still be pending.
     this.#world.at(now, () => {
       if (exchange.state === "open") this.#deliverEvent(agent, event);
     });
@@ -199,7 +201,7 @@ export class SimulatedHttp {
       this.#close(agent);
       const { hostname, port } = output;
       this.#ports.set(agent, { box, rules: output, open: new Map(), streams: new Set() });
-      // Not within the current step.
+      // Deliver `listening` after the current step.
       this.#world.at(this.#world.now, () => {
         if (this.#world.isUp(box)) this.#deliverEvent(agent, { type: "listening", hostname, port });
       });
@@ -267,7 +269,7 @@ function validateSize(
   return size > bodyBytes ? httpProblems.longBody(bodyBytes, size) : undefined;
 }
 
-/** An agent's answer as a client gets it, but for the headers that the driver adds. */
+/** An agent's answer as a client gets it, except for the headers that the driver adds. */
 function asSent({ id, status, contentType, headers, cookies }: HttpAnswer): HttpAnswer {
   const sent = Object.entries(headers ?? {}).filter(([name, value]) => isAnswerHeader(name, value));
   return {

@@ -1,4 +1,4 @@
-// Stand-ins: what a simulation has in place of the systems that activities call.
+// Stand-ins: the fakes that replace, in a simulation, the external systems that activities call.
 
 import {
   type ActivityDeclarations,
@@ -37,34 +37,37 @@ export interface Callback {
   readonly agent: string;
   /** The request. */
   readonly message: AnyMessage;
-  /** How long after the activity it is sent, at the earliest. */
+  /** The least time between the activity and the sending of the request. */
   readonly afterMs: number;
 }
 
-/** A longer wait is most likely a time of day in place of a duration. */
+/** The limit of `afterMs`, ten years. A larger value is most likely a timestamp, not a duration. */
 const afterMsMax = 3653 * 86_400_000;
 
 /** What the function of a stand-in gets beside its state and its input. */
 export interface StandInContext {
-  /** The same in all attempts of an activity. */
+  /** The activity's idempotency key, which is the same in all of its attempts. */
   readonly idempotencyKey: string;
-  /** From 1. */
+  /** The number of this attempt, from 1. */
   readonly attempt: number;
-  /** The key of the entity that has asked for it; undefined without `keyedBy`. */
+  /** The key of the entity that started the activity; undefined without `keyedBy`. */
   readonly key: string | undefined;
-  /** A number from 0 to below 1, which the seed decides. */
+  /** Returns a number from 0 to below 1, which the seed decides. */
   readonly random: Random;
   /** See `World.startedAt`. @internal */
   readonly startedAt?: number;
 }
 
-/** A `StandInContext` with the functions that have their types from agents. All finish at once. */
+/** A `StandInContext` plus the functions that take their types from agents. All are synchronous. */
 export interface StandInContextOf<G = unknown, B = CalledAgents> extends StandInContext {
-  /** The key of the entity that has asked for it, if the agent has `keyedBy`. */
+  /** The key of the entity that started the activity, if the agent has `keyedBy`. */
   readonly key: "~keyed" extends keyof G ? string : string | undefined;
   /** Sends an event to the subscribers of the entity. */
   emit(event: EventOf<G>): void;
-  /** A copy of the entity's committed durable state. Call it first: a simulation may repeat the code before it. */
+  /**
+   * A copy of the entity's committed durable state. Call it first: a simulation may repeat the code
+   * before it.
+   */
   state(): DurableOf<G>;
   /** The true time of day, in whole milliseconds. */
   readonly wallNow: number;
@@ -79,24 +82,28 @@ export interface StandInContextOf<G = unknown, B = CalledAgents> extends StandIn
   ): void;
 }
 
-/** Another system, such as a bank, as a state and functions that change it. Give it to {@linkcode defineStandIn}. */
+/**
+ * Another system, such as a bank, as a state and functions that change it. Give it to
+ * {@linkcode defineStandIn}.
+ */
 export interface StandIn<
   S = unknown,
   A extends ActivityDeclarations = ActivityDeclarations,
   C = StandInContext,
 > {
-  /** What it stands for. Stand-ins of one name share their state. */
+  /** The name of the system that is simulated. Stand-ins of one name share their state. */
   readonly name: string;
-  /** The agent whose activities it plays. This gives inputs and results their types. */
+  /** The agent whose activities the stand-in implements. This types their inputs and results. */
   readonly agent?: { readonly activities?: A };
-  /** The agents to which it sends requests with `callBack`. This gives those their types. */
+  /** The agents to which the stand-in sends requests with `callBack`. This types the requests. */
   readonly callsBack?: CalledAgents;
-  /** Its state at the start of a run: plain data. */
+  /** Returns the stand-in's state at the start of a run: plain data. */
   state(): S;
-  /** A function for each activity. It finishes at once, and may throw. */
+  /** A function for each activity. Each is synchronous, and may throw. */
   readonly activities: {
     readonly [K in keyof A]: {
-      // A method, so that without `agent` an input may have a narrower type.
+      // Declared as a method, whose parameters are bivariant: without `agent`, an input may then
+      // have a narrower type.
       act(state: S, input: Infer<A[K]["input"]>, context: C): Infer<A[K]["output"]>;
     }["act"];
   };
@@ -106,7 +113,8 @@ export interface StandIn<
 export type StandIns = { readonly [agent: string]: StandIn };
 
 /**
- * Makes a stand-in from its definition, for a module that the "simulation" of a grid names under `activities`.
+ * Makes a stand-in from its definition, for a module that the "simulation" of a grid names under
+ * `activities`.
  *
  * @example A bank that charges once for each idempotency key.
  * ```ts
@@ -178,14 +186,14 @@ export function failed({ id, run }: ActivityStart, error: string, isFinal = fals
   return { type: "failed", id, run, error, isFinal };
 }
 
-/** What an attempt has of its agent. */
+/** An attempt's access to its agent and to the world. */
 export interface AttemptPorts {
   readonly agent: Emitter | undefined;
-  /** Takes an event that was checked; default: there are no subscribers. */
+  /** Receives each emitted event after validation; by default events are discarded. */
   emit?(event: AnyMessage): void;
   /** Takes each callback once the stand-in has acted, even if it then threw. */
   callBack?(callback: Callback): void;
-  /** Default: the time at which worlds begin. */
+  /** The world's clock; default: a clock that shows `firstWallMs`. */
   readonly clock?: { readonly wallNow: number; readonly startedAt?: number };
   read(): Pick<ActivityReply, "state" | "error">;
 }
@@ -193,7 +201,7 @@ export interface AttemptPorts {
 /**
  * Lets a stand-in act on its state for an attempt, and returns how the attempt ends.
  *
- * @throws {Error} if it does what no seed decides, or makes a wrong callback.
+ * @throws {Error} if the stand-in does something nondeterministic, or makes an invalid callback.
  */
 export function playAttempt(
   standIn: StandIn,
@@ -223,7 +231,7 @@ export function playAttempt(
     },
   };
   const end = act(standIn, state, start, context, ports);
-  // A mistake is thrown only now, so that it does not pass for a failure of the other system.
+  // Invalid callbacks throw only here, so that they do not pass for a failure of the activity.
   for (const callback of callbacks) {
     requireCallback(standIn, callback);
     ports.callBack?.(callback);
@@ -268,7 +276,10 @@ function act(
   );
 }
 
-/** An attempt may be played twice. What a schema has converted to more than JSON, such as a Date, is passed as it is. */
+/**
+ * Copies an input, since an attempt may be run twice. An input that a schema has converted to a
+ * non-JSON value, such as a Date, is returned uncopied.
+ */
 export function copyInput(input: unknown): unknown {
   return unlessThrown(() => copyJson(input)) ?? input;
 }

@@ -5,7 +5,7 @@ import { type SpaceLevel, spaceLevelOf } from "../../../core/host/disk/free_spac
 import { isStoreError, rowsIn, type Store } from "../../../core/store.ts";
 import type { Disk } from "./disk.ts";
 
-/** The free space on the disk of a box, during one of its lives. */
+/** The free space on the disk of a box, from one start until the box goes down. */
 export class Capacity {
   readonly #disk: Pick<Disk, "bytesSinceSnapshot" | "snapshotBytes">;
   readonly #sizeOf: () => number;
@@ -26,7 +26,7 @@ export class Capacity {
           this.#storeBytes += key.length + (value?.length ?? 0);
         }
       } catch (error) {
-        // The box must find the damage by its own reads.
+        // Ignore a damaged store here: the box must find the damage by its own reads.
         if (!isStoreError(error)) throw error;
       }
     }

@@ -1,5 +1,5 @@
-// The simulated disk of a box: the journal and snapshot that a real box would have, byte for byte, in memory. A crash
-// may lose unsynced bytes, and reads go through the decoder of real boxes.
+// The simulated disk of a box: the journal and snapshot that a real box would have, byte for byte,
+// in memory. A crash may lose unsynced bytes, and reads go through the decoder of real boxes.
 
 import type { Append, DurableImage } from "../../../core/messages/envelope.ts";
 import { assert } from "../../../core/error.ts";
@@ -26,7 +26,7 @@ import { imagesOf } from "../../../core/host/records/discard.ts";
 /** See {@linkcode DiskOptions.compactBytes}. */
 export const compactBytesDefault = 16 * 1024;
 
-/** The shares of the transactions of stores that are refused, and that take `lateBy` times as long. */
+/** The shares of store transactions that are refused, and that take `lateBy` times as long. */
 const transactions = { refused: 0.1, late: 0.1, lateBy: 20 };
 
 /** How a simulated disk behaves. */
@@ -34,8 +34,8 @@ export interface DiskOptions {
   /** How long a sync takes; default 50 to 500 us. */
   readonly sync?: Delay;
   /**
-   * Whether a crash may leave some, all or none of the bytes that were written and not synced; default true.
-   * With false it leaves none.
+   * Whether a crash may leave some, all or none of the bytes that were written and not synced;
+   * default true. With false it leaves none.
    */
   readonly tornTails?: boolean;
   /**
@@ -46,8 +46,8 @@ export interface DiskOptions {
   /** Bytes written per millisecond, besides the time of each sync; default 200,000. */
   readonly bytesPerMs?: number;
   /**
-   * Default true. With false every sync lies: it ends, and nothing is durable. A durability test that passes on
-   * such a disk tests nothing.
+   * Default true. With false every sync reports success, but makes nothing durable. A durability
+   * test that passes on such a disk tests nothing.
    */
   readonly syncs?: boolean;
   /**
@@ -60,7 +60,7 @@ export interface DiskOptions {
 
 /** What a disk has done. */
 export interface DiskCounters {
-  /** How often it has synced. */
+  /** How many syncs have ended. */
   syncs: number;
   /** How many records were written. */
   records: number;
@@ -68,7 +68,7 @@ export interface DiskCounters {
   compactions: number;
   /** Bytes that were written and then lost in a crash. */
   droppedBytes: number;
-  /** Crashes that left part of a group, which the next start cuts. */
+  /** Crashes that left a partly written group of records, which the next start truncates. */
   tornTails: number;
 }
 
@@ -89,10 +89,10 @@ export class Disk {
   readonly delay: DiskDelay = new DiskDelay();
   /** The stores of the box's agents that have `keyedBy`. */
   stores: MapStores = this.#newStores();
-  /** The stores that the snapshot names, and those that the one being written does. */
+  /** The stores that the current snapshot refers to, and those that the next snapshot refers to. */
   #named: ReadonlySet<string> = new Set();
   #naming: ReadonlySet<string> = new Set();
-  /** Whether the stores have reached the checkpoints of that one. */
+  /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
   #isReached = false;
   /** The transactions that are being written. A crash keeps each, or loses it. */
   readonly #transactions = new Set<() => void>();
@@ -101,9 +101,14 @@ export class Disk {
   #generation = 1;
   #sequence = 1;
   #snapshot: Uint8Array | undefined;
-  /** Complete and synced journals since the snapshot. There are some only while the next snapshot is written. */
+  /**
+   * Complete and synced journals since the snapshot. There are some only while the next snapshot is
+   * written.
+   */
   #earlier: Uint8Array[] = [];
-  /** The current journal: a header and groups. Bytes after the first `#durable` are not synced. */
+  /**
+   * The current journal: a header, then groups of records. The first `#durable` chunks are synced.
+   */
   #chunks: Uint8Array[] = [];
   #durable = 0;
   #bytes = 0;
@@ -116,7 +121,7 @@ export class Disk {
   /** The snapshot that is being written. */
   #written: Uint8Array[] = [];
   #chunksLeft: Iterator<Uint8Array, void> | undefined;
-  /** Whether the snapshot is complete except for its name. */
+  /** Whether the snapshot is fully written, and only its final rename is missing. */
   #isComplete = false;
 
   /** @throws {RangeError} if an option is out of range. */
@@ -145,7 +150,10 @@ export class Disk {
     for (const record of records) this.#waiting.push(record);
   }
 
-  /** Writes the pending records and begins to sync them. Returns how long that takes; undefined if the disk is full. */
+  /**
+   * Writes the pending records and begins to sync them. Returns how long that takes; undefined if
+   * the disk is full.
+   */
   startSync(): number | undefined {
     assert(!this.#syncing && this.#waiting.length > 0, "a sync has something to do, alone");
     const group = encodeGroup(this.#sequence, this.#waiting);
@@ -170,7 +178,10 @@ export class Disk {
     return this.#syncedRecords;
   }
 
-  /** Length of the journal that the next snapshot would replace. 0 if syncs lie: such a journal needs no snapshot. */
+  /**
+   * The length of the journal that the next snapshot would replace. It is 0 with `syncs: false`,
+   * since such a journal needs no snapshot.
+   */
   get bytesSinceSnapshot(): number {
     if (!this.#options.syncs) return 0;
     return this.#earlier.reduce((bytes, { length }) => bytes + length, this.#bytes);
@@ -180,7 +191,9 @@ export class Disk {
     return this.#snapshot?.length ?? 0;
   }
 
-  /** Begins to replace the current journal by a snapshot, in chunks of about `length` characters. */
+  /**
+   * Begins to replace the current journal by a snapshot, in chunks of about `length` characters.
+   */
   startSnapshot(agents: Snapshot, length: number, named: ReadonlySet<string> = new Set()): void {
     [this.#naming, this.#isReached] = [named, named.size === 0];
     assert(this.#waiting.length === 0, "all that was appended is in the journal");
@@ -193,7 +206,8 @@ export class Disk {
   }
 
   /**
-   * Writes the next chunk of the snapshot, or finally gives it its name. Returns whether it has replaced the journal.
+   * Writes the next chunk of the snapshot, or finally renames it into place. Returns whether the
+   * snapshot has replaced the journal.
    */
   writeOn(): boolean {
     const { done, value } = this.#chunksLeft?.next() ?? {};
@@ -205,19 +219,19 @@ export class Disk {
     return false;
   }
 
-  /** The stores have reached the checkpoints of the snapshot that is being written. */
+  /** Records that the stores have reached the checkpoints of the snapshot that is being written. */
   reachCheckpoints(): void {
     this.#isReached = true;
   }
 
-  /** Deletes the stores that are neither named nor in use. */
+  /** Deletes the stores that are not in use and that the snapshot does not refer to. */
   prune(inUse: ReadonlySet<string>): void {
     this.stores.keepOnly(this.#named.union(inUse));
   }
 
   /**
-   * Begins a transaction of a store. Some take long, and some are refused. Returns how long it takes, and what ends it and
-   * says whether it is written.
+   * Begins a store transaction. Some are slow, and some are refused. Returns its duration, and a
+   * function that ends it and returns whether it was written.
    */
   startTransaction(
     store: Store,
@@ -235,21 +249,25 @@ export class Disk {
     return this.#bytesMax;
   }
 
-  /** Leaves room for this many more bytes, Infinity for no limit. Returns the new capacity of the journal. */
+  /**
+   * Leaves room for this many more bytes, Infinity for no limit. Returns the new capacity of the
+   * journal.
+   */
   limit(moreBytes: number): number {
     this.#bytesMax = this.#bytes + moreBytes;
     return this.#bytesMax;
   }
 
   /**
-   * Loses unsynced bytes, or some of them, as in a power failure; or only unwritten ones, as when the box is killed but
-   * its operating system is not.
+   * Loses unsynced bytes, or some of them, as in a power failure; or only unwritten ones, as when
+   * the box is killed but its operating system is not.
    */
   crash(kept: "synced" | "written" = "synced"): void {
     this.delay.detach();
     this.#waiting = [];
     this.#syncing = false;
-    // A snapshot gets its name in one step: before that is reported, or never.
+    // The rename of a snapshot is atomic: a crash leaves it either done, though unreported, or
+    // undone.
     if (this.#isComplete && this.#options.tornTails && this.#random() < 0.5) this.#nameSnapshot();
     for (const commit of this.#transactions) if (this.#random() < 0.5) commit();
     this.#transactions.clear();
@@ -291,12 +309,12 @@ export class Disk {
     return { ...this.#read(), tornBytes };
   }
 
-  /** What a running box reads of its agents: everything that was written. */
+  /** The durable image of each agent, as a running box reads it: unsynced writes are included. */
   images(): ReadonlyMap<AgentId, DurableImage> {
     return this.#read().images;
   }
 
-  /** What it holds of each agent, and how many records its journals have. */
+  /** The durable image of each agent, and the number of records in the journals. */
   #read(): { readonly images: ReadonlyMap<AgentId, DurableImage>; readonly records: number } {
     const journals = [...this.#earlier, concat(this.#chunks)];
     const records = journals.flatMap((journal) => decode(journal).records);

@@ -1,14 +1,15 @@
-// A simulated disk that hangs, or takes much longer than usual, and its box's watch over it.
+// Makes a simulated disk hang or slow down, and runs the `DiskWatch` by which its box notices.
 //
-// A real box always watches its disk, and holds its relays' mail (core/host/unsynced_mail.ts). A simulated one begins both
-// with its first such fault, because they add events. One that takes batches (../box/inbox.ts) holds the mail from its start.
+// A real box always watches its disk, and holds back messages to its relays until they are synced
+// (core/host/unsynced_mail.ts). A simulated box begins both at its first disk delay, because they
+// add events. A box with `takesBatches` (../box/inbox.ts) holds messages back from its start.
 
 import type { CommitPath } from "../../../core/host/commit.ts";
 import { type DiskFile, DiskWatch } from "../../../core/host/disk/disk_watch.ts";
 import type { Host } from "../../../core/host/host.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 
-/** One life of a box. @internal */
+/** What a `DiskDelay` needs of a running box. @internal */
 export interface DelayedLife {
   readonly host: Host;
   readonly commit: CommitPath;
@@ -19,16 +20,22 @@ export interface DelayedLife {
   wake(): void;
 }
 
-/** The delay of one disk. It outlasts the lives of its box. @internal */
+/** The injected delay of one disk. It lasts across restarts of the box. @internal */
 export class DiskDelay {
-  /** A test sets this to false, to check that a silenced gateway is noticed. */
+  /**
+   * Whether local messages wait for syncs. A test turns this off, to check that the simulator
+   * notices a gateway that a hanging disk silences.
+   */
   holdsMail = true;
-  /** Undefined before the first fault. */
+  /** The extra time of each write; undefined before the first fault. */
   #ms: number | undefined;
   #only: DiskFile | undefined;
   #life: DelayedLife | undefined;
   #watch: DiskWatch | undefined;
-  /** The writes from before the watch began. Relays may know of them, so their syncs are not delayed. */
+  /**
+   * How many writes came before the watch. Relays may have seen them, so their syncs are not
+   * delayed.
+   */
   #spared = 0;
   #hanging: (() => void)[] = [];
 
@@ -36,7 +43,10 @@ export class DiskDelay {
     return this.#ms === Infinity;
   }
 
-  /** From now on, each write takes `ms` longer, or each to one kind of file. With Infinity it hangs; 0 ends the fault. */
+  /**
+   * From now on, each write takes `ms` longer; with `only`, each write to that kind of file.
+   * Infinity makes writes hang, and 0 ends the fault.
+   */
   set(ms: number, only?: DiskFile): void {
     if (ms === 0 && !this.#ms) return;
     [this.#ms, this.#only] = [ms, only];
@@ -44,17 +54,17 @@ export class DiskDelay {
     this.#startWatch();
   }
 
-  /** The box goes down. */
+  /** Called when the box goes down. */
   detach(): void {
     [this.#life, this.#watch, this.#hanging] = [undefined, undefined, []];
   }
 
-  /** The box starts. */
+  /** Called when the box starts. */
   attach(life: DelayedLife): void {
     this.#life = life;
   }
 
-  /** The box has taken its first step. */
+  /** Called after the box's first step. */
   started(holdsAtOnce: boolean): void {
     if (holdsAtOnce) this.#releaseMail();
     if (this.#ms !== undefined) this.#startWatch();
@@ -70,7 +80,7 @@ export class DiskDelay {
     this.#delay(file, us, () => (ended(), done()));
   }
 
-  /** A sync of the journal has ended. */
+  /** Called when a sync of the journal has ended. */
   synced(): void {
     if (this.#life?.host.unsynced.synced !== Infinity) this.#releaseMail();
   }
@@ -100,7 +110,7 @@ export class DiskDelay {
       });
       this.#releaseMail();
     }
-    // In place of the regular probes of a real box, with which a world would never come to rest.
+    // Probe once. The periodic probes of a real box would keep the world from ever becoming idle.
     if (this.#ms !== 0) this.#watch.probe();
   }
 }

@@ -1,5 +1,6 @@
-// A store on a simulated disk, whose rows can be damaged. Reads of a damaged row are judged by the rules of a real store.
-// The true rows stay underneath, for the checkers: an invariant is about the service, and not about one bad disk.
+// A store on a simulated disk, whose rows can be damaged. Reads of a damaged row are judged by the
+// rules of a real store. The true rows stay underneath, for the checkers: an invariant is about the
+// service, and not about one bad disk.
 
 import { digestOf } from "../../../core/data/digest.ts";
 import { MapStore } from "../../../core/host/rows/map_store.ts";
@@ -15,13 +16,13 @@ export interface RowDamage {
   readonly how: typeof damageKinds[number];
   readonly table: Table;
   readonly key: string;
-  /** Whether it strikes the row's entry in the checksum table, and not the row itself. */
+  /** Whether the damage is to the row's entry in the checksum table, and not to the row itself. */
   readonly isOfChecksum: boolean;
 }
 
 /** @internal */
 export interface StoreChecks {
-  /** Whether reads compare a damaged row with its checksum table. Only a canary says no. */
+  /** Whether reads check a damaged row against the checksum table. Only a canary returns false. */
   isCompared?(damage: RowDamage): boolean;
 }
 
@@ -46,7 +47,10 @@ export class SimulatedStore implements Store {
     this.#checks = checks;
   }
 
-  /** Stays true if the row is overwritten, since its replica may have skipped records meanwhile. */
+  /**
+   * Whether any row was ever damaged. An overwrite does not reset this, since the replica may have
+   * skipped records meanwhile.
+   */
   get wasDamaged(): boolean {
     return this.#damaged !== undefined;
   }
@@ -75,7 +79,9 @@ export class SimulatedStore implements Store {
     for (const [table, key] of changes) this.#damaged.get(table)?.delete(key);
   }
 
-  /** The keys of the sound rows that can be damaged in this way. A deleted row can be reverted too. */
+  /**
+   * The keys of the intact rows that can be damaged in this way. A deleted row can be reverted too.
+   */
   targets(how: RowDamage["how"], table: Table): string[] {
     const keys = how === "revert" ? this.#earlier(table).keys() : keysIn(this.#rows, table);
     return [...keys].filter((key) => this.#damaged?.get(table)?.get(key) === undefined);
