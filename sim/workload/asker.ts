@@ -1,4 +1,5 @@
-// The agent by which a simulated client sends its messages. It gives a request its identity, as AgentClient does.
+// The asker: the agent through which a simulated client sends its messages. It tags each request
+// with an identity, as AgentClient does.
 
 import { z } from "zod";
 import type { AnyMessage, Context, Done, Protocol } from "../../core/contract/agent.ts";
@@ -11,7 +12,7 @@ import type { World } from "../world/world.ts";
 /** The number of a request, at the end of a line. */
 const numberPattern = / #(\d+)$/;
 
-/** The number of the request that a line is or answers; undefined if it has none. */
+/** The request number at the end of a request's or a reply's line; undefined if there is none. */
 export function numberIn(line: string): number | undefined {
   const [, number] = numberPattern.exec(line) ?? [];
   return number === undefined ? undefined : Number(number);
@@ -19,18 +20,18 @@ export function numberIn(line: string): number | undefined {
 
 const suffixOf = (number: unknown) => number === undefined ? "" : ` #${number}`;
 
-/** A request as it is typed to the asker: `counter add {"amount":3}`, as mail appears in stories. */
+/** Formats a request as the line that is typed to an asker: `counter add {"amount":3}`. */
 export function formatRequest(to: string, message: AnyMessage, number?: number): string {
   return `${to} ${formatMessage(message)}${suffixOf(number)}`;
 }
 
-/** The message that an asker has printed. */
+/** Parses the message in a line that an asker has printed. */
 export function parseMessage(line: string): AnyMessage {
   const [, type = "", body = ""] = /^(\S+) (.*)$/s.exec(line.replace(numberPattern, "")) ?? [];
   return { ...json.parse(readJson(body)), type };
 }
 
-/** Calls `take` with each line that an agent prints. Those of an asker are its replies. */
+/** Calls `take` with each line that an agent prints. An asker prints the replies that it gets. */
 export function observeLines(world: World, take: (agent: string, line: string) => void): void {
   world.observe((event) => {
     if (event.kind !== "output") return;
@@ -51,7 +52,7 @@ interface AskerState {
   /** The latest request with a number, and when it was first sent. */
   number?: number;
   at?: number;
-  /** The same for all that have no answer. */
+  /** When each unanswered request was first sent, by its number. */
   open?: Map<number, number>;
 }
 
@@ -62,8 +63,9 @@ function show({ open }: AskerState, message: AnyMessage, ctx: AskerContext): Don
 }
 
 /**
- * The type of agents that make requests, and accept answers, of these types of messages. With `keepsOpen` a request
- * confirms only those before the oldest without an answer, so that one can still be repeated.
+ * Defines an asker that sends and accepts these types of messages. With `keepsOpen`, a request
+ * acknowledges only the requests before the oldest unanswered one, so that one can still be
+ * repeated.
  */
 export function makeAsker(
   type: string,
@@ -95,7 +97,7 @@ export function makeAsker(
           open?.set(number, Math.floor(ctx.wallNow));
         }
         const at = number === state.number ? state.at : open?.get(number);
-        // Its answer has just arrived.
+        // The request's answer has just arrived, so do not repeat it.
         if (at === undefined) return;
         const tag = [number, at, Math.min(number, ...open?.keys() ?? []) - 1];
         const tagged: AnyMessage = { ...parseMessage(message), [requestField]: tag };

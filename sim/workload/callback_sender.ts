@@ -30,14 +30,23 @@ export interface CallbackOptions {
   readonly stackOf?: StackOf;
   /** The grids of a run, the oldest first. */
   readonly versions: readonly Program[];
-  /** In the rehearsal of an upgrade: whether that is over. A change is over when the faults are. */
+  /**
+   * In the rehearsal of an upgrade: whether the upgrade is over. A grid change is over when the
+   * faults are.
+   */
   readonly isUpgraded?: (world: World) => boolean;
 }
 
-/** The name of a stand-in may be any text, and may also be that of an agent or a client. */
+/**
+ * The box of a stand-in. Its name is sanitized and suffixed, since a stand-in's name may be any
+ * text, even the name of an agent or a client.
+ */
 const boxOf = (standIn: string) => `${standIn.replace(/\W/g, "_").slice(0, 40)}-callback`;
 
-/** The askers on that box. The second plays an agent that forwards what clients may not send. */
+/**
+ * The numbers of the two askers on a stand-in's box. The forwarder acts as an agent, and sends the
+ * requests that clients may not send.
+ */
 const askers = { client: 1, forwarder: 2 };
 
 /** Adds the stand-ins' callbacks to a workload, if any calls back and the workload lacks them. */
@@ -95,11 +104,11 @@ class CallbackSender {
     stage.world.activities.callbacks.send = (delivery, arrived) => this.#deliver(delivery, arrived);
   }
 
-  /** A play that also heals these boxes, and waits for the answers to callbacks. */
+  /** Wraps `play` so that it also heals these boxes, and waits for the answers to callbacks. */
   join(play: Play, boxes: readonly string[]): Play {
     const own = this.#open.awaitedBy({ done: () => true, committed: () => 0 });
     const core = play.core?.bind(play);
-    // The play of a user may be an instance of a class, whose methods a spread does not copy.
+    // A user's `Play` may be an instance of a class, whose methods a spread does not copy.
     return {
       ...play,
       ...core && { core: (random) => [...new Set([...core(random), ...boxes])] },
@@ -117,13 +126,13 @@ class CallbackSender {
     };
   }
 
-  /** Checks a delivery. In a rehearsal, it then waits for an agent that understands it. */
+  /** Validates and sends a delivery. In a rehearsal, it waits until the agent understands it. */
   #deliver(delivery: Delivery, arrived: () => void, tries = 1): void {
     const { world, violated } = this.#stage;
     const { agents, targets, isUpgraded } = this.#options;
     const { from, agent, message } = delivery;
     const definition = agents?.get(agent);
-    // Only the other grid of a change has this agent.
+    // The final grid of this change does not have the agent, so drop the callback.
     if (definition === undefined) return arrived();
     const problem = targets.validateRequest(agent, message);
     if (problem !== undefined) violated(`Stand-in ${from} cannot call back: ${problem}`);
@@ -139,7 +148,10 @@ class CallbackSender {
     });
   }
 
-  /** Repeats one request. Calls `end` at its reply, and also if its agent will answer later. */
+  /**
+   * Sends a callback until it is answered. Calls `end` on the reply, or once it is known that the
+   * agent will answer later.
+   */
   #ask(asker: string, { from, agent, message }: Delivery, end: (hasFailed: boolean) => void): void {
     const { world, history, count } = this.#stage;
     const number = ++this.#asked;

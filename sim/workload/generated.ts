@@ -1,5 +1,5 @@
-// The workload of a grid that describes none: clients send the requests and queries that its agents declare.
-// Its scripted clients run beside them.
+// The default workload of a grid: generated clients send the requests and queries that its agents
+// declare. The grid's scripted clients run beside them.
 
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import { failureType } from "../../core/messages/failure.ts";
@@ -24,14 +24,14 @@ import { playOf, type Workload } from "./workload.ts";
 interface Version extends Program {
   readonly stackOf?: StackOf;
   readonly simulation?: Simulation | undefined;
-  /** Only those of the last version run. */
+  /** Only the scripted clients of the last version run. */
   readonly scriptedClients?: readonly ScriptedClient[];
 }
 
-/** The mark of the requests of a type to an agent that have had an effect. */
+/** The name of the counter of the requests of one type to an agent that have had an effect. */
 export const effectMark = (agent: string, type: string): string => `effect.${agent}.${type}`;
 
-/** What clients may send to all of these versions of a grid. */
+/** The types of requests that clients may send to all of these versions of a grid. */
 export function offersIn(
   { to, except = [] }: GeneratedSettings,
   versions: readonly Version[],
@@ -44,7 +44,7 @@ export function offersIn(
 
 /**
  * @param versions The grids of a run, the oldest first.
- * @param isUpgraded Whether clients may send what only the last one understands.
+ * @param isUpgraded Whether clients may send requests that only the last version understands.
  */
 export function generatedWorkload(
   settings: GeneratedSettings,
@@ -100,7 +100,8 @@ export function generatedWorkload(
       run.rivals.clients.push(...asking);
       const visit: Play["visit"] = (aim, inMs) => asking.forEach((each) => each.visit(aim, inMs));
       const play = { ...playOf(asking), ...run.requests.isDeep && asking.length > 0 && { visit } };
-      // A run without any answer is fine here: all of its requests may rightly wait.
+      // A run without any answer passes here, since all of its requests may legitimately still
+      // wait.
       const generated = { ...play, committed: () => 1 + play.committed() };
       return definitions.length === 0
         ? run.open.awaitedBy(generated)

@@ -1,4 +1,5 @@
-// A client of the generated workload. It makes one request after the other, at a pace that the seed decides.
+// A client of the generated workload. It makes one request after the other, at a pace that the seed
+// decides.
 
 import { randomInteger } from "../../core/random.ts";
 import type { Aim } from "./generated/knowledge.ts";
@@ -12,13 +13,18 @@ import type { Client } from "./workload.ts";
 
 export type GeneratedSizes = "clients" | "requests" | "keys";
 
-/** For how long after the faults clients go on. Each request may wait, and all must fit into the time for liveness. */
+/**
+ * How long clients keep asking after the faults. Each request may wait, and all must finish within
+ * the liveness time limit.
+ */
 const afterFaultsMs = 5000;
 
 /** The longest pause between requests while faults last, and after them. */
 const thinkMsMax = { faults: 2000, healed: 40 };
 
-/** After its own requests, a client makes a few more whenever it is called, as when days have passed. */
+/**
+ * A client that has made all its requests makes a few more when prompted, as after a skip of days.
+ */
 const burst = { requests: 8, ms: 1000 };
 
 /** A request at a deadline is sent up to this long before it, and mostly much closer. */
@@ -34,15 +40,15 @@ export class GeneratedClient implements Client, Rival {
   readonly #sender: RequestSender;
   readonly #run: Run;
   readonly #think: () => number;
-  /** How many more requests it makes. */
+  /** How many more requests the client makes. */
   #left: number;
-  /** How many it may still add to those. */
+  /** How many extra requests `#extend` may still add. */
   #spare: number;
-  /** Infinity while faults last. */
+  /** When the client stops asking; Infinity while faults last. */
   #endsAt = Infinity;
-  /** Counts the plans to ask: those before the last one are ignored. */
+  /** Counts the scheduled requests. Only the one that was scheduled last is sent. */
   #plans = 0;
-  /** How many requests around a deadline it has yet to make. */
+  /** How many requests around a deadline the client has yet to make. */
   #visits = 0;
 
   constructor(readonly box: string, run: Run) {
@@ -82,7 +88,10 @@ export class GeneratedClient implements Client, Rival {
     return true;
   }
 
-  /** May ask an entity before, at and after its deadline. Each is left out at times, since it may end the wait. */
+  /**
+   * Schedules requests to an entity before, at and after its deadline. Each is skipped at random,
+   * since an earlier one may cancel the deadline.
+   */
   visit(aim: Aim, inMs: number): void {
     const { world, random, sizes } = this.#run.stage;
     const before = [inMs * random(), inMs * random()];

@@ -1,4 +1,5 @@
-// Stand-ins for the agents that have none: each activity returns some value of its `output`, or fails for good.
+// Generates stand-ins for the agents that have none. Each activity returns a random value of its
+// `output` schema, or fails with a non-retryable error.
 
 import { NonRetryableError } from "../../core/contract/activity.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -14,7 +15,8 @@ const refusedShare = 0.1;
 type StandInResult = { readonly value: Json | undefined } | { readonly error: string };
 
 /**
- * The given stand-ins, and one for each other agent with activities; undefined if no agent has activities.
+ * The given stand-ins, and one for each other agent with activities; undefined if no agent has
+ * activities.
  *
  * @param agents May have several versions of one agent, the newest first.
  */

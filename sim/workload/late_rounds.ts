@@ -1,5 +1,6 @@
-// What a run does once all is answered and its long waits are skipped: clients ask again, and time passes although
-// nothing is pending. Deep states, such as that after a sleep of days, are reached only then.
+// The extra rounds of a run, after all requests are answered and the long waits are skipped:
+// clients ask again, and time passes although nothing is pending. Some states, such as the one
+// after a sleep of days, are reached only then.
 
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import type { Play, Rounds, Stage } from "../search/scenario.ts";
@@ -8,23 +9,32 @@ import type { Wait } from "../checks/work_waits.ts";
 
 const hourMs = 3_600_000;
 
-/** `longIdle` lasts from an hour to 2 ** this many, which is almost a year. */
+/** The fault `longIdle` lasts from 1 to 2 ** 13 hours, which is almost a year. */
 const doublingsMax = 13;
 
-/** How often clients ask again in one run, at most. They also do after `longIdle`. */
+/** How many times clients ask again in one run, at most. They also ask after `longIdle`. */
 const callsMax = 3;
 
-/** How likely they ask between two skips. The last call of a run waits until nothing is left to skip. */
+/**
+ * The probability that clients ask again between two skips of time. Their last round waits until
+ * nothing is left to skip.
+ */
 const earlyChance = 1 / 3;
 
-/** How many alarms clients visit in a run at most, how likely each, and how long before it they begin. */
+/**
+ * Clients send requests around the times of alarms: for at most this many alarms in a run, each
+ * with this probability, starting this long before the alarm.
+ */
 const visiting = { alarmsMax: 12, chance: 0.75, leadMs: 200 };
 
 export interface LateRoundsOptions {
   /** Makes all clients ask; undefined if they may not. */
   readonly call: (() => void) | undefined;
   readonly visit: Play["visit"];
-  /** False if a model judges the answers: it knows nothing of what expires without an alarm. */
+  /**
+   * Whether clients ask again after `longIdle`. False if a model checks the answers, since the
+   * model does not know what expires without an alarm.
+   */
   readonly callsAfterIdle: boolean;
 }
 
@@ -36,9 +46,12 @@ export class LateRounds implements Rounds {
   readonly #random: Random;
   #calls: number;
   #visits = 0;
-  /** The alarm that the next round visits. */
+  /** The alarm around which clients ask in the next round. */
   #alarm: Wait | undefined;
-  /** How much time had been skipped when the clients last asked; undefined until the first round may begin. */
+  /**
+   * How much time had been skipped when the clients last asked; undefined until the first round may
+   * begin.
+   */
   #askedAtSkippedMs: number | undefined;
   /** For how long `longIdle` will last; 0 if it is not armed. */
   #idleMs = 0;

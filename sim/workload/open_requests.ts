@@ -1,5 +1,6 @@
-// The declared requests that clients have stopped waiting for. Once the faults are over they are repeated, and each must
-// be answered, unless an agent still keeps its caller: it may rightly wait for an alarm, or for a request that never comes.
+// The declared requests that clients have stopped waiting for. Once the faults are over they are
+// repeated, and each must be answered, unless an agent still stores its caller. That agent may
+// legitimately wait for an alarm, or for a request that never comes.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -13,25 +14,27 @@ import { runningAt } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts";
 
-/** The note of a request that was kept from old code, which would not understand it. */
+/** The name of the note for a request that was withheld from old code, which does not know it. */
 export const withheld = "upgrade.withheld";
 
 /** How long a client waits before it repeats a declared request: the default of AgentClient. */
 export const retryMsDefault = 250;
 
-/** The mark of the requests of a type that were still waiting at the end of a run. */
+/**
+ * The name of the counter of the requests of a type that were still waiting at the end of a run.
+ */
 export const waitingMark = (type: string): string => `left waiting.${type}`;
 
 export interface OpenRequest {
   readonly asker: string;
   readonly number: number;
-  /** Its repetitions go to these in turn. */
+  /** The agents to which repetitions of the request go, in turn. */
   readonly targets: readonly string[];
   readonly message: AnyMessage;
   onReply(reply: AnyMessage): void;
 }
 
-/** Whether an asker can write to an agent now. A change adds and removes agents. */
+/** Whether an asker can send to an agent now. A grid change adds and removes agents. */
 export function isPresent(name: string, asker: string, world: World): boolean {
   const { staging, grid: { agents } } = world;
   return staging === undefined || agents.has(agentId(name)) ||
@@ -43,11 +46,14 @@ export class OpenRequests {
   readonly #mayWait: readonly string[];
   /** By asker and number. */
   readonly #open = new Map<string, OpenRequest>();
-  /** By asker and type. The host has recorded such a request, but no handler has seen it. */
+  /**
+   * The requests withheld from old code, by asker and type. The host has recorded each, but no
+   * handler has seen it.
+   */
   readonly #withheld = new Set<string>();
-  /** Undefined while faults last. */
+  /** The boxes that were healed after the faults; undefined while faults last. */
   #core: readonly string[] | undefined;
-  /** Undefined if it may have changed. */
+  /** The cached result of `keptCallers`; undefined if it may be stale. */
   #kept: ReadonlySet<string> | undefined;
 
   /** @param mayWait The types that need no answer. */
@@ -68,7 +74,7 @@ export class OpenRequests {
     if (this.#core !== undefined) this.#repeat(request, 0);
   }
 
-  /** A play that also waits for these requests. */
+  /** Wraps `play` so that it also waits for the answers to the open requests. */
   awaitedBy(play: Play): Play {
     return {
       ...play,

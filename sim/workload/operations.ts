@@ -1,5 +1,6 @@
-// Checks that the built-in model knows the operations and results that a simulation declares, and that agents accept its
-// messages. A mistake there would otherwise look like a mistake of the agents.
+// Checks that the built-in model knows the operations and results that a simulation declares, and
+// that agents accept its messages. A mistake there would otherwise look like a mistake of the
+// agents.
 
 import { failureType } from "../../core/messages/failure.ts";
 import { counter } from "../../agents/machine/counter.ts";
@@ -24,7 +25,7 @@ import {
 import { fill, type Holes, noEffect } from "./template.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
 
-/** Stands in for all values that are drawn. */
+/** Example values for the placeholders of a template. */
 export const sample: Holes = new Map<string, string | number>([
   ["key", "key1"],
   ["otherKey", "key2"],
@@ -39,7 +40,7 @@ export interface WorkloadProblem extends Pick<Problem, "found" | "wanted" | "hin
   readonly steps: Path;
 }
 
-/** A request in the form that both workloads share. */
+/** A request of a "terminal" or a "mail" workload, in a common form. */
 interface Written {
   readonly path: Path;
   readonly template: unknown;
@@ -65,7 +66,7 @@ export function validateOperations({ model, workload }: Simulation): WorkloadPro
     return [];
   }
   return requestsOf(workload).flatMap(({ path: steps, operation, answers }) => {
-    // Such a request is not judged, or `checkSimulation` has said what it lacks.
+    // Such a request is not checked by the model, or `checkSimulation` has reported what it lacks.
     if (operation === undefined || answers === undefined || Array.isArray(answers)) return [];
     return [
       ...operationProblems(machine, [...steps, "operation"], operation),
@@ -89,7 +90,7 @@ function resultProblems(machine: AnyMachine, steps: Path, answers: object): Work
   return Object.entries(answers).flatMap(([answer, result]) => {
     if (answer === failureType || result === noEffect) return [];
     const verdict = validate(machine.result, fill(result, sample));
-    // What an answer will fill in is not known yet.
+    // Ignore issues at placeholders that an answer fills in, since their values are not known yet.
     const issues = verdict.ok ? [] : verdict.issues.filter((issue) => {
       const part = stepsOf(issue).reduce<unknown>((at, step) => fieldsOf(at)[step], result);
       return typeof part !== "string" || holesIn(part).every((hole) => sample.has(hole));
@@ -103,7 +104,8 @@ function resultProblems(machine: AnyMachine, steps: Path, answers: object): Work
 /**
  * What is wrong with the messages of a simulation.
  *
- * @param schemaOf The schema of an agent for messages of a type; undefined if it takes none, or is not known.
+ * @param schemaOf The schema of an agent for messages of a type; undefined if it takes none, or is
+ * not known.
  */
 export function validateMessages(
   { workload }: Simulation,

@@ -1,5 +1,5 @@
-// What the agents of a grid still have to do, and the time that a run skips to get there. All clocks go forward at once,
-// as if every box and the network had paused. No agent may rely on that never happening.
+// Watches the pending work of a grid's agents, and skips time until that work is due. All clocks go
+// forward at once, as if every box and the network had paused. Agents must tolerate such a pause.
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { plural } from "../../core/text/wording.ts";
@@ -21,28 +21,43 @@ import { type Wait, waitsOf } from "../checks/work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
 import { isRetention, runningAt } from "../world/workflow_runs.ts";
 
-/** How often it looks whether time can be skipped. */
+/** How often `PendingWatch` checks whether time can be skipped. */
 const lookMs = 50;
 
-/** What is due sooner than this is waited for. For a plain timer that is longer: agents poll and retry by those. */
+/**
+ * Work or a timer that is due sooner than this is waited for, not skipped to. The limit is longer
+ * for timers, since agents use them to poll and retry.
+ */
 const nearMs = { work: 1000, timer: 10_000 };
 
-/** After this long, time is skipped although something is near: that may be periodic, or wait for what is far. */
+/**
+ * After this long without progress, time is skipped even if something is due soon. That may be
+ * periodic, or may be waiting for something far ahead.
+ */
 const stalledMs = 2000;
 
-/** A skip ends this long before its aim. */
+/** A skip ends this long before the work or the timer is due. */
 const leadMs = 10;
 
-/** After this many skips each goes to the last aim, so that a frequent alarm does not hide one that is months ahead. */
+/**
+ * After this many skips, each skip goes to the latest due time and not the earliest, so that a
+ * frequent alarm does not hide one that is months ahead.
+ */
 const stepwiseSkipsMax = 50;
 
-/** For how long and how many skips a run goes on only to let alarms fire. */
+/** The limits, in time and in skips, on how long a run goes on only to let alarms fire. */
 const draining = { ms: 5000, skips: 10 };
 
-/** For how long and how many skips `longIdle` goes on. It skips no alarm, so a frequent one ends it early. */
+/**
+ * The limits, in time and in skips, of the fault `longIdle`. It stops at every alarm, so a frequent
+ * alarm ends it early.
+ */
 const idling = { ms: 5000, skips: 30 };
 
-/** For how long after the faults most runs skip no time while clients are still asking. What they were told would lapse. */
+/**
+ * In this share of runs, no time is skipped for `ms` after the faults while clients are still
+ * asking. A skip would let the values that they were given expire.
+ */
 const asking = { ms: 6000, share: 3 / 4 };
 
 const workOf = (runner: Runner): Work[] =>
@@ -53,36 +68,41 @@ export class PendingWatch {
   /** False while a fault decides how time passes. */
   maySkip = true;
   /**
-   * Asked before each skip, once all is answered, with the alarm that the skip would reach. Returns true if something else
-   * must happen first.
+   * Called before each skip once all requests are answered, with the alarm that the skip would
+   * reach. Returns true to postpone the skip.
    */
   holdsSkip = (_alarm: Wait | undefined): boolean => false;
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
   readonly #retries: RetryWatch | undefined;
-  /** The boxes that count; undefined while faults last. */
+  /** The boxes that were healed after the faults; undefined while faults last. */
   #core: readonly string[] | undefined;
-  /** The shards that have been seen with a ledger. */
+  /** The agents and shards that have been seen with a ledger. */
   readonly #services = new Set<string>();
   #committed = (): number => 0;
   #skips = 0;
   /** When time was last skipped, or a request was answered. */
   #movedAt = 0;
-  /** Since all was answered: when that was, and the time of day of the last alarm then. */
+  /**
+   * Set once all requests are answered: the number of answers, the time, and when the last pending
+   * work was then due.
+   */
   #drain:
     | { readonly committed: number; readonly since: number; readonly until: number }
     | undefined;
 
-  /** During `longIdle`: the time of day that it aims at, and when it gives up. */
+  /** During `longIdle`: the time of day to skip to, and the virtual time at which to give up. */
   #idle: { readonly until: number; readonly endsAt: number } | undefined;
   /** Until when clients may ask without a skip. */
   #askingUntil = 0;
 
-  /** The run waits for each callback that is made before this moment. Later ones may recur for ever. */
+  /**
+   * The run waits for each callback that is made before this moment. Later ones may recur forever.
+   */
   #callbacksUntilUs: number | undefined;
 
-  /** When it next looks for a workflow that loops, and the time of day at which it has found one. */
+  /** When to check next for a workflow that loops, and the time of day at which one was found. */
   #loopCheckAt: number | undefined;
   #loopsSince = Infinity;
 
@@ -99,7 +119,10 @@ export class PendingWatch {
     });
   }
 
-  /** While faults last: skips to `beforeMs` before the next alarm. Returns whether one was far enough. */
+  /**
+   * While faults last: skips to `beforeMs` before the next alarm or callback that is at least a
+   * second ahead. Returns whether there was one.
+   */
   skipToAlarm(beforeMs: number): boolean {
     const waits = this.runners().flatMap((runner) =>
       workOf(runner).filter(({ kind }) => kind === "alarm").map(({ at }) =>
@@ -110,7 +133,10 @@ export class PendingWatch {
     return waits.length > 0;
   }
 
-  /** The faults are over. From now on time is skipped whenever the run waits only for what is far ahead. */
+  /**
+   * The faults are over. From now on time is skipped whenever the run waits only for what is far
+   * ahead.
+   */
   heal(core: readonly string[], play: { committed(): number; done(): boolean }): void {
     const world = this.#world;
     this.runners();
@@ -129,7 +155,10 @@ export class PendingWatch {
     world.at(world.now + lookMs, look);
   }
 
-  /** The run goes on, and waits for its alarms anew. It also lets `idleMs` pass, from one alarm to the next. */
+  /**
+   * Begins another round, in which the run waits for its alarms again. With `idleMs`, it also skips
+   * that much time, from one alarm to the next.
+   */
   beginRound(idleMs = 0): void {
     const { now, wallNow } = this.#world;
     this.#skips = 0;
@@ -138,7 +167,8 @@ export class PendingWatch {
     this.#callbacksUntilUs = undefined;
     this.#idle = undefined;
     if (idleMs === 0) return;
-    // Ended runs of workflows must stay, also through the next round: see `isRetention`.
+    // Do not skip so far that ended workflow runs are deleted, even in the next round: see
+    // `isRetention`.
     const keptMs = this.runners().flatMap((runner) =>
       [...workIn(ledgerOf(runner.state))].filter((work) => isRetention(runner, work))
         .map(({ at }) => at - wallNow)
@@ -163,7 +193,7 @@ export class PendingWatch {
     return this.#areWhole(this.runners().filter(({ box }) => !this.#world.isPaused(box)));
   }
 
-  /** Whether nothing is left that a run must wait for. Call it once all is answered. */
+  /** Whether nothing is left that a run must wait for. Call it once all requests are answered. */
   isSettled(): boolean {
     const runners = this.runners();
     if (this.#awaitsCallback() || this.#isElecting(runners)) return false;
@@ -186,7 +216,7 @@ export class PendingWatch {
       until: most(work.map(({ at }) => at)),
     };
     const hasWaited = now - since >= Math.min(draining.ms, this.#livenessMs / 2);
-    // A workflow's next sleep is a further step, and no repetition.
+    // Keep waiting for workflows: their next sleep is a further step, not a recurring alarm.
     return hasWaited || this.#skips >= draining.skips ||
       awaited.every(({ runner, work }) => work.at > until && !isWorkflow(runner.definition));
   }
@@ -198,7 +228,10 @@ export class PendingWatch {
     return callbacks.pending.some(({ madeAtUs }) => madeAtUs < untilUs);
   }
 
-  /** Whether a group has a quorum, but no box has taken over its agent yet. Invariants would see nothing of it. */
+  /**
+   * Whether a group has a quorum, but no box runs its agent yet. Invariants could not see that
+   * agent.
+   */
   #isElecting(runners: readonly Runner[]): boolean {
     const executors = [...this.#grid.agents.values()].filter(({ type, box }) =>
       roleOf(type) === "executor" && this.#core?.includes(box)
@@ -223,7 +256,7 @@ export class PendingWatch {
     return this.#loopsSince < Infinity;
   }
 
-  /** All work, but for what workflows may have for ever. */
+  /** The work that the run waits for: all of it, except what workflows may keep pending forever. */
   #awaitedOf(runners: readonly Runner[]): { runner: Runner; work: Work }[] {
     const awaitsRun = awaitsRunAmong(runners);
     return runners.flatMap((runner) =>
@@ -234,7 +267,7 @@ export class PendingWatch {
     );
   }
 
-  /** The work that must end and has not, and why; undefined if all has. */
+  /** Describes the work that must end and has not, and why; undefined if there is none. */
   waitsFor(): string | undefined {
     const all = this.#awaitedOf(this.runners()).filter(({ work }) => mustEnd(work));
     if (all[0] === undefined) {
@@ -265,7 +298,8 @@ export class PendingWatch {
     const add = (ms: number, limit: number) => (ms >= limit ? far : near).push(ms);
     for (const runner of runners) {
       for (const { at } of workOf(runner)) {
-        // An attempt or a question that is under way has a timer instead.
+        // An attempt or a question that is under way has no future due time; its timer is counted
+        // below.
         if (at > this.#wallOf(runner)) add(at - this.#wallOf(runner), nearMs.work);
       }
       const now = world.clock(runner.box).now(world.nowUs);
@@ -278,7 +312,8 @@ export class PendingWatch {
     if (far.length === 0 || world.activities.isBusy) return;
     const isIdle = this.#services.size > 0 && near.length === 0 && this.#areWhole(runners);
     if (!isIdle && !isStuck) return;
-    // An agent that knows nothing of alarms may have a long timer only to give up. It gets its time first.
+    // An agent without a ledger may use a long timer only as a timeout. Give it time to finish
+    // first.
     const mayBeWorking = this.#services.size === 0 && this.#skips === 0 &&
       (near.length > 0 || !isAnswered);
     if (mayBeWorking && world.now - this.#movedAt < this.#livenessMs / 2) return;
@@ -286,7 +321,7 @@ export class PendingWatch {
     const alarm = runners.flatMap((runner) => waitsOf(runner, world))
       .find(({ kind, inMs }) => kind === "alarm" && inMs === reachMs);
     if (isAnswered && this.holdsSkip(alarm)) return;
-    // A client waits only for its latest request.
+    // A client that has no answer waits for its latest request, so skip to the latest due time.
     const isStepwise = isAnswered && this.#skips++ < stepwiseSkipsMax;
     world.skip(Math.min(roomMs, (isStepwise ? least(far) : most(far)) - leadMs));
     this.#movedAt = world.now;
@@ -296,14 +331,16 @@ export class PendingWatch {
     return this.#world.timeOfDay(box).agreed;
   }
 
-  /** Whether each service runs somewhere, with nothing that it could still take back. */
+  /** Whether each service runs on some box, and has committed all of its steps. */
   #areWhole(runners: readonly Runner[]): boolean {
     if (runners.some(({ box }) => this.#world.inboxOf(box).isBehind)) return false;
     const running = new Set(runners.filter((each) => each.isCommitted).map(({ name }) => name));
     return this.#services.isSubsetOf(running);
   }
 
-  /** All shards of an agent; none unless each of them runs among the healed boxes, with a quorum. */
+  /**
+   * All shards of an agent; none unless each of them runs among the healed boxes, with a quorum.
+   */
   shardsOf(agent: string): Runner[] {
     const own = this.runners().filter((each) => each.agent === agent && this.#canRun(each.name));
     return own.length >= (shardIn(own[0]?.name ?? "", agent)?.into ?? 1) ? own : [];
@@ -324,7 +361,9 @@ export class PendingWatch {
     return [...runners.values()];
   }
 
-  /** Also those on boxes that stay cut off or paused, which invariants still see. */
+  /**
+   * Like `runners`, plus those on boxes that stay cut off or paused, which invariants still see.
+   */
   allRunners(): Runner[] {
     return [...this.#runnersOn(undefined).values()];
   }
@@ -350,7 +389,7 @@ export class PendingWatch {
       .filter(({ id, type }) => roleOf(type) === "executor" && groupOf(id) === name);
     const inCore = all.filter(({ box }) => this.#core?.includes(box));
     if (all.length > 0) return isMajority(inCore.length, all.length);
-    // A change has removed it.
+    // A grid change has removed the agent.
     if (!this.#grid.agents.has(name as AgentId)) return false;
     const { status = "idle" } = this.#world.inspect(name) ?? {};
     return this.#core?.includes(this.#world.boxOf(name)) === true &&

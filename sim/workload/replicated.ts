@@ -1,5 +1,7 @@
-// What the simulator does for agents on several boxes, so that their "simulation" can be the one they had on one box:
-// disks are lost as long as the agent can do without them, and replicas that have executed the same must be equal.
+// Simulates agents with `boxes`, so that they can keep the "simulation" that they had on one box. A
+// disk is lost only while the group can do without it. The members of a group must end with the
+// same state if they have executed the same operations. These checks do not depend on the protocol:
+// each protocol only implements `GroupProtocol`.
 
 import type { Entry } from "../../agents/group/protocol.ts";
 import type { PaxosState } from "../../agents/paxos/state.ts";
@@ -26,8 +28,9 @@ import { wholeOf } from "../../core/host/store/view.ts";
 import { ledgerOf, ownOf, storedOf } from "../../core/host/records/ledger.ts";
 import { recordedWhole } from "../../core/schema/updates/updates.ts";
 
-// What every replicated group must do, whichever protocol replicates it: its members end with the same state, and it
-// survives the loss of a disk that it can do without. A protocol answers a few questions about the state of a replica.
+// What every replicated group must do, whichever protocol replicates it: its members end with the
+// same state, and it survives the loss of a disk that it can do without. A protocol answers a few
+// questions about the state of a replica.
 
 /** The members of a group in an epoch. */
 export interface Configuration {
@@ -41,17 +44,22 @@ interface JudgedState {
   readonly application?: unknown;
 }
 
-/** What the judge asks a protocol about the state of a replica. */
+/** The questions about a replica's state that `GroupJudge` needs each protocol to answer. */
 export interface GroupProtocol<S> {
   /** The latest configuration that the replica knows; undefined if it knows none. */
   configurationOf(state: S): Configuration | undefined;
-  /** Whether these replicas have decided the same, and nothing is under way. The latest epoch is `epoch`. */
+  /**
+   * Whether these replicas have decided the same operations, and none is in progress. `epoch` is
+   * the latest epoch.
+   */
   agree(states: readonly S[], epoch: number | undefined): boolean;
-  /** How much the replica has executed. */
+  /** How many operations the replica has executed. */
   executed(state: S): number;
   /** Whether the disk of the replica has all that was decided before its configuration. */
   isWhole(state: S): boolean;
-  /** Whether the replica knows of a change that is on its way to replace the configuration of this epoch. */
+  /**
+   * Whether the replica knows of a pending change that will replace the configuration of `epoch`.
+   */
   isChanging(state: S, epoch: number): boolean;
 }
 
@@ -84,7 +92,7 @@ export class GroupJudge<S extends JudgedState> {
     return this.agentsOn(box)[0];
   }
 
-  /** A box has two while a change replaces one by the other. */
+  /** The replicas and spares on a box. It has two while a grid change replaces one by the other. */
   agentsOn(box: string): string[] {
     return this.agents.filter((agent) => this.#boxes.get(agent) === box);
   }
@@ -95,8 +103,8 @@ export class GroupJudge<S extends JudgedState> {
   }
 
   /**
-   * The configuration of the latest epoch that any running replica knows, without replicas that have lost their disks
-   * since.
+   * The configuration of the latest epoch that any running replica knows, without replicas that
+   * have lost their disks since.
    */
   members(): readonly string[] {
     return this.#latest()?.members.filter(({ agent, incarnation }) =>
@@ -121,7 +129,7 @@ export class GroupJudge<S extends JudgedState> {
       this.#protocol.agree(states, this.#latest()?.epoch);
   }
 
-  /** Fails if two members have executed the same, and have different states. */
+  /** Fails if two members have executed the same operations, and have different states. */
   requireAlike(): void {
     const alike = Map.groupBy(this.members(), (agent) => {
       const state = this.member(agent);
@@ -136,7 +144,8 @@ export class GroupJudge<S extends JudgedState> {
   requireEqual(agents: readonly string[]): void {
     this.#requireSame(agents, (agent) => this.#sharedBy(agent));
     const dataOf = (agent: string) => replicaStoreOf(this.member(agent)?.durable)?.data;
-    // A store may be ahead of its log, and code of another version reads its rows otherwise.
+    // Compare stores only at the same position and version: a store may be ahead of its log, and
+    // code of another version reads its rows differently.
     const alike = Map.groupBy(agents, (agent) => {
       const data = dataOf(agent);
       const isComparable = data?.group?.unsettled === 0 && data.damage === undefined &&
@@ -171,15 +180,19 @@ export class GroupJudge<S extends JudgedState> {
     return indexOfOdd(agents.map((agent) => this.#sharedBy(agent))) < 0;
   }
 
-  /** Without the former members in Paxos: a replica that a change has added takes those of its own grid for the founders. */
+  /**
+   * The replicated state of a replica. Paxos's former members are left out, because a replica that
+   * a grid change added takes the members in its own grid for the founders.
+   */
   #sharedBy(agent: string): unknown {
     const { application } = this.member(agent) ?? {};
     return application && { ...application, old: undefined };
   }
 
   /**
-   * Whether the group can do without the disk of an agent: a majority of the latest configuration is whole, and no
-   * other is on its way. The disk of a box that is down cannot be seen, so all must be up.
+   * Whether the group can do without the disk of an agent: a majority of the latest configuration
+   * has all data, and no reconfiguration is pending. The disk of a box that is down cannot be
+   * inspected, so all boxes must be up.
    */
   mayLose(agent: string): boolean {
     const latest = this.#latest();
@@ -202,7 +215,7 @@ export class GroupJudge<S extends JudgedState> {
 const indexOfOdd = (states: readonly unknown[]): number =>
   states.map((state) => digestOf(state)).findIndex((digest, _, all) => digest !== all[0]);
 
-/** What a judge asks the state of a `vr_replica`. */
+/** Reads the state of a `vr_replica` for `GroupJudge`. */
 export const vrGroup: GroupProtocol<ReplicaState> = {
   configurationOf: ({ durable: { epoch, replicas } }) => ({ epoch, members: replicas }),
   agree: (states, epoch) =>
@@ -216,7 +229,7 @@ export const vrGroup: GroupProtocol<ReplicaState> = {
     durable.log.some(({ command }) => command?.kind === "reconfigure" && command.epoch >= epoch),
 };
 
-/** What a judge asks the state of a `paxos_member`. */
+/** Reads the state of a `paxos_member` for `GroupJudge`. */
 export const paxosGroup: GroupProtocol<PaxosState> = {
   configurationOf: ({ application }) => application?.configuration,
   agree: (states, epoch) =>
@@ -274,14 +287,17 @@ export function groupsIn(grid: Grid): Groups | undefined {
   };
 }
 
-/** While an agent has just got more boxes, its members may be any of them, so all must run in the end. */
+/**
+ * The boxes that an agent needs: a majority. If its group has grown, any of its boxes may be
+ * members so far, so all must run in the end.
+ */
 function quorumOf({ boxes: homes }: Home): Quorum {
   const boxes = [...homes.values()];
   const hasGrown = [...homes.keys()].some((id) => replicaPartOf(id)?.founders !== boxes.length);
   return hasGrown ? { boxes, size: boxes.length } : mostOf(boxes);
 }
 
-/** Most of these boxes. */
+/** A majority quorum of these boxes. */
 export function mostOf(boxes: readonly string[]): Quorum {
   return { boxes, size: majorityOf(boxes.length) };
 }
@@ -300,7 +316,10 @@ export function sparableDisks(
   return [...boxes].filter((box) => !needed.has(box));
 }
 
-/** The agents that live on one box, and are no parts of others; and old data, which can be on one box alone. */
+/**
+ * The agents that live on one box and are not parts of a replicated agent. It includes the agents
+ * with the role "former", whose old data may be on one box alone.
+ */
 function plainAgents({ agents }: Grid, homes: readonly Home[]): AgentEntry[] {
   return [...agents.values()].filter(({ id, type }) =>
     roleOf(type) === "former" ||
@@ -345,10 +364,10 @@ export class Replicated {
   }
 
   /**
-   * The boxes to heal: a majority of those of each agent. After a lost disk all are needed, since the replicas that are
-   * left may be no majority without the new one.
+   * The boxes to heal: a majority of each agent's boxes. After a lost disk all are needed, since
+   * the remaining replicas may not be a majority without the new one.
    *
-   * @param quorum Agents of which only so many are needed.
+   * @param quorum A set of agents of which only `size` need to be healed.
    */
   core(
     random: Random,
@@ -378,8 +397,8 @@ export class Replicated {
   }
 
   /**
-   * Boxes of the core of which two may lose their link for good: those of a grid in which every agent lives on several,
-   * and one of those who ask.
+   * The healed boxes of which any two may stay cut off from each other: the grid's boxes and one
+   * client's box. Empty unless every agent is replicated on at least three healed boxes.
    */
   bridged(core: readonly string[]): readonly string[] {
     const isUp = (box: string) => core.includes(box);
@@ -398,7 +417,7 @@ export class Replicated {
       this.#judges.every((judge) => judge.members().length === judge.agents.length);
   }
 
-  /** Fails if two replicas have executed the same, and have different states. */
+  /** Fails if two replicas have executed the same operations, and have different states. */
   conclude(): void {
     for (const judge of this.#judges) judge.requireAlike();
   }

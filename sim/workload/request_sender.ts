@@ -1,5 +1,5 @@
-// Sends the requests of one client through its askers: it repeats each until a reply ends it, and names the client in
-// the history. Generated and scripted clients also share how replies are judged.
+// Sends the requests of one client through its askers, repeats each until it has a reply, and
+// records the calls in the history. It also checks the replies of generated and scripted clients.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { GeneratedSettings } from "../../core/config/simulation.ts";
@@ -16,25 +16,25 @@ import { formatRequest, numberIn, observeLines, parseMessage } from "./asker.ts"
 import { isPresent, type OpenRequests, retryMsDefault } from "./open_requests.ts";
 import type { Rivals } from "./rivals.ts";
 
-/** How many copies are sent before a request is left to `OpenRequests`. */
+/** How many copies of a request are sent before `OpenRequests` takes it over. */
 export const copiesMax = 4;
 
-/** The codes of failures that are no mistake of an agent. */
+/** The codes of failures that are not an agent's fault. */
 const blameless: readonly unknown[] = ["tooOld", "clockAhead", "deleted"];
 
-/** The boxes of so many clients of a kind. */
+/** The names of the boxes of `length` clients of a kind: `client1`, `client2` and so on. */
 export const clientBoxes = (length = 0, kind = "client"): string[] =>
   Array.from({ length }, (_, index) => `${kind}${index + 1}`);
 
-/** The agent through which the client on this box sends, or one of several. */
+/** The name of an agent through which the client on this box sends. A client may have several. */
 export const askerOn = (box: string, number = 1): string => `${box}/${number}`;
 
 /** A request, and the entity that it is for. */
 export interface Drawn extends Aim {
   readonly message: AnyMessage;
-  /** Whether to send another copy, after so many. If not, it is left to `OpenRequests`. */
+  /** Whether to send another copy after `copies`. If not, `OpenRequests` takes the request over. */
   persists(copies: number): boolean;
-  /** It has its answer or its failure. That may come after its sender is free. */
+  /** Called with the request's answer or failure, which may come after the sender has moved on. */
   onReply?(reply: AnyMessage): void;
 }
 
@@ -51,26 +51,29 @@ export interface Sending {
 /** A request that awaits its reply. */
 export interface Outgoing {
   readonly asker: string;
-  /** Undefined unless its agent declares it. */
+  /** The request's number; undefined unless its agent declares the type as a request or a query. */
   readonly number: number | undefined;
   readonly message: AnyMessage;
-  /** Undefined if it is sent only once. */
+  /** The time between copies; undefined if the request is sent only once. */
   readonly retryMs: number | undefined;
-  /** The receiver of the next copy, after so many; undefined to send no more. */
+  /** The receiver of the next copy, given how many were sent; undefined to send no more. */
   nextTarget(copies: number): string | undefined;
   onReply(reply: AnyMessage): void;
 }
 
 export class RequestSender<Sent extends Outgoing = Outgoing> {
-  /** How many requests it has sent. */
+  /** How many requests the client has sent. */
   asked = 0;
-  /** How many have had a reply. */
+  /** How many of its requests have had a reply. */
   committed = 0;
-  /** Counts the calls of unknown outcome: in a history, a client has one open call at most. */
+  /**
+   * Counts the calls of unknown outcome. After each, the client takes a new name in the history,
+   * where a client may have only one open call.
+   */
   lives = 0;
-  /** How many copies of the latest request it has sent. */
+  /** How many copies of the latest request the client has sent. */
   copies = 0;
-  /** Undefined if it can take another request. */
+  /** The request that awaits its reply; undefined if the client can send another. */
   sent: Sent | undefined;
 
   /** @param onFree Called when the last request is answered, or given up. */
@@ -126,7 +129,7 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
   }
 }
 
-/** The mark of the requests of a type that clients have sent to an agent. */
+/** The name of the counter of the requests of a type that clients have sent to an agent. */
 export const sentMark = (agent: string, type: string): string => `mail.asked.${agent}.${type}`;
 
 /** Sends a request of a generated or scripted client. */
@@ -135,7 +138,7 @@ export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): vo
   const { agent, message } = drawn;
   const asker = askerOn(sender.box);
   const call = sender.invoke(message as Json);
-  // A model describes only the new code.
+  // A model describes only the new code, so it accepts any answer while old boxes remain.
   const isEarly = world.oldBoxes.length > 0;
   const number = sender.asked + 1;
   const sent = { asker, number, message, retryMs: retryMsDefault, nextTarget, onReply };
@@ -166,7 +169,10 @@ export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): vo
   }
 }
 
-/** Any client can send what a schema accepts, so a throw is a mistake unless the grid says otherwise. */
+/**
+ * Fails the run for a failure reply, unless faults can cause it or the grid has `mayThrow` for it.
+ * Any client can send what a schema accepts, so a handler that throws has a bug.
+ */
 export function judgeFailure(
   { agent, message }: Pick<Drawn, "agent" | "message">,
   { code, why }: AnyMessage,

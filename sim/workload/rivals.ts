@@ -1,7 +1,9 @@
-// Aims a second request at an entity while it waits. Such a wait takes a few milliseconds, so chance seldom hits it.
+// Sends a second request, a "rival", to an entity while that entity waits for something. Such a
+// wait takes a few milliseconds, so random timing seldom hits it.
 //
-// A wait for an agent on the same box takes no time at all. On a real box, a request still gets into it in two ways: it is
-// in one batch with the input that begins the wait, or the budget ends before the local mail is delivered.
+// A wait for an agent on the same box takes no simulated time. On a real box a request can still
+// arrive during it in two ways: the request is in one batch with the input that begins the wait, or
+// the step's time budget ends before the local message is delivered.
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
@@ -12,19 +14,28 @@ import type { Use } from "../checks/purity/tape.ts";
 import type { Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 
-/** A client that can be aimed. */
+/** A client that can be told which entity to ask next. */
 export interface Rival {
-  /** Makes its next request now, unless it is busy or has made too many. Returns whether it has. */
+  /**
+   * Sends a request to `aim` now, unless the client is busy or has sent too many. Returns whether
+   * it did.
+   */
   askAt(aim: Aim): boolean;
 }
 
-/** The shares of requests, of attempts of activities, and of handlers that send mail, that get a rival. */
+/**
+ * The shares of requests, of activity attempts, and of handlers that send messages, that are
+ * followed by a second request to the same entity.
+ */
 const shares = { request: 0.2, attempt: 0.5, sender: 0.1 };
 
-/** The shares of requests, of answers and results, and of alarms and timers, that get a rival in their batch. */
+/**
+ * The shares of requests, of answers and results, and of alarms and timers, that get a second
+ * request to the same entity in their batch.
+ */
 const batchShares = { request: 0.1, outcome: 0.15, alarm: 0.25 };
 
-/** A rival follows a request within this time, and mostly much sooner. */
+/** The second request follows the first within this time, and usually much sooner. */
 const delayMsMax = 20;
 
 /** For how long a box gathers a batch. */
@@ -38,11 +49,14 @@ export class Rivals {
   readonly #stage: Stage<never>;
   /** The agents that clients have asked. */
   readonly #targets = new Set<string>();
-  /** The alarms and timers that will get a rival, each with its time of day. */
+  /** The alarms and timers that will get a second request in their batch, with their due times. */
   readonly #alarms = new Map<string, { readonly aim: Aim; readonly at: number }>();
   /** Whether the running handler will use up the budget of its box. */
   #isSlow = false;
-  /** Whether the next one will too. Only a backlog that lasts lets requests go ahead of timers. */
+  /**
+   * Whether the next handler will use up the budget too. Requests overtake timers only in a lasting
+   * backlog.
+   */
   #isNextSlow = false;
 
   constructor(stage: Stage<never>) {
@@ -57,7 +71,7 @@ export class Rivals {
     });
   }
 
-  /** Call it when a request is first sent. */
+  /** May schedule a second request to the same entity. Call it when a request is first sent. */
   follow(aim: Aim, isWaiting: () => boolean): void {
     const { world, random } = this.#stage;
     this.#targets.add(aim.agent);
@@ -78,7 +92,7 @@ export class Rivals {
     world.at(world.now, () => this.#send({ agent: ownNameOf(entry), key: output.key }));
   }
 
-  /** A box is about to fire its timers. */
+  /** Called when a box is about to fire its timers. */
   #onWake(box: string): void {
     for (const [id, { aim, at }] of this.#alarms) {
       if (at > this.#stage.world.timeOfDay(box).agreed || !this.#boxesOf(aim).includes(box)) {
@@ -119,7 +133,7 @@ export class Rivals {
     this.#alarms.set(id, { aim, at: Number(ms) + (method === "setTimer" ? step.wallNow : 0) });
   }
 
-  /** Keeps the entity's boxes busy for a moment, so that a rival joins whatever else reaches them. */
+  /** Keeps the entity's boxes busy for a moment, so that a request is batched with other inputs. */
   stall(aim: Aim): void {
     for (const box of this.#boxesOf(aim)) this.#stage.world.inboxOf(box).stall(1000 * batchMs);
   }

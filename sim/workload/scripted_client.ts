@@ -1,5 +1,5 @@
-// A scripted client as its user writes it: a generator function that makes requests and sees their answers. "Script"
-// alone means the input of the master, or the faults of `--script`. scripted_code.ts runs the function.
+// The API of scripted clients: generator functions that make requests and see their answers. They
+// are unrelated to the scripts of the master and of `--script`. scripted_code.ts runs them.
 
 import type { Protocol } from "../../core/contract/agent.ts";
 import { simulationLimits } from "../../core/config/simulation.ts";
@@ -36,9 +36,9 @@ export type ScriptedAgents = {
   readonly [name: string]: { readonly type: string; readonly protocol: Protocol };
 };
 
-/** All that the code of a scripted client can do and know. */
+/** The API that the code of a scripted client gets. */
 export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
-  /** The name of its definition and its number, such as `guest2`. No other client of the run has it. */
+  /** The client's name and number, such as `guest2`. It is unique within the run. */
   readonly name: string;
   /** The true time of day, in whole milliseconds. */
   readonly wallNow: number;
@@ -51,7 +51,8 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
   /** A UUID of version 4, which the seed decides. */
   uuid(): string;
   /**
-   * Sends a request or a query, repeats it until it is answered, and returns the answer. A request takes effect once.
+   * Sends a request or a query, repeats it until it is answered, and returns the answer. A request
+   * takes effect once.
    *
    * @throws {OperationError} if it fails, as with the code `taken`.
    */
@@ -66,13 +67,17 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
   ): ScriptedStep<PageOf<A[N], K>>;
   /** Counts the entities that `list` would find. */
   count<N extends keyof A & string>(agent: N, options?: CountOptions<A[N]>): ScriptedStep<number>;
-  /** Waits for at least `ms`. For a second or more, the simulator skips ahead, from alarm to alarm. */
+  /**
+   * Waits for at least `ms`. For a second or more, the simulator skips ahead, from alarm to alarm.
+   */
   sleep(ms: number): ScriptedStep<void>;
   /** A copy of the present state of a stand-in. */
   standIn<S>(standIn: StandIn<S>): S;
-  /** Waits until `check` returns a truthy value, and returns that. Time is skipped as in `sleep`. */
+  /**
+   * Waits until `check` returns a truthy value, and returns that. Time is skipped as in `sleep`.
+   */
   until<T>(check: () => T): ScriptedStep<Exclude<T, false | null | undefined>>;
-  /** The same, and returns undefined after `timeoutMs`. */
+  /** Like `until` without options, but returns undefined after `timeoutMs`. */
   until<T>(
     check: () => T,
     options: { readonly timeoutMs: number },
@@ -83,17 +88,19 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
 export interface ScriptedClient<A extends ScriptedAgents = ScriptedAgents> {
   /** A word such as `guest`. Stories call its clients `guest1`, `guest2` and so on. */
   readonly name: string;
-  /** The agents that it asks, by their names in the grid. This gives requests and answers their types. */
+  /**
+   * The agents that the client asks, by their names in the grid. This types requests and answers.
+   */
   readonly agents?: A;
-  /** How many clients run it at once, the least and the most; default 1 to 3. */
+  /** The least and the most clients of this kind in a run; default 1 to 3. */
   readonly clients?: readonly [least: number, most: number];
   /** What one client does, from its start to its end. A throw fails the run. */
   run(client: ScriptedContext<A>): Generator<ScriptedInstruction, unknown, unknown>;
 }
 
 /**
- * Makes a scripted client from its definition, for a module that the "simulation" of a grid names under
- * `scriptedClients`.
+ * Makes a scripted client from its definition, for a module that the "simulation" of a grid names
+ * under `scriptedClients`.
  *
  * @example A client that expects to see its own addition.
  * ```ts
@@ -143,7 +150,7 @@ export function validateScriptedClient(value: unknown): string | undefined {
   const { name, agents = {}, clients = [1, 1], run } = fieldsOf(value);
   const stray = Object.keys(value).find((key) => !parts.includes(key));
   if (stray !== undefined) return `it has the key ${show(stray)}, expected ${parts.join(", ")}`;
-  // A number is appended to it, and generated clients are called client1, client2 and so on.
+  // The name gets a number appended, so "client" would clash with the generated client1 and so on.
   if (typeof name !== "string" || !/^[A-Za-z][A-Za-z_]{0,39}$/.test(name) || name === "client") {
     return `name is ${show(name)}, expected a word such as guest: up to 40 letters, and not client`;
   }

@@ -1,5 +1,6 @@
-// Runs the generator of one scripted client from step to step, under the guards of handlers, and finds the mistakes in it.
-// It sends nothing and lets no time pass: scripted_player.ts carries out its instructions.
+// Runs the generator of one scripted client from step to step, under the same guards as handlers,
+// and reports misuse of its API. This file sends nothing and lets no time pass: scripted_player.ts
+// carries out the instructions.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { show } from "../../core/text/wording.ts";
@@ -24,12 +25,12 @@ import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_c
 import type { ScriptedTargets } from "./scripted_targets.ts";
 import { validateRequestSize } from "../../core/data/lengths.ts";
 
-/** What the code of a client waits for. The first two are resumed with the reply. */
+/** What the code of a client waits for. After `ask` and `inspect` it is resumed with the reply. */
 export type Instruction =
   | { readonly kind: "ask" | "inspect"; readonly agent: string; readonly message: AnyMessage }
   | { readonly kind: "sleep"; readonly ms: number; readonly endsEarly?: () => boolean };
 
-/** How far the code has come when it stops. */
+/** Why the client's code has paused: it waits for an instruction, has ended, or has failed. */
 export type Progress =
   | Instruction
   | { readonly kind: "end" }
@@ -43,15 +44,15 @@ export interface CodeOptions {
   readonly stackOf: StackOf | undefined;
 }
 
-/** A loop without an end reaches this within seconds of real time. */
+/** The limit on a client's steps. An endless loop reaches it within seconds of real time. */
 const stepsMax = 2000;
 
 type Steps<T> = Generator<Instruction, T, unknown>;
 
-/** A step that the code has made. */
+/** A step that the client's code has created, and may not have begun yet. */
 interface Made {
   readonly method: string;
-  /** Its stack says where. */
+  /** An error whose stack shows where the step was created. */
   readonly site: Error;
   isBegun: boolean;
 }
@@ -62,9 +63,12 @@ export class ScriptedCode {
   #generator: Generator<unknown, unknown, unknown> | undefined;
   #latest: Made | undefined;
   #steps = 0;
-  /** The instruction that a step is about to yield. Anything else comes from a `yield` without a star. */
+  /**
+   * The instruction that a step is about to yield. Anything else comes from a `yield` without a
+   * star.
+   */
   #instruction: Instruction | undefined;
-  /** The first mistake. It fails the run even if the code catches it. */
+  /** The first misuse of the API. It fails the run even if the client's code catches it. */
   #mistake: Error | undefined;
 
   constructor(definition: ScriptedClient, options: CodeOptions) {
@@ -72,7 +76,7 @@ export class ScriptedCode {
     this.#begin = () => definition.run(this.#context());
   }
 
-  /** The file and line of its latest step. */
+  /** The file and line of the client's latest step. */
   get place(): string | undefined {
     return this.#placeOf(this.#latest?.site);
   }
@@ -103,7 +107,7 @@ export class ScriptedCode {
     return Object.assign(new AmbientError(refusal.forClient), { stack: refusal.stack ?? "" });
   }
 
-  /** The mistake of a step that was made and dropped. */
+  /** The error for a step that was created but never run with `yield*`, if there is one. */
   #unbegun(): Error | undefined {
     if (this.#latest?.isBegun !== false) return undefined;
     const { method, site: { stack = "" } } = this.#latest;
@@ -211,7 +215,7 @@ export class ScriptedCode {
     const reply = yield* this.#await({ kind: "ask", agent, message });
     if (reply.type !== failureType) return copyJson(reply);
     const kind = targets.isQuery(agent, message.type) ? "query" : "request";
-    // Any request may have been repeated.
+    // Any request may have been repeated, so its failure is read as that of one sent twice.
     const asked = { type: message.type, kind, sent: 2 };
     const { certain, why, code, field } = readFailure(agent, asked, reply);
     throw new OperationError(certain, why, code, field);
@@ -249,7 +253,7 @@ export class ScriptedCode {
       try {
         return Boolean(inHandlers(check)) || this.#latest?.isBegun === false;
       } catch {
-        // The loop below calls it again, and so throws within the user's code.
+        // The loop below calls `check` again, so that the error is thrown within the user's code.
         return true;
       }
     };
@@ -270,7 +274,7 @@ export class ScriptedCode {
   }
 }
 
-/** A longer sleep is most likely a time of day in place of a duration. */
+/** The limit of a sleep, ten years. A larger value is most likely a timestamp, not a duration. */
 const sleepMsMax = 3653 * 86_400_000;
 
 function uuidOf(random: Random): string {

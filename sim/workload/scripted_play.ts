@@ -1,4 +1,4 @@
-// The part of a generated workload that its scripted clients make up: their sizes, their boxes and their pace.
+// Adds the scripted clients to a generated workload: their numbers, their boxes and their pace.
 
 import type { Simulation } from "../../core/config/simulation.ts";
 import { pick } from "../../core/random.ts";
@@ -13,9 +13,9 @@ import type { ScriptedTargets } from "./scripted_targets.ts";
 import { Sleepers } from "./sleepers.ts";
 import { playOf, type Workload } from "./workload.ts";
 
-/** A play that skips time by itself. */
+/** A `Play` that skips time by itself. */
 export interface SkippingPlay extends Play {
-  /** Gives it the pending work of the run, before any time passes. */
+  /** Receives the run's `PendingWatch`, before any virtual time passes. */
   watchWork?(pending: PendingWatch): void;
 }
 
@@ -24,13 +24,19 @@ export interface Scripted {
   readonly definitions: readonly ScriptedClient[];
   readonly targets: ScriptedTargets;
   readonly simulation: Simulation | undefined;
-  /** In the rehearsal of an upgrade: whether that is over. A change is over when the faults are. */
+  /**
+   * In the rehearsal of an upgrade: whether the upgrade is over. A grid change is over when the
+   * faults are.
+   */
   readonly isUpgraded: ((world: World) => boolean) | undefined;
 }
 
 const clientsDefault = [1, 3] as const;
 
-/** The longest pause before a request; each run takes one of these. Without any, a client is done before most faults. */
+/**
+ * The longest pause before a request; each run picks one of these. Without pauses, a client would
+ * be done before most faults happen.
+ */
 const thinkMsMaxes = [0, 20, 200, 200];
 
 /** In half of the runs all clients begin within this time, so that they race. */
@@ -51,7 +57,7 @@ export function scriptedBoxes(definition: ScriptedClient, sizes: Sizes<string>):
   return clientBoxes(sizes[sizeOf(definition)], definition.name);
 }
 
-/** A line of the summary, unless each definition has run to its end at least once. */
+/** A line for the summary that names the scripted clients that never ran to their end, if any. */
 export function unendedAdvice(
   definitions: readonly ScriptedClient[],
   isReached: (mark: string) => boolean,
@@ -62,7 +68,7 @@ export function unendedAdvice(
     : [`Scripted clients that never ran to their end: ${names.join(", ")}`];
 }
 
-/** Starts the scripted clients beside those of `others`, and returns the play of them all. */
+/** Starts the scripted clients, and returns a `Play` that combines them with `others`. */
 export function withScripted(others: Play, scripted: Scripted, sending: Sending): SkippingPlay {
   const { stage: { world, random, sizes, safetyMs }, open } = sending;
   const { definitions, targets, simulation, isUpgraded } = scripted;
@@ -93,7 +99,7 @@ export function withScripted(others: Play, scripted: Scripted, sending: Sending)
   const own = playOf(players);
   const all = open.awaitedBy({
     ...others,
-    // While this grows, `PendingWatch` leaves the skipping to the sleepers.
+    // While this count grows, `PendingWatch` skips no time, and leaves that to `Sleepers`.
     committed: () => others.committed() + own.committed() + sleepers.moves,
     done: () => others.done() && own.done(),
     waitsFor: () => others.waitsFor?.() ?? own.waitsFor?.(),

@@ -1,4 +1,5 @@
-// Carries out the instructions of one scripted client in a world, and turns what its code throws into the failure of the run.
+// Carries out the instructions of one scripted client in a world, and turns what its code throws
+// into the failure of the run.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { messageOf } from "../../core/error.ts";
@@ -15,16 +16,16 @@ import type { Sleepers } from "./sleepers.ts";
 import type { Client } from "./workload.ts";
 import { RunFailure } from "../world/failure.ts";
 
-/** The mark of a client that has run to its end. */
+/** The name of the counter of the scripted clients of a kind that ran to their end. */
 export const endedMark = (name: string): string => `scripted.${name}.ended`;
 
-/** The mark of a client that a fault or old code has stopped. */
+/** The name of the counter of the scripted clients that a fault or old code has stopped. */
 const stoppedMark = (name: string) => `scripted.${name}.stopped`;
 
-/** A shorter sleep skips no time. */
+/** Time is skipped only for a sleep of at least this length. */
 const longSleepMs = 1000;
 
-/** The failures that faults alone can cause. Code that does not expect one has no mistake. */
+/** The failure codes that faults alone can cause. A client that does not catch one has no bug. */
 const faultCodes: readonly unknown[] = ["tooOld", "clockAhead", "indexing"];
 
 /** How much of a message a failure shows. */
@@ -34,7 +35,7 @@ const shownLengthMax = 500;
 export interface Scripting extends Sending {
   readonly targets: ScriptedTargets;
   readonly sleepers: Sleepers;
-  /** For how long a run goes on only for a request that may rightly never be answered. */
+  /** How long a run goes on only to wait for a request that may legitimately never be answered. */
   readonly waitLimitMs: number;
   /** How long a client pauses before a request, while faults last. */
   think(): number;
@@ -50,11 +51,11 @@ export class ScriptedPlayer implements Client {
   readonly #run: Scripting;
   readonly #code: ScriptedCode;
   readonly #sender: RequestSender;
-  /** `waiting`: for a list, or for a request that is left to `OpenRequests`. */
+  /** `waiting` means for a list, or for a request that `OpenRequests` has taken over. */
   #status: "busy" | "sleeping" | "waiting" | "ended" = "busy";
   #waitsSince = 0;
   #healedAt = Infinity;
-  /** Its latest request or list. `isEarly`: old code may have answered. */
+  /** The client's latest request or list. `isEarly` means that old code may have answered it. */
   #asked: (Question & { readonly isEarly: boolean; reply?: AnyMessage }) | undefined;
 
   constructor(definition: ScriptedClient, box: string, run: Scripting, startMs: number) {
@@ -62,7 +63,7 @@ export class ScriptedPlayer implements Client {
     this.box = box;
     this.#kind = definition.name;
     this.#run = run;
-    // With a stream of its own, a client makes the same choices when shrinking removes others.
+    // With its own random stream, a client makes the same choices when shrinking removes others.
     const random = seededRandom(deriveSeed(world.seed, `scripted client ${box}`));
     this.#code = new ScriptedCode(definition, { name: box, world, random, targets, stackOf });
     this.#sender = new RequestSender(box, run.stage, () => this.#wait());
@@ -77,7 +78,7 @@ export class ScriptedPlayer implements Client {
     return this.#status === "busy";
   }
 
-  /** `OpenRequests` judges whether a request that waits must be answered. */
+  /** A waiting client counts as done: `OpenRequests` decides whether it must get an answer. */
   get done(): boolean {
     return this.#status === "ended" || this.#status === "waiting";
   }
@@ -97,7 +98,7 @@ export class ScriptedPlayer implements Client {
     return `scripted client ${this.box} has not ended${where}${hint}`;
   }
 
-  /** Its code alone decides when it asks. */
+  /** Does nothing: only the client's own code decides when it asks. */
   askNow(): void {}
 
   heal(): void {
@@ -161,7 +162,8 @@ export class ScriptedPlayer implements Client {
   #fail(error: unknown, place: string | undefined): void {
     const isAmbient = error instanceof AmbientError;
     const isOfFault = error instanceof OperationError && faultCodes.includes(error.code);
-    // The code of a client describes only the new code of the agents.
+    // A client is written for the new code of the agents, so an answer of old code may make it
+    // throw.
     if (!isAmbient && (isOfFault || this.#asked?.isEarly)) {
       return this.#run.stage.count(stoppedMark(this.#kind));
     }

@@ -1,5 +1,5 @@
-// What scripted clients may send to the agents of a grid. Their code is written for its last version, so in a rehearsal
-// some of their requests have to wait for the new code.
+// What scripted clients may send to the agents of a grid. Their code is written for its last
+// version, so in a rehearsal some of their requests have to wait for the new code.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { oneOf, perhaps, show } from "../../core/text/wording.ts";
@@ -14,7 +14,7 @@ import type { ScriptedAgents } from "./scripted_client.ts";
 
 type Agents = ReadonlyMap<string, AgentDefinition>;
 
-/** The end of a sentence about a wrong name. */
+/** The end of an error message about a wrong name: the valid names, and perhaps a suggestion. */
 function expectedAmong(given: unknown, choices: readonly string[]): string {
   const hint = typeof given === "string" ? perhaps(given, choices) : undefined;
   return `expected ${oneOf(choices)}${hint === undefined ? "" : `; ${hint}`}`;
@@ -35,7 +35,7 @@ export class ScriptedTargets {
     return this.#definitions().flatMap(offeredBy);
   }
 
-  /** The types of their answers. */
+  /** The types of the answers to those requests and queries that clients may send. */
   get answerTypes(): string[] {
     return this.#definitions().flatMap((each) =>
       offeredBy(each).flatMap((type) => ({ ...each.requests, ...each.queries })[type] ?? [])
@@ -71,7 +71,10 @@ export class ScriptedTargets {
     return this.#versions.some((agents) => (agents.get(agent) ?? last) !== last);
   }
 
-  /** Whether each version of an agent takes a valid request, with all fields that the last one knows. */
+  /**
+   * Whether each version of an agent takes a valid request, with all fields that the last one
+   * knows.
+   */
   isKnownToAll(agent: string, message: AnyMessage): boolean {
     const last = this.#last.get(agent);
     const known = (definition?: AgentDefinition) =>
@@ -93,7 +96,9 @@ export class ScriptedTargets {
   }
 }
 
-/** Why the agents of a scripted client or a stand-in are not those of a grid; undefined if they are. */
+/**
+ * Why the agents of a scripted client or a stand-in are not those of a grid; undefined if they are.
+ */
 export function validateAgents(
   { agents = {} }: { readonly agents?: ScriptedAgents | undefined },
   types: ReadonlyMap<string, string | undefined>,

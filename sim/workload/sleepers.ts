@@ -1,5 +1,6 @@
-// Lets time pass for the scripted clients that sleep for long. One jump would fire only the first of a chain of alarms
-// before they wake. So time is skipped from one piece of pending work to the next, each time that the agents are idle.
+// Skips time for the scripted clients that are in a long sleep. A single jump would fire only the
+// first of a chain of alarms before the clients wake. So time is skipped from one piece of pending
+// work to the next, each time that the agents are idle.
 
 import { isQueued } from "../../core/host/records/ledger.ts";
 import { isRetention } from "../world/workflow_runs.ts";
@@ -8,7 +9,7 @@ import type { PendingWatch } from "./pending.ts";
 import { pendingIn } from "../checks/work_checks.ts";
 
 export interface Sleeper {
-  /** A time of day, or Infinity. */
+  /** The time of day at which the client wakes, or Infinity. */
   readonly wakesAt: number;
   readonly endsEarly: (() => boolean) | undefined;
   wake(): void;
@@ -24,22 +25,25 @@ export interface SleepersOptions {
   areOthersAsking(): boolean;
 }
 
-/** How often it looks at the agents. */
+/** How often `Sleepers` checks whether the agents are idle. */
 const lookMs = 20;
 
-/** How long it waits, once the faults are over, for agents or clients that stay busy. */
+/** How long `Sleepers` waits, once the faults are over, for agents or clients that stay busy. */
 const waitLimitMs = 1500;
 
-/** A durable question that is older than this waits for something far ahead, such as the end of a child. */
+/**
+ * A durable question that is older than this is taken to wait for something far ahead, such as the
+ * end of a child workflow.
+ */
 const questionMs = 500;
 
-/** After this many skips without a client waking, the next one goes all the way. */
+/** After this many skips without a client waking, the next skip goes straight to a wake-up time. */
 const stepwiseSkipsMax = 100;
 
 export class Sleepers {
-  /** How often it has skipped time or woken a client. */
+  /** How often time was skipped or a client was woken. */
   moves = 0;
-  /** Set before time passes. */
+  /** The run's pending work. `SkippingPlay.watchWork` sets this before the run begins. */
   pending: PendingWatch | undefined;
   readonly #world: World;
   readonly #options: SleepersOptions;
@@ -75,7 +79,7 @@ export class Sleepers {
     });
   }
 
-  /** Returns whether any has woken. */
+  /** Wakes the sleeping clients that are due. Returns whether there were any. */
   #wake(isDue: (sleeper: Sleeper) => boolean): boolean {
     const due = [...this.#all].filter(isDue);
     for (const sleeper of due) {
@@ -108,14 +112,19 @@ export class Sleepers {
     this.moves++;
   }
 
-  /** Waiting ends for good after half of the time for liveness, so that many sleeps fit into it. */
+  /**
+   * Whether the wait for busy agents or clients is over. After half of the liveness time limit
+   * there is no more waiting, so that many sleeps fit into that limit.
+   */
   #hasWaited(since: number): boolean {
     const { now } = this.#world;
     return now - Math.max(since, this.#healedAt) >= waitLimitMs ||
       now - this.#healedAt >= this.#options.livenessMs / 2;
   }
 
-  /** For how long the agents have nothing to do; undefined if one has now, or does not run. */
+  /**
+   * How long until the agents' next work is due; undefined if one has work now, or is not running.
+   */
   #idleMs(): number | undefined {
     const world = this.#world;
     const pending = this.pending;
@@ -125,7 +134,8 @@ export class Sleepers {
     for (const runner of pending?.runners() ?? []) {
       const wallNow = world.timeOfDay(runner.box).agreed;
       for (const [, work] of pendingIn(runner)) {
-        // Invariants may read the runs that have ended, so only a sleep that asks for it passes their deletion.
+        // Invariants may read ended workflow runs, so time is not skipped just to reach their
+        // deletion.
         if (isRetention(runner, work)) continue;
         if (work.isHeld) return undefined;
         if (work.kind === "question") {

@@ -1,5 +1,5 @@
-// Requests and answers as a grid file writes them, with holes: drawn values are filled in, and values in an agent's
-// answer are read back out.
+// Templates of requests and answers in a grid file, with placeholders ("holes") such as {key}.
+// Drawn values are filled in, and values in an agent's answer are read back out.
 
 import { type drawnHoles, holePattern, holesIn } from "../../core/config/simulation.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -7,20 +7,21 @@ import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 
-/** What fills the holes of a template, by their names. */
+/** The values for the placeholders of a template, by their names. */
 export type Holes = ReadonlyMap<string, Json>;
 
 /** The largest {amount}. */
 const amountMax = 9;
 
-/** Draws what fills the holes of one request; `number` counts the requests of the whole run. */
+/** Draws the placeholder values of one request; `number` counts the requests of the whole run. */
 export function drawHoles(
   random: Random,
   keys: number,
   number: number,
   key: number = randomInteger(random, 1, keys),
 ): Map<string, Json> {
-  // Takes no randomness, so that templates without it give the runs that they always gave.
+  // `otherKey` consumes no random number, so that it does not affect the runs of templates without
+  // it.
   const step = 1 + number % Math.max(1, keys - 1);
   const drawn: { readonly [hole in keyof typeof drawnHoles]: Json } = {
     key: `key${key}`,
@@ -31,17 +32,23 @@ export function drawHoles(
   return new Map(Object.entries(drawn));
 }
 
-/** With 2, 3 or 4 shards, key1 and key2 are in the same one. So a run that has only these would never cross shards. */
+/**
+ * Replaces key2 by key3. With 2, 3 or 4 shards, key1 and key2 are in the same shard, so a run with
+ * only those keys would never cross shards.
+ */
 export function spreadOverShards(holes: Map<string, Json>): void {
   for (const hole of ["key", "otherKey"]) if (holes.get(hole) === "key2") holes.set(hole, "key3");
 }
 
-/** What fills the holes of one request of an exploration, which draws nothing. */
+/** The placeholder values of one request of an exploration. They depend only on the arguments. */
 export function fixedHoles(number: number, keys: number): Map<string, Json> {
   return drawHoles(seededRandom(BigInt(number)), keys, number + 1);
 }
 
-/** A template with its holes filled. A text that is one hole and nothing else becomes what fills it, of any kind. */
+/**
+ * Fills in the placeholders of a template. A text that is just one placeholder becomes its value,
+ * of any JSON type.
+ */
 export function fill(template: unknown, holes: Holes): Json {
   switch (typeof template) {
     case "string":
@@ -71,8 +78,9 @@ function fillText(template: string, holes: Holes): Json {
 }
 
 /**
- * The holes of a request with what `text` has at `{text}` and `{number}` of `pattern`, whose other holes are those of
- * the request; undefined if the text is another one.
+ * Matches `text` against `pattern`, whose placeholders are filled from `holes`, except that
+ * `{text}` and `{number}` capture. Returns `holes` plus the captures; undefined if there is no
+ * match.
  */
 export function match(pattern: string, text: string, holes: Holes): Holes | undefined {
   const found: string[] = [];
@@ -95,7 +103,9 @@ export function match(pattern: string, text: string, holes: Holes): Holes | unde
   return all;
 }
 
-/** The answers of a request: patterns or types, each with the template of its result if it has one. */
+/**
+ * The answers of a request: patterns or types, each with the template of its result if it has one.
+ */
 export type Answers = ReadonlyMap<string, unknown>;
 
 /** The result of an answer that means "aborted, with no effect". */

@@ -1,4 +1,5 @@
-// Lines typed at terminals: each terminal has a person who types a line, waits for its answer, and types the next.
+// Lines typed at terminals: each terminal has a person who types a line, waits for its answer, and
+// types the next.
 
 import type { TerminalSettings } from "../../core/config/simulation.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -25,7 +26,7 @@ type TerminalSizes = "clients" | "requests" | "keys";
 interface Line {
   readonly line: string;
   readonly operation: unknown;
-  /** Undefined if any printed line answers it. */
+  /** The lines that may answer this one; undefined if any printed line does. */
   readonly answers: Answers | undefined;
 }
 
@@ -35,7 +36,7 @@ interface Typed {
   readonly holes: Holes;
 }
 
-/** What is typed until an upgrade is over. */
+/** The lines that are typed until an upgrade is over. */
 export interface TerminalTransition {
   readonly lines: TerminalSettings["lines"];
   isOver(world: World): boolean;
@@ -100,7 +101,7 @@ function lineOf(each: TerminalSettings["lines"][number]): Line {
   return { line, operation, answers: answers === undefined ? undefined : answersOf(answers) };
 }
 
-/** What the model knows it as; undefined for a line that gets no answer. */
+/** The model's operation for a typed line; undefined for a line that gets no answer. */
 function operationOf({ line: { operation, answers }, holes }: Typed): Json | undefined {
   return answers?.size === 0 ? undefined : fill(operation, holes);
 }

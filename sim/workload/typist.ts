@@ -1,5 +1,6 @@
-// People at simulated terminals: they type a line, wait for its answer, think, and type the next. If the box goes down,
-// the answer never comes, and the next line is typed when the box is up again.
+// People at simulated terminals: they type a line, wait for its answer, think, and type the next.
+// If the box goes down, the answer never comes, and the next line is typed when the box is up
+// again.
 
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
@@ -10,24 +11,31 @@ import type { WorldEvent } from "../world/event.ts";
 
 export interface TypistOptions {
   readonly world: World;
-  /** The agent whose terminal it is. */
+  /** The agent at whose terminal the typist types. */
   readonly agent: string;
   readonly box: string;
   /** How long the typist thinks before a line, in virtual milliseconds. */
   readonly think: () => number;
-  /** Called when the typist is about to type: returns the next line, or undefined if no line is left. */
+  /**
+   * Called when the typist is about to type: returns the next line, or undefined if no line is
+   * left.
+   */
   readonly next: () => string | undefined;
   /** Whether the last line gets an answer; default true. */
   readonly awaits?: () => boolean;
-  /** Takes a line that was printed while an answer is awaited. Returns false if it is not the answer. */
+  /**
+   * Takes a line that was printed while an answer is awaited. Returns false if it is not the
+   * answer.
+   */
   readonly answered: (text: string) => boolean | void;
-  /** The answer will never come. */
+  /** Called when the awaited answer will never come. */
   readonly lost: () => void;
 }
 
 /**
- * Thinking times that spread this many lines over `durationMs`: evenly, so that something is always under way, or
- * several in quick succession, so that much is under way at once, and then a long pause.
+ * Thinking times that spread this many lines over `durationMs`: evenly, so that something is always
+ * under way, or several in quick succession, so that much is under way at once, and then a long
+ * pause.
  */
 export function paceOf(random: Random, lines: number, durationMs: number): () => number {
   const evenUs = Math.ceil(2_000 * durationMs / Math.max(1, lines));
@@ -37,15 +45,18 @@ export function paceOf(random: Random, lines: number, durationMs: number): () =>
   return () => randomInteger(random, 0, random() < 0.8 ? shortUs : pauseUs) / 1000;
 }
 
-/** How many volleys of racing requests fit into the time of the faults. */
+/** How many bursts of racing requests happen while the faults last. */
 const volleys = 4;
 
-/** The thinking times of a client that makes so many requests. In a run with races, all clients begin their volleys together. */
+/**
+ * Returns a function that draws a client's pauses between its requests. In a run with races, all
+ * clients begin their bursts together.
+ */
 export function paceIn(
   { random, safetyMs, world, hasRaces, hasChurn }: Omit<Stage<never>, "sizes" | "violated">,
   requests: number,
 ): () => number {
-  // Churn makes the clients ask at its own moments.
+  // The fault `churn` makes the clients ask at moments of its own choosing.
   if (!hasRaces || hasChurn) return paceOf(random, requests, safetyMs);
   const periodMs = Math.ceil(safetyMs / volleys);
   return () =>
@@ -56,10 +67,12 @@ export function paceIn(
 export class Typist {
   readonly #options: TypistOptions;
   #waits = false;
-  /** There are no more lines to type. */
+  /** Whether there are no more lines to type. */
   #finished = false;
   #gone = false;
-  /** Counts the lines and the crashes, so that plans from before one are ignored after it. */
+  /**
+   * Counts lines and crashes, so that typing that was scheduled before one of them is cancelled.
+   */
   #turn = 0;
 
   constructor(options: TypistOptions) {
@@ -77,7 +90,7 @@ export class Typist {
     return this.#waits;
   }
 
-  /** There are more lines to type: asks for the next one, if the typist had finished. */
+  /** Resumes a typist that had finished, because there are more lines to type. */
   wake(): void {
     const { world, box } = this.#options;
     if (!this.#finished) return;
@@ -100,7 +113,7 @@ export class Typist {
     this.#think();
   }
 
-  /** The box of this terminal will stay in its present state forever. */
+  /** Ends the typist for good, because its box will never be healed. */
   leave(): void {
     this.#gone = true;
   }
@@ -145,17 +158,24 @@ export class Typist {
 }
 
 export interface CallerOptions extends Omit<Stage<never>, "sizes" | "violated"> {
-  /** What the history calls it. */
+  /** The caller's name in the history. */
   readonly name: string;
-  /** The agent whose terminal it has. */
+  /** The agent at whose terminal the caller types. */
   readonly agent: string;
   readonly box: string;
-  /** How many calls it makes during the faults, and how many must be answered after them; default 1. */
+  /**
+   * How many calls to make during the faults, and how many must be answered after them (default 1).
+   */
   readonly calls: number;
   readonly callsAfterwards?: number;
-  /** Draws the next call: what to type, and the operation that the model knows. Without one there is no answer. */
+  /**
+   * Draws the next call: the line to type, and the model's operation. A line without an operation
+   * gets no answer.
+   */
   readonly next: () => { readonly text: string; readonly operation: Json | undefined };
-  /** What a printed line says of the last call: its result, or that it has failed; undefined if nothing. */
+  /**
+   * Reads the last call's result or failure from a printed line; undefined if the line has neither.
+   */
   readonly answerIn: (
     text: string,
   ) => { readonly result: Json } | { readonly certain: boolean } | undefined;
@@ -170,7 +190,10 @@ export class Caller implements Client {
   #left: number;
   /** How many calls must still be answered, so that every run has some after the faults. */
   #owed = 0;
-  /** Counts the calls of unknown outcome. They may happen concurrently with later ones, so these get a new client. */
+  /**
+   * Counts the calls of unknown outcome. Such a call may take effect concurrently with later ones,
+   * so the caller then takes a new name in the history.
+   */
   #lives = 0;
   #text = "";
   #call: number | undefined;
@@ -225,9 +248,10 @@ export class Caller implements Client {
   }
 
   /**
-   * Faults that follow a timer make a program report timeouts that its workload may not list. Such
-   * a call has an unknown outcome. It stays open for as long again as the faults have lasted, so
-   * that a late answer is not taken for that of the next line.
+   * Gives up a call after an unexpected line. Faults that are scaled to a program's timers make it
+   * report timeouts that its workload may not list, and such a call has an unknown outcome. The
+   * call stays open for as long again as the faults have lasted, so that a late answer is not taken
+   * for that of the next line.
    */
   #giveUpLater(): void {
     const { world, safetyMs, timeScale = 1 } = this.#options;

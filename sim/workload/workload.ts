@@ -1,5 +1,5 @@
-// A workload: the clients of a grid in simulated runs. The grid's "simulation" says what must be true of the answers,
-// and which faults happen.
+// A workload: the clients of a grid in simulated runs. The grid's "simulation" says what must be
+// true of the answers, and which faults happen.
 
 import type { Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -14,7 +14,7 @@ import {
 
 /** A request of a client in an exploration. */
 export interface Asked {
-  /** At whose terminal it is typed. */
+  /** The agent at whose terminal the request is typed. */
   readonly agent: string;
   /** What is typed: several lines if the request is sent to several agents. */
   readonly lines: readonly string[];
@@ -22,9 +22,11 @@ export interface Asked {
   readonly again?: readonly string[];
   /** The request as the model takes it. Without it, the client awaits no answer. */
   readonly operation?: Json | undefined;
-  /** Whether the model is told of it; default: true. */
+  /** Whether the model checks this request; default: true. */
   readonly isJudged?: boolean;
-  /** The result that a printed line stands for; undefined if the line does not answer this request. */
+  /**
+   * The result that a printed line stands for; undefined if the line does not answer this request.
+   */
   resultOf?(printed: string): Json | undefined;
 }
 
@@ -36,11 +38,14 @@ export interface Workload<S extends string = string> {
   agents?(sizes: Sizes<S>): { readonly [id: string]: PlainAgent };
   /** The types of these agents. */
   readonly definitions?: readonly AgentDefinition[];
-  /** What it must reach in a batch, besides what the grid file names; see `Scenario.sometimes`. */
+  /**
+   * Counters that some runs of a batch must reach, besides those that the grid file names; see
+   * `Scenario.sometimes`.
+   */
   readonly sometimes?: Scenario["sometimes"];
   /**
-   * What a client may ask next, of which an exploration tries each; `client` and `turn` count from 0. Without it the grid
-   * cannot be explored.
+   * The requests that a client may make next; an exploration tries each. `client` and `turn` count
+   * from 0. Without this function the grid cannot be explored.
    */
   asks?(client: number, turn: number, sizes: Sizes<S>): readonly Asked[];
   /** Begins the workload of one run. The world has started, and no time has passed. */
@@ -88,18 +93,18 @@ export function validateWorkload(value: unknown): string | undefined {
 export interface Client {
   /** How many of its requests were answered. */
   readonly committed: number;
-  /** Whether it waits for nothing, and will make no more requests. */
+  /** Whether the client waits for nothing, and will make no more requests. */
   readonly done: boolean;
-  /** What it waits for, in words; undefined if for nothing. */
+  /** What the client waits for, in words; undefined if nothing. */
   readonly waitsFor: string | undefined;
   readonly box: string;
-  /** Asks once more, now, unless it awaits an answer. See `Play.call` for `servers`. */
+  /** Makes one more request now, unless an answer is awaited. See `Play.call` for `servers`. */
   askNow(servers?: readonly string[]): void;
-  /** The faults are over for the boxes of `core`. */
+  /** Called when the faults are over for the boxes in `core`. */
   heal(core: readonly string[]): void;
 }
 
-/** The play of clients that go on until each has been answered after the faults. */
+/** Makes a `Play` from clients. It is done once each has had an answer after the faults. */
 export function playOf(clients: readonly Client[]): Play {
   let over = false;
   return {

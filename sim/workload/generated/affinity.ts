@@ -1,4 +1,5 @@
-// Judges how well a value from earlier in a run suits a field of a request, by their names and their forms.
+// Scores how well a value from earlier in a run suits a field of a request, by the names of their
+// fields and the form of the value.
 
 import { isCredential, isId, isTime, likenessOf, subjectOf } from "../values/field_names.ts";
 import { type Field, fits, type Scalar } from "../values/scalars.ts";
@@ -7,30 +8,34 @@ import type { Value } from "./facts.ts";
 import type { Habits } from "./habits.ts";
 import type { Offer } from "./offers.ts";
 
-/** A field of a request, and what follows from its name and its rule. */
+/** A request field that needs a value, with what its name and its schema say about that value. */
 export interface Want {
   readonly field: Field;
   readonly subject: readonly string[];
-  /** A `reference` is likely to want a value that exists already. The `key` names the receiver. */
+  /** A `reference` probably needs a value that exists already. The `key` names the receiver. */
   readonly kind: "key" | "reference" | "time" | "other";
-  /** The subjects of all fields of the request. */
+  /** The subject (see `subjectOf`) of each field of the request. */
   readonly subjects: readonly (readonly string[])[];
 }
 
-/** A value that is offered to a field. */
+/** A known value that could fill a field. */
 export interface Candidate extends Value {
-  /** Its first subject, if a service has made it. */
+  /**
+   * The subject of the field in which the value first appeared, if a service generated the value.
+   */
   readonly origin: readonly string[] | undefined;
-  /** Whether its entity has nothing to do with the request so far. */
+  /** Whether the value's entity is unrelated to the request so far. */
   readonly isFar: boolean;
-  /** Whether another field of the request has it. */
+  /** Whether another field of the request already has this value. */
   readonly isUsed: boolean;
 }
 
-/** Subjects with a greater likeness are taken for the same. */
+/** Two subjects whose likeness is above this count as the same. */
 export const likenessMin = 0.5;
 
-/** Sums of answers that are sent again would grow without end. */
+/**
+ * The largest amount that is reused. Totals that are sent back would otherwise grow without end.
+ */
 const amountMax = 100_000_000;
 
 export function wantOf(field: Field, offer: Offer, keyFields: ReadonlySet<string>): Want {
@@ -54,7 +59,9 @@ export const isToken = (value: Scalar): boolean =>
   typeof value === "string" && !/\s/.test(value) && /[\d@]|^[A-Z]{4,}$|^\w{16,}$/.test(value) &&
   timeIn(value) === undefined;
 
-/** 0 if the value is no use, and 1 if its name is that of the field. */
+/**
+ * How well a value suits a field: 0 if it is useless, 1 if it came from a field of the same name.
+ */
 export function affinityOf(want: Want, candidate: Candidate, habits: Habits): number {
   const { value, subject, origin, isPart, isFar } = candidate;
   if ((timeIn(value) !== undefined) !== (want.kind === "time")) return 0;
@@ -73,7 +80,10 @@ export function affinityOf(want: Want, candidate: Candidate, habits: Habits): nu
   }
 }
 
-/** An amount is often compared with one of its entity's own, such as a balance. A plain text may name a person. */
+/**
+ * The affinity to a field of kind `other`. An amount is often compared with one that its entity
+ * holds, such as a balance. A plain text may name a person.
+ */
 function toOther({ value, origin, isFar }: Candidate, likeness: number, habits: Habits): number {
   if (typeof value === "string") {
     return Math.max(likeness, isToken(value) && origin === undefined ? 0.1 : 0) / (isFar ? 4 : 1);
@@ -83,9 +93,11 @@ function toOther({ value, origin, isFar }: Candidate, likeness: number, habits: 
 }
 
 /**
- * An id that a service has made is of one kind, under whatever name clients have sent it since.
+ * The affinity of an id that a service has generated. The name under which the id first appeared
+ * decides its kind, whatever fields clients have sent it in since.
  *
- * @param likeness That of its latest name; undefined for a part of a text, which has none.
+ * @param likeness The likeness of the id's latest field name to the wanted one; undefined if the id
+ * was cut out of a longer text.
  */
 function ofMade(want: Want, origin: readonly string[], likeness: number | undefined): number {
   if (likeness !== undefined) {
@@ -106,7 +118,10 @@ function toReference(want: Want, candidate: Candidate, likeness: number, habits:
   return Math.max(likeness, byForm) * (isFar ? 0.5 : 1) * (isUsed ? habits.sameValue : 1);
 }
 
-/** A value in the type of a field; undefined if it does not fit. A code may be mailed as a text, and wanted as a number. */
+/**
+ * Converts a value to the type of a field; undefined if it does not fit. For example, a code may be
+ * emailed as a text and wanted as a number.
+ */
 export function valueAs(field: Field, value: Scalar): Scalar | undefined {
   let converted = value;
   if (typeof value === "string") {

@@ -12,22 +12,25 @@ import { type Anchor, Recall, type RequestSources } from "./recall.ts";
 export interface GeneratedRequest extends Aim {
   readonly offer: Offer;
   readonly message: AnyMessage;
-  /** For each field, its name and that of the source of its value. */
+  /** For each field, where its value came from, as `FIELD from SOURCE`. */
   readonly sources: readonly string[];
-  /** Set once a handler has taken it without answering. */
+  /** Set once a handler has received the request without answering it. */
   isWaiting?: true;
-  /** Set once it has created its entity. */
+  /** The entity that the request has created, once it has. */
   created?: Entity;
 }
 
 export type Fields = { readonly [field: string]: Json };
 
-/** What is settled about a request. */
+/** What is already decided about a request before its fields are drawn. */
 export interface Outline {
   readonly offer: Offer;
-  /** Its receiver; undefined unless that has a state already. */
+  /** The receiving entity; undefined if it does not exist yet. */
   readonly entity: Entity | undefined;
-  /** Without the field of the key, the request is for a new entity, or for one that `anchor` names. */
+  /**
+   * The fields that are already chosen. If they lack the key, the request goes to a new entity, or
+   * to one that `anchor` names.
+   */
   readonly fixed: Fields;
   readonly anchor?: Anchor | undefined;
 }
@@ -44,12 +47,12 @@ export class Composer {
     this.#unused = Math.max(100, options.keys);
   }
 
-  /** Undefined if no message was found that the schema accepts. */
+  /** Draws a request for an outline; undefined if no message was found that the schema accepts. */
   compose(outline: Outline, wallNow: number): GeneratedRequest | undefined {
     const { agent } = outline.offer;
     const { request, isNumbered } = this.#draw(outline, wallNow);
     if (request === undefined || !isNumbered || !this.#exists(request)) return request;
-    // Clients keep to one new key until it has an entity, so that some of them race to create that.
+    // Clients use the same new key until its entity exists, so that some of them race to create it.
     this.#newKeys.set(agent, (this.#newKeys.get(agent) ?? 1) + 1);
     return this.#draw(outline, wallNow).request;
   }
@@ -89,7 +92,7 @@ export class Composer {
     if (message === undefined || (keyedBy !== undefined && key === undefined)) {
       return { isNumbered };
     }
-    // With `force`, a run skips its compensation. No workflow can be right under that.
+    // Send `cancel` without `force`, which skips compensation: no workflow is correct under that.
     const isCancel = offer.isOfWorkflow && type === "cancel";
     const sent = isCancel ? { type, key: key ?? "" } : message;
     return { request: { offer, agent, key, message: sent, sources: recall.sources }, isNumbered };

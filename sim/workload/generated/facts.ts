@@ -1,13 +1,13 @@
-// Takes messages and states apart into facts: the numbers and texts that stood together in one object.
+// Splits messages and states into facts. A fact is the numbers and texts of one object.
 
 import { subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
 
 export interface Value {
-  /** What its field is about, such as `["quote"]` for `quoteId`, and for a key of `quotes`. */
+  /** What the value's field is about: `["quote"]` for `quoteId`, and for a key of `quotes`. */
   readonly subject: readonly string[];
   readonly value: Scalar;
-  /** Whether it was cut out of a longer text, such as a mail or a link. */
+  /** Whether the value was cut out of a longer text, such as an email or a link. */
   readonly isPart?: true;
 }
 
@@ -17,23 +17,24 @@ export type Fact = readonly Value[];
 /** How much of one message or state is looked at. */
 const limits = { values: 120, depth: 5, textLength: 2000, parts: 4 };
 
-/** A key that a programmer has written. Any other key of an object is data, such as an id. */
+/** Whether a key looks like a field name in code. Any other key is data, such as an id. */
 const isFieldName = (key: string) => /^[a-z_]+\d?$/i.test(key) && !/^key\d$/.test(key);
 
-/** Takes values apart, up to a limit for all of them together. */
+/** Collects the facts of values, up to a limit on the number of values in total. */
 export class FactReader {
   readonly facts: Value[][] = [];
   #left = limits.values;
 
-  /** Whether nothing was left out. */
+  /** Whether the limits have left nothing out. */
   get isWhole(): boolean {
     return this.#left > 0;
   }
 
   /**
-   * Adds the facts of a value. Its own fields join those of the values before.
+   * Adds the facts of a value. The top-level fields of all values that are read form one fact.
    *
-   * @param subject What it is about, for its plain `id`, or if it is no object.
+   * @param subject The subject for a field that is just named `id`, and for a value that is not an
+   * object.
    */
   read(value: unknown, subject: readonly string[]): void {
     this.#read(value, subject, this.facts[0] ??= [], 0);

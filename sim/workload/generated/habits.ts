@@ -1,15 +1,18 @@
-// How the generated clients of one run behave. Each seed has other habits, so that some runs fill what others would
-// empty: Groce and others, "Swarm Testing" (ISSTA 2012).
+// How the generated clients of one run behave. Each seed draws other weights, so that in some runs
+// state builds up that a uniform mix of requests would undo. See Groce and others, "Swarm Testing"
+// (ISSTA 2012).
 
 import { pick, type Random } from "../../../core/random.ts";
 import type { Offer } from "./offers.ts";
 
 export interface Habits {
-  /** Whether clients keep to few entities, and come back to each around its deadlines. */
+  /**
+   * Whether the run is deep: clients use few entities, and ask each around the times of its alarms.
+   */
   readonly isDeep: boolean;
   /** The share of texts that get another spelling. */
   readonly spellingShare: number;
-  /** The weight of a known amount. */
+  /** The weight of reusing an amount that was seen earlier in the run. */
   readonly knownAmount: number;
   /** The shares of values that are at a bound, and that are anywhere in their range. */
   readonly boundaryShare: number;
@@ -20,14 +23,17 @@ export interface Habits {
   readonly repeatShare: number;
   /** How strongly clients prefer the entity that changed last. */
   readonly recentEntityWeight: number;
-  /** How strongly they prefer the request that is declared after an entity's latest. */
+  /** How strongly clients prefer the request that is declared after an entity's latest one. */
   readonly nextRequestWeight: number;
-  /** How strongly they follow up a value that a service has given out. */
+  /** How strongly clients follow up a value that a service has given out (see leads.ts). */
   readonly leadWeight: number;
-  /** The weight of a value that fits a field by its form alone, and of one that the request has already. */
+  /**
+   * The weight of a value that suits a field only by its form, and the weight of a value that
+   * another field of the request already has.
+   */
   readonly otherName: number;
   readonly sameValue: number;
-  /** The weight of a new key while enough are in use. */
+  /** The weight of a new key when enough keys are already in use. */
   readonly turnover: number;
   /** The weight of each type of request, by agent and type. */
   readonly types: ReadonlyMap<string, number>;

@@ -1,6 +1,7 @@
-// What generated clients know of a run: its entities, the values that have passed through them, and which requests have
-// had an effect. It comes from the handlers' own steps, so it has what a user would get by mail or from an event.
-// A crash may undo a step. Clients then send a value that the service has never given out, which any client may do.
+// What generated clients know of a run: its entities, the values that have passed through them, and
+// which requests have had an effect. This is read from the handlers' steps, so it includes what a
+// real user would learn by email or from an event. A crash may undo a step. Clients then send a
+// value that the service has never given out, which any client may do.
 
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { withoutTags } from "../../../core/contract/tags.ts";
@@ -20,16 +21,16 @@ import type { Scalar } from "../values/scalars.ts";
 import { type Fact, FactReader, type Value } from "./facts.ts";
 import { phaseOf, phaseOfRun } from "./phase.ts";
 
-/** An entity, or an agent that has none. */
+/** The target of a request: an entity, or an agent without entities. */
 export interface Aim {
   readonly agent: string;
   readonly key: string | undefined;
-  /** Set if it is asked because one of its alarms is about to fire, or has just fired. */
+  /** Set if the target is asked because one of its alarms is about to fire, or has just fired. */
   readonly isAtDeadline?: true;
 }
 
 export interface Entity extends Aim {
-  /** Its key, with the name of its field. */
+  /** The entity's key, as a fact with the subject of the key field. */
   readonly identity: Fact;
   phase: string;
   /** The facts of its state. */
@@ -38,24 +39,24 @@ export interface Entity extends Aim {
   readonly seen: Fact[];
 }
 
-/** A fact with values that are new, and that no client has sent. */
+/** A fact, with those of its values (`made`) that are new and that no client has sent. */
 export interface News {
   readonly fact: Fact;
   readonly made: readonly Value[];
 }
 
-/** A handler that has returned. */
+/** What clients learn from one handler that has returned. */
 export interface Observation {
   readonly entity: Entity;
-  /** The message that it took, if it took one. */
+  /** The message that the handler received, if any. */
   readonly message: AnyMessage | undefined;
-  /** The phase of the entity before it. */
+  /** The phase of the entity before the handler ran. */
   readonly phase: string;
   /** Whether no earlier step of the entity is known. */
   readonly isNew: boolean;
   readonly hasEffect: boolean;
   readonly hasAnswered: boolean;
-  /** Whether it has cleared an alarm, and set none. */
+  /** Whether the handler has cleared an alarm, and set none. */
   readonly endsWait: boolean;
   readonly news: readonly News[];
 }
@@ -63,7 +64,10 @@ export interface Observation {
 /** How many entities of an agent, and how many facts of an entity's steps, are remembered. */
 const limits = { entities: 12, seen: 12 };
 
-/** The calls of a context that reach beyond the entity's state, with the place of the argument that has data. */
+/**
+ * The context methods that have effects beyond the entity's state, each with the index of the
+ * argument that holds data.
+ */
 const acts: ReadonlyMap<string, number | undefined> = new Map([
   ["run", 1],
   ["ask", 1],
@@ -77,7 +81,7 @@ const acts: ReadonlyMap<string, number | undefined> = new Map([
   ["cancel", undefined],
 ]);
 
-/** The records of a workflow that tell of a request, and leave its run as it is. */
+/** Matches the workflow records that only log a request, and do not change the run. */
 const idleRecord = /^\[\["(noticed|waits|answered|kept)"/;
 
 export class Knowledge {
@@ -85,9 +89,12 @@ export class Knowledge {
   readonly #entities = new Map<string, Entity[]>();
   /** The entities that have not changed, and have answered with values. */
   readonly #unchanged: Entity[] = [];
-  /** Each value that a step has had. */
+  /** Every value that has appeared in a step. */
   readonly #values = new Set<Scalar>();
-  /** The values that came from a service or from an activity before any client sent them, each with its subject then. */
+  /**
+   * The values that came from a service or an activity before any client sent them, each with the
+   * subject under which it first appeared.
+   */
   readonly #made = new Map<Scalar, readonly string[]>();
   readonly #tell: (observation: Observation) => void;
 
@@ -110,7 +117,7 @@ export class Knowledge {
     return this.entitiesOf(agent).find(isIt) ?? this.#unchanged.find(isIt);
   }
 
-  /** The first subject of a value that no client could have guessed; undefined for one that a client has made up. */
+  /** The subject under which a service first gave out a value; undefined if a client made it up. */
   originOf(value: Scalar): readonly string[] | undefined {
     return this.#made.get(value);
   }
@@ -157,7 +164,7 @@ export class Knowledge {
     };
   };
 
-  /** Remembers the values of a step. Returns the facts that have news. */
+  /** Remembers the values of a step. Returns the facts that contain new values. */
   #read(entity: Entity, { call, uses, message, about, hasEffect }: Reading): News[] {
     const reader = new FactReader();
     // The plain `id` in the answer to `addComment` is that of a comment.
@@ -225,7 +232,9 @@ function keep<T>(list: T[], item: T, lengthMax: number): void {
 interface View {
   readonly phase: string;
   readonly facts: readonly Fact[];
-  /** Differs for states that differ; undefined if only the records can tell. */
+  /**
+   * The state as text, to detect changes; undefined if only the step's records can show a change.
+   */
   readonly text: string | undefined;
 }
 

@@ -1,5 +1,6 @@
-// A lead is a value that a service has given out, such as an id or a mailed code, with a type of request that has a field
-// for it. People use such a value soon, and so do generated clients.
+// A lead is a value that a service has given out, such as an id or an emailed code, paired with a
+// type of request that has a field for it. People use such a value soon, and so do generated
+// clients.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { likenessOf, subjectOf } from "../values/field_names.ts";
@@ -12,11 +13,11 @@ import type { Anchor } from "./recall.ts";
 
 export interface Lead extends Anchor {
   readonly offer: Offer;
-  /** The values that the offer has fields for. */
+  /** The values for which the type of request has fields. */
   readonly values: readonly Scalar[];
-  /** Whether its value is only the key of an entity that has got further. */
+  /** Whether the lead's value is just the key of an entity that has reached another phase. */
   readonly isOfKey: boolean;
-  /** How often it was followed, or one of its values was sent. */
+  /** How often the lead was followed, or one of its values was sent. */
   uses: number;
 }
 
@@ -33,7 +34,7 @@ export class Leads {
     this.#keyFields = keyFields;
   }
 
-  /** The leads for these offers. */
+  /** The leads for these types of requests. */
   among(offers: readonly Offer[]): Lead[] {
     return [...this.#ofKeys, ...this.#ofValues].filter(({ offer }) => offers.includes(offer));
   }
@@ -49,7 +50,10 @@ export class Leads {
     }
   }
 
-  /** An entity has reached another phase, so the requests to other agents that name it may do more than before. */
+  /**
+   * Adds leads for the key of an entity that has reached another phase. Requests to other agents
+   * that name the entity may now do more than before.
+   */
   addKey(entity: Entity): void {
     const { identity: fact, identity: [key] } = entity;
     if (key === undefined) return;
@@ -60,7 +64,9 @@ export class Leads {
     this.#ofKeys = [...others, ...leads].slice(-leadsMax);
   }
 
-  /** Call it for each request that is sent, with the lead that it follows, if it does. */
+  /**
+   * Counts the uses of leads. Call it for each request that is sent, with its lead if it has one.
+   */
   use(offer: Offer, message: AnyMessage, followed: Lead | undefined): void {
     const reader = new FactReader();
     reader.read(message, []);

@@ -10,9 +10,9 @@ import type { Field } from "../values/scalars.ts";
 export interface Offer {
   readonly agent: string;
   readonly type: string;
-  /** Its place among the requests and then the queries that its agent declares. */
+  /** The type's index among the agent's declared requests, followed by its queries. */
   readonly order: number;
-  /** Whether it is meant to change nothing. */
+  /** Whether the request is meant to change nothing. */
   readonly isRead: boolean;
   readonly isOfWorkflow: boolean;
   readonly keyedBy: string | undefined;
@@ -33,11 +33,13 @@ export function offeredBy(
 /** The names by which the `except` of a workload can leave out a request to an agent. */
 export const namesOf = (agent: string, type: string): string[] => [type, `${agent}.${type}`];
 
-/** What all versions of an agent offer, in the form of the first. */
+/**
+ * The types of requests that all versions of an agent accept, as the first version declares them.
+ */
 export function offersOf(agent: string, versions: readonly AgentDefinition[]): Offer[] {
   const [first] = versions;
   if (first === undefined) return [];
-  // Only operators repair a run.
+  // Only operators repair or rewind a workflow run, so clients do not send those requests.
   const isOfWorkflow = isWorkflow(first);
   return offeredBy(first)
     .filter((type) => !(isOfWorkflow && [repairType, rewindType].includes(type)))

@@ -1,10 +1,13 @@
-// The phase of an entity: its state without the data. Entities in one phase tend to accept the same requests.
+// The phase of an entity is a summary of its state that omits ids, amounts and free text. Entities
+// in the same phase tend to accept the same requests.
 
 import type { Run } from "../../../core/workflow/run.ts";
 
 const limits = { fields: 24, depth: 2 };
 
-/** Keeps flags and words such as "paid", the sign of a number, and whether a list is empty. */
+/**
+ * The phase of a value: its flags, words such as "paid", signs of numbers, and rough list sizes.
+ */
 export function phaseOf(value: unknown, depth = 0): string {
   if (typeof value === "string") return /^[a-z_-]{0,24}$/i.test(value) ? value : "text";
   if (typeof value === "number") return String(Math.sign(value));
@@ -14,7 +17,7 @@ export function phaseOf(value: unknown, depth = 0): string {
   const fields = Object.entries(value);
   if (depth >= limits.depth || fields.length > limits.fields) return sizeOf(fields.length);
   const [first] = fields;
-  // The keys are ids, so the first element stands for all.
+  // The keys are ids, so the phase of the first element represents all elements.
   if (first !== undefined && /[^a-z_]/i.test(first[0])) {
     return `${sizeOf(fields.length)} ${phaseOf(first[1], depth)}`;
   }

@@ -1,5 +1,6 @@
-// Fills the fields of one request with values from earlier in the run. An id is of little use alone: a quote belongs to
-// its listing, and a code to its account. So each value that is chosen draws the later fields towards its own fact.
+// Fills the fields of one request with values from earlier in the run. An id is of little use
+// alone: a quote belongs to its listing, and a code to its account. So once a value is chosen,
+// later fields prefer values from the same object.
 
 import { pickWeighted, type Random } from "../../../core/random.ts";
 import type { Field, Scalar } from "../values/scalars.ts";
@@ -18,30 +19,35 @@ export interface Anchor {
 }
 
 /**
- * The weights of a value by where it is from: a fact that the request uses, that fact's entity, the receiver, an entity
- * that the receiver's state names, or any other.
+ * The weight of a known value by its source: a fact that the request already uses, that fact's
+ * entity, the receiver, an entity that the receiver's state names, or any other entity.
  */
 const places = { fact: 30, anchor: 6, receiver: 4, named: 4, other: 1 };
 
 type Place = keyof typeof places;
 
-/** The weights of a value that is drawn anew: one of the few keys, or one that no request has had. */
+/**
+ * The weights of a newly drawn value: one of a few common keys, or one that no request has used.
+ */
 const novelties = {
   reference: { few: 0.25, unused: 0.15 },
   other: { few: 5, unused: 2 },
 };
 
-/** Each kind of new value has at least this share of the weight of the known values that clients have made up. */
+/**
+ * Each kind of new value gets at least this share of the total weight of the known values that
+ * clients made up.
+ */
 const novelShare = 0.1;
 
-/** What all requests of a run are made from. */
+/** The shared state from which all requests of a run are generated. */
 export interface RequestSources {
   readonly random: Random;
   /** How many keys of an agent are in use at a time. */
   readonly keys: number;
   /** The fields by which agents are keyed. */
   readonly keyFields: ReadonlySet<string>;
-  /** All that clients may send at some time. */
+  /** All types of requests that clients may send at some time in the run. */
   readonly offers: readonly Offer[];
   readonly habits: Habits;
   readonly knowledge: Knowledge;
@@ -55,7 +61,7 @@ interface RecallOptions extends RequestSources {
   readonly anchor?: Anchor | undefined;
 }
 
-/** A value that a field could get; without one, it would get a new one. */
+/** A weighted choice for a field: a known value in `found`, or without `found` a new one. */
 interface Option {
   readonly source: string;
   readonly weight: number;
@@ -78,12 +84,12 @@ export class Recall {
     this.#named = new Set(options.entity?.state.flat().map(({ value }) => String(value)));
   }
 
-  /** For each field so far, its name and that of its source. */
+  /** For each field so far, where its value came from, as `FIELD from SOURCE`. */
   get sources(): string[] {
     return Array.from(this.#chosen, ([field, { source }]) => `${field} from ${source}`);
   }
 
-  /** Undefined if the field is to get a new value. */
+  /** Picks a known value for a field; undefined if the field is to get a new value. */
   valueFor(field: Field): Scalar | undefined {
     const { random, offer, keyFields, knowledge } = this.#options;
     const want = wantOf(field, offer, keyFields);
@@ -109,7 +115,7 @@ export class Recall {
     return found.value;
   }
 
-  /** How well a source has served a field so far; 1 if it is untried. */
+  /** How often values from a source have had an effect in this field, as a weight; 1 if untried. */
   #meritOf({ name }: Field, source: string): number {
     const { tries, effects } = this.#options.scores.of(
       this.#options.offer,
@@ -118,7 +124,10 @@ export class Recall {
     return (1 + Math.min(3, 2 * effects)) * (effects + 1) / (tries + 1);
   }
 
-  /** Each value once, from its best source. The values of a source share some of its weight, and the latest has most. */
+  /**
+   * The known values for a field, each once, from its best source. The values of one source divide
+   * its weight among them, and the latest gets most.
+   */
   #optionsFor(want: Want): Option[] {
     const best = new Map<Scalar | undefined, Option>();
     for (const [source, all] of Map.groupBy(this.#findAll(want), (each) => each.source)) {
@@ -146,11 +155,14 @@ export class Recall {
         const value = valueAs(want.field, each.value);
         if (value === undefined) continue;
         const origin = knowledge.originOf(each.value);
-        // Node 20 is slow to make and to read an object that gets further fields after a leading spread.
+        // The spread comes last: Node 20 is slow with objects that get more fields after a leading
+        // spread.
         const candidate = { origin, isFar: place === "other", isUsed: used.has(value), ...each };
-        // A run that still waits has had no use for what it was sent.
+        // Avoid resending a client's value to a workflow run: if the run still waits, it was of no
+        // use.
         const isSpent = offer.isOfWorkflow && entity === receiver && origin === undefined;
-        // A request that names no entity is often refused only by the next agent, so its score does not tell.
+        // In a deep run, prefer the keys of other agents' entities. A request with an unknown key
+        // is often refused only by a later agent, so the scores do not reveal that.
         const isWanted = habits.isDeep && kind === "key" && entity.agent !== offer.agent &&
           want.kind !== "key";
         const weight = places[isWanted ? "fact" : isSpent ? "other" : place] *
@@ -163,7 +175,8 @@ export class Recall {
     };
     for (const entity of knowledge.entities) {
       const place = this.#placeOf(entity);
-      // A request has the key of its receiver already. Another field, such as `to`, mostly means another entity.
+      // The request already has its receiver's key. Another field, such as `to`, usually means
+      // another entity.
       add(entity, entity.identity, entity === receiver ? "other" : place, "key");
       for (const fact of entity.state) add(entity, fact, place, "state");
       for (const fact of entity.seen) add(entity, fact, place, "message");

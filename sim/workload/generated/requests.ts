@@ -1,6 +1,7 @@
-// Chooses the requests of a generated workload. Uniform draws seldom get an entity past its first states. So clients stay
-// with the entities that have just changed, try what is untried in their phases, repeat what has had an effect, and follow
-// up the values that a service gives out. They learn within one run only, so that a seed repeats its run by itself.
+// Chooses the requests of a generated workload. Uniform draws seldom get an entity past its first
+// states. So clients prefer the entities that have just changed, try the requests that are untried
+// in their phases, repeat what has had an effect, and use the values that a service gives out. They
+// learn within one run only, so that the seed alone reproduces a run.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { pick, pickWeighted } from "../../../core/random.ts";
@@ -14,7 +15,7 @@ import { awaitsSignal, isOpenPhase } from "./phase.ts";
 import { Scores } from "./scores.ts";
 import type { RequestSources } from "./recall.ts";
 
-/** A request that could be next. Without an entity, it is for a key that has none yet. */
+/** A candidate for the next request. Without `entity`, it goes to a key that has no entity yet. */
 interface Choice {
   readonly offer: Offer;
   readonly entity: Entity | undefined;
@@ -22,20 +23,20 @@ interface Choice {
   readonly lead?: Lead;
 }
 
-/** How many requests are remembered that have had an effect, and that no handler has seen yet. */
+/** How many requests are remembered: those that had an effect, and those not yet handled. */
 const limits = { effective: 12, sent: 16 };
 
-/** The share of the requests to a busy entity that repeat the one before, as a second click does. */
+/** The share of requests to a busy entity that repeat the previous one, as a double click does. */
 const secondClickShare = 0.4;
 
-/** A type gains weight while up to so many other requests are made. */
+/** A type of request gains weight while it is not chosen, for up to this many requests. */
 const waitedMax = 40;
 
-/** The factor for the weight of a request that a deep run avoids. */
+/** The factor on the weight of a request that is avoided in a deep run (see `Habits.isDeep`). */
 const avoided = 0.002;
 
 export interface RequestsOptions extends Omit<RequestSources, "habits" | "knowledge" | "scores"> {
-  /** A request of this type has changed something. */
+  /** Called when a request of this type has changed something. */
   onEffect(offer: Offer): void;
 }
 
@@ -54,12 +55,12 @@ export class GeneratedRequests {
   readonly #firstPhases = new Map<string, string>();
   #effective: readonly GeneratedRequest[] = [];
   #sent: readonly GeneratedRequest[] = [];
-  /** How many requests were made, and how many when each type was made last. */
+  /** How many requests were made, and that count at the last request of each type. */
   #count = 0;
   readonly #chosenAt = new Map<Offer, number>();
   /** The entity that has changed last. */
   #changed: Entity | undefined;
-  /** Must be told of each step of the run. */
+  /** Learns from a handler's step. It must be called for each step of the run. */
   readonly observe: StepObserver = this.#knowledge.observe;
 
   constructor(options: RequestsOptions) {
@@ -76,9 +77,9 @@ export class GeneratedRequests {
   }
 
   /**
-   * Undefined if no message was found that the schema accepts.
+   * Generates the next request; undefined if no message was found that the schema accepts.
    *
-   * @param aim An entity that is in the middle of something.
+   * @param aim The entity to ask, because it is waiting for something or is near an alarm.
    */
   next(offers: readonly Offer[], wallNow: number, aim?: Aim): GeneratedRequest | undefined {
     const repeatShare = aim && !aim.isAtDeadline ? secondClickShare : this.#habits.repeatShare;
@@ -96,14 +97,14 @@ export class GeneratedRequests {
     return request;
   }
 
-  /** A request was refused for a unique value, so the step that clients have seen is rolled back. */
+  /** Forgets the effect of a request that was rolled back because a unique value was taken. */
   retract(message: AnyMessage): void {
     const request = this.#effective.find((each) => each.message === message);
     this.#effective = this.#effective.filter((each) => each !== request);
     if (request?.created !== undefined) this.#knowledge.forget(request.created);
   }
 
-  /** Sends a request again that has had an effect; or the same with one field changed. */
+  /** Repeats a request that has had an effect, either unchanged or with one field drawn anew. */
   #repeat(
     offers: readonly Offer[],
     wallNow: number,
@@ -141,19 +142,22 @@ export class GeneratedRequests {
       this.#leads.use(offer, request.message, lead);
       return request;
     }
-    // Such a search takes long, and is likely to fail again.
+    // No valid message was found. That search is slow and likely to fail again, so lower the score.
     this.#scores.add(offer, `in ${this.#phaseOf(offer, entity)}`, false);
     return this.#choose(choices.filter((each) => each.offer !== offer), wallNow, key);
   }
 
-  /** A key as its latest request had it, which may be a number. */
+  /** A key as the latest request to it had it, since that may be a number and not a text. */
   #sentKey({ agent, keyedBy = "" }: Offer, key: string | undefined): Fields[string] | undefined {
     if (key === undefined) return undefined;
     const sent = this.#sent.findLast((each) => each.agent === agent && each.key === key);
     return sent?.message[keyedBy] ?? key;
   }
 
-  /** Also for the entities that it names: clients often reach a run only through the entity that has started it. */
+  /**
+   * The choices for a target and for the entities that its state names. Clients often reach a
+   * workflow run only through the entity that has started it.
+   */
   #choicesAt(offers: readonly Offer[], aim: Aim): Choice[] {
     const entity = this.#knowledge.find(aim);
     const named = [aim.key, ...entity?.state.flat().map(({ value }) => String(value)) ?? []];
@@ -198,14 +202,14 @@ export class GeneratedRequests {
     return this.#depth?.areEnough(this.#knowledge.entitiesOf(agent), this.#count) === true;
   }
 
-  /** A choice with its weight in a deep run. */
+  /** Lowers the weight of a choice that a deep run avoids. */
   #deepened(choice: Choice): Choice {
     const { offer, entity, weight } = choice;
     const isAvoided = entity ? this.#depth?.spares(entity, offer) : this.#isSurplus(choice);
     return isAvoided ? { ...choice, weight: weight * avoided } : choice;
   }
 
-  /** Whether a request is likely to create an entity too many. A lead may also name one that exists. */
+  /** Whether a request is likely to create one entity too many. A lead may name an existing one. */
   #isSurplus({ offer, lead }: Choice): boolean {
     if (!this.#isFull(offer)) return false;
     return lead === undefined || (lead.isOfKey && this.#scores.of(offer, "to none").effects > 0);
@@ -215,7 +219,7 @@ export class GeneratedRequests {
     return 1 / Math.sqrt(1 + this.#scores.of(offer).effects);
   }
 
-  /** How much clients want another entity of an agent, beside these. */
+  /** The weight of creating another entity of an agent that already has `entities`. */
   #shareOfNew({ keyedBy, isOfWorkflow }: Offer, entities: readonly Entity[]): number {
     if (keyedBy === undefined) return entities.length === 0 ? 1 : 0;
     const inUse = entities.filter(({ phase }) => !isOfWorkflow || isOpenPhase(phase));
@@ -261,7 +265,8 @@ export class GeneratedRequests {
       each.agent === agent && each.key === key && each.offer.type === offer.type
     );
     this.#sent = this.#sent.filter((each) => each !== request);
-    // A read has no effect, and a run starts, whatever their fields are.
+    // Do not score the sources of values for reads and workflows: a read has no effect, and a run
+    // starts, whatever the fields are.
     const sources = offer.isRead || offer.isOfWorkflow ? [] : request?.sources ?? [];
     const receiver = phase === this.#firstPhases.get(agent) ? "to none" : "to existing";
     for (const when of ["", `in ${phase}`, receiver, ...sources]) {
@@ -280,7 +285,8 @@ export class GeneratedRequests {
 }
 
 /**
- * A key runs once, and any signal is recorded. So for a workflow, what a run waits for says more than earlier effects.
+ * The weight of a request to a workflow. Each key runs once, and every signal is recorded, so what
+ * a run waits for is a better guide than earlier effects.
  *
  * @param phase Undefined for a key without a run.
  */
@@ -291,15 +297,15 @@ function weightInRun(offer: Offer, phase: string | undefined, rarity: number): n
   return awaitsSignal(phase, offer.type) ? Math.max(1, 6 * rarity) : 0.1;
 }
 
-/** An agent gets room for one more entity after this many requests. */
+/** The limit on an agent's entities grows by one after this many requests. */
 const requestsPerEntity = 30;
 
-/** The share of entities that are spared a type of request that cuts a life short. */
+/** The share of entities that are shielded from a type of request that would end them early. */
 const sparedShare = 0.7;
 
 /**
- * Keeps the clients of a deep run to few entities, and keeps those alive. Clients that try every request would cancel each
- * entity long before its first deadline.
+ * Limits the clients of a deep run (see `Habits.isDeep`) to few entities, and keeps those alive.
+ * Clients that try every request would cancel each entity long before its first deadline.
  */
 class Depth {
   readonly #options: RequestSources;
@@ -311,12 +317,15 @@ class Depth {
     this.#options = options;
   }
 
-  /** Call it for each request that has had an effect. */
+  /** Records the effect of a request. Call it for each request that has had one. */
   learn(offer: Offer, { entity: { phase }, isNew, endsWait }: Observation): void {
     if (!isNew) this.#effects.set(offer, { phase, endsWait });
   }
 
-  /** Whether these entities of an agent are enough, after so many requests. It takes two to compete for something. */
+  /**
+   * Whether an agent has enough live entities after this many requests. At least two are allowed,
+   * so that they can compete.
+   */
   areEnough(entities: readonly Entity[], requests: number): boolean {
     const room = Math.max(2, this.#options.keys) + Math.floor(requests / requestsPerEntity);
     return entities.filter(({ agent, phase }) => !this.#isFinal(agent, phase)).length >= room;
@@ -331,7 +340,9 @@ class Depth {
       all.filter(({ tries }) => tries > 0).length > all.length / 2;
   }
 
-  /** Whether an entity is to get this type of request only around its deadlines. */
+  /**
+   * Whether an entity gets this type of request only around its alarms, as it would end it early.
+   */
   spares(entity: Entity, offer: Offer): boolean {
     const effect = this.#effects.get(offer);
     const cutsShort = effect && (effect.endsWait || this.#isFinal(offer.agent, effect.phase));

@@ -1,4 +1,5 @@
-// Counts how often generated clients have tried something in a run, and how often that had an effect.
+// Counts how often generated clients have tried something in a run, and how often that had an
+// effect.
 
 import type { Offer } from "./offers.ts";
 
@@ -12,7 +13,10 @@ const untried: Score = { tries: 0, effects: 0 };
 export class Scores {
   readonly #scores = new Map<string, Score>();
 
-  /** @param when What narrows the score down, such as a phase; default: it is that of all requests of the type. */
+  /**
+   * @param when A condition that narrows the score, such as a phase; default: all requests of the
+   * type.
+   */
   of({ agent, type }: Offer, when = ""): Score {
     return this.#scores.get(`${agent} ${type} ${when}`) ?? untried;
   }

@@ -1,4 +1,5 @@
-// Draws values until a schema accepts one: first whole ones, and then the last with the refused parts replaced.
+// Draws values until a schema accepts one: first whole values, and then repairs of the last one, in
+// which the refused parts are replaced.
 
 import type { Json } from "../../../core/data/data.ts";
 import { pick } from "../../../core/random.ts";
@@ -8,11 +9,11 @@ import { drawNumber, drawText, type Supply } from "./scalars.ts";
 
 export type Fields = { readonly [field: string]: Json };
 
-/** What values are drawn for. */
+/** The schema for which values are drawn. */
 export interface Target {
-  /** Undefined if the schema's library has no JSON Schema. */
+  /** The JSON Schema; undefined if the schema's library cannot produce one. */
   readonly root: Rule | undefined;
-  /** The fields that each value gets. */
+  /** The fields that every drawn value must have. */
   readonly fixed: Fields | undefined;
   issuesOf(value: Json): readonly SchemaIssue[];
 }
@@ -28,9 +29,9 @@ export interface Attempt {
 const tries = { whole: 20, repairs: 40 };
 
 /**
- * Ends with the first value that is accepted, if there is one.
+ * Yields each value that is tried, and ends after the first that the schema accepts.
  *
- * @param remedies Is called once the first value has been refused.
+ * @param remedies Called only once the first value has been refused.
  */
 export function* attempts(
   target: Target,
@@ -59,7 +60,7 @@ export const withFixed = ({ fixed }: Target, value: Json): Json =>
 const objectIn = (value: Json | undefined) =>
   (typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}) as Fields;
 
-/** A copy with a value of any type at the end of a path. */
+/** A copy of `value` with a random value of any type at `path`. */
 function repaired(value: Json, path: Path, supply: Supply): Json {
   return replaced(value, path, (name) => {
     const scalars = [
@@ -70,7 +71,7 @@ function repaired(value: Json, path: Path, supply: Supply): Json {
   });
 }
 
-/** A copy with another part at the end of a path. `partOf` gets the name of its field. */
+/** A copy of `value` with the result of `partOf` at `path`. `partOf` gets the field's name. */
 export function replaced(
   value: Json | undefined,
   [step, ...rest]: Path,

@@ -1,5 +1,6 @@
-// Draws values that schemas accept. A JSON Schema only guides the draw: it lacks refinements, and some libraries have
-// none. So the schemas themselves judge each value, and their complaints say which parts to replace.
+// Draws values that schemas accept. A JSON Schema only guides the draw: it lacks refinements, and
+// some libraries have none. So the schemas themselves validate each value, and their issues say
+// which parts to replace.
 
 import { withinLimit } from "../../../core/contract/time_limit.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -10,10 +11,13 @@ import { findRemedies } from "./remedies.ts";
 import { fieldsOfRule, type Remedy, type Rule } from "./rules.ts";
 import type { Field, Supply } from "./scalars.ts";
 
-/** Draws a value, with these fields if any are given, and so a message if they have `type`; undefined if it has found none. */
+/**
+ * Draws a value that includes the `fixed` fields; if these have `type`, it is a message. Returns
+ * undefined if no valid value was found.
+ */
 export type Drawer = (supply: Supply, fixed?: Fields) => Json | undefined;
 
-/** Draws by the first schema what all of them accept. */
+/** Makes a function that draws values by the first schema, and keeps those that all accept. */
 export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
   const root = ruleOf(schemas[0]);
   const remedies = new Map<Json | undefined, ReadonlyMap<string, Remedy>>();
@@ -28,7 +32,8 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
         );
         return verdict.ok ? [] : verdict.issues;
       });
-    // The search knows nothing of this run, so a seed does not depend on the runs before it.
+    // The search is cached across runs. It uses nothing of this run, so that the outcome of a seed
+    // does not depend on earlier runs.
     const search = () =>
       findRemedies({ root, issuesOf, fixed: type === undefined ? undefined : { type } });
     const known = () => remedies.getOrInsertComputed(type, search);
@@ -39,7 +44,7 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
   };
 }
 
-/** The places of a schema for numbers and texts that it does not list. */
+/** The number and text fields of a schema, except constants and enums. */
 export function fieldsIn(schema: Schema<unknown> | undefined): Field[] {
   return fieldsOfRule(ruleOf(schema));
 }

@@ -1,10 +1,14 @@
-// What the name of a field says about its value. Schemas do not tell an id from a title, nor which ids belong together.
+// What the name of a field says about its value. Schemas do not tell an id from a title, nor which
+// ids belong together.
 
-/** The words of recent names. Each request asks for those of all values that clients know. */
+/** A cache of the words in field names. Each request needs the words for all known values. */
 const words = new Map<string, readonly string[]>();
 const wordsMax = 10_000;
 
-/** The words of a name, each in lower case and in the singular: `expectedVersions` has "expected" and "version". */
+/**
+ * The words of a name, each in lower case and in the singular: `expectedVersions` has "expected"
+ * and "version".
+ */
 function wordsOf(field: string): readonly string[] {
   if (words.size >= wordsMax) words.clear();
   return words.getOrInsertComputed(
@@ -26,7 +30,7 @@ export const isTime: (field: string) => boolean = hasEnding(
 /** Whether a field names an entity, or a part of one. */
 export const isId: (field: string) => boolean = hasEnding(/(^|_)(id|key|to|from|by)$/);
 
-/** Whether a field has something that a service gives out, and wants to see again. */
+/** Whether a field holds something that a service gives out and expects back, such as a token. */
 export const isCredential: (field: string) => boolean = hasEnding(
   /(^|_)(token|code|pin|otp|secret|nonce|password|version|revision|rev|etag|ref|reference|receipt|ticket|cursor)$/,
 );

@@ -28,7 +28,7 @@ const commonTexts = (key: number): string[] => [
   key % 2 === 0 ? "true" : "false",
 ];
 
-/** @param key Lets the guesses for different keys differ. */
+/** @param key A number that makes the guesses for different keys differ. */
 export function guess(hints: Hints, key: number, random: Random): Scalar {
   if (random() < 0.15) return guessNumber(hints, key, random);
   if (random() < 0.15) return String(guessNumber(hints, key, random));
@@ -48,7 +48,7 @@ function guessNumber({ numbers }: Hints, key: number, random: Random): number {
   return (pick(random, [...all, far * (Math.ceil(near / (far || 1)) + key)]) ?? 0) + 0;
 }
 
-/** Begins with a text that may meet one demand, and works the others in. */
+/** Starts from a text that may meet one of the hints, and edits it to meet the others. */
 function guessText(hints: Hints, key: number, random: Random): string {
   const patterns = [...hints.patterns.values()];
   const words = [...hints.words];
@@ -73,17 +73,17 @@ function guessText(hints: Hints, key: number, random: Random): string {
   return pick(random, [text, text, text, text.toLowerCase(), text.toUpperCase()]) ?? text;
 }
 
-/** What `(?=...)` demands, unless it has groups of its own. */
+/** The patterns inside the lookaheads `(?=...)` of a pattern, except those with groups. */
 const lookaheadsIn = (source: string): string[] =>
   Array.from(
     source.matchAll(/\(\?=((?:\\.|\[(?:\\.|[^\]\\])*\]|[^()\\[])*)\)/g),
     ([, inner = ""]) => inner,
   );
 
-/** Puts a part into a text, beside what it has or in its place. */
+/** Puts `part` into a text at a random place, by inserting or by overwriting. */
 function combined(text: string, part: string, random: Random): string {
   const at = randomInteger(random, 0, text.length);
-  // As `@corp.com` takes the place of `@example.com`.
+  // Also try replacing the end from the part's first character: `@corp.com` for `@example.com`.
   const from = text.lastIndexOf(part.charAt(0));
   return pick(random, [
     part + text,
@@ -96,7 +96,7 @@ function combined(text: string, part: string, random: Random): string {
   ]) ?? text;
 }
 
-/** Repeats or drops characters at one place. */
+/** Brings a text to `length`, by repeating or dropping characters at one random place. */
 function resized(text: string, length: number, random: Random): string {
   const at = randomInteger(random, 0, Math.min(text.length, length));
   const rest = text.slice(at + Math.max(0, text.length - length));

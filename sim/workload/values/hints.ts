@@ -1,5 +1,5 @@
-// Reads from the complaints of a schema what it wants. Standard Schema gives only a message, so this also reads the
-// fields that zod, valibot and arktype add.
+// Reads from the issues of a schema what values it accepts. Standard Schema gives only a message,
+// so this also reads the fields that zod, valibot and arktype add.
 
 import { fieldsOf } from "../../../core/data/record.ts";
 import { unlessThrown } from "../../../core/error.ts";
@@ -24,13 +24,13 @@ const wanted = [
 ];
 const nested = ["errors", "issues", "unionErrors", "validation"];
 
-/** How many of each kind are kept. A message may quote each value that was refused. */
+/** How many hints of each kind are kept. A message may quote each value that was refused. */
 const hintsMax = 12;
 
 export class Hints {
-  /** By their sources. */
+  /** The patterns that a value may have to match, by their source text. */
   readonly patterns = new Map<string, RegExp>();
-  /** Texts that a value may have to be, or to have in it. */
+  /** Texts that a value may have to equal or to contain. */
   readonly words = new Set<string>();
   /** Bounds of a number, or of a length. */
   readonly numbers = new Set<number>();
@@ -62,7 +62,7 @@ export class Hints {
       const [, source = value, flags] = /^\/(.*)\/([a-z]*)$/s.exec(value) ?? [];
       this.#add("rule", unlessThrown(() => new RegExp(source, flags)));
     } else if (value instanceof RegExp && patterns.size < hintsMax) {
-      // With these flags, a test would depend on the one before.
+      // Drop the flags g and y, with which each test would depend on the one before.
       patterns.set(value.source, new RegExp(value.source, value.flags.replace(/[gy]/g, "")));
     } else if (typeof value === "string" && words.size < hintsMax) words.add(value);
     else if (typeof value === "number" && numbers.size < hintsMax) numbers.add(value);

@@ -1,4 +1,5 @@
-// Draws a text for a regular expression. Lookarounds and back references are ignored, so the caller must check the text.
+// Draws a text for a regular expression. Lookarounds and back references are ignored, so the caller
+// must check the text.
 
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import { unlessThrown } from "../../../core/error.ts";
@@ -8,7 +9,7 @@ const token =
 
 const printable = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index));
 
-/** How many repetitions beyond the least a quantifier gets. */
+/** How many repetitions a quantifier gets at most, beyond its minimum. */
 const extraMax = 4;
 
 type Part = (random: Random) => string;
@@ -17,7 +18,7 @@ export function textMatching(pattern: string, random: Random): string {
   return readGroup(Array.from(pattern.match(token) ?? []).reverse())(random);
 }
 
-/** Takes the tokens up to the end of a group from the end of `rest`. */
+/** Parses a group, by popping its tokens from `rest`, which holds the tokens in reverse order. */
 function readGroup(rest: string[]): Part {
   let parts: Part[] = [];
   const choices = [parts];

@@ -1,6 +1,7 @@
-// Finds the places of a schema at which nothing that is drawn is ever accepted, and learns what to draw there. A JSON
-// Schema shows only the first stage of a pipe, and a text that is drawn for one pattern seldom matches the others. All
-// other places keep their draws, on which recorded seeds rely.
+// Finds the places in a schema at which no drawn value is ever accepted, and learns a "remedy": a
+// rule for what to draw there. Such places exist because a JSON Schema shows only the first stage
+// of a pipe, and a text that is drawn for one pattern seldom matches the others. All other places
+// keep their usual draws, on which recorded seeds rely.
 
 import type { Json } from "../../../core/data/data.ts";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
@@ -13,19 +14,24 @@ import { drawByRule, type Leaf, type Path, placeOf, type Remedy, type Rule } fro
 import type { Supply } from "./scalars.ts";
 
 const limits = {
-  /** A later stage of a schema complains only once the earlier ones are content. */
+  /**
+   * How often the search is repeated: a schema's later stage runs only once the earlier ones pass.
+   */
   rounds: 4,
   /** How many values are drawn to find the places. */
   samples: 12,
   /** How often a rule is tried at one place. */
   draws: 30,
-  /** How many guesses are judged for one place, and how many of them are kept. */
+  /** How many guesses are validated for one place, and how many accepted ones are kept. */
   guesses: 600,
   accepted: 24,
   depth: 6,
 };
 
-/** The rules that are tried before any guess. Their values vary more, and their times follow the run's clock. */
+/**
+ * The rules that are tried before any guess. Their values vary more, and their times follow the
+ * run's clock.
+ */
 const plainRules: readonly Rule[] = [
   { type: "string" },
   ...["email", "uri", "uuid", "date-time", "date", "duration"].map((format) => ({ format })),
@@ -40,7 +46,7 @@ interface Gap {
   readonly name: string;
 }
 
-/** The remedies by {@linkcode placeOf}. */
+/** Finds a rule for each place whose draws are all refused, keyed by {@linkcode placeOf}. */
 export function findRemedies(target: Target): ReadonlyMap<string, Remedy> {
   const search = new Search(target);
   const remedies = new Map<string, Remedy>();
@@ -64,7 +70,9 @@ export function findRemedies(target: Target): ReadonlyMap<string, Remedy> {
 const beginsWith = (path: Path, start: Path): boolean =>
   start.every((step, at) => String(step) === String(path[at]));
 
-/** A union complains above the part that is wrong. */
+/**
+ * Whether an issue is at, below or above `path`. A union reports its issue above the wrong part.
+ */
 function concerns(issue: SchemaIssue, path: Path): boolean {
   const steps = stepsOf(issue);
   return beginsWith(steps, path) || beginsWith(path, steps);
@@ -86,7 +94,9 @@ class Search {
     this.#target = target;
   }
 
-  /** The places that no sample has got right, each with the value that had the fewest complaints. */
+  /**
+   * The places at which every sample was refused, each with the value that had the fewest issues.
+   */
   refusedPlaces(remedies: ReadonlyMap<string, Remedy>) {
     const refused = new Map<string, { leaf: Leaf; value: Json; issues: number }>();
     const accepted = new Set<string>();
@@ -95,7 +105,8 @@ class Search {
       for (
         const { value, issues, leaves } of attempts(this.#target, this.#supply, () => remedies)
       ) {
-        // A repair may have replaced what was around a leaf, so only the repair of a valid value counts.
+        // A repair may have replaced the parent of a leaf, so a repaired value counts only if it is
+        // valid.
         const isRepaired = leaves === drawn;
         if (isRepaired && issues.length > 0) continue;
         for (const leaf of drawn = leaves) {
@@ -119,7 +130,7 @@ class Search {
 
   remedyFor(gap: Gap): Remedy | undefined {
     if (gap.path.length > limits.depth) return undefined;
-    // A message is an object, whatever is put in its place.
+    // A message must be an object, so try no other rule for the whole value.
     if (gap.path.length === 0 && this.#target.fixed !== undefined) return this.#objectFor(gap);
     return plainRules.find((rule) => this.shareOf(rule, gap, 8) > 0.5) ?? this.#objectFor(gap) ??
       this.#listFor(gap) ?? this.#guessesFor(gap);
@@ -133,7 +144,7 @@ class Search {
     return this.#target.issuesOf(this.#with(gap, part)).filter((each) => concerns(each, gap.path));
   }
 
-  /** An object with the fields that the schema misses in an empty one. */
+  /** A rule for an object with the fields that the schema reports as missing from an empty one. */
   #objectFor(gap: Gap): Remedy | undefined {
     const names = this.#issuesWith(gap, {}).map((issue) => stepsOf(issue)[gap.path.length]);
     if (names.some((name) => name === undefined)) return undefined;

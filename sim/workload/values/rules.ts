@@ -28,12 +28,12 @@ export interface Rule extends ScalarRule {
   readonly maxItems?: number;
 }
 
-/** From the first depth on, all that is optional is left out. At the second a recursion is cut off. */
+/** From depth `lean` on, all optional parts are left out. At depth `max` a recursion is cut off. */
 const depths = { lean: 5, max: 16 };
 
 const itemsMax = 20;
 
-/** The places of a schema for numbers and texts that it does not list. */
+/** The number and text fields of a JSON Schema, except constants and enums. */
 export function fieldsOfRule(root: Rule | undefined): Field[] {
   const visit = (rule: Rule, name: string, depth: number): Field[] => {
     if (depth > depths.lean || (rule.const ?? rule.enum) !== undefined) return [];
@@ -52,7 +52,7 @@ export function fieldsOfRule(root: Rule | undefined): Field[] {
 const isScalarType = (type: string): type is Field["type"] =>
   type === "string" || type === "integer" || type === "number";
 
-/** The `id` of an `item` is an `item.id`. */
+/** The name of a nested field. A plain `id` within `item` is named `item.id`. */
 const nameWithin = (outer: string, field: string) =>
   outer !== "" && subjectOf(field).length === 0 ? `${outer}.${field}` : field;
 
@@ -65,7 +65,7 @@ export interface Leaf {
   readonly path: Path;
 }
 
-/** Equal for the leaves that one place of a schema gives. */
+/** A key that is equal for all leaves that are drawn from the same place in a schema. */
 export const placeOf = ({ field: { rule }, path }: Leaf): string =>
   JSON.stringify([path.map((step) => typeof step === "number" ? 0 : step), rule]);
 
@@ -73,9 +73,9 @@ export const placeOf = ({ field: { rule }, path }: Leaf): string =>
 export type Remedy = Rule & { readonly accepted?: readonly Json[] };
 
 export interface DrawOptions {
-  /** By {@linkcode placeOf}. */
+  /** Replacement rules for some places, keyed by {@linkcode placeOf}. */
   readonly remedies?: ReadonlyMap<string, Remedy> | undefined;
-  /** Gets each leaf that has no remedy. */
+  /** Collects each drawn leaf that has no remedy. */
   readonly leaves?: Leaf[] | undefined;
 }
 
@@ -96,9 +96,9 @@ interface Place {
   readonly path: Path;
   readonly field: string;
   readonly depth: number;
-  /** How many objects are around it. */
+  /** How many objects enclose this place. */
   readonly objects: number;
-  /** Shared by all places of a value: the latest time that it has got. */
+  /** The last timestamp drawn for any part of the value. All places of the value share this. */
   readonly drawn: { time?: number | undefined };
 }
 
@@ -141,7 +141,8 @@ function drawScalar(type: Field["type"], rule: Remedy, place: Place): Json {
   if (remedy !== undefined) return draw(remedy, { ...place, options: {} });
   const recalled = supply.recall?.(field);
   if (rule.accepted !== undefined) {
-    // One key has one value. What is recalled for such a field is often refused.
+    // Each key maps to one accepted value. Earlier values are not always reused, since the schema
+    // often refuses them here.
     const isRecalled = recalled !== undefined && supply.random() < 0.8;
     return isRecalled
       ? recalled
@@ -149,7 +150,7 @@ function drawScalar(type: Field["type"], rule: Remedy, place: Place): Json {
   }
   const value = recalled ??
     (field.type === "string" ? drawText : drawNumber)(field, supply, drawn.time);
-  // Many a schema takes an empty text in place of what it really wants.
+  // Skip empty texts: many schemas accept one as an alternative to the real format.
   if (value !== "") leaves?.push({ field, path });
   drawn.time = timeIn(value) ?? drawn.time;
   return respelled(field, value, supply);

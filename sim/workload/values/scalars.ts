@@ -1,5 +1,5 @@
-// Draws numbers and texts for a JSON Schema. Most are from a few, so that requests meet. Some are at its bounds, and some
-// anywhere between them.
+// Draws numbers and texts for a JSON Schema. Most come from a small set, so that requests collide.
+// Some are at the schema's bounds, and some anywhere between them.
 
 import { unlessThrown } from "../../../core/error.ts";
 import { pick, type Random, randomInteger, seededRandom } from "../../../core/random.ts";
@@ -24,15 +24,18 @@ export interface ScalarRule {
 
 /** A place in a schema for a number or a text. */
 export interface Field {
-  /** A list's elements have the list's name. A plain `id` is prefixed with its object's name. */
+  /**
+   * The field's name. A list's elements have the list's name, and a plain `id` is prefixed with its
+   * object's name.
+   */
   readonly name: string;
   readonly type: "string" | "integer" | "number";
   readonly rule: ScalarRule;
-  /** Set if it is a field of the value itself, and of no object within that. */
+  /** Set for a top-level field of the value, as opposed to a field of a nested object. */
   readonly isOfMessage?: boolean;
 }
 
-/** What values are drawn from. */
+/** The randomness, probabilities and known values from which values are drawn. */
 export interface Supply extends TimeSupply {
   /** The share of values that are at a bound. */
   readonly boundaryShare: number;
@@ -48,10 +51,15 @@ export interface Supply extends TimeSupply {
   recall?(field: Field): Scalar | undefined;
 }
 
-/** A bound from here on is that of a machine type, as in `z.int()`. The sum of two such numbers would overflow. */
+/**
+ * A bound this large is that of a machine type, as in `z.int()`, and is not drawn: the sum of two
+ * such numbers would overflow.
+ */
 const boundMax = 2 ** 31 - 1;
 
-/** How far numbers without a bound go. A handler may loop over a count, and will not over a price. */
+/**
+ * The largest numbers for unbounded fields. Counts stay smaller, since a handler may loop over one.
+ */
 const unboundedMax = { count: 10_000, large: 10_000_000 };
 
 const lengthMax = 1000;
@@ -62,7 +70,7 @@ export const isName = (field: string, { keyFields }: Supply): boolean =>
 /** The step between the numbers of a field, and the least and the most of them. */
 function rangeOf({ type, rule }: Field): { step: number; least: number; most: number } {
   const { multipleOf, exclusiveMinimum = -Infinity, exclusiveMaximum = Infinity } = rule;
-  // Sums of quarters are exact.
+  // Fractions are multiples of 0.25, since their sums are exact in floating point.
   const step = multipleOf ?? (type === "integer" ? 1 : 0.25);
   return {
     step,
@@ -100,7 +108,7 @@ export function drawNumber(field: Field, supply: Supply, previous?: number): num
     );
     if (bound !== undefined) return bound;
   }
-  // The smallest numbers say little about a field that begins above them, such as a price.
+  // If the minimum is above 9, as for a price, small numbers are useless, so mostly use the range.
   if (isAmount && random() < (least > 9 ? 0.85 : supply.wideShare)) {
     const spread = drawSpread(field, random);
     if (isWithin(spread)) return spread;
@@ -116,7 +124,9 @@ export function drawNumber(field: Field, supply: Supply, previous?: number): num
   return (multipleOf === undefined ? least : Math.ceil(least / step) * step) + offset;
 }
 
-/** A number from the whole range of a field: by turns uniform, with any number of digits, or round. */
+/**
+ * A number from the whole range of a field: uniform, or with a random number of digits, or round.
+ */
 function drawSpread(field: Field, random: Random): number {
   const { step, least, most } = rangeOf(field);
   const hasLeast = least > -boundMax;
@@ -159,7 +169,7 @@ export function drawText(field: Field, supply: Supply, previous?: number): strin
   }
   let text = `key${key}`.padEnd(minLength, "x").slice(-maxLength);
   if (pattern === undefined) return text;
-  // One key has one text, in every field with this pattern.
+  // Seed by the key, so that one key gives the same text in every field with this pattern.
   const ofKey = seededRandom(BigInt(key));
   for (let tries = 0; tries < 10 && !fits(field, text); tries++) {
     text = textMatching(pattern, ofKey);
@@ -176,7 +186,7 @@ function formatsOf({ name, rule: { format, pattern } }: Field): readonly string[
   return pattern === undefined || matches(pattern, "key1") ? [] : ["date", "date-time"];
 }
 
-/** For the libraries that give a format without a pattern. */
+/** The pattern of each format, for the libraries that give a format without a pattern. */
 const formatPatterns: ReadonlyMap<string | undefined, string> = new Map([
   ["date", "^\\d{4}-\\d\\d-\\d\\d$"],
   ["date-time", "^\\d{4}-\\d\\d-\\d\\dT"],
@@ -185,7 +195,7 @@ const formatPatterns: ReadonlyMap<string | undefined, string> = new Map([
   ["uuid", "^[\\da-fA-F-]{36}$"],
 ]);
 
-/** By pattern; undefined for one in another dialect. */
+/** A cache of compiled patterns; undefined for a pattern in another regex dialect. */
 const expressions = new Map<string, RegExp | undefined>();
 
 function matches(pattern: string | undefined, text: string): boolean {

@@ -1,4 +1,4 @@
-// Draws times of day. Most are a little ahead, so that they meet each other and fall due within a run.
+// Draws timestamps. Most are a little ahead, so that they collide and fall due within a run.
 
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 
@@ -58,7 +58,10 @@ export function drawBirth({ random, wallNow }: TimeSupply): number {
 // deno-lint-ignore ovid/virtual -- it formats a given time, and reads no clock
 export const formatInstant = (ms: number): string => new Date(ms).toISOString();
 
-/** The time that a number, or a text in ISO 8601 with a zone or with no hour, stands for. */
+/**
+ * The timestamp that a number or an ISO 8601 text stands for. The text must have a time zone, or be
+ * only a date.
+ */
 export function timeIn(value: unknown): number | undefined {
   if (typeof value === "number") return value >= 1e12 && value < 1e13 ? value : undefined;
   const isIso = typeof value === "string" &&

@@ -1,13 +1,15 @@
-// Varies a value slightly, to find a comparison that is off by one, or a text that is not normalized.
+// Varies a value slightly, to find a comparison that is off by one, or a text that is not
+// normalized.
 
 import { pick, type Random } from "../../../core/random.ts";
 import { type Field, fits, isName, type Scalar, type Supply } from "./scalars.ts";
 import { dayMs, timeIn } from "./times.ts";
 
 /**
- * A known number, or one beside it. A limit is often a sum or a difference, such as what is left of a budget.
+ * Returns a known number, or one close to it, or to its sum or difference with another. A limit is
+ * often a sum or a difference, such as what is left of a budget.
  *
- * @param others The values that stood in one object with it.
+ * @param others The other values of the object that `value` came from.
  */
 export function nearby(
   field: Field,
@@ -30,7 +32,10 @@ export function nearby(
   return beside(base, field.rule.multipleOf ?? 1) + 0;
 }
 
-/** Mostly the value itself. A text sometimes gets another case, a surrounding space, or another Unicode form. */
+/**
+ * Usually returns the value itself. A text sometimes gets another case, a surrounding space, or
+ * another Unicode form.
+ */
 export function respelled(field: Field, value: Scalar, supply: Supply): Scalar {
   const { random, spellingShare = 0 } = supply;
   if (typeof value !== "string" || spellingShare === 0 || timeIn(value) !== undefined) return value;
