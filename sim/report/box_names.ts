@@ -3,7 +3,7 @@
 
 import { type Grid, namesOn } from "../../core/grid/grid.ts";
 
-/** A box with more agents is named after the first ones. */
+/** How many agents a box's name lists. A box with more is named after the first ones. */
 const namesMax = 3;
 
 /**
@@ -17,7 +17,7 @@ export function boxNamerOf(grid: Grid): (text: string) => string {
     if (agents.length > namesMax) agents.splice(namesMax - 1, Infinity, "…");
     names.set(box, agents.join("+"));
   }
-  // Quoted strings are the user's data, so they are matched as a whole, and stay.
+  // Quoted strings are the user's data, so they are matched as a whole and left unchanged.
   return (text) =>
     text.replaceAll(/"(?:[^"\\]|\\.)*"|[\w.:[\]-]+:\d+/g, (word) => names.get(word) || word);
 }

@@ -1,6 +1,7 @@
-// How answers came about: follows events back from the client that got an answer, box by box, to the request, and every
-// request to what it changed, also if its answer was lost. A history is judged at the end of a run, when its last events
-// have long been about something else.
+// Finds the events that caused an answer. It follows events back from the client that got the
+// answer, box by box, to the request, and follows every request to what it changed, even if its
+// answer was lost. The last events of a run would not do: a history is checked at the end, long
+// after the events that matter.
 
 import type { BoxId } from "../../core/id.ts";
 import type { Call } from "../checker/history.ts";
@@ -11,12 +12,12 @@ type Input = Extract<WorldEvent, { readonly kind: "input" }>;
 /** How many events may explain one answer. */
 const causesMax = 20;
 
-/** How many crashes and starts are shown between them. */
+/** How many crashes and starts are shown among the causes of an answer. */
 const crashesMax = 16;
 
 /**
- * The events that led to the answers of `calls`, in order; none for calls that were neither typed at a terminal nor
- * printed.
+ * The events that led to the answers of `calls`, in order; none for calls that were neither typed
+ * at a terminal nor printed.
  *
  * @param others Calls that may have changed what was answered.
  * @param events All events of the run.
@@ -40,7 +41,9 @@ export function causesOf(
   return [...found].sort((a, b) => a - b).flatMap((index) => events[index] ?? []);
 }
 
-/** The last crashes and starts of the boxes that took part: they show when a box forgot something. */
+/**
+ * The last crashes and starts of the boxes that took part: they show when a box forgot something.
+ */
 function crashesAmong(found: ReadonlySet<number>, events: readonly WorldEvent[]): number[] {
   const first = Math.min(...found);
   const last = Math.max(...found);
@@ -54,7 +57,7 @@ function crashesAmong(found: ReadonlySet<number>, events: readonly WorldEvent[])
   }).slice(-crashesMax);
 }
 
-/** What was typed. A client may repeat a message to another agent, so the receiver does not count. */
+/** The text of a typed request, without its receiver: a client may repeat it to another agent. */
 function requestIn({ event: { event } }: Input): string {
   return event.type === "line" ? event.text.replace(/^\S+ (?=\S+ \{)/, "") : JSON.stringify(event);
 }
@@ -63,7 +66,7 @@ function requestIn({ event: { event } }: Input): string {
 export class Causes {
   readonly #events: readonly WorldEvent[];
   readonly #boxOf: (agent: string) => BoxId | undefined;
-  /** The events of each moment. */
+  /** The indices of the events at each time. */
   readonly #moments: ReadonlyMap<number, readonly number[]>;
   /** The agents that ever appended a record. */
   readonly #durable = new Set<string>();
@@ -91,14 +94,17 @@ export class Causes {
     return found;
   }
 
-  /** The deliveries of a request that may have changed something, each with its records and the fate of its answer. */
+  /**
+   * The deliveries of a request that may have changed something, each with its records and the fate
+   * of its answer.
+   */
   effectsOf({ invokeUs, returnUs = Infinity }: Call): number[] {
     return this.#at(invokeUs, (event) => event.kind === "input")
       .flatMap((index) => this.#sendings(index, returnUs))
       .flatMap((index) => this.#effects(index));
   }
 
-  /** A request, and each time when its client sent it again. */
+  /** The indices of a request's input event, and of each repetition by its client. */
   #sendings(first: number, untilUs: number): number[] {
     const request = this.#events[first];
     if (request?.kind !== "input") return [];
@@ -122,7 +128,8 @@ export class Causes {
       if (mail.kind !== "mail" || mail.fate !== "delivered") return [];
       if (mail.from !== box || mail.sentAtUs !== atUs) return [];
       const records = this.#recordsOf(mail, index);
-      // An agent with records changes its state by them alone.
+      // An agent with records changes its state only through them, so this delivery changed
+      // nothing.
       if (records.length === 0 && this.#durable.has(mail.envelope.to)) return [];
       return [sending, index, ...records, ...this.#answerTo(mail, index)];
     });
@@ -139,7 +146,9 @@ export class Causes {
     return records;
   }
 
-  /** What the receiver of a message sent back before it got the next one from there. */
+  /**
+   * The index of the receiver's answer to a message, if it came before that sender's next message.
+   */
   #answerTo({ from, to, envelope, atUs }: Mail, delivery: number): number[] {
     for (let index = delivery + 1; index < this.#events.length; index++) {
       const event = this.#events[index];

@@ -1,4 +1,4 @@
-// Events as the lines of a story: those of the transcript, with a limit on their length.
+// Formats events as the lines of a story: as in the transcript, but with a limit on their length.
 
 import { clipped } from "../../core/text/difference.ts";
 import { describeEvent, formatEvent, formatMs, isLink, type WorldEvent } from "../world/event.ts";
@@ -28,7 +28,7 @@ export function lastLines(events: readonly WorldEvent[], linesMax: number): stri
   return lines.slice(-linesMax);
 }
 
-/** The links that change together with this event; undefined unless it is the first of them. */
+/** Describes the links that change together with this event; undefined unless it is the first. */
 export function describeLinks(events: readonly WorldEvent[], index: number): string | undefined {
   const stroke = strokeAt(events, index);
   if (stroke.length < 2) return stroke.map(describeEvent)[0];

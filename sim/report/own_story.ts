@@ -1,6 +1,7 @@
-// The events of a run in a grid with `boxes`, as its user knows the grid. Most of what happens there is the
-// work of its replicas, and the agent's own messages and records travel inside theirs, some without leaving a box. So
-// the run is repeated, with an eye on the deliveries within the boxes too.
+// The events of a run in a grid with `boxes`, in terms of the agents that the user wrote. Most
+// events of such a run are the work of replicas. An agent's own messages and records travel inside
+// the replicas' messages, some without leaving a box. So the run is repeated, and the deliveries
+// within boxes are observed too.
 
 import { isConfigAgent } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -19,8 +20,9 @@ import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 
 /**
- * The events of a run that its user's agents took part in, under their own names, up to a wrong answer. Undefined if no
- * agent has `boxes` and the grid does not change, or if the run does not repeat.
+ * The events of a run that its user's agents took part in, under their own names, up to a wrong
+ * answer. Undefined if no agent has `boxes` and the grid does not change, or if the run does not
+ * repeat.
  */
 export function ownEventsOf(
   scenario: Scenario,
@@ -41,20 +43,22 @@ export function ownEventsOf(
   return own?.events.filter(({ atUs }) => atUs <= (call?.returnUs ?? Infinity));
 }
 
-/** What a box does in every run, whatever its agents do. */
+/** The kinds of events that every box has in every run, which a story leaves out. */
 const routineKinds: readonly WorldEvent["kind"][] = ["wake", "sync", "snapshot"];
 
-/** What a host notes of the copies of a message, which a story leaves out. */
+/** The notes about duplicate or late messages, which a story leaves out. */
 const routineNotes = ["request.repeated", "ask.late"];
 
-/** A commit that was asked for this shortly before the end of a run is simply under way. */
+/** A commit that began less than this before the end of a run is not reported as unconfirmed. */
 const commitUsMax = 1_000_000;
 
-/** For a page, on which time must go on while a request is repeated. */
+/** Options for a web page, which shows a run as it happens, repeated requests included. */
 export interface OwnOptions {
-  /** Whether each copy of a message is told; default false. */
+  /** Whether each copy of a message is reported; default false. */
   readonly tellsCopies?: boolean;
-  /** Called with each event as it happens. {@linkcode OwnEvents.events} may leave it out in the end. */
+  /**
+   * Called with each event as it happens. {@linkcode OwnEvents.events} may leave it out in the end.
+   */
   readonly onEvent?: (event: WorldEvent) => void;
 }
 
@@ -67,9 +71,12 @@ export class OwnEvents {
   readonly #stages = new Set<unknown>();
   /** The executor that has run each agent or shard in the latest term. */
   readonly #executors = new Map<string, { readonly executor: AgentId; readonly term: number }>();
-  /** The messages that have been told, with their fates. Their hosts take no copy of a tagged one. */
+  /**
+   * The messages that were already reported, with their fates. Hosts ignore copies of those that
+   * are tagged as requests or answers.
+   */
   readonly #told = { tagged: new Set<string>(), plain: new Set<string>() };
-  /** The remarks on records whose commit has not been confirmed, and the latest request of each executor. */
+  /** The remarks that say a commit is unconfirmed, and each executor's latest commit request. */
   readonly #doubts = new Map<WorldEvent, "open" | "settled">();
   readonly #commits = new Map<AgentId, { id: unknown; term: unknown; doubt: WorldEvent }>();
 
@@ -96,7 +103,7 @@ export class OwnEvents {
     if (own !== undefined) this.#add(own);
   }
 
-  /** Only the first box to enter a stage is told. */
+  /** Reports a stage of a grid change, but only for the first box that enters it. */
   #addStage(event: BoxEvent & { readonly kind: "note" }): void {
     const { stage } = fieldsOf(event.note.detail);
     this.#watchDeliveries(event.box);
@@ -105,7 +112,7 @@ export class OwnEvents {
   }
 
   #add(event: WorldEvent): void {
-    // After these, a copy of a message may do something else than the first.
+    // After an append or a start, a copy of a message may have another effect, so report it again.
     if (event.kind === "append" || event.kind === "start") this.#told.plain.clear();
     if (event.kind === "start") this.#told.tagged.clear();
     this.#events.push(event);
@@ -129,7 +136,8 @@ export class OwnEvents {
     const { grid, nowUs: atUs } = this.#world;
     const sender = grid.agents.get(envelope.from);
     this.#addMove(envelope.to, box);
-    // A proxy has the name of its agent on its own box. Mail from other boxes is an event already.
+    // Skip messages from other boxes, which are events already. A proxy's message has its agent's
+    // name as the sender, but is local.
     if (sender !== undefined && sender.box !== box) return;
     this.#addMove(envelope.from, box);
     if (roleOf(sender?.type ?? "") === "executor") this.#addRecords(box, envelope);
@@ -142,7 +150,8 @@ export class OwnEvents {
   #addMail(mail: Mail): void {
     const envelope = this.#whole.ownMail(mail.envelope, "crossings");
     if (envelope === undefined) return;
-    // Between two agents with `boxes`, a message leaves through one proxy and enters through another.
+    // Between two agents with `boxes`, a message leaves through one proxy and enters through
+    // another.
     const isLeaving = nameOfProxy(mail.to, mail.envelope.to) !== undefined;
     if (isLeaving && this.#whole.names.has(envelope.to)) return;
     if (!this.#options.tellsCopies && this.#isCopy(envelope, mail)) return;
@@ -151,7 +160,10 @@ export class OwnEvents {
     this.#add({ ...mail, envelope: { ...envelope, from, to } });
   }
 
-  /** Senders repeat a message until it is answered, and the network duplicates some. */
+  /**
+   * Whether this message was reported before. Senders repeat messages, and the network duplicates
+   * some.
+   */
   #isCopy({ from, to }: Envelope, { envelope: { message }, fate }: Mail): boolean {
     const sent = fieldsOf(message.type.startsWith("ovid.") ? message.message ?? message : message);
     const told = this.#told[requestField in sent || answerField in sent ? "tagged" : "plain"];
@@ -159,7 +171,9 @@ export class OwnEvents {
     return told.has(key) || !told.add(key);
   }
 
-  /** A simulated client asks through agents of its own, and has the name of their box. */
+  /**
+   * Replaces the name of an asker by that of its simulated client, which is the name of its box.
+   */
   #shortName(agent: AgentId): AgentId {
     return this.#isAsker(agent) ? this.#world.boxOf(agent) as string as AgentId : agent;
   }
@@ -181,7 +195,7 @@ export class OwnEvents {
     this.#commits.set(from, { id: message.id, term, doubt });
   }
 
-  /** The group tells an executor its latest term. The records are committed if that is theirs. */
+  /** Marks a commit as confirmed if the group's answer has the same term as the records. */
   #settle({ to, message: { id, outcome } }: Envelope): void {
     const commit = this.#commits.get(to);
     const { term } = fieldsOf(fieldsOf(outcome).result);
@@ -189,7 +203,7 @@ export class OwnEvents {
     this.#doubts.set(commit.doubt, "settled");
   }
 
-  /** Says so if this executor runs its agent, and another one did before. */
+  /** Adds a remark if this executor has taken over its agent from another executor. */
   #addMove(executor: AgentId, box: BoxId): void {
     if (roleOf(this.#world.grid.agents.get(executor)?.type ?? "") !== "executor") return;
     const { term = 0 } = agentIn(this.#world.stateOf(executor) ?? {}) ?? {};
@@ -214,17 +228,17 @@ export class OwnEvents {
         const { agent, event: name } = event.note;
         if (routineNotes.includes(name)) return undefined;
         if (agent === undefined || !whole.isPart(agent)) return event;
-        // Of the notes of parts, only those of executors are about the agent, or about its activities.
+        // Keep only the notes of executors: those of other parts are not about the user's agent.
         if (roleOf(this.#world.grid.agents.get(agent)?.type ?? "") !== "executor") return undefined;
         return { ...event, note: { ...event.note, agent: whole.nameOf(agent) } };
       }
       case "input":
-        // What is typed to an asker, and what it prints, is told as its mail.
+        // An asker's input and output are already shown as its messages.
         if (this.#isAsker(event.agent)) return undefined;
         return { ...event, agent: whole.nameOf(event.agent) };
       case "output": {
         const { agent, output } = event.output;
-        // An executor says so whenever it resigns.
+        // An executor sends `cancelAll` whenever it resigns, which is not worth a line.
         if (output.output.type === "cancelAll" || this.#isAsker(agent)) return undefined;
         return { ...event, output: { agent: whole.nameOf(agent), output } };
       }
@@ -236,7 +250,10 @@ export class OwnEvents {
   }
 }
 
-/** Of a ledger, a story has the work that begins or is put off, and the alarms that end. Other ends are told as mail. */
+/**
+ * Whether a story shows this record. Of ledger records, it shows work that begins or is postponed,
+ * and alarms that end. The end of other work is shown as a message.
+ */
 function isWorthTelling(text: string): boolean {
   if (!isLedgerRecord(text)) return true;
   const [kind, id] = parseLedgerRecord(text);

@@ -39,22 +39,25 @@ interface Line {
 }
 
 /**
- * A message is late if it takes this many times as long as usual, and at least `lateUsMin`. Usual is the median of the
- * story, or that of the network if it is less: most messages of a short story may be late.
+ * A message is late if it takes this many times as long as usual, and at least `lateUsMin`. The
+ * usual time is the median in the story, or the network's median if that is less, since most
+ * messages of a short story may be late.
  */
 const lateFactor = 5;
 const lateUsMin = 1000;
 
-/** A timer that fires this soon after a jump of its clock is told together with the jump. */
+/** A timer that fires this soon after a jump of its clock shares a line with the jump. */
 const jumpWindowUs = 1000;
 
-/** Fewer repetitions in a row are told, not counted. */
+/** This many repetitions in a row are replaced by a count. Fewer are shown one by one. */
 const repetitionsMin = 4;
 
 export interface LineOptions {
-  /** Whether events are missing, so that nothing follows from a gap. */
+  /** Whether the events are only an excerpt, so that nothing may be inferred from a missing one. */
   readonly isExcerpt?: boolean;
-  /** How long the network takes for a message that no fault holds back; default: as without faults. */
+  /**
+   * How long the network takes for a message that no fault holds back; default: as without faults.
+   */
   readonly latency?: Delay | undefined;
 }
 
@@ -71,7 +74,7 @@ export function protocolLines(
 
 class Lines {
   readonly lines: Line[] = [];
-  /** The simulated clients. Their messages say all that they do. */
+  /** The agents of simulated clients. Only their messages are shown. */
   readonly #clients: ReadonlySet<string | undefined>;
   readonly #lateUs: number;
   /** By box: how many records await a sync, and the drift of its clock. */
@@ -79,7 +82,9 @@ class Lines {
   readonly #drifts = new Map<string, number>();
   /** By box: the last jump of its clock, unless a timer has fired since. */
   readonly #jumps = new Map<string, { readonly line: Line; readonly jumpUs: number }>();
-  /** The receivers on the last line of mail, and the firings on the last line of a timer. */
+  /**
+   * The receivers on the latest line of a message, and the firings on the latest line of a timer.
+   */
   #receivers: string[] = [];
   #firings = { count: 0, jumpUs: 0 };
 
@@ -91,7 +96,8 @@ class Lines {
     const askers = grid.agents.values().filter(({ type }) => type === askerType);
     this.#clients = new Set(askers.map(({ id }) => id));
     this.#lateUs = lateUs;
-    // A long list of links is cut, so the short names must be in it before that.
+    // Rename the boxes now, because a long list of links is truncated before the other names
+    // change.
     const nameBoxes = boxNamerOf(grid);
     const named = (box: BoxId) => nameBoxes(box) as BoxId;
     const links = events.filter((event) => event.kind !== "fields" && isLink(event))
@@ -199,7 +205,10 @@ class Lines {
     ].join(", ");
   }
 
-  /** Removes the line of the jump that has fired a timer, and returns its length; 0 if none has. */
+  /**
+   * Removes the line of a clock jump that has fired a timer, and returns the jump's size, or else
+   * 0.
+   */
   #takeJump({ box, atUs }: BoxEvent): number {
     const jump = this.#jumps.get(box);
     this.#jumps.delete(box);
@@ -239,7 +248,10 @@ function isSameBroadcast(first: StoryEvent | undefined, second: Mail): boolean {
     contentOf(first) === contentOf(second);
 }
 
-/** Counts the messages and timers that were told since the last change, such as heartbeats. */
+/**
+ * Formats lines, and replaces by a count the messages and timers, such as heartbeats, that repeat
+ * since the last change.
+ */
 function countRepetitions(lines: readonly Line[]): string[] {
   const result: string[] = [];
   const told = new Set<string>();
@@ -254,7 +266,7 @@ function countRepetitions(lines: readonly Line[]): string[] {
   for (const line of lines) {
     const { event: { kind }, text, fields, hasWritten } = line;
     if ((kind !== "mail" && kind !== "wake") || fields.size > 0 || hasWritten) told.clear();
-    // The last line may be the very step that has failed.
+    // Always show the last line, which may be the step that has failed.
     if (told.has(text) && line !== lines.at(-1)) repeated.push(line);
     else {
       flush();

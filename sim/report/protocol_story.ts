@@ -1,5 +1,5 @@
-// The story of a failure in a user's protocol, whose agents each stay on one box. It repeats the
-// run, since a result has only the last events, and no changes of states.
+// The story of a failure in a user's protocol, whose agents each stay on one box. The run is
+// repeated for it, since a result has only the last events, and no changes of states.
 
 import type { Call } from "../checker/history.ts";
 import { type Changes, makePlan, programOf } from "../search/plan.ts";
@@ -10,10 +10,10 @@ import { boxNamerOf, isAddress } from "./box_names.ts";
 import { watchFields } from "./field_changes.ts";
 import { protocolLines, type StoryEvent } from "./protocol_lines.ts";
 
-/** A story of up to this many lines is told whole. */
+/** A story of up to this many lines is shown in full. */
 const wholeLinesMax = 150;
 
-/** How many lines are told of a longer story. */
+/** How many final lines of a longer story are shown. */
 const lastLinesMax = 40;
 
 export interface ProtocolStory {
@@ -23,7 +23,10 @@ export interface ProtocolStory {
   readonly nameBoxes: (text: string) => string;
 }
 
-/** Undefined if the boxes have no addresses, as in built-in scenarios, or if the run differs. */
+/**
+ * The story of a failed run. Undefined if the boxes have no addresses, as in built-in scenarios, or
+ * if the repeated run differs.
+ */
 export function protocolStoryOf(
   scenario: Scenario,
   { seed, hash, verdict }: Result,
@@ -50,12 +53,12 @@ export function protocolStoryOf(
   const story = (title: string, lines: readonly string[]) => (
     { nameBoxes, lines: [`${title}:`, ...lines.map(nameBoxes)] }
   );
-  // What follows the last of the contradictory answers has not caused them.
+  // Drop the events after the last of the contradictory answers, since they cannot be causes.
   const events = all.filter(({ atUs }) =>
     clash.length === 0 || clash.some(({ returnUs = Infinity }) => atUs <= returnUs)
   );
   const lines = protocolLines(events, grid, { latency });
-  // The causes of an answer omit what timers have set off, such as an election.
+  // The causes of an answer omit what timers started, such as an election, so prefer a whole story.
   const hasTimers = events.some((event) => event.kind === "wake" && isAddress(event.box));
   const isShort = lines.length <= wholeLinesMax;
   if (again.storyTitle !== undefined && !(isShort && hasTimers)) {

@@ -1,4 +1,5 @@
-// Writes the command line that repeats a run. Pages and programs that run simulations show it, as `ovid sim` does.
+// Builds the command line that repeats a run. `ovid sim` shows it, as do pages and programs that
+// run simulations.
 
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { shellWord } from "../../core/text/wording.ts";
@@ -36,7 +37,7 @@ export const acceptLossFlag = "--accept-loss";
 /** What a rehearsal begins with: the old grid of an upgrade, or that of a change. */
 export type Origin = Upgraded | Applied;
 
-/** The arguments of `ovid sim` for it. */
+/** The arguments of `ovid sim` that name the origin of a rehearsal. */
 export function originArguments(from: Origin | undefined): string[] {
   if (from === undefined) return [];
   if ("from" in from) {
@@ -52,7 +53,10 @@ export function repeatCommand(name: string, seed: string, changes: Changes, from
   return ["ovid", "sim", shellWord(name), seed, ...old, ...formatChanges(changes)].join(" ");
 }
 
-/** The command that says more about a failure than `command` does. A run that is not deterministic cannot be shrunk. */
+/**
+ * The command that says more about a failure than `command` does. A run that is not deterministic
+ * cannot be shrunk.
+ */
 export function closerLook(command: string, verdict: Verdict): string {
   return `${command} ${verdict === "determinism" ? "--check-determinism" : "--shrink"}`;
 }

@@ -1,4 +1,5 @@
-// What `ovid sim` and `simulate` say: failures with the commands that reproduce them, and the summary of a batch.
+// The reports of `ovid sim` and `simulate`: failures with the commands that reproduce them, and the
+// summary of a batch.
 
 import { type Changes, makePlan } from "../search/plan.ts";
 import type { WorldEvent } from "../world/event.ts";
@@ -37,10 +38,13 @@ export interface Named {
 const statesMax = 12;
 const stateCut: Cut = { lengthMax: 300, start: 170, end: 120, gap: " … " };
 
-/** The length that the failure of a service aims at. The other lines are blank, or say how to repeat it. */
+/**
+ * The target size of a service's failure report. `otherLines` are blank, or say how to repeat the
+ * run.
+ */
 const serviceReport = { lines: 30, otherLines: 5, storyLinesMin: 12, statesMax: 4 };
 
-/** The size of a screen, less the line with the first seed. */
+/** The size of a screen, minus the line that names the first seed. */
 const screen = { lines: 23, columns: 100 };
 
 /** How many fault steps a failure lists. A run that is not shrunk may have hundreds. */
@@ -99,7 +103,7 @@ export function formatHeadline(
   return `${verdict}: ${failure?.split("\n", 1)[0]}\n  ${repeatCommand(name, seed, changes, from)}`;
 }
 
-/** The faults that struck, and how to leave one out. */
+/** A hint that lists the run's faults, and says how to leave one out. */
 function sparing({ counters }: Result): string[] {
   const marks = Object.keys(counters);
   const struck = faultNames.filter((kind) =>
@@ -135,7 +139,9 @@ function tellChange(events: readonly WorldEvent[] = []): string[] {
   return steps.length === 0 ? [] : ["How the change went:", ...lastLines(steps, Infinity), ""];
 }
 
-/** @param own The events without those of parts, if the grid has any. */
+/**
+ * @param own The events of the user's own agents, if the grid has agents with `boxes` or changes.
+ */
 function tellEvents(result: Result, own: readonly WorldEvent[] | undefined): string[] {
   if (own !== undefined) return ["What happened last:", ...lastLines(own, serviceReport.lines)];
   const { story = [], storyTitle = `The last ${plural(story.length, "event")}` } = result;
@@ -150,9 +156,9 @@ export interface ToldFailure {
 
 export interface FailureOptions {
   readonly isShrunk?: boolean;
-  /** What {@linkcode tellFailure} has returned; default: it is called. */
+  /** The result of {@linkcode tellFailure}, if the caller has it; by default it is computed. */
   readonly told?: ToldFailure;
-  /** What repeats the failure, if no command does. */
+  /** The function call that reproduces the failure, if no command does. */
   readonly call?: string | undefined;
 }
 
@@ -175,7 +181,9 @@ export function formatFailure(
   ].join("\n");
 }
 
-/** This repeats the run of a grid, unless its parts are shown. */
+/**
+ * The head and the story of a failure. For a grid this repeats the run, unless `showsParts` is set.
+ */
 export function tellFailure(
   named: Named,
   result: Result,
@@ -195,7 +203,7 @@ export function tellFailure(
   const protocol = showsParts || service || own
     ? undefined
     : protocolStoryOf(scenario, result, changes);
-  // The long list of faults comes first, so that a terminal shows the rest.
+  // The long list of faults comes first, so that the rest stays visible in a terminal.
   const head = [
     `seed     ${seed}, after ${virtualMs} virtual ms and ${plural(events, "event")}`,
     formatOptions(named, BigInt(seed), changes),
@@ -234,8 +242,9 @@ const stateNameOf = ({ agent, key }: Entity): string =>
   key === undefined ? agent : `${agent} ${key}`;
 
 /**
- * The states of these entities: the story has what stand-ins did for them. Without a focus, all states, with one of
- * each agent and stand-in first, since the list may be cut.
+ * The names of the states to show: only those of the entities in focus, since the story has what
+ * stand-ins did for them. Without a focus, all states, with one of each agent and stand-in first,
+ * since the list may be truncated.
  */
 function namesToShow(names: readonly string[], focus: readonly Entity[]): string[] {
   const own = names.filter((name) => focus.map(stateNameOf).includes(name));
@@ -251,10 +260,10 @@ export interface CountOptions {
   readonly askForAll?: string | undefined;
 }
 
-/** A mark, and its figures. */
+/** The name of a counter, and its numbers. */
 type CountRow = readonly [mark: string, ...figures: number[]];
 
-/** Two columns of this width fit into 100. */
+/** The width of a column of counts. Two columns fit into 100 characters. */
 const columnWidth = 49;
 const figureWidth = 9;
 
@@ -263,9 +272,10 @@ const ofProtocols =
   /^(mail|timer|handler|note\.(vr|paxos|group|lease|gobby|replica|replicas|client|box))\./;
 
 /**
- * All counts as a table, or those that matter most and fit on a screen. It has a heading if `headings` has any.
+ * All counts as a table, or those that matter most and fit on a screen. It has a heading if
+ * `headings` has any.
  *
- * @param rows In the order of their marks.
+ * @param rows Sorted by name.
  * @param otherLines How many lines the summary has beside the rows.
  */
 function countTable(
@@ -311,7 +321,9 @@ export function formatRun(result: Result, options: CountOptions): string {
   ].join("\n");
 }
 
-/** The end of a verdict's line. "Fine" says nothing about a request that was never sent. */
+/**
+ * The end of a verdict's line, which lists the requests that were never sent, and so not tested.
+ */
 function formatUnsent({ scenario }: CountOptions, isReached: (mark: string) => boolean): string {
   const unsent = scenario.unsent?.(isReached) ?? [];
   return unsent.length === 0 ? "" : `; never sent: ${unsent.join(", ")}`;
@@ -326,7 +338,10 @@ export function formatMissed(marks: readonly string[]): string {
   return `never reached: ${marks.join(", ")}`;
 }
 
-/** The runs of a batch whose histories were too hard to judge, with the commands that repeat the first ones. */
+/**
+ * The runs of a batch whose histories were too hard to judge, with the commands that repeat the
+ * first ones.
+ */
 export function formatUnjudged(runs: number, commands: readonly string[]): string {
   const more = runs - commands.length;
   return [
@@ -336,7 +351,7 @@ export function formatUnjudged(runs: number, commands: readonly string[]): strin
   ].join("\n");
 }
 
-/** @param moments How many different ones a guided search has reached. */
+/** @param moments How many distinct moments a guided search has reached. */
 export function formatSummary(
   summary: Summary,
   seconds: number,
@@ -360,7 +375,7 @@ export function formatSummary(
     ...severity.map((line) => `  ${line}`),
     "",
   ];
-  // The failure stands above, and should stay on the screen.
+  // The failure is printed above, so omit the table to keep it on the screen.
   if (summary.failed > 0 && options.askForAll !== undefined) {
     return lines.with(-1, `  to see what the runs reached, ${options.askForAll}`).join("\n");
   }

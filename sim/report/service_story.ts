@@ -1,4 +1,5 @@
-// The story of a failure, step by step. The run is repeated with traced handlers: see sim/report/narrative/.
+// The story of a failure, step by step. The run is repeated with traced handlers: see
+// sim/report/narrative/.
 
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { GridStages } from "../world/staging.ts";
@@ -20,7 +21,10 @@ import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 
 export interface ServiceStory {
-  /** False for a change and for plain agents, whose failures need the list of all faults too. */
+  /**
+   * Whether the story suffices. False for a grid change and for plain agents, whose failures need
+   * the list of all faults too.
+   */
   readonly standsAlone: boolean;
   /** The entities that the failure is about; empty if it points to none. */
   readonly focus: readonly Entity[];
@@ -28,11 +32,14 @@ export interface ServiceStory {
   readonly runEnds: ReadonlyMap<Entity, RunEnd>;
   /** Shortens the ids and the long strings in a state of the result, as the story does. */
   readonly abbreviate: (text: string) => string;
-  /** Its title and lines, if possible no more than `room`. */
+  /** Returns the story's title and lines, if possible no more than `room`. */
   tell(room: number): string[];
 }
 
-/** Undefined if no agent of the user's has taken a step, and for plain agents that stay on single boxes: their events tell all. */
+/**
+ * The story of a failed run. Undefined if none of the user's agents has taken a step, and for plain
+ * agents that stay on single boxes, whose events show everything.
+ */
 export function serviceStoryOf(
   scenario: Scenario,
   result: Result,
@@ -51,7 +58,7 @@ export function serviceStoryOf(
   const entries = all.filter(({ atUs }) => atUs <= endUs);
   const isOfInvariant = finding?.kind === "invariant";
   const steps = isOfInvariant ? [] : stepsOf(entries, calls, result);
-  // What follows a step that has failed a check is no cause of that.
+  // Drop the entries after a step that has failed a check, since they cannot be its cause.
   const last = result.verdict === "determinism" ? steps.at(-1) : undefined;
   if (last !== undefined) entries.length = entries.indexOf(last) + 1;
   const focus = focusOf(entries, {
@@ -117,7 +124,7 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
       recorder = new Recorder(new Log(world, whole), agents, scenario.standIns ?? {});
       if (!standsAlone) recordOutages(recorder.log);
     },
-    // Further runs may follow, which are not told.
+    // Stop recording here: further runs may follow, and they are not part of the story.
     history: (_all, calls) =>
       [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],
   });
@@ -128,14 +135,16 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   return isTold ? { again, ...recording, clash, wasRead, typeOf, standsAlone } : undefined;
 }
 
-/** Runs it a third time, to see when its `eventually` has become false. */
+/** Runs the seed a third time, to find when the invariant's `eventually` became false. */
 function lapseOf(scenario: Scenario, { seed, hash }: Result, changes: Changes): Lapse | undefined {
   const reads: InvariantReads = { entities: [], looksEarly: true };
   const again = runScenario(noting(scenario, reads), BigInt(seed), { changes, brief: true });
   return again.hash === hash ? reads.lapse : undefined;
 }
 
-/** See sim/checks/invariant_reads.ts. */
+/**
+ * A scenario whose invariants record in `reads` what they read; see sim/checks/invariant_reads.ts.
+ */
 function noting(scenario: Scenario, reads: InvariantReads): Scenario {
   return { ...scenario, play: (stage) => scenario.play(Object.assign(stage, { reads })) };
 }
@@ -165,7 +174,10 @@ function traced(
   };
 }
 
-/** The steps whose error or unanswered request the failure quotes, that ran the handler it blames, or that served these calls. */
+/**
+ * The steps that a failure points to: those whose error or unanswered request it quotes, that ran
+ * the handler it blames, or that served these calls.
+ */
 function stepsOf(entries: readonly Entry[], calls: readonly Call[], result: Result): Entry[] {
   const { failure = "", finding: { culprit } = {} } = result;
   const isNamed = (text: string | undefined) => text !== undefined && failure.includes(text);

@@ -1,18 +1,20 @@
-// Says how hard the runs of a batch were, so that a reader can tell what "fine" is worth.
+// Summarizes the faults in an average run of a batch, so that a reader can tell what "fine" is
+// worth.
 
-/** What a reader is told, and the marks that add up to it. */
+/** The singular and plural of each figure, and the counters that add up to it. */
 const figures: readonly (readonly [one: string, many: string, marks: RegExp])[] = [
   ["answer", "answers", /^answered\./],
   ["forced election", "forced elections", /^fault\.churn$/],
   ["crash", "crashes", /^fault\.(kill|powerCut|ambush|fullDisk|lostDisk|busyCrash)$/],
-  // A message inside one of Ovid's own is counted under both types.
+  // A message that is wrapped in an `ovid.` message is counted under both types, so skip the
+  // wrapper.
   ["lost message", "lost messages", /^mail\.(lost|cut|down|unsent)\.(?!ovid\.)/],
   ["late message", "late messages", /^fault\.(straggler|reorder)$/],
   ["duplicate", "duplicates", /^fault\.(duplicate|runTwice)$/],
   ["failed attempt", "failed attempts", /^fault\.fail(Before|After)$/],
 ];
 
-/** The figures that are told even if they are 0, since a pass without them says little. */
+/** The figures that are shown even if they are 0, since a pass without them says little. */
 const alwaysTold: readonly string[] = ["crashes", "lost messages"];
 
 /** The average faults of a run, as one or two lines of at most `columns` characters. */

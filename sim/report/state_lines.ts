@@ -1,5 +1,5 @@
-// The states of a protocol's agents at a failure. A long state is wrapped between its fields: cut
-// as a whole, it would lose those in its middle.
+// Formats the states of a protocol's agents at a failure. A long state is wrapped between its
+// fields, since shortening it as a whole would drop the fields in its middle.
 
 import { inColumns } from "../../core/text/wording.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
@@ -10,7 +10,10 @@ import { abbreviatorOf, type Cut, shortenerOf } from "./narrative/abbreviations.
 const columnsMax = 90;
 const fieldCut: Cut = { lengthMax: 500, start: 200, end: 280, gap: " … " };
 
-/** The lines of these states, which are JSON. The first line of each has its name, and the last its timers. */
+/**
+ * The lines of these states, which are JSON. The first line of each has its name, and the last its
+ * timers.
+ */
 export function stateLines(all: readonly (readonly [string, unknown])[]): string[] {
   const parts = all.map(([name, state]) => [name, ...splitTimers(state)] as const);
   const states = parts.map(([name, state]) => [name, state] as const);

@@ -1,4 +1,5 @@
-// The results of many runs of a scenario: how many failed and how, and how often each mark was reached, if ever.
+// The results of many runs of a scenario: how many failed and how, and how often each mark (a named
+// counter) was reached.
 
 import type { Result, Verdict } from "../search/run.ts";
 import { RunningHash } from "../world/running_hash.ts";
@@ -7,12 +8,14 @@ import type { Scenario } from "../search/scenario.ts";
 /** The share of seeds that must reach a mark, unless the scenario says otherwise. */
 export const usualShare = 1 / 8;
 
-/** The probability that a batch is blamed for a mark that it missed by bad luck alone. */
+/**
+ * The highest accepted probability that a batch fails for a mark that it missed by bad luck alone.
+ */
 const missedMax = 1.6e-6;
 
 /**
- * Faults that few seeds bring about, under any fault profile: half of the share measured over all
- * scenarios.
+ * The expected share of seeds for the faults that few seeds reach under any fault profile. Each is
+ * half of the share measured over all scenarios.
  */
 const rareFaults: ReadonlyMap<string, number> = new Map([
   ["fault.tornTail", 1 / 80],
@@ -29,14 +32,17 @@ export function runsToReach(share: number): number {
 /** How many runs a batch needs before it must have reached a mark with the usual share. */
 export const sometimesRunsMin: number = runsToReach(usualShare);
 
-/** A history that is too hard to judge is not fine, but nothing in it is known to be wrong: the search goes on. */
+/**
+ * Whether a run is known to be wrong. A history that is too hard to check is not, so a search goes
+ * on.
+ */
 export const isFailure = ({ verdict }: Result): boolean =>
   verdict !== "fine" && verdict !== "unknown";
 
 /** A mark that no run has reached. */
 export interface Unreached {
   readonly mark: string;
-  /** After how many runs it should have been reached. */
+  /** After how many runs the mark should have been reached. */
   readonly runsMin: number;
 }
 
@@ -86,12 +92,12 @@ export class Summary {
     return this.#failures.length - this.verdicts.unknown;
   }
 
-  /** The failures in the order of their seeds: processes end theirs in any order. */
+  /** The failures sorted by seed, since worker processes report them in any order. */
   get failures(): readonly Result[] {
     return this.#failures.toSorted((a, b) => BigInt(a.seed) < BigInt(b.seed) ? -1 : 1);
   }
 
-  /** The marks in their order. */
+  /** The tally of each mark, sorted by name. */
   get tallies(): ReadonlyMap<string, Readonly<Tally>> {
     return new Map([...this.#tallies].sort(([a], [b]) => a < b ? -1 : 1));
   }
@@ -106,7 +112,10 @@ export class Summary {
     }).filter(({ mark }) => !this.#tallies.has(mark));
   }
 
-  /** The marks that were never reached although there were enough runs, with the mark that was probably meant. */
+  /**
+   * The marks that were never reached although there were enough runs, with the mark that was
+   * probably meant.
+   */
   get missed(): readonly string[] {
     return this.unreached.filter(({ runsMin }) => this.runs >= runsMin).map(({ mark }) => {
       const meant = [...this.#tallies.keys()].find((each) => each.endsWith(`.${mark}`));

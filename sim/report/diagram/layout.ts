@@ -1,5 +1,5 @@
-// The layout of a diagram of a simulated run: which events are drawn, and in which row and column. mermaid.ts and
-// svg.ts decide what they say and look like.
+// The layout of a diagram of a simulated run: which events are drawn, and in which row and column.
+// mermaid.ts and svg.ts decide what they say and look like.
 
 import { agentOf, isLink, type LinkEvent, type Mail, type WorldEvent } from "../../world/event.ts";
 
@@ -9,17 +9,19 @@ export const diagramEventsMaxDefault = 200;
 /** What a diagram shows besides events. */
 export interface DiagramOptions {
   readonly title: string;
-  /** The first columns, in order. Other boxes with events follow. Default: in order of appearance. */
+  /**
+   * The first columns, in order. Other boxes with events follow. Default: in order of appearance.
+   */
   readonly boxes?: readonly string[];
   /** How many events are shown, the last ones; default {@linkcode diagramEventsMaxDefault}. */
   readonly eventsMax?: number;
-  /** The agents of a box, for its column's head; default: those that the events name. */
+  /** The agents of a box, for its column's heading; default: those that the events name. */
   readonly agentsOf?: (box: string) => readonly string[];
   /** What was wrong with the run, in one or a few lines. */
   readonly failure?: string;
   /** Whether messages are labelled with their fields, too; default false. */
   readonly showsFields?: boolean;
-  /** Whether the times are real ones; default false. */
+  /** Whether the times are real, not virtual; default false. */
   readonly isRealTime?: boolean;
   /** Whether each millisecond stands for a step of an exploration; default false. */
   readonly isSteps?: boolean;
@@ -105,14 +107,16 @@ export function copiesIn(events: readonly WorldEvent[]): ReadonlySet<Mail> {
   return new Set([...equals.values()].flatMap((all) => all.slice(1)));
 }
 
-/** Whether an event belongs to the line of the previous one: the same thing happened to other links at once. */
+/** Whether two events are drawn as one: the same thing happened to two links at the same time. */
 export function isSameStroke(a: WorldEvent | undefined, b: WorldEvent): boolean {
   if (a === undefined || a.atUs !== b.atUs || !isLink(a) || !isLink(b)) return false;
   if (a.kind === "clog" && b.kind === "clog") return a.intervalUs === b.intervalUs;
   return a.kind === b.kind;
 }
 
-/** The events of links that are drawn as one, if the event at `index` is the first of them; else none. */
+/**
+ * The link events that are drawn as one, if the event at `index` is the first of them; else none.
+ */
 export function strokeAt(events: readonly WorldEvent[], index: number): LinkEvent[] {
   const first = events[index];
   if (first === undefined || !isLink(first) || isSameStroke(events[index - 1], first)) return [];
@@ -131,16 +135,16 @@ export interface Row {
   readonly pauseUs: number;
 }
 
-/** Where the events of an excerpt are. Row -1 is before all rows. */
+/** The row of each event of an excerpt. Row -1 is before all rows. */
 export interface Layout {
   readonly rows: readonly Row[];
-  /** By event. Events of links that are drawn as one share a row. */
+  /** The row of each event. Link events that are drawn as one share a row. */
   readonly rowOf: ReadonlyMap<WorldEvent, number>;
-  /** By message: the row it was sent in. */
+  /** The row in which each message was sent. */
   readonly sentRowOf: ReadonlyMap<Mail, number>;
 }
 
-/** The gap between columns in which a message ends, and whether it stops there. Gap `n` is right of column `n`. */
+/** The gap between columns in which a message's arrow ends. Gap `n` is right of column `n`. */
 export function gapOf(from: number, to: number, fate: Mail["fate"]): number {
   const toRight = to > from;
   const last = toRight ? to - 1 : to;
@@ -149,7 +153,7 @@ export function gapOf(from: number, to: number, fate: Mail["fate"]): number {
   return fate === "unsent" ? first : Math.floor((first + last + (toRight ? 0 : 1)) / 2);
 }
 
-/** Gives each event a row. Simultaneous events share one if they do not get in each other's way. */
+/** Gives each event a row. Simultaneous events share one if they do not overlap. */
 export function layOut({ shown, boxes }: Excerpt): Layout {
   const column = (box: string) => boxes.indexOf(box);
   const origins = originsOf(shown);
@@ -187,12 +191,15 @@ function keyOf(box: string, atUs: number): string {
 interface Origins {
   /** By box and time: the event from which the messages sent then leave, if there is one. */
   readonly anchors: ReadonlyMap<string, WorldEvent | undefined>;
-  /** By the index of an event: the boxes that sent something before it, without an event of their own. */
+  /**
+   * By the index of an event: the senders that need a row before it, as they have no event there.
+   */
   readonly before: ReadonlyMap<number, readonly { readonly box: string; readonly atUs: number }[]>;
 }
 
-// A message is recorded when its fate is known. It was sent in a step of its box, which is the last thing that the box
-// did at that time; a crash at the same time came after it.
+// Finds where the arrow of each message starts. A message is recorded only when it is delivered or
+// dropped. It was sent in a step of its box, which is the box's last event at the time of sending;
+// a crash at the same time came after the step.
 function originsOf(shown: readonly WorldEvent[]): Origins {
   const latest = new Map<string, WorldEvent>();
   const anchors = new Map<string, WorldEvent | undefined>();
@@ -208,7 +215,7 @@ function originsOf(shown: readonly WorldEvent[]): Origins {
     }
     if (event.fate === "delivered") latest.set(keyOf(event.to, event.atUs), event);
   }
-  // The boxes before the same event were found in the order in which their messages arrived.
+  // The senders were collected in the order of their messages' arrival, so sort by time of sending.
   senders.sort((a, b) => a.atUs - b.atUs);
   const before = Map.groupBy(
     senders,
@@ -217,7 +224,7 @@ function originsOf(shown: readonly WorldEvent[]): Origins {
   return { anchors, before };
 }
 
-/** The shortest silence that is marked: much longer than most, and at least a millisecond. */
+/** The shortest idle time that is marked as a pause: ten times the median, and at least 1 ms. */
 function pauseUsMin(shown: readonly WorldEvent[]): number {
   const silences = shown.map(({ atUs }, index) => atUs - (shown[index - 1]?.atUs ?? atUs))
     .filter((us) => us > 0).sort((a, b) => a - b);
@@ -228,7 +235,7 @@ function pauseUsMin(shown: readonly WorldEvent[]): number {
 class Placer {
   readonly rows: Row[] = [];
   readonly #pauseUsMin: number;
-  /** The first row of the current time that is not taken as a whole. */
+  /** The first row of the current time that is not reserved for a single event. */
   #first = 0;
   /** Whether any event has been placed at the current time. */
   #used = false;
@@ -239,7 +246,7 @@ class Placer {
     this.#pauseUsMin = pauseUsMin;
   }
 
-  /** A row below everything in this column, in which the gap is free for a label. */
+  /** Takes a row below everything in this column, in which the gap is free for a label. */
   place(atUs: number, column: number | undefined, gap?: number, rowMin = 0): number {
     this.#pass(atUs);
     this.#used = true;

@@ -1,5 +1,4 @@
-// The words for a simulated run: what each event is called in a diagram, and a diagram made of text alone, which is a
-// sequence diagram in Mermaid's syntax.
+// The captions of events in the diagrams of a run, and a sequence diagram in Mermaid's syntax.
 
 import { describeRecord, describeServiceNote } from "../../world/service_words.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -23,8 +22,8 @@ const agentLinesMax = 3;
 const agentColumnsMax = 25;
 
 /**
- * The last events of a run as a Mermaid sequence diagram. Messages stand where they arrived; when they were sent is
- * part of their text. Equal events give equal text.
+ * The last events of a run as a Mermaid sequence diagram. Messages are placed where they arrived,
+ * and their labels say when they were sent. The same events give the same text.
  *
  * @throws {RangeError} if `eventsMax` is not a whole number from 1.
  */
@@ -68,7 +67,7 @@ export function mermaidText(events: readonly WorldEvent[], options: DiagramOptio
   return `${lines.join("\n")}\n`;
 }
 
-// Mermaid reads a semicolon as the end of a line, and has entities of its own form for everything else.
+// Mermaid reads a semicolon as the end of a line, so special characters become `#code;` entities.
 function escapeText(text: string): string {
   return shorten(text, textColumnsMax).replaceAll(
     /[#;<>%&\p{Cc}\p{Surrogate}]/gu,
@@ -156,7 +155,7 @@ function bare(text: string): string {
   return prefix + json.replaceAll(/["{}]/gu, "").replaceAll(",", ", ").replaceAll(":", ": ");
 }
 
-/** A caption that fits into this many columns: the names of fields go first, then its end. */
+/** Shortens a caption to this many columns, by dropping the names of fields and then its end. */
 export function fitCaption({ text, tone }: Caption, columnsMax: number): string {
   const isData = tone === "quiet" || tone === "speech";
   const isLong = columnsOf(text) > columnsMax;
@@ -175,7 +174,7 @@ function brief(detail: Json | undefined): string {
   }).join(" ");
 }
 
-/** What a message is called in a diagram; `again` for the second of two copies. */
+/** The label of a message in a diagram; `again` is true for the second of two copies. */
 export function mailText(
   { envelope, fate, to }: Mail,
   again: boolean,
@@ -207,7 +206,10 @@ function linkWord(event: LinkEvent): string {
   return event.intervalUs === 0 ? "free again" : `clogged, ${event.intervalUs} us a message`;
 }
 
-/** Shortens `text` to this many columns of a fixed-width font, with an ellipsis if some of it is missing. */
+/**
+ * Shortens `text` to this many columns of a fixed-width font, with an ellipsis if some of it is
+ * missing.
+ */
 export function shorten(text: string, columnsMax: number): string {
   const line = text.replaceAll(/\s+/gu, " ");
   if (columnsOf(line) <= columnsMax) return line;
@@ -247,7 +249,7 @@ export function agentLines(agents: readonly string[]): string[] {
   return [...lines.slice(0, agentLinesMax - 1), "and more"];
 }
 
-/** What was wrong with a run, in lines of some length. */
+/** The text of a failure, limited in the number and the length of its lines. */
 export function failureLines(failure = ""): string[] {
   const lines = failure.split("\n").filter((line) => line.trim() !== "");
   const more = lines.length - failureLinesMax;

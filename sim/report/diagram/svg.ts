@@ -1,5 +1,6 @@
-// A space-time diagram of a simulated run, as SVG: boxes are vertical lines, time runs downwards, messages are arrows
-// from the row they were sent in to the row they arrived in. Time is not to scale: each event gets a row.
+// A space-time diagram of a simulated run, as SVG: boxes are vertical lines, time runs downwards,
+// messages are arrows from the row they were sent in to the row they arrived in. Time is not to
+// scale: each event gets a row.
 
 import { type Attributes, element, escapeXml, svgPicture } from "../../../core/text/xml.ts";
 import {
@@ -42,9 +43,9 @@ const rowHeight = 28;
 const pauseHeight = 26;
 const marginLeft = 132;
 const characterWidth = 6.63;
-/** Measured in Apple's font, the widest of them. */
+/** The widest character width among the fonts that are used, which is that of Apple's font. */
 const characterWidthMax = 6.8;
-/** What a caption's frame and its distance from the lifelines take. */
+/** The width that a caption's frame and its distance from the lifelines take up. */
 const captionMargin = 34;
 const tooltipColumnsMax = 300;
 const legendOf = ({ isRealTime, isSteps }: DiagramOptions) =>
@@ -62,7 +63,7 @@ const red = "#c0272d";
 const amber = "#9a5b00";
 const ink = "#1f2933";
 const grey = "#66727f";
-/** Dark enough for text, and none of them red. */
+/** The colours of message types: dark enough for text, and none of them red. */
 const hues = ["#1d5fa8", "#1b7a4b", "#6b3fa0", "#0f7482", "#8a3d78", "#4a5a1f"];
 
 const toneStyles = {
@@ -89,7 +90,7 @@ export function diagramSvg(events: readonly WorldEvent[], options: DiagramOption
   return new Drawing(excerptOf(events, options), options).svg();
 }
 
-/** A drawing in the making: where things are, and how they look. */
+/** Computes the positions in a diagram, and renders its SVG elements. */
 class Drawing {
   readonly #excerpt: Excerpt;
   readonly #layout: Layout;
@@ -266,7 +267,7 @@ class Drawing {
     });
   }
 
-  /** Arrows first, so that no arrow crosses a label. */
+  /** Draws the messages: all arrows first, so that no arrow covers a label. */
   #mail(): string[] {
     const copies = copiesIn([...this.#excerpt.before, ...this.#excerpt.shown]);
     const all = this.#excerpt.shown.filter((event) => event.kind === "mail");
@@ -282,7 +283,8 @@ class Drawing {
     const endY = this.#yOf(mail);
     const color = isLost(fate) ? red : this.#hue(mail);
     const dashes = fate === "delivered" ? (again ? "1.5 3" : "none") : "5 4";
-    // An arrow that crosses a lifeline is bent; otherwise it would run over the arrow to that lifeline's box.
+    // An arrow that crosses a lifeline is bent; otherwise it would run over the arrow to that
+    // lifeline's box.
     const bend = Math.abs(endX - x) > this.#columnWidth ? 14 : 0;
     const midX = (x + endX) / 2;
     const midY = (y + endY) / 2 - bend;
@@ -320,7 +322,7 @@ class Drawing {
       case "unsent":
         return this.#xOf(mail.from) + (toRight ? 30 : -30);
       default:
-        // Nearer to the sender; otherwise it would lie on the arrow of a copy that did arrive two rows below.
+        // End nearer to the sender, to avoid the arrow of a copy that did arrive two rows below.
         return this.#x(this.#gap(mail)) + this.#columnWidth * (toRight ? 0.4 : 0.6);
     }
   }

@@ -1,16 +1,23 @@
-// Shortens the ids and long texts of a failure, so that different ones never look alike. A cut after a fixed length would
-// not do: generated UUIDs differ only at their end, and URLs or tokens anywhere.
+// Shortens the ids and long texts of a failure, so that different ones never look alike. Cutting
+// after a fixed length would not do: generated UUIDs differ only at their end, and URLs or tokens
+// anywhere.
 
-/** How many characters a text may have, and how many of its start and its end are shown if it has more. */
+/**
+ * How many characters a text may have, and how many of its start and its end are shown if it has
+ * more.
+ */
 export interface Cut {
   readonly lengthMax: number;
   readonly start: number;
   readonly end: number;
-  /** What stands for a missing part; default "…". A text of several values needs spaces, or two would read as one. */
+  /**
+   * The marker for an omitted part; default "…". A text of several values needs spaces around it,
+   * or two values would read as one.
+   */
   readonly gap?: string;
 }
 
-/** The positions from the first up to, but not including, the second. */
+/** A range of positions in a text. `to` is exclusive. */
 type Range = readonly [from: number, to: number];
 
 /** UUIDs, and hexadecimal tokens and hashes. */
@@ -19,16 +26,19 @@ const idCut: Cut = { lengthMax: 0, start: 8, end: 4 };
 
 const stringPattern = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
-/** For a string of JSON, with its quotes. */
+/** The limits for a JSON string, including its quotes. */
 export const stringCut: Cut = { lengthMax: 50, start: 25, end: 15 };
 
-/** For the name of an entity in a title or above a state, where an id is whole. */
+/** The limits for the name of an entity in a title or above a state, which leave an id whole. */
 export const nameCut: Cut = { lengthMax: 100, start: 60, end: 30 };
 
-/** How many characters are shown before and from a place at which two texts differ. */
+/** How many characters are shown before and after the position at which two texts differ. */
 const context = { before: 4, from: 8 };
 
-/** Returns a function that shortens each of these texts to a form of its own, and leaves other texts as they are. */
+/**
+ * Returns a function that shortens each of these texts to a unique form, and leaves other texts as
+ * they are.
+ */
 export function shortenerOf(texts: Iterable<string>, cut: Cut): (text: string) => string {
   const shown = new Map<string, Range[]>();
   for (const text of texts) {
@@ -44,14 +54,17 @@ export function shortenerOf(texts: Iterable<string>, cut: Cut): (text: string) =
     for (const [form, group] of alike) {
       const at = firstDifference(group);
       for (const text of group) shown.get(text)?.push([at - context.before, at + context.from]);
-      // Texts that repeat themselves can look alike even there.
+      // Repetitive texts can look alike even around their first difference. Those are shown whole.
       if (group.some((text) => formOf(text) !== form)) continue;
       for (const text of group) shown.set(text, [[0, text.length]]);
     }
   }
 }
 
-/** Returns a function that shortens the ids and the long strings in any of these texts, each always in the same way. */
+/**
+ * Returns a function that shortens the ids and the long strings in any of these texts, each always
+ * in the same way.
+ */
 export function abbreviatorOf(texts: readonly string[]): (text: string) => string {
   const withShortIds = replacerOf(texts, idPattern, idCut);
   const withShortStrings = replacerOf(texts.map(withShortIds), stringPattern, stringCut);
@@ -63,7 +76,7 @@ function replacerOf(texts: readonly string[], pattern: RegExp, cut: Cut): (text:
   return (text) => text.replaceAll(pattern, shorten);
 }
 
-/** The texts must not all be equal. */
+/** The first position at which the texts differ. They must not all be equal. */
 function firstDifference([first = "", ...others]: readonly string[]): number {
   let at = 0;
   while (others.every((other) => other[at] === first[at])) at++;
@@ -72,7 +85,7 @@ function firstDifference([first = "", ...others]: readonly string[]): number {
 
 /** These parts of a text, with an ellipsis for each gap. */
 function excerpt(text: string, ranges: readonly Range[], { gap = "…" }: Cut): string {
-  // A character of two code units is not split.
+  // Do not split a surrogate pair.
   const boundary = (at: number): number => (text.codePointAt(at - 1) ?? 0) > 0xffff ? at + 1 : at;
   let result = "";
   let position = 0;

@@ -1,4 +1,4 @@
-// The attempts of activities, and what they did to the other system.
+// Records the story entries for the attempts of activities, and for their effects on stand-ins.
 
 import type { ActivityEvent, ActivityOutput } from "../../../core/contract/activity.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -11,14 +11,14 @@ import type { Life, Lives } from "./lives.ts";
 import type { Log } from "./log.ts";
 import { describeChange, type Snapshot, snapshotOf } from "./state_change.ts";
 
-/** The error of the attempt says the same as these notes. */
+/** Notes that get no entry, since the attempt's error says the same. */
 const impliedNotes = ["fault.failBefore", "fault.failAfter"];
 
 interface Activity {
   readonly name: string;
   readonly entity: Entity;
   readonly step: Entry;
-  /** Set while an attempt runs. */
+  /** The run of the agent that started the current attempt; undefined if no attempt is running. */
   life?: Life | undefined;
   isOver?: boolean;
 }
@@ -28,7 +28,9 @@ export class Attempts {
   readonly #lives: Lives;
   readonly #standIns: StandIns;
   readonly #activities = new Map<string, Activity>();
-  /** A stand-in acts after its note, so what it has done is seen at the next event. */
+  /**
+   * The stand-in that is acting. It acts after its note, so its effect is read at the next event.
+   */
   #acting: { entry: Entry; name: string; before: Snapshot } | undefined;
 
   constructor(log: Log, lives: Lives, standIns: StandIns) {
@@ -42,14 +44,14 @@ export class Attempts {
     this.#activities.set(id, activity);
   }
 
-  /** A handler takes the result. Returns the step that began the activity. */
+  /** Called when a handler receives the result. Returns the step that began the activity. */
   end(id: string): Entry | undefined {
     const activity = this.#activities.get(id);
     if (activity !== undefined) activity.isOver = true;
     return activity?.step;
   }
 
-  /** Completes the entry of the latest act of a stand-in. */
+  /** Adds to the latest `activity.acts` entry how the stand-in's state has changed. */
   settle(): void {
     if (this.#acting === undefined) return;
     const { entry, name, before } = this.#acting;

@@ -6,7 +6,8 @@ import { childTypes } from "../../../core/workflow/protocol.ts";
 import { stringCut } from "./abbreviations.ts";
 
 /**
- * An entity, or an agent without `keyedBy`. A run has one object for each.
+ * An entity, or an agent without `keyedBy`. A run has one object for each, so they can be compared
+ * by identity.
  *
  * @internal
  */
@@ -15,21 +16,22 @@ export interface Entity {
   readonly key: string | undefined;
 }
 
-/** Something that a fault has taken from an entity. */
+/** Something that an entity has lost through a fault, such as a timer or an uncommitted step. */
 export interface Loss {
   readonly entity: Entity;
   readonly what: string;
-  /** Whether Ovid makes up for it, as it repeats an attempt. */
+  /** Whether Ovid recovers from the loss, for example by repeating an attempt. */
   readonly isRepeated?: boolean;
-  /** The step that had made it, or that is lost itself. */
+  /** The step that had created the lost thing, or that is itself lost. */
   readonly step?: Entry | undefined;
 }
 
 /** Something that has happened in a run, and can become one line of its story. */
 export interface Entry {
   /**
-   * `step`: a handler has run. `attempt`: of an activity. `delay`: what held up a message. `outage`: a link or a box stops,
-   * slows down or recovers, and keeps its state. `wait`: of an open run.
+   * `step`: a handler has run. `attempt`: an attempt of an activity. `delay`: a message was held
+   * up. `outage`: a link or a box stops, slows down or recovers, and keeps its state. `wait`: an
+   * open workflow run still waits.
    */
   readonly kind: "step" | "attempt" | "delay" | "fault" | "outage" | "remark" | "wait";
   readonly atUs: number;
@@ -40,19 +42,19 @@ export interface Entry {
   head: string;
   /** For a step, as in the definition: `on.add`. */
   handler?: string;
-  /** The JSON of a request that it was the last to serve, and that was never answered. */
+  /** The JSON of a request that was never answered, if this step was the last to work on it. */
   unanswered?: string;
-  /** What came of it. */
+  /** The effects of the step or attempt, in words. */
   readonly effects: string[];
-  /** The step that has sent its message, or begun its activity. */
+  /** The step that sent this entry's message, or began its activity. */
   cause?: Entry | undefined;
-  /** Whether it has changed a state, or begun anything. */
+  /** Whether the step has changed a state, or started any work. */
   changes?: boolean;
   /** Set for a timeout, a failure, a duplicate, and a message or an answer that never came. */
   isUnusual?: boolean;
-  /** The first line of the error, if its handler has thrown. */
+  /** The first line of the error, if the step's handler has thrown. */
   thrown?: string;
-  /** The error with which the run of a workflow has got stuck in it. */
+  /** The error with which a workflow run got stuck in this step. */
   stuck?: string;
   /** Set for a step that has started or cancelled the run of a workflow. */
   controlsRun?: boolean;
@@ -60,7 +62,7 @@ export interface Entry {
   isQuery?: boolean;
   /** Set for a step whose records were lost. */
   isUndone?: boolean;
-  /** The simulated clients that it serves or answers. */
+  /** The simulated clients that the step serves or answers. */
   readonly clients: string[];
   readonly losses: Loss[];
 }
@@ -70,11 +72,14 @@ const childFields = ["refusesOtherInput", "isUndoFailed", "cause"];
 
 const isOfChild = (type: unknown): boolean => Object.values<unknown>(childTypes).includes(type);
 
-/** The type of a message. Those between a workflow and its child are named as a client knows them. */
+/** The name of a message type. Messages to a child workflow lose their prefix `workflow.`. */
 export const nameOfType = (type: unknown): string =>
   isOfChild(type) ? `${type}`.replace("workflow.", "") : `${type}`;
 
-/** `orders key1`. A long key is quoted, so that it is shortened as in a message. */
+/**
+ * The name of an entity, as `orders key1`. A long or unusual key is quoted, so that it is shortened
+ * as in a message.
+ */
 export function nameOf({ agent, key }: Entity): string {
   if (key === undefined) return agent;
   const quoted = JSON.stringify(key);
@@ -82,7 +87,10 @@ export function nameOf({ agent, key }: Entity): string {
   return `${agent} ${isPlain ? key : quoted}`;
 }
 
-/** A value as JSON, without its deep parts. Its strings are whole: they are shortened once all of a story are known. */
+/**
+ * A value as JSON, without its deep parts. Strings stay whole here: they are shortened later, once
+ * all strings of the story are known.
+ */
 export function formatValue(value: unknown): string {
   const room = { depthMax: 4, entriesMax: 12, parts: 40, textLengthMax: Infinity };
   return JSON.stringify(outline(value, room));

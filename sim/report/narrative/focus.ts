@@ -3,39 +3,44 @@
 import { wordsOf } from "../../world/service_words.ts";
 import type { Entity, Entry } from "./entry.ts";
 
-/** What is noted of the invariant that has failed last. */
+/** What was recorded about the invariant that failed last. */
 export interface InvariantReads {
-  /** The entities that it was looking at, with the types of their agents. */
+  /** The entities that the invariant was reading, with the types of their agents. */
   entities: readonly { readonly type: string; readonly key: string }[];
-  /** Whether `eventually` is asked all along. That may change the order in which it gets the entities. */
+  /**
+   * Whether `eventually` is evaluated throughout the run. That may change the order in which it
+   * gets the entities.
+   */
   readonly looksEarly: boolean;
   lapse?: Lapse | undefined;
 }
 
 /** Since when an `eventually` has been false. */
 export interface Lapse {
-  /** When it was last true. */
+  /** When the condition was last true. */
   readonly heldAtUs: number;
-  /** What it said last, and when that has changed since. */
+  /** The condition's latest result, and the times at which the result changed after `heldAtUs`. */
   said: boolean | string;
   readonly changedAtUs: number[];
 }
 
 /** What is known of a failure. */
 export interface Clues {
-  /** What it says, without Ovid's own figures, which could be taken for keys. */
+  /** The failure's text, without Ovid's own numbers, which could be mistaken for keys. */
   readonly text: string;
-  /** The steps that have thrown its error, or served the calls whose answers are wrong or missing. */
+  /**
+   * The steps that threw the failure's error, or served the calls with wrong or missing answers.
+   */
   readonly steps: readonly Entry[];
-  /** Whether its invariant was looking at an entity when it failed. */
+  /** Whether the failed invariant was reading an entity when it failed. */
   readonly wasRead: (entity: Entity) => boolean;
-  /** What should have happened, such as the `doc` of its invariant. */
+  /** What should have happened, such as the `doc` of the failed invariant. */
   readonly expected: string;
   /** The `type` of an agent's definition. */
   readonly typeOf: (agent: string) => string;
 }
 
-/** Empty if nothing points to any. */
+/** The entities that a failure is about; empty if nothing points to any. */
 export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
   const { text, steps, wasRead } = clues;
   const all = [...new Set(entries.flatMap(({ entity }) => entity ?? []))];
@@ -43,14 +48,14 @@ export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
   const named = all.filter(({ key }) =>
     key !== undefined && ((key !== "" && words.has(key)) || text.includes(JSON.stringify(key)))
   );
-  // A loop over keys has also read the entities before the one that its failure names.
+  // An invariant that loops over keys has also read earlier entities, so prefer the one it names.
   const suspects = Map.groupBy(all.filter(wasRead), ({ agent }) => agent)
     .values().flatMap((siblings) => narrow(siblings, [(entity) => named.includes(entity)]));
   // A read names only a type and a key, and several agents may have that type.
   const read = Map.groupBy(suspects, ({ agent, key }) => `${clues.typeOf(agent)} ${key}`)
     .values().flatMap((twins) => narrow(twins, mentionsIn(clues)));
   const known = [...steps.flatMap(({ entity }) => entity ?? []), ...read];
-  // An invariant may also read all entities by their keys, and only then find something wrong.
+  // An invariant may read all entities first and fail later, so its last reads can mislead.
   const isMisleading = steps.length === 0 && named.length > 0 && !named.some(wasRead);
   const found = isMisleading ? [] : known;
   const others = named.filter(({ key }) => !found.some((each) => each.key === key));

@@ -1,5 +1,6 @@
-// What an agent loses when its box crashes or another box takes over: what it had only in memory, and its last steps.
-// Which steps are lost is known only at its next start, since a disk or a group may keep what it never confirmed.
+// Tracks what an agent loses when its box crashes or another box takes over: what it had only in
+// memory, and its last steps. Which steps are lost is known only at its next start, since a disk or
+// a group may keep writes that it never confirmed.
 
 import { ledgerOf } from "../../../core/host/records/ledger.ts";
 import { digestOf } from "../../../core/data/digest.ts";
@@ -14,26 +15,28 @@ import { entryAt, type Log } from "./log.ts";
 /** An agent or a shard from one start to the next. */
 export interface Life {
   readonly agent: string;
-  /** With its shard, if the agent has several. */
+  /** The agent's name, with its shard if it has several. */
   readonly title: string;
   readonly box: string;
-  /** Undefined on a single box. */
+  /** The term of the agent's group; undefined on a single box. */
   readonly term: number | undefined;
-  /** The `Setting.order` of its box at its start. A change may count terms and records anew. */
+  /**
+   * The `Setting.order` of the box at the start. A grid change may reset terms and record counts.
+   */
   readonly stage: number;
-  /** What its end would destroy, under any unique names. */
+  /** What the agent would lose in a crash now, under arbitrary unique keys. */
   readonly volatile: Map<string, Loss>;
   /** The steps that have changed its stored data, with {@linkcode versionOf} before and after. */
   readonly steps: { readonly step: Entry; readonly before: number; readonly after: number }[];
   end?: Entry;
 }
 
-/** A number for the stored data: with a store the count of its records, otherwise a digest. */
+/** A number that identifies the stored data: the count of records with a store, else a digest. */
 export function versionOf(
   { instance: { data, state, placement, hasEntities } }: RecordingContext,
   { term = 0 }: Life,
 ): number {
-  // Each term begins with one record.
+  // Subtract the one record with which each term begins.
   if (data && hasEntities && placement !== "memory") return data.position - term;
   return digestOf([
     fieldsOf(state).durable ?? null,
@@ -66,7 +69,7 @@ export class Lives {
     return [...this.#latest.values()].filter((life) => life.box === box);
   }
 
-  /** The life that a handler belongs to. A new one ends the one before. */
+  /** The `Life` in which a handler runs. Creating a new one ends the agent's previous one. */
   of(ctx: RecordingContext): Life {
     return this.#byState.getOrInsertComputed(ctx.instance.state, () => {
       const place = this.#placeOf(ctx);

@@ -1,4 +1,4 @@
-// The entries of one run, and the names in them.
+// Collects the story entries of one run, and the entities and clients that they name.
 
 import type { WholeAgents } from "../../../core/host/whole_agents.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -6,7 +6,7 @@ import { isAskerType } from "../../world/plain_grid.ts";
 import type { World } from "../../world/world.ts";
 import type { Entity, Entry } from "./entry.ts";
 
-/** An entry of a moment, which is in no list yet. */
+/** Makes an entry for the given time, without adding it to a log. */
 export function entryAt(
   { nowUs: atUs, skippedMs }: Pick<World, "nowUs" | "skippedMs">,
   kind: Entry["kind"],
@@ -31,7 +31,9 @@ export class Log {
     return this.#entities.getOrInsertComputed(JSON.stringify([agent, key]), () => ({ agent, key }));
   }
 
-  /** A simulated client asks through agents of its own, and has the name of their box. */
+  /**
+   * The name of the simulated client that asks through this agent, which is the name of its box.
+   */
   clientOf(agent: AgentId): string | undefined {
     const entry = this.world.grid.agents.get(agent);
     return isAskerType(entry?.type) ? entry?.box : undefined;

@@ -1,4 +1,5 @@
-// Follows the messages and questions between agents: which step has sent what another one takes, and what held it up.
+// Follows the messages and questions between agents: which step sent the message that another step
+// receives, and what delayed it.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { digestOf } from "../../../core/data/digest.ts";
@@ -20,11 +21,11 @@ export interface Sent {
   readonly step: Entry;
   readonly type: string;
   readonly isQuestion: boolean;
-  /** The step that has taken it last. */
+  /** The last step that received the message. */
   taker?: Entry;
 }
 
-/** A question is known by its number, and any other message by its content. */
+/** The key of a sent message: a question's number, or a digest of any other message. */
 function idOf(from: string, to: string, message: AnyMessage | number): string {
   const own = typeof message === "number"
     ? message
@@ -45,7 +46,10 @@ export class Messages {
     this.#sent.getOrInsertComputed(idOf(sent.entity.agent, to, message), () => []).push(sent);
   }
 
-  /** Of equal messages, the latest that has not arrived, or else the last. */
+  /**
+   * Finds a sent message. Of equal ones, it takes the latest that has not arrived, or else the
+   * last.
+   */
   find(from: string, to: string, message: AnyMessage | number | undefined): Sent | undefined {
     const all = message === undefined ? undefined : this.#sent.get(idOf(from, to, message));
     return all?.findLast(({ taker, step }) => !taker && !step.isUndone) ?? all?.at(-1);

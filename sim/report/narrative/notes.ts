@@ -1,4 +1,4 @@
-// The entries for what hosts, operators and the simulator note beside the steps of agents.
+// Makes story entries from the notes of hosts, operators and the simulator.
 
 import { fieldsOf } from "../../../core/data/record.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
@@ -14,7 +14,7 @@ import { type Entity, formatValue } from "./entry.ts";
 import type { Log } from "./log.ts";
 import { describeStuck } from "./workflow_words.ts";
 
-/** These say why a handler has not run, or a state has changed without one. */
+/** The notes that explain why a handler has not run, or why a state has changed without one. */
 const warnings = [
   "mail.invalid",
   "mail.refused",
@@ -42,7 +42,7 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
   } else if (event === stuckNote) {
     addUntoldStuck(log, log.entity(own ?? "", entityKeyOf(key)), box, detail);
   } else if (event === remarkNote) {
-    // Remarks that are about no agent are on wrong clocks and damaged stores.
+    // Remarks that name no agent are about wrong clocks and damaged stores.
     log.add("fault", `${box}: ${detail}`, { isUnusual: true });
   } else if (warnings.includes(event) && !log.whole.isPart(String(from))) {
     log.add("fault", `${own ?? box} notes ${event} ${formatValue(detail ?? null)}`, {
@@ -51,7 +51,10 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
   }
 }
 
-/** A story omits the steps of a box that no longer leads, but a run that gets stuck there ends the simulation. */
+/**
+ * Adds the step in which a workflow run got stuck on a former leader. A story omits the steps of
+ * such a box, but this one ends the simulation.
+ */
 function addUntoldStuck(log: Log, entity: Entity, box: string, detail: Note["detail"]): void {
   const { error, line } = fieldsOf(detail);
   const stuck = describeStuck(String(error), typeof line === "string" ? line : undefined);
@@ -64,7 +67,7 @@ function addUntoldStuck(log: Log, entity: Entity, box: string, detail: Note["det
   });
 }
 
-/** The remark of a fault that is aimed at some work belongs to the step that has begun that work. */
+/** Attaches the remark of a fault that targets some work to the step that began that work. */
 export function addRemark(log: Log, { agent, key, words, reviver }: AgentRemark): void {
   const cause = log.entries.findLast(({ kind, changes, entity, handler }) =>
     kind === "step" && changes && entity?.agent === agent && entity.key === key &&

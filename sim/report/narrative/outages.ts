@@ -6,7 +6,7 @@ import { linksText } from "../diagram/mermaid.ts";
 import type { Entry } from "./entry.ts";
 import type { Log } from "./log.ts";
 
-/** What happens to several links at once is one entry. */
+/** Records outages in the log. The same change to several links at once is one entry. */
 export function recordOutages(log: Log): void {
   let latest: { readonly entry: Entry; readonly links: LinkEvent[] } | undefined;
   log.world.observe((event) => {

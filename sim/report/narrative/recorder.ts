@@ -1,4 +1,5 @@
-// Follows the repetition of a failed run, and makes an entry of each step of the user's agents.
+// Observes the repetition of a failed run, and makes a story entry of each step of the user's
+// agents.
 
 import type { AnyMessage, AskOptions } from "../../../core/contract/agent.ts";
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
@@ -47,7 +48,7 @@ interface Running {
   readonly step: Entry;
   readonly ctx: RecordingContext;
   readonly life: Life;
-  /** The state that the handler has got, and how it was then. */
+  /** The state that the handler received, with snapshots of it from before the handler ran. */
   seen?: { readonly state: object; readonly durable: Snapshot; readonly volatile: Snapshot };
 }
 
@@ -60,7 +61,7 @@ interface Served {
   readonly answers: Entry[];
 }
 
-/** A request without an answer at the end of a run may simply be under way, unless it is this old. */
+/** A request that is unanswered at the end of a run is reported only if it is at least this old. */
 const unansweredUs = 5_000_000;
 
 export interface Recording {
@@ -97,7 +98,7 @@ export class Recorder {
   readonly trace: Tracer = (call, run) => {
     const { ctx, part, name } = call;
     const outer = this.#running;
-    // The handler of an answer is called by that of its message.
+    // A nested handler, as for an answer within the handler of its message, joins the outer step.
     if (outer !== undefined) return run((made) => this.#onCall(outer, made));
     const isOwn = this.#agents.has(ctx.self) && this.log.clientOf(ctx.self) === undefined;
     if (!isOwn || (part === "onTimer" && name === "ask.again")) return run(() => {});
@@ -121,10 +122,11 @@ export class Recorder {
     }
   };
 
-  /** Call it once, when the run is over. */
+  /** Completes and returns the recording. Call it once, when the run is over. */
   conclude(): Recording {
     this.#attempts.settle();
-    // A line says how much time has passed before it, so a failure by time alone needs one of its own.
+    // Skipped time is shown on the next line, so a failure right after a skip needs a line of its
+    // own.
     if (this.#skippedAtUs === this.log.world.nowUs) this.log.add("remark", "the run fails");
     for (const { name, text, first, last, answers } of this.#served.values()) {
       if (first.isUndone || last.thrown || answers.some(({ isUndone }) => !isUndone)) continue;
@@ -136,7 +138,10 @@ export class Recorder {
     return { entries: this.log.entries, runEnds: this.#workflowEnds.conclude() };
   }
 
-  /** Says why the handler runs. Returns the number of the question whose outcome it takes, if it does. */
+  /**
+   * Records why the handler runs. Returns the number of the question whose outcome it handles, if
+   * any.
+   */
   #begin({ step, ctx }: Running, call: HandlerCall): number | undefined {
     const { part, name, args } = call;
     const number = questionIn(call);
@@ -218,7 +223,7 @@ export class Recorder {
       ? `update ${describeUpdate(first, seen.durable, fieldsOf(seen.state).durable)}`
       : describeEffect(call, ctx);
     if (effect !== undefined) step.effects.push(effect);
-    // A record may leave the state as it is.
+    // A record alone does not count as a change, since it may leave the state as it is.
     const isRecord = method === "append" || method === "update";
     step.changes ||= effect !== undefined && !isRecord;
     step.hasRecords ||= isRecord || method === "delete";
@@ -226,7 +231,7 @@ export class Recorder {
       case "run":
         return this.#attempts.begin(String(result), { name: String(first), entity, step });
       case "note":
-        // The notes of a service are mostly those of its host.
+        // Omit the notes of a service, which mostly come from its host.
         if (isService(ctx.instance.definition)) return;
         return void step.effects.push(`note ${first} ${formatValue(second ?? null)}`);
       case "delete":
@@ -351,7 +356,7 @@ export class Recorder {
     else if (event.kind === "note") addNote(this.log, event.box, event.note);
   }
 
-  /** A check may fail a step after its handler has returned. */
+  /** Marks the last step as failed, for a check that fails after the handler has returned. */
   #onFault({ agent, entity: key, error }: Fault): void {
     const steps = this.log.entries.filter(({ kind, entity }) =>
       kind === "step" && entity?.agent === agent && (key === undefined || entity.key === key)

@@ -4,7 +4,7 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { entriesIn } from "../../../core/text/difference.ts";
 import { formatValue } from "./entry.ts";
 
-/** A copy of a state to compare with: its parts by their names, or a text to compare. */
+/** A copy of a state for comparison: the copies of its parts by name, or the text of a leaf. */
 export interface Snapshot {
   readonly value: unknown;
   readonly content: Map<string, Snapshot> | string;
@@ -27,7 +27,10 @@ export function snapshotOf(value: unknown, depth = 0): Snapshot {
   return { value, content };
 }
 
-/** `charges.a = 5`, or undefined if they are equal. The state must still be as it was for `after`. */
+/**
+ * Describes the differences, as `charges.a = 5`; undefined if there are none. The state must not
+ * have changed since `after` was taken.
+ */
 export function describeChange(
   before: Snapshot,
   after: Snapshot,
@@ -40,7 +43,10 @@ export function describeChange(
   return changes.join(", ") || undefined;
 }
 
-/** The fields of an update. A long one is told by what it changes: most of a collection is usually as it was. */
+/**
+ * Describes the fields of an update. A long one shows only what it changes, since most of a
+ * collection usually stays the same.
+ */
 export function describeUpdate(fields: unknown, before: Snapshot, durable: unknown): string {
   const whole = formatValue(fields);
   if (whole.length <= wholeUpdateLengthMax) return whole;

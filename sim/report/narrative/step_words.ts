@@ -1,4 +1,4 @@
-// The words for a step: why its handler runs, and what it asks of its context.
+// The wording of a step in a story: why its handler runs, and what it calls on its context.
 
 import { plural } from "../../../core/text/wording.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -9,11 +9,11 @@ import { shortId } from "../../world/service_words.ts";
 import { formatMessage, formatValue } from "./entry.ts";
 import type { ContextCall, HandlerCall } from "./traced.ts";
 
-/** A timer or an alarm, with its own key if it has one. */
+/** The name of a timer or an alarm, with its key if it has one. */
 export const timerName = (name: unknown, key: unknown): string =>
   key === undefined ? `${name}` : `${name} ${formatValue(key)}`;
 
-/** Why a handler runs, unless that is a message or the outcome of a question. */
+/** Describes why a handler runs, for any cause but a message or the outcome of a question. */
 export function describeTrigger({ part, name, args, ctx }: HandlerCall): string {
   const [id = "", work] = ctx.scope?.work ?? [];
   if (part === "onTimer") {
@@ -30,7 +30,7 @@ export function describeTrigger({ part, name, args, ctx }: HandlerCall): string 
   return `${activity} gives up after ${plural((work?.failures ?? 0) + 1, "attempt")}: ${error}`;
 }
 
-/** A call that changes or begins something, other than a message or an update; undefined for any other. */
+/** Describes a context call that has an effect, except messages and updates; else undefined. */
 export function describeEffect(
   { method, args, result }: ContextCall,
   ctx: RecordingContext,

@@ -1,4 +1,5 @@
-// Chooses the entries of a story, and writes its lines. Each entry gets a rank, and the lowest ranks go first.
+// Chooses the entries of a story, and formats its lines. Each entry gets a rank, and the lowest
+// ranks are dropped first.
 
 import { plural } from "../../../core/text/wording.ts";
 import { printable } from "../../../core/text/escape.ts";
@@ -11,16 +12,16 @@ import type { Lapse } from "./focus.ts";
 /** How many lines a story has at most, with its title. */
 const linesMax = 30;
 
-/** How many lines may be of steps that changed nothing, unless the failure points to them. */
+/** How many lines may show steps that changed nothing, unless the failure points to those steps. */
 const idleLinesMax = 3;
 
-/** For how many runs a story shows who has started and cancelled them. */
+/** For how many workflow runs a story shows who has started and cancelled them. */
 const runsMax = 2;
 
-/** How many open runs a story ends with. */
+/** How many open workflow runs a story lists at its end. */
 const waitsMax = 4;
 
-/** For a line, and for each message, effect or error in it. */
+/** The length limits of a line, and of each message, effect or error in it. */
 const lineCut: Cut = { lengthMax: 360, start: 260, end: 90, gap: " … " };
 const partCut: Cut = { lengthMax: 160, start: 110, end: 40, gap: " … " };
 
@@ -29,29 +30,34 @@ const ranks = { none: 0, query: 1, idle: 2, context: 3, change: 4, unusual: 5, f
 export interface TellOptions {
   /** The entities that the failure is about; empty for all. */
   readonly focus: readonly Entity[];
-  /** The steps that it points to. */
+  /** The steps that the failure points to. */
   readonly steps: readonly Entry[];
-  /** How many lines it should have. It takes more only for changes of those entities. */
+  /**
+   * How many lines the story should have. It exceeds this only for changes of entities in `focus`.
+   */
   readonly room: number;
   /** Whether the failure was seen as soon as it happened. */
   readonly isSudden: boolean;
-  /** Whether crashes and moves are told even if they are not known to have lost anything. */
+  /** Whether crashes and moves are shown even if they are not known to have lost anything. */
   readonly tellsAllFaults: boolean;
-  /** For an invariant that points to no entity. */
+  /** When the invariant last held, if its failure points to no entity. */
   readonly lapse?: Lapse | undefined;
-  /** Where open runs stand in the end. Those are told that have a part in the story. */
+  /**
+   * What each open workflow run waits for in the end. Only the runs that are in the story are
+   * shown.
+   */
   readonly waits: readonly Entry[];
   /** Shortens the ids and the long strings of a text. */
   readonly abbreviate: (text: string) => string;
 }
 
-/** Entries that are told together, in the place of the first. */
+/** Entries that share one line, at the position of the first. */
 interface Line {
   readonly entries: [Entry, ...Entry[]];
   rank: number;
 }
 
-/** A title, and the lines. */
+/** Returns the title and the lines of a story. */
 export function tell(all: readonly Entry[], options: TellOptions): string[] {
   const { focus, room, lapse, abbreviate } = options;
   const isOwn = (entity: Entity | undefined) =>
@@ -63,7 +69,7 @@ export function tell(all: readonly Entry[], options: TellOptions): string[] {
   const waits = waitsOf(lines, options);
   const needed = lines.filter((line) => line.rank >= ranks.change).length;
   const useful = lines.filter((line) => line.rank > ranks.idle).length;
-  // The cause of a failure that is seen at once is near its end.
+  // A failure that was seen at once has its cause near the end, so it needs no extra lines.
   const isWorthMore = options.steps.length === 0 && (needed < linesMax || !options.isSudden);
   const count = Math.min(
     linesMax - 1 - waits.length,
@@ -86,7 +92,10 @@ export function tell(all: readonly Entry[], options: TellOptions): string[] {
   return [title, ...format(shown, isOwn, abbreviate)].map(printable);
 }
 
-/** The waits of the runs that the failure is about, and then of those with a line that matters. */
+/**
+ * The lines for what open workflow runs wait for: first the runs in focus, then others in the
+ * story.
+ */
 function waitsOf(lines: readonly Line[], { waits, focus }: TellOptions): Line[] {
   const told = lines.filter(({ rank }) => rank >= ranks.context).map(({ entries }) =>
     entries[0].entity
@@ -102,7 +111,7 @@ function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<En
   const ranked = new Map<Entry, number>();
   const raise = (entry: Entry | undefined, rank: number) =>
     entry && ranked.set(entry, Math.max(rank, ranked.get(entry) ?? ranks.none));
-  // What other entities do for those of the story, at any distance.
+  // The entries of the entities in focus, and all that they cause, directly or indirectly.
   const followed = new Set<Entry | undefined>();
   for (const entry of all) {
     const { cause, entity } = entry;
@@ -125,7 +134,8 @@ function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<En
     raise(entry.cause, ranks.unusual);
     if (entry.cause !== undefined) surprising.add(entry.cause);
   }
-  // What else came of a step whose question has timed out, or whose activity has failed.
+  // Also show the other results of a step whose question has timed out, or whose activity has
+  // failed.
   for (const entry of all) {
     if (!surprising.has(entry.cause) || entry.isUndone) continue;
     if (entry.changes || entry.kind !== "step") {
@@ -135,7 +145,10 @@ function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<En
   return ranked;
 }
 
-/** Shows the starts and cancels of the runs in focus, or else of the latest in the story, and the steps that sent them. */
+/**
+ * Raises the rank of the starts and cancels of the workflow runs in focus, or else of the latest
+ * runs in the story, and of the steps that sent them.
+ */
 function raiseRunControls(
   all: readonly Entry[],
   ranked: Map<Entry, number>,
@@ -154,14 +167,17 @@ function raiseRunControls(
   }
 }
 
-/** A request matters less if neither it nor anything that it has led to has changed what the invariant says. */
+/**
+ * Lowers the rank of each request if neither it nor its consequences changed the invariant's
+ * result.
+ */
 function lowerUnrelated(ranked: Map<Entry, number>, { heldAtUs, said, changedAtUs }: Lapse): void {
   const rootOf = (entry: Entry): Entry => {
     while (entry.cause !== undefined) entry = entry.cause;
     return entry;
   };
   const moments = new Set(changedAtUs);
-  // If it gives no reason, any later step may have broken it too.
+  // If the invariant returns no reason, any step since it last held may have broken it.
   const isRelated = ({ atUs }: Entry) =>
     said === false || moments.size === 0 ? atUs >= heldAtUs : moments.has(atUs);
   const related = new Set(ranked.keys().filter(isRelated).map(rootOf));
@@ -186,7 +202,7 @@ function rankAlone(entry: Entry, isOwn: IsOwn): number {
   if (changes) return ranks.change;
   // Lost copies are sent again, so they matter only if a question times out.
   if (kind === "delay" && effects.length > 0) return ranks.none;
-  // An answer that needs no handling says nothing that the step of its sender does not.
+  // An answer without effects adds nothing to the step that sent it.
   if (effects.length === 0 && entry.handler?.startsWith("onAnswer")) return ranks.none;
   // A refusal, or an outcome that is ignored, may be why a change stays half done.
   if (cause?.changes && kind === "step") return ranks.change;
@@ -194,14 +210,18 @@ function rankAlone(entry: Entry, isOwn: IsOwn): number {
   return entry.isQuery || kind !== "step" ? ranks.query : ranks.idle;
 }
 
-/** What a lost step had made is lost with it, and needs no words. */
+/**
+ * The losses to show for an entry. What a lost step had created is left out, as it goes with it.
+ */
 function lossesOf({ losses }: Entry, isOwn: IsOwn): Entry["losses"] {
   return losses.filter(({ entity, step, isRepeated }) =>
     isOwn(entity) && (isRepeated || !step?.isUndone)
   );
 }
 
-/** Joins the attempts of an activity, and equal steps, unless their entity has changed in between. */
+/**
+ * Joins the attempts of an activity, and equal steps, unless their entity has changed in between.
+ */
 function fold(all: readonly Entry[], ranked: ReadonlyMap<Entry, number>, isOwn: IsOwn): Line[] {
   const lines: Line[] = [];
   const open = new Map<Entity | undefined, Map<string, Line>>();
@@ -221,13 +241,16 @@ function fold(all: readonly Entry[], ranked: ReadonlyMap<Entry, number>, isOwn: 
     if (changes) open.delete(undefined);
     const line: Line = { entries: [entry], rank };
     lines.push(line);
-    // The order of outages says which of them lasts.
+    // Outages are never joined, since their order shows which one still lasts.
     if (kind !== "outage") own.set(id, line);
   }
   return lines;
 }
 
-/** By rank, and then by nearness to the moment when things went wrong. One of each sort comes before its repetitions. */
+/**
+ * Sorts lines by rank, and then by nearness to the moment when things went wrong. The first line of
+ * each kind comes before its repetitions.
+ */
 function byPriority(lines: readonly Line[], heldAtUs = Infinity): Line[] {
   const isLater = ({ entries: [{ atUs }] }: Line) => atUs >= heldAtUs;
   const nearest = [...lines.filter(isLater), ...lines.filter((line) => !isLater(line)).reverse()];
@@ -242,7 +265,7 @@ function byPriority(lines: readonly Line[], heldAtUs = Infinity): Line[] {
     const rank = line.rank === ranks.unusual && (count >= 2 || isCleared)
       ? ranks.change
       : line.rank;
-    // A request that was ignored on the way says more than one after the end.
+    // An ignored request before the last change says more than one after it.
     const isAfterEnd = atUs > lastChange;
     return {
       line,

@@ -1,5 +1,6 @@
-// Copies of definitions whose handlers report to a tracer. Only the repetition of a failed run has them, so other runs
-// pay nothing. The events of a world would not do: they have neither timers nor the mail within a box.
+// Makes copies of definitions whose handlers report to a tracer. Only the repetition of a failed
+// run uses them, so other runs pay nothing. A world's events would not do: they show neither timers
+// nor the messages within a box.
 
 import { mapValues } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -33,7 +34,7 @@ export interface ContextCall {
   readonly result: unknown;
 }
 
-/** Must call `run`, which runs the handler, and return its result. */
+/** Wraps each handler. It must call `run`, which runs the handler, and return its result. */
 export type Tracer = (
   call: HandlerCall,
   run: (listen: (call: ContextCall) => void) => unknown,
@@ -41,7 +42,7 @@ export type Tracer = (
 
 type Handler = (...args: never[]) => unknown;
 
-/** Whether an agent is a service of its user's. */
+/** Whether an agent is a user's service: it has entities, requests or queries. */
 export function isService(
   { type, keyedBy, requests = {}, queries = {} }: AgentDefinition,
 ): boolean {
@@ -49,7 +50,7 @@ export function isService(
     (keyedBy !== undefined || Object.keys({ ...requests, ...queries }).length > 0);
 }
 
-/** Returns a function that makes the copy of a definition, always the same one. */
+/** Returns a function that gives the traced copy of a definition, and caches it. */
 export function tracing(tracer: Tracer): (definition: AgentDefinition) => AgentDefinition {
   const copies = new Map<AgentDefinition, AgentDefinition>();
   const trace = (definition: AgentDefinition): AgentDefinition =>

@@ -1,5 +1,6 @@
-// Where the runs of workflows stand when a simulation fails: what they wait for, and at which line of their code.
-// The lines take a replay of the user's code. That is done only after the simulation, which it must not disturb.
+// The state of each workflow run when a simulation fails: what it waits for, and at which line of
+// its code. Finding the lines needs a replay of the user's code, which is done only after the
+// simulation, so as not to disturb it.
 
 import type { CodeLines } from "../../../core/contract/timeline.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -15,15 +16,18 @@ import { atLine, describeFailure, describeStuck, nameStep } from "./workflow_wor
 /** How many of the steps that a run waits for are named. */
 const stepsMax = 3;
 
-/** What is known of a run beside its state. */
+/** What a report shows of a workflow run besides its state. */
 export interface RunEnd {
-  /** Each step that it waits for, with its line. */
+  /** Each step that the run waits for, with its line of code. */
   readonly waitsFor?: readonly string[];
   readonly output?: Json | undefined;
   readonly error?: string | undefined;
-  /** Where it has failed. */
+  /** The line of code at which the run has failed. */
   readonly line?: string | undefined;
-  /** For an open run: the entry that says where it stands. It is `isUnusual` if a replay gets stuck. */
+  /**
+   * For an open run: the entry that says what it waits for. It has `isUnusual` if a replay gets
+   * stuck.
+   */
   readonly entry?: Entry;
 }
 
@@ -32,7 +36,7 @@ interface Ending {
   readonly step: Entry;
   readonly entity: Entity;
   readonly definition: AgentDefinition;
-  /** The run just before its end, which drops its history. */
+  /** The run just before it ended, since ending drops its history. */
   readonly before: Run;
   readonly after: Run;
 }
@@ -41,7 +45,7 @@ export class WorkflowEnds {
   readonly #log: Log;
   readonly #agents: ReadonlyMap<string, AgentDefinition>;
   readonly #endings: Ending[] = [];
-  /** The run of the present step, as it was before its latest call. */
+  /** The workflow run of the current step, as it was before the step's latest context call. */
   #before: Run | undefined;
 
   constructor(log: Log, agents: ReadonlyMap<string, AgentDefinition>) {
@@ -49,12 +53,12 @@ export class WorkflowEnds {
     this.#agents = agents;
   }
 
-  /** Call it when a step enters a run. */
+  /** Called when a step begins to work on a workflow run. */
   enter(run: Run): void {
     this.#before = { ...run };
   }
 
-  /** Call it after each call that a step makes for its run. */
+  /** Called after each context call of such a step, to notice when the run ends. */
   follow(step: Entry, definition: AgentDefinition, run: Run): void {
     const before = this.#before;
     const { entity } = step;
@@ -64,7 +68,10 @@ export class WorkflowEnds {
     this.enter(run);
   }
 
-  /** Adds its line to each step in which a run has failed. Call it once, when the simulation is over. */
+  /**
+   * Adds the line of code to each step in which a run has failed, and returns how each run stands.
+   * Call it once, when the simulation is over.
+   */
   conclude(): Map<Entity, RunEnd> {
     const ends = new Map<Entity, RunEnd>();
     for (const { step, entity, definition, before, after } of this.#endings) {
@@ -79,7 +86,7 @@ export class WorkflowEnds {
     for (const [agent, definition] of this.#agents) {
       for (const [key, run] of openRunsIn(this.#log.world, agent)) {
         const entity = this.#log.entity(agent, key);
-        // The step in which it got stuck has said so.
+        // A stuck run needs no entry: the step in which it got stuck has one.
         if (run.status === "stuck") ends.set(entity, { error: run.error, line: run.line });
         else ends.set(entity, this.#endOfOpen(entity, run, linesOfRun(definition, run, key)));
       }
@@ -108,13 +115,16 @@ export class WorkflowEnds {
   }
 }
 
-/** The state of a run as its author knows it, without its history. Any other state is returned as it is. */
+/**
+ * The state of a run as its author knows it, without its history. Any other state is returned as it
+ * is.
+ */
 export function withoutInternals(state: Json, end: RunEnd = {}): unknown {
   const fields = fieldsOf(state);
   if (!["status", "since", "history", "handled", "steps"].every((name) => name in fields)) {
     return state;
   }
-  // The state of a result is shortened, and may have lost its last fields.
+  // A result's state is truncated and may lack its last fields, so `end` supplies them.
   const { status, output, error, line, waitsFor } = fieldsOf({ ...fields, ...end });
   return { status, output, error, line, waitsFor };
 }

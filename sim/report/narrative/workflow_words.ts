@@ -1,4 +1,5 @@
-// Tells the handlers of a workflow as its steps. Its records and alarms are Ovid's, and its author has never seen them.
+// Describes a workflow's handlers in terms of the steps in its code. Its records and alarms are
+// internal to Ovid, and would mean nothing to its author.
 
 import { formatSpan } from "../../../core/text/span.ts";
 import type { RunRecord } from "../../../core/workflow/records.ts";
@@ -19,7 +20,10 @@ export function nameStep({ steps }: Run, at: number): string {
   return `step ${at + 1}${steps[at] ? ` (${nameOfStep(steps[at])})` : ""}`;
 }
 
-/** Adds a call to its entry, after it has changed `run`. Returns false if it is told as for any agent. */
+/**
+ * Adds a context call to a step's entry, after the call has changed `run`. Returns false if the
+ * call should be described as for any other agent.
+ */
 export function tellWorkflowCall(
   entry: Entry,
   { method, args: [first] }: ContextCall,
@@ -65,7 +69,7 @@ function tellSteps(
   [, , begun, closings]: RunRecord & { 0: "stepped" },
   run: Run,
 ): void {
-  // Their activities and questions have just been told, with their inputs.
+  // The last effects describe these steps' activities and questions, with their inputs. Reuse them.
   const told = effects.splice(
     effects.length - begun.filter(({ work }) => work !== undefined).length,
   );
