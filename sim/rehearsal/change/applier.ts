@@ -1,4 +1,4 @@
-// What `ovid apply` says to the config agents, in a simulated world. Once its change is agreed it has nothing more to do.
+// Simulates `ovid apply`: sends its messages to the config agents until the change is agreed.
 
 import type { Report } from "../../../agents/config_agent/protocol.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
@@ -10,24 +10,27 @@ import type { Staging } from "../../world/staging.ts";
 import type { World } from "../../world/world.ts";
 import type { Planned } from "./plans.ts";
 
-/** How long it waits for an answer before it asks again. */
+/** How long the applier waits for an answer before it asks again. */
 const retryMs = 100;
 
 export interface ApplierOptions {
   readonly world: World;
   readonly staging: Staging;
   readonly random: Random;
-  /** Its name as a client, and the id of its change. */
+  /** The applier's name as a client, which is also the id of its change. */
   readonly name: AgentId;
   readonly planned: Planned;
-  /** The boxes of both versions that it waits for. */
+  /** The boxes of the old and the new grid that the applier waits for. */
   readonly boxes: readonly BoxId[];
-  /** After how many messages it is killed. */
+  /** After how many messages the applier is killed. */
   readonly messagesMax: number;
   readonly killed: () => void;
 }
 
-/** Simulated boxes have their plans already, and a text would only make stories long. */
+/**
+ * A version without the file's text: simulated boxes already have the plans, and stories stay
+ * short.
+ */
 const versionOf = (grid: Grid): GridVersion => (
   { text: "", file: "", fingerprint: fingerprintOf(grid), boxes: grid.boxes }
 );
@@ -58,7 +61,7 @@ export class Applier {
     this.#ask();
   }
 
-  /** The boxes that have yet to do what the phase is for. */
+  /** The boxes that have not completed the current phase yet. */
   #awaited(): BoxId[] {
     const { boxes, planned: { from, number } } = this.#options;
     return boxes.filter((box) => {
@@ -76,7 +79,7 @@ export class Applier {
       from: versionOf(from),
       to: versionOf(to),
       earlier,
-      // All boxes take part in each change of a run, or are lost for good.
+      // Empty, since in a simulation each box takes part in every change, or is lost for good.
       ended: [],
       stages: plan.stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks })),
       disks: Object.fromEntries(Array.from(this.#reports, ([box, { disk = "" }]) => [box, disk])),

@@ -1,5 +1,5 @@
-// The moments of a change at which crashes are aimed: when a box votes, when it stores a stage and when it enters it, and
-// when a task is done.
+// The moments of a grid change at which crashes are aimed: when a box votes, stores a stage or
+// enters it, and when a task is done.
 
 import type { ConfigAgentRecord } from "../../../agents/config_agent/protocol.ts";
 import { entering, isConfigAgent } from "../../../core/grid/change.ts";
@@ -15,7 +15,7 @@ const stores = (box: string, stage: string) => `${box} stores ${stage}`;
 const enters = (box: string, stage: string) => `${box} enters ${stage}`;
 const isDone = (task: string) => `"${task}" is done`;
 
-/** All moments of a run, by kind. */
+/** All moments of a run's changes at which a crash can be aimed, grouped by kind. */
 export function aimsOf({ changes }: Plans): Aim[][] {
   return changes.flatMap(aimsIn).filter((kind) => kind.length > 0);
 }
@@ -39,7 +39,7 @@ function aimsIn({ number, from, to, plan: { stages } }: Planned): Aim[][] {
   ];
 }
 
-/** Makes the function that tells which moments an event of one run is. */
+/** Returns a function that names the moments that an event represents. Make one for each run. */
 export function momentsInRun(): (event: WorldEvent) => string[] {
   const numbers = new Map<string, number>();
   return (event) => {

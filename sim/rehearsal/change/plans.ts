@@ -1,6 +1,6 @@
-// The grids that the boxes of a run go through: each stage of each change, with the config agents and the clients of
-// the run. A box is started with the first file that names it, so all that it knows of a change is on its disk.
-// wrong_files.ts has the exceptions.
+// The grids that the boxes of a run go through: each stage of each change, with the config agents
+// and the clients of the run. A box is always started with the first grid file that names it, so it
+// knows of a change only from its disk. wrong_files.ts has the exceptions.
 
 import { asNew } from "../../../agents/new_group.ts";
 import { withParts } from "../../../agents/replicated/definitions.ts";
@@ -27,7 +27,9 @@ import type { GridStages, Images, Setting } from "../../world/staging.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 
-/** The rules of a starting box that canaries break. */
+/**
+ * The rules by which a box decides what to run at its start. Canaries replace them by broken ones.
+ */
 export interface StartingRules {
   readonly missedChange: typeof missedChange;
   readonly displacedAtStart: typeof displacedAtStart;
@@ -35,13 +37,19 @@ export interface StartingRules {
 
 /** The grid files that a run applies, one after another. */
 export interface ChangeSequence {
-  /** The grid that runs first, and those that are applied after it, each when the one before is finished. */
+  /**
+   * The grid that runs first, and those that are applied after it, each when the one before is
+   * finished.
+   */
   readonly versions: readonly WrittenGrid[];
-  /** A grid that somebody else applies at the time of the first change. If it wins, it is the last. */
+  /**
+   * A grid that another operator applies at the time of the first change. If it wins, no further
+   * change follows.
+   */
   readonly rival?: WrittenGrid | undefined;
   /** The definitions of the types that any of the files names. */
   readonly definitions: Definitions;
-  /** For canaries: what takes the place of the real thing. */
+  /** For canaries: broken replacements for parts of the real code. */
   readonly broken?: {
     readonly withParts?: (definitions: Definitions, grid: Grid) => Definitions;
     readonly plan?: (plan: Plan) => Plan;
@@ -64,7 +72,7 @@ export interface Planned {
   readonly order: number;
 }
 
-/** A stage as people count it. */
+/** The name of a stage in reports, which count stages from 1. */
 export function stageName(number: number, stage: number): string {
   const name = stage < 0 ? "its wait" : `stage ${stage + 1}`;
   return number > 1 ? `${name} of change ${number}` : name;
@@ -77,7 +85,7 @@ export class Plans {
   readonly rival: Planned | undefined;
   /** The changes, and the rival if there is one. */
   readonly all: readonly Planned[];
-  /** The grid that runs first, and those of all stages; at the index of their `Setting.order`. */
+  /** The first grid and the grids of all stages, indexed by `Setting.order`. */
   readonly grids: readonly Grid[];
   readonly boxes: readonly BoxId[];
   readonly #sequence: ChangeSequence;
@@ -115,7 +123,7 @@ export class Plans {
     this.boxes = [...new Set(grids.flatMap(({ boxes }) => boxes))].sort(compareBytes);
   }
 
-  /** The change that a box is in. */
+  /** The planned change that a box's progress refers to. */
   of({ change: { number, to } }: Progress): Planned {
     const found = this.all.find((each) =>
       each.number === number && each.fingerprint === to.fingerprint
@@ -124,7 +132,7 @@ export class Plans {
     return found;
   }
 
-  /** The definitions for one of {@linkcode grids}. Those of parts depend on it. */
+  /** The definitions for one of {@linkcode grids}. The definitions of parts depend on the grid. */
   definitionsFor(grid: Grid): Definitions {
     const { broken } = this.#sequence;
     return this.#definitions.getOrInsertComputed(grid, () =>
@@ -134,7 +142,10 @@ export class Plans {
       ]));
   }
 
-  /** Since which stage the group of an executor, or any other agent on its box, has been there without a break. */
+  /**
+   * The first stage since which an agent has been on its box without a break; for an executor,
+   * since which its group has existed.
+   */
   sinceOf(entry: AgentEntry, order: number): number {
     const isSame = ({ id, type, box }: AgentEntry) =>
       type === entry.type &&
@@ -208,7 +219,7 @@ export class RunStages implements GridStages {
     };
   }
 
-  /** Their boxes have the same proxies as all others. */
+  /** Adds the clients to a grid. Their boxes get the same proxies as all other boxes. */
   #withClients(grid: Grid): Grid {
     const proxies = [...grid.agents.values()].flatMap((proxy) => {
       const name = nameOfProxy(proxy.box, proxy.id);

@@ -1,5 +1,6 @@
-// The people around the changes of one run: those who apply them, and the clients, who follow a little late. It also
-// checks that all boxes go the same way, and only forward.
+// Simulates the operators who apply the grid changes of one run, and the clients, who follow each
+// stage a little late. It also checks that all boxes go through the same changes, and never go
+// back.
 
 import type { Report } from "../../../agents/config_agent/protocol.ts";
 import { isConfigAgent, isFinished, type Progress } from "../../../core/grid/change.ts";
@@ -17,20 +18,20 @@ import { momentsInRun } from "./moments.ts";
 
 /** The sizes that a change adds to those of a workload. */
 export const changeSizes = {
-  /** When it is applied, in percent of the time that the faults last. */
+  /** When the change is applied, in percent of the time that the faults last. */
   applyAt: [5, 50],
-  /** After how many messages the program that applies it is killed; with 0 it is not. */
+  /** After how many messages the program that applies the change is killed; 0 for never. */
   applyKilled: [0, 20],
-  /** With the most, somebody else applies a change at the same time. */
+  /** At the maximum of this range, another operator applies a change at the same time. */
   rival: [0, 2],
   /** How many more requests each client makes at each stage. */
   stageCalls: [0, 3],
 } as const;
 
-/** How long it takes until the box of a client goes by a new stage. */
+/** How long a client's box takes to follow a new stage. */
 const lag = { minUs: 200, maxUs: 300_000, heavyTail: true };
 
-/** How long somebody takes to apply again, or to apply the next grid. */
+/** How long an operator takes to apply a grid again, or to apply the next one. */
 const againMs = [1, 600] as const;
 
 /** The time within which the requests at a stage are made. */
@@ -49,13 +50,13 @@ export class Changing implements ChangePlay {
   readonly #plans: Plans;
   readonly #clients: readonly BoxId[];
   readonly #appliers = new Map<AgentId, Applier>();
-  /** Where each box has come to. */
+  /** The latest stage that each box has entered. */
   readonly #entered = new Map<string, Progress>();
   /** The id of each change that was agreed, by its number. */
   readonly #ids = new Map<number, string>();
   /** The `Setting.order` of the latest stage that a box has entered. */
   #order = 0;
-  /** The number of the latest change that somebody has begun to apply, or is about to. */
+  /** The number of the latest change that an operator has begun to apply, or is about to. */
   #begun = 0;
   #isOver = false;
 
@@ -91,8 +92,9 @@ export class Changing implements ChangePlay {
   }
 
   /**
-   * The latest grid that a box runs; undefined from the time that a change is applied until all boxes have heard of it.
-   * No disk may be lost then: a config agent that forgets its vote is as bad as a replica that does.
+   * The latest grid that a box runs; undefined from the time that a change is applied until all
+   * boxes have heard of it. No disk may be lost in that time, because a config agent must not
+   * forget its vote.
    */
   get settledGrid(): Grid | undefined {
     const { agreed } = this;
@@ -117,7 +119,7 @@ export class Changing implements ChangePlay {
     return this.#behind(agreed).every((box) => this.#clients.includes(box));
   }
 
-  /** Where a box has come to. */
+  /** The latest stage that a box has entered. */
   enteredBy(box: BoxId): Progress | undefined {
     return this.#entered.get(box);
   }
@@ -169,7 +171,10 @@ export class Changing implements ChangePlay {
     }
   }
 
-  /** Others rely on what a box has done in a stage, so it must never start in an earlier one. */
+  /**
+   * Fails if a box restarts in an earlier stage than it had entered. Other boxes rely on its
+   * progress.
+   */
   #requireRemembered(box: BoxId): void {
     const progress = this.#entered.get(box);
     if (progress === undefined || progress.stage < 0 || this.#clients.includes(box)) return;
@@ -255,7 +260,7 @@ export class Changing implements ChangePlay {
     this.#soon(() => this.#apply(next, true));
   }
 
-  /** The first box has entered a stage. */
+  /** Called when the first box has entered a stage. */
   #onStage(planned: Planned, progress: Progress): void {
     const { world, random, count, sizes: { stageCalls = 0 } } = this.#stage;
     if (planned !== this.agreed) {

@@ -1,5 +1,6 @@
-// The rehearsal of a change between two grid files. A "simulation" describes one grid, and need not hold while another
-// one turns into it. Where it cannot, the change is made without clients, and the new grid is simulated by itself.
+// The rehearsal of a change between two grid files. A "simulation" describes one grid, and may not
+// hold during the change to another. If it cannot, the change is made without clients, and the new
+// grid is simulated by itself.
 
 import type { WrittenGrid } from "../../../core/config/change/difference.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -18,7 +19,7 @@ import { assert } from "../../../core/error.ts";
 
 /** A grid file with its code. */
 export interface Rehearsed extends WrittenGrid, Pick<GridSimulation, "definitions" | "stackOf"> {
-  /** Undefined if it has no "simulation". */
+  /** The grid's "simulation" with its modules; undefined if the grid has none. */
   readonly parts?: Omit<GridSimulation, "grid" | "definitions"> | undefined;
 }
 
@@ -32,9 +33,12 @@ export interface ChangeOptions {
 export interface ChangeRehearsal {
   readonly scenario: Scenario;
   readonly isIdle: boolean;
-  /** Why it has no clients, unless that was asked for. */
+  /**
+   * Why the rehearsal has no clients; undefined if it has some, or if only `isIdle` turned them
+   * off.
+   */
   readonly whyIdle: string | undefined;
-  /** Makes the scenario of the old grid alone; undefined if the clients ask nothing of that one. */
+  /** Makes the scenario of the old grid alone; undefined if the clients ask none of its agents. */
   before(): Scenario | undefined;
   /** Makes the scenario of the new grid alone; undefined if it has no "simulation". */
   after(): Scenario | undefined;
@@ -78,7 +82,9 @@ export function rehearsalOfChange(
   };
 }
 
-/** Scripted clients may ask any agent of the new grid, so they cannot run in one that lacks some. */
+/**
+ * Removes the scripted clients if the old grid lacks some agent, since they may ask any new agent.
+ */
 function withFittingClients(old: GridSimulation, next: Rehearsed): GridSimulation {
   const agents = ownAgentsOf(old.grid, old.definitions);
   if (ownAgentsOf(next.grid, next.definitions).keys().every((name) => agents.has(name))) return old;
@@ -93,12 +99,14 @@ function scenarioBefore(parts: GridSimulation): Scenario | undefined {
   return gridScenario({ ...parts, simulation: { ...simulation, workload: { ...workload, to } } });
 }
 
-/** Why the clients of a simulation could not go on through the change, however well it is made. */
+/**
+ * Why the simulation's clients could not work through even a correct change; undefined if they can.
+ */
 function whyNoClients(running: GridSimulation, old: Rehearsed, next: Rehearsed) {
   const { workload, faults: { spares } } = running.simulation;
   const { victims = [] } = exposureOf(running);
   const hasSpares = (["kill", "powerCut"] as const).every((kind) => spares.includes(kind));
-  // Only an agent that may be killed promises to do without its memory.
+  // Only an agent that the faults may kill is expected to survive losing its volatile state.
   const fragile = [...old.grid.agents.values()].find((entry) =>
     roleOf(entry.type) !== "proxy" && restarts(entry, next.grid) &&
     (hasSpares || !victims.includes(entry.box))
@@ -106,7 +114,7 @@ function whyNoClients(running: GridSimulation, old: Rehearsed, next: Rehearsed) 
   if (fragile !== undefined) {
     return `the change restarts ${ownNameOf(fragile)}, which "faults" keeps from being killed`;
   }
-  // A person who types notices a crash, and nothing else.
+  // A simulated typist notices a crash of the box, but not a restart of the agent.
   const isMail = typeof workload === "object" && workload.type !== "terminal";
   const typedAt = isMail
     ? undefined
@@ -122,7 +130,7 @@ function whyNoClients(running: GridSimulation, old: Rehearsed, next: Rehearsed) 
   return `only the old grid has a "simulation", which may need ${removed}`;
 }
 
-/** Whether an agent goes on in the next grid, but without what it has in memory. */
+/** Whether an agent is still in the next grid, but restarts there and loses its volatile state. */
 function restarts(entry: AgentEntry, grid: Grid): boolean {
   const after = grid.agents.get(entry.id);
   if (after === undefined) return typeOf(ownNameOf(entry), grid) !== undefined;

@@ -1,4 +1,5 @@
-// The scenario of a change: that of a grid, in whose runs other grids are applied.
+// The scenario of a grid change: the scenario of the first grid, with other grids applied in each
+// run.
 
 import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -37,7 +38,7 @@ export interface ChangeSimulation extends ChangeSequence, Omit<GridSimulation, "
   readonly lost?: readonly string[];
 }
 
-/** Longer than in other runs, so that most changes meet their faults. */
+/** How long faults last: longer than in other runs, so that most changes run into faults. */
 const safetyMs = [1500, 4000] as const;
 
 /** @throws {RangeError} with a line for each reason, if a change would be refused. */
@@ -68,14 +69,14 @@ export function changeScenario(parts: ChangeSimulation): Scenario {
     definitions: new Map([...programs.flatMap(({ definitions }) => [...definitions]), ...types]),
     hasAlarms: plain.some(({ hasAlarms }) => hasAlarms),
     workFaults: plain.flatMap(({ workFaults = [] }) => workFaults),
-    // Which groups there are depends on how far the change has come.
+    // No `coldStart`, because which groups exist depends on how far the change has come.
     spares: [...new Set(plain.flatMap(({ spares = [] }) => spares)), "coldStart"],
     exposure: () => exposure,
     play: (stage) => playOf(stage, parts, plans, workload, exposure),
   });
 }
 
-/** A box may fail only in the ways that every version allows which has it. */
+/** The faults that each box may get: only those that are allowed by every grid that has the box. */
 function exposureFor(
   plans: Plans,
   versions: readonly GridSimulation[],
@@ -124,12 +125,14 @@ function playOf(
     mayLose(box: string) {
       const grid = change.settledGrid;
       if (!grid?.boxes.some((each) => each === box)) return false;
-      // It would start from a file without other boxes, perhaps while none can tell it of the change. The fault
-      // `olderFileNoDisk` waits until one can.
+      // A box that is alone in the first grid would restart from that file, perhaps while no other
+      // box can tell it of the change. The fault `olderFileNoDisk` covers this case, and waits
+      // until one can.
       if (grid !== plans.first && plans.first.boxes.every((each) => each === box)) return false;
-      // The judges do not know which members the reconfigurers are about to ask for.
+      // `GroupJudge` does not know which members the reconfigurers are about to ask for.
       const isShifting = grid.agents.values().some(({ type }) => roleOf(type) === "reconfigurer");
-      // Nor of a group that a later stage founds, which needs a majority of the disks that the change has named.
+      // `GroupJudge` also does not know of a group that a later stage founds. That group needs a
+      // majority of the disks that the change has named.
       const isFounding = version().agents.values()
         .some(({ id, type }) => roleOf(type) === "replica" && !grid.agents.has(id));
       if ((isShifting || isFounding) && hasLostDisk) return false;
@@ -166,7 +169,7 @@ function playOf(
     mayLose(box) {
       const grid = change.settledGrid;
       if (grid === undefined) return false;
-      // The grid may limit how many disks are lost, and `lostDisk` uses that up.
+      // If the grid limits how many disks are lost, the fault `lostDisk` uses up that limit.
       const maySpare = parts.simulation.faults.disks === undefined && lost.length === 0;
       if (!change.isAtRest) return maySpare && whole.mayLose?.(box) === true;
       if (play.mayLose?.(box) === false) return false;
@@ -197,7 +200,10 @@ function holdsNothing(box: BoxId, grid: Grid, plans: Plans): boolean {
   });
 }
 
-/** The agents of the files that the boxes run now: without the clients, and without those that a later stage has ended. */
+/**
+ * A grid of the agents that the boxes run now, without the clients, and without the agents that a
+ * later stage has ended.
+ */
 class OwnGrid implements Grid {
   readonly file = "";
   readonly plugins = new Map<string, string>();

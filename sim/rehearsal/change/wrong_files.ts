@@ -1,5 +1,6 @@
-// An operator's mistakes in the run of a change: a box restarts from the new file although that is not applied yet, or
-// from an older one afterwards, with or without its disk. It decides what to run by the rules of real boxes.
+// Simulates an operator's mistakes in a grid change: a box restarts from the new file before that
+// is applied, or from an older one afterwards, with or without its disk. The box decides what to
+// run by the rules of real boxes.
 
 import { pick } from "../../../core/random.ts";
 import { nameOfData, withData } from "../../../agents/config_agent/displaced.ts";
@@ -32,27 +33,27 @@ export interface WrongFilesOptions {
   readonly stage: Stage<string>;
   readonly plans: Plans;
   readonly change: Changing;
-  /** Whether the run survives it if a box loses its disk now. */
+  /** Whether the grid can survive the loss of a box's disk now. */
   readonly mayLose: (box: BoxId) => boolean;
   readonly broken: Partial<StartingRules> | undefined;
 }
 
-/** A running box that answers the one that starts. */
+/** A running box that a starting box can ask about the current version of the grid. */
 interface Witness {
   readonly box: BoxId;
   readonly progress: Progress | undefined;
-  /** The version that it runs, or is on its way to. */
+  /** The version that this box runs, or is changing to. */
   readonly version: Grid;
 }
 
-/** A box as it starts. */
+/** What a box knows as it starts. */
 interface Start {
   readonly box: BoxId;
   readonly file: Grid;
   /** The agents that have data on its disk. */
   readonly agents: ReadonlySet<AgentId>;
   readonly progress: Progress | undefined;
-  /** The version that its disk has run last. */
+  /** The version that the box last ran on this disk. */
   readonly last: Grid | undefined;
   readonly heard: readonly Witness[];
 }
@@ -85,7 +86,7 @@ export class WrongFiles {
     const { runs, news } = this.#decide(start);
     const takesFile = runs === "file" || runs === "edited file";
     const stranded = takesFile ? this.#strandedBy(file) : undefined;
-    // An edit that moves no data takes effect, and the operator restarts the other boxes in place of a change.
+    // An edit that moves no data is no mistake: it takes effect as the operator restarts each box.
     if (takesFile && stranded === undefined) return true;
     count(`fault.${act.kind}`);
     change.remark(describeAct(act));
@@ -105,7 +106,10 @@ export class WrongFiles {
     return true;
   }
 
-  /** Undefined if the mistake cannot be made now, or no box could survive it. */
+  /**
+   * What the box would know at its start; undefined if the mistake cannot be made now, or no box
+   * could survive it.
+   */
   #startOf(act: WrongFile): Start | undefined {
     const { stage: { world }, plans, change, mayLose } = this.#options;
     const box = act.box as BoxId;
@@ -115,7 +119,7 @@ export class WrongFiles {
     const heard = this.#witnessesOf(box, file);
     const isInformed = heard.some(({ version }) => version === (change.agreed?.to ?? plans.first));
     if (isWithoutDisk(act)) {
-      // A box with an empty disk that reaches no other cannot know better than its file.
+      // A box with an empty disk that reaches no informed box can only trust its file.
       if (!isInformed || !mayLose(box)) return undefined;
       return { box, file, agents: new Set(), progress: undefined, last: undefined, heard };
     }
@@ -128,7 +132,9 @@ export class WrongFiles {
     return { box, file, agents, progress, last, heard };
   }
 
-  /** A file of that kind which names the box. */
+  /**
+   * The wrong grid file for this kind of mistake; undefined unless there is one that names the box.
+   */
   #fileFor({ kind, box }: WrongFile): Grid | undefined {
     const { stage: { random }, plans, change: { agreed, next, isAtRest } } = this.#options;
     const names = (grid: Grid) => grid.boxes.includes(box as BoxId);
@@ -142,7 +148,9 @@ export class WrongFiles {
     return older.length > 1 ? pick(random, older) : older[0];
   }
 
-  /** A box asks those that its file names, and is asked by those whose grid has it. */
+  /**
+   * The boxes that a starting box hears from: those in its file, and those whose grid has the box.
+   */
   #witnessesOf(self: BoxId, file: Grid): Witness[] {
     const { stage: { world }, plans, change } = this.#options;
     return plans.boxes.flatMap((box) => {
@@ -156,7 +164,9 @@ export class WrongFiles {
     });
   }
 
-  /** As `findStartingPoint` of a real box, without the folders of other boxes. */
+  /**
+   * Decides what a box runs, as `findStartingPoint` does, but without reading other boxes' folders.
+   */
   #decide(start: Start): { readonly runs: Runs; readonly news: Progress | undefined } {
     const { box, file, agents, heard } = start;
     const fingerprint = fingerprintOf(file);
@@ -189,8 +199,8 @@ export class WrongFiles {
   }
 
   /**
-   * Tells of an agent that a file has in none of its present places, although it has data there. This check sees all
-   * disks, and does not use the rules that it judges.
+   * Describes an agent that `file` places only on boxes without its data, if there is one. This
+   * check reads all disks, and does not use the rules that it tests.
    */
   #strandedBy(file: Grid): string | undefined {
     const { plans } = this.#options;

@@ -1,4 +1,5 @@
-// The groups of replicas in a rehearsed grid: those of agents with `boxes`, of services, and of the user's own machines.
+// The groups of replicas in a rehearsed grid: those of agents with `boxes`, of services, and of the
+// user's own machines.
 
 import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
@@ -13,15 +14,19 @@ export function groupsIn({ grid, definitions }: Program): AgentEntry[][] {
   return [...Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs.replicas)).values()];
 }
 
-/** Whether a replica runs, and its group has the version of its code, as far as it has executed the log. */
+/**
+ * Whether a replica is running, and has executed the log up to its group's switch to its own
+ * version.
+ */
 export function hasVersion(world: World, replica: string): boolean {
   const status = world.statusOf(replica);
   return status?.position !== undefined && status.groupVersion === undefined;
 }
 
 /**
- * Makes the test of whether clients may count on the new code: every box has it, and no machine still follows its old
- * rules. An agent with `boxes` has no old rules once its old code is gone.
+ * Returns a test of whether clients may rely on the new code: every box has it, and no replicated
+ * state machine still follows its old rules. An agent with `boxes` has no old rules once its old
+ * code is gone.
  */
 export function upgradeTest(next: Program): (world: World) => boolean {
   const machines = groupsIn(next).filter((group) =>

@@ -1,5 +1,5 @@
-// What keeps one grid from being the upgrade of another. New code explains other paths of plugins, other attrs and other
-// routes. It does not explain agents that come, go or move.
+// Finds the reasons why one grid is not an upgrade of another. An upgrade may change the paths of
+// plugins, attrs and routes. It may not add, remove or move agents.
 
 import { quote } from "../../../core/text/wording.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
@@ -14,10 +14,10 @@ import {
 } from "../../../core/grid/parts.ts";
 import type { Program } from "../../world/definitions.ts";
 
-/** An entry of a grid file, as far as an upgrade must leave it alone. */
+/** The properties of an agent that an upgrade must not change. */
 interface Placed {
   readonly definition: AgentDefinition | undefined;
-  /** Where it lives, in words. */
+  /** Where the agent runs, in words. */
   readonly place: string;
 }
 
@@ -48,7 +48,7 @@ export function findMismatches(old: Program, next: Program): string[] {
   });
 }
 
-/** The agents of a grid; one that lives on several boxes by its own name. */
+/** The placement of each agent of a grid. An agent with `boxes` is one entry under its own name. */
 function placesIn({ grid, definitions }: Program): Map<string, Placed> {
   const entries = [...grid.agents.values()];
   const executors = entries.filter(({ type }) => roleOf(type) === "executor");

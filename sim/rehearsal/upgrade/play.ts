@@ -1,6 +1,7 @@
-// What a rehearsal adds to the play of a grid: requests around each upgrade, and checks. In the end the replicas of every
-// group catch up with each other, and then have the same state. A plain run compares only those that happen to be
-// equally far, and only for agents with `boxes`.
+// Adds to a grid's run what the rehearsal of an upgrade needs: requests around each upgrade, and
+// checks. In the end the replicas of every group must catch up with each other, and have the same
+// state. An ordinary run compares only replicas that happen to be at the same position, and only
+// for agents with `boxes`.
 
 import { describeFields } from "../../../core/config/field_report.ts";
 import { type FieldReport, isRefused } from "../../../core/schema/field_check/tally.ts";
@@ -17,17 +18,25 @@ import { groupsIn, hasVersion } from "./groups.ts";
 import type { Program } from "../../world/definitions.ts";
 import { FieldCheck, readOnlyStorage } from "../../../agents/field_check.ts";
 
-/** How long replicas may differ once all have the new code: one of them has yet to hand its state to the others. */
+/**
+ * How long replicas may differ once all have the new code, while one hands its state to the others.
+ */
 const settleMs = 3000;
 
-/** How many more requests each client makes at the start and after each upgrade, one in every `callMs`, unless it waits. */
+/**
+ * How many extra requests each client makes at the start and after each upgrade: one in every
+ * `callMs`, unless it is waiting for an answer.
+ */
 export const upgradeCallsRange = [0, 4] as const;
 const callMs = 125;
 
-/** How often replicas with different code are compared. Their own audits are too rare for the short time that this lasts. */
+/**
+ * How often replicas with different code are compared. Their own audits are too rare for the short
+ * time in which their code differs.
+ */
 const compareMs = 20;
 
-/** The play of a run in which boxes are upgraded to `next`. */
+/** Wraps the `Play` of a run in which boxes are upgraded to `next`. */
 export function rehearsed(
   play: Play,
   stage: Stage<string>,
@@ -38,7 +47,8 @@ export function rehearsed(
   const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
   const groups = groupsIn(next);
   const hasAgreed = agreementIn(next, stage);
-  // During the upgrade of an agent to another version, its replicas hold the state in different forms.
+  // During the upgrade of an agent to another version, its replicas hold the state in different
+  // forms.
   const comparable = groups.filter((group) => group.every(({ id }) => !isRaised(id, old, next)))
     .map((group) =>
       judgeOf(group, next, { world, violated: (what) => violated(`${what}\n${sameVersionAdvice}`) })
@@ -75,7 +85,7 @@ export function rehearsed(
 }
 
 /**
- * What the code of `next` would do to the data on these boxes. It changes nothing.
+ * Reports what the code of `next` would do to the data on these boxes, without changing the data.
  *
  * @throws {Error} if that code cannot read them.
  */
@@ -113,7 +123,10 @@ function refusedFields(
   }
 }
 
-/** Makes the test of whether the replicas of every group have the new version, and agree. Call that after each event, once all is answered. */
+/**
+ * Returns a test of whether the replicas of every group have the new version, and agree. Call the
+ * test after each event, once all requests are answered.
+ */
 export function agreementIn(program: Program, stage: Stage<string>): () => boolean {
   const { world } = stage;
   /** The groups that have not been seen to agree. */

@@ -1,6 +1,7 @@
-// What clients ask while boxes still have the old code. The workload is that of the new grid, so it may use messages and
-// fields that the old code does not know. Old code would refuse the one, and answer the other as if the field were not
-// there. No upgrade can prevent that, so a rehearsal keeps such requests from the old code.
+// What clients ask while boxes still have the old code. The workload is that of the new grid, so it
+// may use messages and fields that the old code does not know. Old code would refuse such a
+// message, and ignore such a field. No upgrade can prevent that, so a rehearsal withholds these
+// requests from the old code.
 
 import type { Step } from "../../../core/host/step.ts";
 import type { AnyMessage, Context, Protocol } from "../../../core/contract/agent.ts";
@@ -34,7 +35,9 @@ export interface Release extends Program {
   readonly simulation?: Simulation | undefined;
 }
 
-/** What the old code lacks for a message that the new code takes: all of it, or these fields. */
+/**
+ * What the old code does not know of a message: the whole message, or the fields at these paths.
+ */
 type Novelty = "message" | readonly Path[];
 
 function noveltyOf(message: AnyMessage, old: AgentDefinition, next: AgentDefinition): Novelty {
@@ -44,7 +47,10 @@ function noveltyOf(message: AnyMessage, old: AgentDefinition, next: AgentDefinit
   return before === undefined ? "message" : pathsOnlyIn(after, before, message);
 }
 
-/** A message without the fields that an agent's schema does not have; undefined if the agent refuses it. */
+/**
+ * A message without the fields that an agent's schema does not have; undefined if the agent refuses
+ * it.
+ */
 function read(message: AnyMessage, { on, protocol }: AgentDefinition): unknown {
   const schema: Schema<unknown> | undefined = Object.hasOwn(on, message.type)
     ? protocol[message.type]
@@ -64,21 +70,23 @@ function pathsOnlyIn(kept: unknown, other: unknown, sent: unknown, path: Path = 
 }
 
 /**
- * The old definition of an agent, but deaf to requests of clients that only the new one understands: for the client they
- * are lost. Messages of other agents get through, since an upgrade has to cope with those.
+ * Wraps the old definition of an agent, so that it drops the requests of clients that only the new
+ * one understands. To the client they look lost. Messages of other agents get through, since an
+ * upgrade has to cope with those.
  */
 export function deafToNovelties(
   old: AgentDefinition,
   next: AgentDefinition,
   isClient: (agent: string) => boolean,
 ): AgentDefinition {
-  // An executor that loses the lead hands back a message if a timer has done something in the same step.
+  // With timers, a dropped request may still be handled later: an executor that loses the lead
+  // hands back a message if a timer has done something in the same step.
   const isFinal = Object.keys(old.onTimer ?? {}).length === 0;
   const on = Object.entries(old.on).map(([type, handler]) => {
     const guarded = (state: object, message: AnyMessage, ctx: Noting & Pick<Step, "scope">) => {
       const novelty = isClient(ctx.from) ? noveltyOf(message, old, next) : [];
       if (novelty.length === 0) return handler?.(state, message, ctx);
-      // The missing answer is no mistake of the agent.
+      // Tell the checks that the missing answer is not the agent's fault.
       if (ctx.scope !== undefined) ctx.scope.isExcused = true;
       ctx.note(withheld, { from: ctx.from, message: message as Json, isFinal });
     };
@@ -92,7 +100,10 @@ function definitionOf(name: string, { grid, definitions }: Program): AgentDefini
   return definitions.get(typeOf(agentId(name), grid) ?? "");
 }
 
-/** What a rehearsal makes of a workload, and what the user should know about that, a sentence each. */
+/**
+ * A workload's requests for the time of an upgrade, and notices for the user about what was
+ * changed.
+ */
 export interface Adapted<T> {
   readonly transition: T;
   readonly notices: readonly string[];
@@ -116,7 +127,8 @@ export function mailTransition(
   };
   const { workload, model } = old.simulation ?? {};
   const former = typeof workload === "object" && workload.type === "mail" ? workload.messages : [];
-  // The same code on both sides, such as the client of a group, passes on whatever it gets: its schema tells nothing.
+  // An agent with the same code in both grids, such as the client of a group, may only relay
+  // requests. Its schema then does not show what the old code knows, so go by the old workload.
   const isRelay = targets.every(({ before, after }) => before === after);
   const relayed = isRelay ? shared(messages, former, ({ message }) => message) : messages;
   const notices = new Set<string>();
@@ -168,7 +180,10 @@ function fieldsIn({ definitions }: Program, type: string): string[] {
   });
 }
 
-/** The lines for the time until all boxes are upgraded. A line has no schema, so only the old workload tells. */
+/**
+ * The lines to type until all boxes are upgraded. A line has no schema, so only the old workload
+ * shows which lines the old code knows.
+ */
 export function terminalTransition({ lines }: TerminalSettings, old: Release): Adapted<Line[]> {
   const { workload } = old.simulation ?? {};
   const former = typeof workload === "object" && workload.type === "terminal" ? workload.lines : [];
@@ -182,7 +197,10 @@ function lateNotice(request: string): string {
   return `the old grid's workload has no ${request}, so clients ask that only after the last upgrade`;
 }
 
-/** The requests that the old workload has as well; all of them if it has none of them, and so tells nothing. */
+/**
+ * The requests that the old workload also has. If it has none of them, it is no guide, so all
+ * count.
+ */
 function shared<R>(all: readonly R[], former: readonly R[], formOf: (request: R) => unknown): R[] {
   const json = (request: R) => fill(formOf(request), sample);
   const found = all.filter((each) => former.some((other) => isEqual(json(each), json(other))));

@@ -1,4 +1,5 @@
-// The rehearsal of an upgrade: the scenario of the new grid, in which every box begins with the old grid's code.
+// The rehearsal of an upgrade: the scenario of the new grid, in which every box begins with the old
+// grid's code.
 
 import { asNew } from "../../../agents/new_group.ts";
 import { withParts } from "../../../agents/replicated/definitions.ts";
@@ -49,19 +50,26 @@ export interface Rehearsal {
   readonly notices: readonly string[];
 }
 
-/** Small enough that most boxes have a snapshot of the old code, and large enough that some have none. */
+/**
+ * A compaction threshold at which most boxes have a snapshot of the old code, and some have none.
+ */
 const compactBytesMin = 64;
 
-/** Longer than in other runs, since clients wait for many a request that a restart has lost. */
+/**
+ * How long faults last: longer than in other runs, since clients wait for requests that restarts
+ * lose.
+ */
 const safetyMs = [1000, 4000] as const;
 
-/** After how many operations a replica makes a checkpoint. With the default, no run would have one. */
+/**
+ * After how many operations a replica makes a checkpoint. With the default, no run would have one.
+ */
 const checkpointRange = [2, 60] as const;
 
 /**
  * The rehearsal of the upgrade from `old` to `next`.
  *
- * @throws {RangeError} with a line for each reason, if there can be none.
+ * @throws {RangeError} with a line for each reason, if the upgrade cannot be rehearsed.
  */
 export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
   const mismatches = findMismatches(old, next);
@@ -114,7 +122,7 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
   return { scenario, notices: [...notices, ...restartNotices(next, boxes)] };
 }
 
-/** All boxes, but for those that the grid keeps from crashing, and that have nothing new to run. */
+/** The boxes to upgrade: all except those that must not crash and have nothing new to run. */
 function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
   const { victims } = exposureOf(next);
   const isSame = ({ id, type, attrs, routes }: AgentEntry) => {
@@ -130,7 +138,9 @@ function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
   return boxes.length > 0 ? boxes : next.grid.boxes;
 }
 
-/** A grid that spares a box all crashes may well lose something when it restarts. */
+/**
+ * Warns of upgraded boxes that the grid's faults never kill, since a restart may lose their state.
+ */
 function restartNotices(next: GridSimulation, boxes: readonly string[]): string[] {
   const { victims = boxes } = exposureOf(next);
   const { spares } = next.simulation.faults;
@@ -140,7 +150,9 @@ function restartNotices(next: GridSimulation, boxes: readonly string[]): string[
   return [`"faults" keeps ${spared.join(", ")} from being killed, but ${loss}`];
 }
 
-/** The new grid's workload, adapted to the old code. One that is a module can ask `World.oldBoxes`. */
+/**
+ * The new grid's workload, adapted to the old code. A workload module can check `World.oldBoxes`.
+ */
 function workloadFor(
   next: GridSimulation,
   old: Release,
@@ -171,7 +183,9 @@ function workloadFor(
   );
 }
 
-/** Each definition that the old grid names, with the one that replaces it. Parts have that of their agent. */
+/**
+ * Each definition in the old grid, with the one that replaces it. A part counts as its whole agent.
+ */
 function successions(next: Program, old: Program) {
   return [...old.grid.agents.values()].flatMap(({ id, type: part }) => {
     const type = wholeType(part);
@@ -195,8 +209,8 @@ function oldDefinitions(next: Program, old: Program): Program["definitions"] {
 }
 
 /**
- * A simulated agent may send only what its protocol has. But a proxy passes on what an executor has sent, which may run the
- * other code.
+ * Lets proxies accept the messages of both versions. A simulated agent may send only what its
+ * protocol has, but a proxy passes on the messages of an executor, which may run the other version.
  */
 function withOpenProxies(
   definitions: Program["definitions"],
@@ -221,7 +235,9 @@ function withOpenProxies(
   return all;
 }
 
-/** Invariants are written for the new code, so they see an old state as its `upgrade` would make it. */
+/**
+ * Invariants are written for the new code, so they see an old state as its `upgrade` would make it.
+ */
 function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["shown"]> {
   const all = successions(next, old);
   return ({ type, version, "~updates": updates }, state) => {
@@ -236,7 +252,7 @@ function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["sh
       completeWhole(after, current);
       return current === undefined ? undefined : { ...state, durable: current };
     } catch {
-      // The box that is upgraded with such a state fails, and says more about it.
+      // Hide this state. The upgrade of its box will fail with a better message.
       return undefined;
     }
   };
