@@ -1,4 +1,5 @@
-// `ovid bench`: measures Ovid's speed on this machine against ceilings that are measured in the same run.
+// `ovid bench`: measures Ovid's speed on this machine against ceilings that are measured in the
+// same run.
 
 import { tmpdir } from "node:os";
 import type { Contest, ContestResult } from "../master/bench/contest.ts";
@@ -42,7 +43,7 @@ Exit codes: 0 all goals are met, 1 a goal is missed or a result is void, 2 wrong
     "--rounds N": `Number of measurements of each side; default: ${roundsDefault}`,
     "--json": "Print the results as JSON, one per line",
     "--svg FILE": "Draw the results of `scale` as an SVG",
-    // Plays a part of a ceiling.
+    // Hidden: runs one process of a ceiling, the bare-socket program that Ovid is compared with.
     "--bare": "",
   },
   examples: {

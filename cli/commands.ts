@@ -1,4 +1,5 @@
-// The subcommands of the program: a summary of each, and its module, which is loaded only when it is called.
+// The subcommands of the program: a summary of each, and its module, which is loaded only when it
+// is called.
 
 import type { Command, CommandEntry } from "./shell/command.ts";
 
@@ -6,7 +7,10 @@ type Load = () => Promise<{ readonly command: Command }>;
 
 type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
 
-/** The subcommands by task. `ovid help` describes those of the first group, and only names the others. */
+/**
+ * The subcommands by task. `ovid help` describes those of the first group, and only names the
+ * others.
+ */
 const groups: Readonly<Record<string, Group>> = {
   "Build and run a service": {
     new: ["Create a working service, an agent or a lab", () => import("./project/new.ts")],

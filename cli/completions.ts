@@ -1,5 +1,5 @@
-// `ovid completions`: scripts that let shells complete commands, flags and their values, from the same table as the
-// help.
+// `ovid completions`: scripts that let shells complete commands, flags and their values, from the
+// same table as the help.
 
 import {
   type Command,
@@ -14,7 +14,7 @@ import { print } from "./shell/output.ts";
 
 const shells = ["bash", "zsh", "fish"] as const;
 
-/** The command that completes these commands. */
+/** Makes the `completions` command for a list of commands. */
 export const completing = (commands: readonly CommandEntry[]): Command => ({
   name: "completions",
   synopsis: "bash|zsh|fish",
@@ -66,7 +66,7 @@ function takesPath({ value }: Flag): boolean {
 
 const writers = { bash: bashLines, zsh: zshLines, fish: fishLines };
 
-/** The flags whose values may be separate words, which are not operands. */
+/** The flags that take a value. The word after such a flag is not an operand. */
 function valued(command: Completed): string {
   const taking = flagsOf(command).filter(({ value }) => value !== undefined);
   return taking.map(({ name }) => `--${name}`).join(" ");
@@ -93,7 +93,8 @@ function bashLines(all: readonly Completed[]): string[] {
     "  case ${COMP_WORDS[1]} in",
     ...cases,
     "  esac",
-    // Bash splits --flag=value into three words. Only the first operand completes to a command's words.
+    // Bash splits --flag=value into three words. Only the first operand completes to a command's
+    // words.
     "  for ((at = 2; at < COMP_CWORD; at++)); do",
     "    case ${COMP_WORDS[at]} in",
     "      =) ((at++)) ;;",

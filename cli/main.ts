@@ -45,7 +45,7 @@ async function dispatch(args: readonly string[]): Promise<number> {
     print((await readLicenses()).trimEnd());
     return exitCodes.fine;
   }
-  // A box starts its activity process in this way.
+  // Hidden: the command with which a box starts its activity process.
   if (first === "--activities") {
     return await (await import("./activities/serve.ts")).serveActivities(rest[0]);
   }

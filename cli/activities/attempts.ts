@@ -1,5 +1,6 @@
-// The attempts in an activity process, and their timeouts. The time for which other code stalls the thread does not count
-// against an attempt. Promise hooks tell whose code runs; they do not see plain callbacks.
+// The attempts in an activity process, and their timeouts. The time for which other code stalls the
+// thread does not count against an attempt. Promise hooks tell whose code runs; they do not see
+// plain callbacks.
 
 import v8 from "node:v8";
 import {
@@ -20,13 +21,13 @@ import { type ClockTimer, systemClock } from "../../transport/clock.ts";
 import type { LoadedProgram } from "./programs.ts";
 import type { StallReporter } from "./stall_reporter.ts";
 
-/** The time of one attempt. Moments are those of `performance.now()`. */
+/** The time accounting of one attempt. Timestamps come from `performance.now()`. */
 interface Account {
   readonly ticket: bigint;
   begunAt: number;
-  /** How long its own code has run since the last beat. */
+  /** How long the attempt's own code has run since the last heartbeat. */
   usedMs: number;
-  /** How long other code has stalled it. */
+  /** How long other code has stalled the attempt. This does not count against its timeout. */
   lostMs: number;
 }
 
@@ -37,13 +38,16 @@ interface Entry {
   timer?: ClockTimer;
 }
 
-/** The catcher of an attempt follows its code through promises, and so carries its account. */
+/** An attempt's error catcher is propagated through promises, so it also carries the account. */
 type Owner = Catcher & { account?: Account };
 
-/** A longer time between two beats is a stall. */
+/** A longer gap between two heartbeats counts as a stall. */
 const lateBeatMs = 1.5 * sampleMs;
 
-/** How much of each stall counts all the same, so that a hung attempt times out in a process that is always busy. */
+/**
+ * This much of each stall still counts against an attempt, so that a hung attempt times out even in
+ * a process that is always busy.
+ */
 const chargedMs = 20;
 
 export interface AttemptsOptions {
@@ -54,10 +58,13 @@ export interface AttemptsOptions {
 
 export class Attempts {
   readonly #options: AttemptsOptions;
-  /** By ticket, until they end or are given up. */
+  /** The attempts by ticket, until they end or are aborted. */
   readonly #entries = new Map<number, Entry>();
   readonly #strayLoggers = new Map<string, ReturnType<typeof strayLogger>>();
-  /** An attempt that runs again must not take the reply to a call from its earlier process. */
+  /**
+   * Call numbers start from the process id, so that a repeated attempt cannot take the reply to a
+   * call made in an earlier process.
+   */
   readonly #counts = { calls: Deno.pid * 2 ** 20, busy: 0 };
   #running: Account | undefined;
   #runningSince = 0;
@@ -108,14 +115,14 @@ export class Attempts {
     });
     const entry = { start, attempt, account };
     this.#entries.set(ticket, entry);
-    // A later command of this batch may abort it.
+    // Yield first: a later command of the same batch may abort the attempt.
     await undefined;
     if (!this.#entries.has(ticket) || !stallReporter.admit(account.ticket, epoch)) {
       this.#remove(ticket);
       return report({ type: "refused", ticket });
     }
     account.begunAt = performance.now();
-    // Most attempts end before the next beat, which starts the timers of the others.
+    // Most attempts end before the next heartbeat, so longer timeouts get their timer only then.
     if (start.timeoutMs < lateBeatMs) this.#expireAfter(start.timeoutMs, entry);
     this.#switchTo(account);
     const ended = attempt.run(code);
@@ -150,7 +157,10 @@ export class Attempts {
     this.#options.stallReporter.runs(account?.ticket ?? 0n);
   }
 
-  /** A late beat shows a stall, which each attempt is credited with, less its own share. */
+  /**
+   * The heartbeat. A late one shows a stall, which extends each attempt's timeout, except for the
+   * time that the attempt's own code ran.
+   */
   #beat(): void {
     const before = this.#beatAt;
     const now = performance.now();

@@ -1,22 +1,25 @@
-// The signal listeners of modules in an activity process. Operators send signals to the box, which must know what to
-// forward: a signal without a listener would end this process.
+// The signal listeners of modules in an activity process. Operators send signals to the box, which
+// must know what to forward: a signal without a listener would end this process.
 
 import { systemHas } from "../../box/system.ts";
 
-/** How long the listeners for a stop signal may take, as to close a pool. */
+/** How long the listeners for a stop signal may take, for example to close a connection pool. */
 const listenersMs = 500;
 
 export class ModuleSignals {
   readonly #signals = new Set<Deno.Signal>();
 
-  /** @param onFirstListener Called once for each signal that code listens for from now on, also through `process.on`. */
+  /**
+   * @param onFirstListener Called when a signal gets its first listener, also through `process.on`.
+   */
   constructor(onFirstListener: (signal: Deno.Signal) => void) {
     const listen = Deno.addSignalListener;
     Reflect.set(Deno, "addSignalListener", (signal: Deno.Signal, listener: () => void) => {
       listen(signal, listener);
       if (this.#signals.has(signal)) return;
       this.#signals.add(signal);
-      // The box goes on forwarding after the module has removed its listener.
+      // The box keeps forwarding the signal after the module has removed its listener, and without
+      // any listener the signal would end this process.
       listen(signal, () => {});
       onFirstListener(signal);
     });

@@ -11,7 +11,7 @@ const states = { writing: 0, written: 1, broken: 2 } as const;
 export async function pipeWriter(fd: number): Promise<(text: string) => void> {
   const file = { writeSync: (bytes: Uint8Array) => writeSync(fd, bytes) };
   if (systemHas.pipesAsFiles) return (text) => writeAll(file, text);
-  // A socket needs an event loop that turns, so another thread writes while this one waits.
+  // Writing to a socket needs a running event loop, so another thread writes while this one blocks.
   const state = new Int32Array(new SharedArrayBuffer(4));
   const { worker, ready } = startThread((_, { fd, state, states }) => {
     const pipe = new (process.getBuiltinModule("node:net").Socket)({ fd, readable: false });
@@ -27,7 +27,7 @@ export async function pipeWriter(fd: number): Promise<(text: string) => void> {
   return (text) => {
     Atomics.store(state, 0, states.writing);
     worker.postMessage(text);
-    // The notification for the write before may come late.
+    // Wait in a loop: the notification for the previous write may arrive late.
     while (Atomics.load(state, 0) === states.writing) Atomics.wait(state, 0, states.writing);
     if (state[0] === states.broken) throw new Deno.errors.BrokenPipe();
   };

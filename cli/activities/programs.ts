@@ -17,7 +17,7 @@ export interface LoadedProgram {
 export class Programs {
   readonly #log: BoxLog;
   readonly #loaded = new Map<number, LoadedProgram>();
-  /** By the id of the module, and the number of the reload. */
+  /** The imported modules, keyed by module id and reload number. */
   readonly #modules = new Map<string, Promise<ImportedModule>>();
 
   constructor(log: BoxLog) {

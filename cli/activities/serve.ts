@@ -1,4 +1,5 @@
-// The main thread of an activity process: it carries out the commands of its box until that lets it exit, or is gone.
+// The main thread of an activity process. It carries out its box's commands until the box tells it
+// to exit, or is gone.
 
 import { Socket } from "node:net";
 import {
@@ -28,18 +29,23 @@ import { hasTelemetry } from "../../box/telemetry/spans/runtime.ts";
 /** By this time, a process has usually loaded its modules. */
 const startMs = 5000;
 
-/** @param boxVersion The executable may have been replaced since the box started. */
+/**
+ * @param boxVersion The box's version of Ovid. The executable may have been replaced since the box
+ * started.
+ */
 export async function serveActivities(boxVersion: string | undefined): Promise<number> {
   if (boxVersion !== version) {
     throw new Error(
       `Cannot run the activities of a box of Ovid ${boxVersion} with Ovid ${version}; restart the box`,
     );
   }
-  // A supervisor may signal all processes of a service, and the box then still waits for its attempts.
+  // Ignore stop signals: a supervisor may signal all processes of a service, while the box still
+  // waits for its attempts.
   onStopSignals(() => {});
   const over = Promise.withResolvers<void>();
   const onBoxGone = () => {
-    // No box is left to kill the programs that activities have started. The listeners of modules run before this one.
+    // With the box gone, this process must kill the programs that activities have started. The
+    // modules' own unload listeners run first.
     addEventListener("unload", () => unlessThrown(() => Deno.kill(-Deno.pid, "SIGKILL")));
     over.resolve();
   };
@@ -78,7 +84,7 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
     .on("data", (bytes: Uint8Array) => outsideActivities(() => take(bytes)))
     .on("error", onBoxGone)
     .on("close", onBoxGone);
-  // An idle process would keep the garbage of its start for ever.
+  // An idle process would never collect the garbage left from its start.
   setTimeout(collector.collectAll, startMs);
   await over.promise;
   return exitCodes.fine;

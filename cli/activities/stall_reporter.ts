@@ -1,29 +1,38 @@
-// The second thread of an activity process. While the main thread is stalled, it tells the box whose code runs, and it
-// kills the process group if the box is gone. The threads share a few numbers in memory.
+// The watchdog thread of an activity process. While the main thread is stalled, this thread tells
+// the box whose code is running. It also kills the process group if the box is gone. The two
+// threads share a few numbers in memory.
 
 import { pipes, type Sample, sampleMs } from "../../box/isolation/activity_process/protocol.ts";
 import { startThread } from "../../box/isolation/thread.ts";
 
-/** The places of the shared numbers. `Sample` explains all but `beats`, which rises while the event loop turns. */
+/**
+ * Indexes into the shared array. `beats` rises while the event loop runs; `Sample` explains the
+ * others.
+ */
 const places = { beats: 0, running: 1, epoch: 2, begun: 3 } as const;
 
-/** Stands for a ticket while the main thread waits for its box to read. That is no stall. */
+/**
+ * Used in place of a ticket while the main thread waits for its box to read. That is not a stall.
+ */
 export const writing = -1n;
 
 export class StallReporter {
   readonly #shared = new BigInt64Array(new SharedArrayBuffer(32));
 
-  /** Call this once in `sampleMs`. */
+  /** Records a heartbeat of the main thread. Call it every `sampleMs`. */
   beat(): void {
     Atomics.add(this.#shared, places.beats, 1n);
   }
 
-  /** Says whose code runs from now on; 0 for none. */
+  /** Records the ticket of the attempt whose code runs from now on; 0 for none. */
   runs(ticket: bigint): void {
     this.#shared[places.running] = ticket;
   }
 
-  /** Whether an attempt may begin. Each thread writes before it reads, so the box never takes back one that has begun. */
+  /**
+   * Whether an attempt may begin. Each thread writes its own number before it reads the other's, so
+   * the box never withdraws an attempt that has begun.
+   */
   admit(ticket: bigint, epoch: number): boolean {
     Atomics.store(this.#shared, places.begun, ticket);
     return Number(Atomics.load(this.#shared, places.epoch)) === epoch;
@@ -33,7 +42,7 @@ export class StallReporter {
     return startThread(({ exit }, { shared, places, pipe, sampleMs }) => {
       const box = new (process.getBuiltinModule("node:net").Socket)({ fd: pipe });
       const kill = () => Deno.build.os === "windows" ? exit(0) : Deno.kill(-Deno.pid, "SIGKILL");
-      // A main thread that is free exits first, and runs the listeners for that.
+      // The delay lets a main thread that is not blocked exit first, and run its exit listeners.
       box.on("error", () => {}).on("close", () => setTimeout(kill, 5 * sampleMs)).resume();
       const read = (place: number) => Number(Atomics.load(shared, place));
       // Samples are counted, and no clock is read, so a machine that was suspended shows no stall.

@@ -60,17 +60,17 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     "--watch": "Reload a plugin when one of its files changes",
     ...sandboxFlags,
     ...gridFlags,
-    // Runs the process of a sandbox, with this limit for its heap.
+    // Hidden: runs a sandbox process, with this limit for its heap.
     "--sandboxed MB": "",
-    // Takes terminal lines as control lines, and ends with standard input.
+    // Hidden: reads standard input as control lines from the parent, and ends when it closes.
     "--supervised": "",
-    // Its parent starts all boxes, so terminal lines wait for them.
+    // Hidden: the parent starts all boxes, so terminal input waits until they are up.
     "--together": "",
-    // Has the text of the grid, for `startGrid`.
+    // Hidden: the file with the grid's text, for `startGrid`.
     "--grid-text FILE": "",
-    // Runs no box, and only answers at --metrics.
+    // Hidden: runs no box, and only answers probes at --metrics.
     "--idle": "",
-    // Shows prompts.
+    // Hidden: shows prompts although standard input is a pipe.
     "--prompt": "",
   },
   examples: {
@@ -98,7 +98,8 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
     const runnable = await requireGrid(path, call, text);
     if (box === undefined) {
       requireModules(runnable);
-      // Or the other boxes would leave the data of a first start that has failed.
+      // Check the tokens before any box starts. Otherwise the other boxes would leave data behind
+      // from a failed first start.
       withTokens(runnable);
       return await runGrid(runnable, call);
     }
@@ -110,7 +111,7 @@ The data is in .ovid/ beside the grid file. GoOvid's form \`ovid [-debug] [-log]
   },
 };
 
-/** Adds --new for --new-if-empty. Without data of any box, no group can be founded twice. */
+/** Turns --new-if-empty into --new if no box has data, when no group can be bootstrapped twice. */
 function resolveNewIfEmpty(call: Call, gridFile: string): Call {
   if (!call.has("new-if-empty") || exists(join(dirname(gridFile), ".ovid"))) return call;
   return { ...call, has: (flag) => flag === "new" || call.has(flag) };
@@ -119,9 +120,9 @@ function resolveNewIfEmpty(call: Call, gridFile: string): Call {
 /**
  * The path of the example's grid.
  *
- * Boxes store their data beside the grid, which must not be inside the installed program. So the grid is first copied
- * below the current folder, unless it exists there. Only a start in Ovid's own folder, as by `deno task box`, runs it in
- * place.
+ * Boxes store their data beside the grid, which must not be inside the installed program. So the
+ * grid is first copied below the current folder, unless it exists there. Only a start in Ovid's own
+ * folder, as by `deno task box`, runs it in place.
  */
 export async function exampleGrid(): Promise<string> {
   const inside = fromFileUrl(new URL("../../examples/kvs/grid.json", import.meta.url));

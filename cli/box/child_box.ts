@@ -1,5 +1,5 @@
-// Runs a box as a child of this process. It ends when its control pipe closes, which also happens when this process is
-// killed.
+// Runs a box as a child of this process. It ends when its control pipe closes, which also happens
+// when this process is killed.
 
 import { drainMsMax } from "../../core/host/drain.ts";
 import type { GridNews } from "../../admin/change/stage_driver.ts";
@@ -23,13 +23,16 @@ export interface Child {
   readonly box: BoxId;
   readonly process: Deno.ChildProcess;
   readonly control: WritableStreamDefaultWriter<Uint8Array>;
-  /** Resolves when all that it has printed is shown. */
+  /** Resolves when all of the child's output has been shown. */
   readonly logged: Promise<unknown>;
-  /** Lets its running activities end. It goes on serving its groups. */
+  /** Waits for the box's running activities to end. The box keeps serving its groups. */
   drain(): Promise<void>;
 }
 
-/** What a line on standard error begins with if it is for the parent. No line of a log has a control character. */
+/**
+ * The prefix of lines on standard error that are meant for the parent. Log lines never contain a
+ * control character.
+ */
 const newsMark = "\x1eovid ";
 
 /** Tells the process that has started this box which boxes the grid needs. */
@@ -37,19 +40,22 @@ export function tellParent(news: GridNews): void {
   printRaw(newsMark + JSON.stringify(news), "error");
 }
 
-/** Tells it that this box must be drained before it ends, or that it has been. */
+/** Tells the parent that this box must be drained before it ends, or that it has been drained. */
 export function tellParentOfDrain(state: "needed" | "done"): void {
   printRaw(`${newsMark}drain ${state}`, "error");
 }
 
 function newsIn(line: string): GridNews | undefined {
-  // A plugin may print anything.
+  // A plugin may print anything, so a line with the prefix may still be invalid.
   const parse = () => line.startsWith(newsMark) && JSON.parse(line.slice(newsMark.length));
   const news = unlessThrown(parse);
   return Array.isArray(fieldsOf(news).boxes) ? news : undefined;
 }
 
-/** Starts a box of the grid in file `path`. Each line of its log goes to standard error, or to `screen`, after `prefix`. */
+/**
+ * Starts a box of the grid in file `path`. Each line of its log goes to standard error, or to
+ * `screen`, after `prefix`.
+ */
 export function startChild(
   path: string,
   box: BoxId,
@@ -75,7 +81,7 @@ export function startChild(
     control,
     async drain() {
       if (drained === undefined) return;
-      // Writing to an ended box fails.
+      // The write fails if the box has already ended.
       control.write(new TextEncoder().encode(formatControl({ drain: true }))).catch(() => {});
       const timer = setTimeout(drained.resolve, drainMsMax);
       await Promise.race([drained.promise, process.status]);
@@ -107,7 +113,7 @@ export async function stopChild({ process, control, logged }: Child): Promise<vo
   await logged;
 }
 
-/** The process may have ended already. */
+/** Kills a process, unless it has already ended. */
 const kill = (process: Deno.ChildProcess): void => unlessThrown(() => process.kill("SIGKILL"));
 
 /** The flags with and without a value that each box gets from its parent. */
@@ -124,7 +130,7 @@ const inherited = {
   switches: ["debug", "hold-work", "insecure", "watch"],
 };
 
-/** The flags of `call` that a child gets: the inherited ones, and the further ones that are named. */
+/** The flags of `call` that a child gets: the inherited ones, and those named in `more`. */
 export function passOn(call: Call, more: readonly string[]): string[] {
   const flags = [...inherited.values, ...more, ...inherited.switches];
   return [...passFlags(call, flags), ...passSandbox(call)];

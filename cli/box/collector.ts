@@ -1,19 +1,19 @@
-// Collects the garbage of a process that only runs a box, or its activities.
+// Garbage collection on request, for a process that runs only a box or its activities.
 
 import type { Collector } from "../../box/garbage.ts";
 
 const mebibyte = 1024 * 1024;
 /** A larger heap is not collected on request: the pause would delay every link. */
 const heapBytesMax = 256 * mebibyte;
-/** The limit for collecting everything, which scans the heap several times. */
+/** The heap limit for `collectAll`, which scans the heap several times. */
 const heapBytesMaxForAll = 64 * mebibyte;
 
 type Collect = (options: { type: "major"; flavor?: "last-resort" }) => void;
 
-/** The executable starts with the flag that exposes this. */
+/** The executable starts with --expose-gc, which defines `gc`. */
 let { gc } = globalThis as { gc?: Collect };
 
-/** Skips large heaps, and loads nothing before its first use. */
+/** A collector that skips large heaps, and loads nothing before its first use. */
 export const collector: Collector = {
   collect: () => collect(heapBytesMax, { type: "major" }),
   collectAll: () => collect(heapBytesMaxForAll, { type: "major", flavor: "last-resort" }),

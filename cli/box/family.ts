@@ -1,5 +1,5 @@
-// The processes of `ovid box GRID`, one for each box. A change of the grid adds to them, and takes some away: the boxes say
-// which ones it needs.
+// The child processes of `ovid box GRID`, one for each box. When the grid changes, the boxes report
+// which boxes it needs, and processes are started or stopped to match.
 
 import type { GridNews } from "../../admin/change/stage_driver.ts";
 import { isOnThisMachine } from "../../box/telemetry/tracing.ts";
@@ -10,25 +10,32 @@ import { exitCodes } from "../shell/command.ts";
 import { endedBy } from "../shell/signals.ts";
 import { type Child, stopChild } from "./child_box.ts";
 
-/** How long a box goes on after it was removed, so that its clients hear where their agents have gone. */
+/**
+ * How long a removed box keeps running, so that its clients learn where their agents have moved.
+ */
 const farewellMs = 3000;
 
-/** How long a box that has failed to start is not tried again. */
+/** How long to wait before retrying a box that has failed to start. */
 const retryMs = 5000;
 
 export interface FamilyOptions {
-  /** Those to start at once. */
+  /** The boxes to start at once. */
   readonly boxes: readonly BoxId[];
-  /** Those that stood by for a change when the grid stopped. It may still be agreed. */
+  /**
+   * The boxes that were waiting to join when the grid stopped. Their change may still be agreed.
+   */
   readonly standingBy: readonly BoxId[];
   /** The box that has the terminal. */
   readonly home: BoxId | undefined;
-  /** @param joins Whether the box is started for a change. */
+  /** @param joins Whether the box is started to join the grid during a change. */
   readonly start: (box: BoxId, joins: boolean, onNews: (news: GridNews) => void) => Child;
-  /** The command that starts a box alone. */
+  /** The command line with which the user can start one box alone. */
   readonly again: (box: BoxId) => string;
   readonly say: (line: string) => void;
-  /** Called with an exit code when the terminal's box or the last one has ended, or a box has failed. */
+  /**
+   * Called with an exit code when the terminal's box or the last one has ended, or a box has
+   * failed.
+   */
   readonly end: (code: number) => void;
   /** Default: real time. */
   readonly clock?: Clock;
@@ -39,16 +46,19 @@ export class Family {
   readonly #options: FamilyOptions;
   readonly #clock: Clock;
   readonly #running = new Map<BoxId, Child>();
-  /** Those of `standingBy` that were not started yet. */
+  /** The boxes of `options.standingBy` that have not been started yet. */
   readonly #standingBy: Set<BoxId>;
-  /** The number of the latest version that a box of it has said it runs. */
+  /** The highest version of the grid that one of that version's boxes has reported running. */
   #settled = 0;
-  /** The boxes that have said they were removed, with the number of that version. */
+  /** The boxes that have reported their removal, each with the grid version that removed it. */
   readonly #removed = new Map<BoxId, number>();
   readonly #farewells = new Map<BoxId, ClockTimer>();
   readonly #stopping = new Map<BoxId, Promise<void>>();
   readonly #failedAt = new Map<BoxId, number>();
-  /** The boxes that have failed since the last restart, and wait for the next; undefined before the first. */
+  /**
+   * The boxes that have failed since the last restart, and wait for the next one. Undefined before
+   * the first restart.
+   */
   #awaitingRestart: BoxId[] | undefined;
   #isOver = false;
 
@@ -70,8 +80,8 @@ export class Family {
   }
 
   /**
-   * Ends the boxes, and then starts them again, so that old and new code never run side by side. From now on, a box that
-   * fails does not end the others, since the next edit may mend it.
+   * Ends the boxes, and then starts them again, so that old and new code never run side by side.
+   * From now on, a box that fails does not end the others, since the next edit may mend it.
    */
   async restart(added: readonly BoxId[] = []): Promise<void> {
     if (this.#isOver) return;
@@ -82,7 +92,9 @@ export class Family {
     if (!this.#isOver) this.#startAll(boxes.filter((box) => !this.#running.has(box)));
   }
 
-  /** Lets the running activities end. No box may end before that, since their results need a quorum. */
+  /**
+   * Lets the running activities end. No box may end before that, since their results need a quorum.
+   */
   async drain(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#running.values().map((child) => child.drain()));
@@ -107,7 +119,7 @@ export class Family {
     this.#running.set(box, child);
     this.#standingBy.delete(box);
     child.process.status.then((status) => {
-      // Otherwise this process is ending it.
+      // If the child is not in the map, this process stopped it on purpose.
       if (this.#running.get(box) === child) this.#ended(child, status, joins);
     });
   }
@@ -118,7 +130,9 @@ export class Family {
     if (child !== undefined) this.#stopping.set(box, stopChild(child));
   }
 
-  /** A box that was ended by a signal does not end the others: the user may start it again alone. */
+  /**
+   * A box that was ended by a signal does not end the others: the user may start it again alone.
+   */
   #ended(child: Child, status: Deno.CommandStatus, hasJoined: boolean): void {
     const { again, say, end } = this.#options;
     const { box } = child;
@@ -133,7 +147,8 @@ export class Family {
         `ovid: box ${box} has ended with code ${status.code}; it starts again with your next edit`,
       );
     }
-    // Somebody else may have started it at the same time, and have its port.
+    // A joining box may fail because somebody else has started it too and holds its port. So its
+    // failure ends the grid only if no other box runs.
     if (signal === null && (!hasJoined || isLast)) {
       if (child === this.terminal || status.code !== 0) end(status.code);
       return;
@@ -162,8 +177,8 @@ export class Family {
     }
     if (boxes.includes(from)) this.#settled = Math.max(this.#settled, news.number);
     else this.#removed.set(from, news.number);
-    // A removed box may be the only one that knows of the end of its change, so it stays until one of the others does.
-    // If they all run elsewhere, it idles.
+    // A removed box may be the only one that knows that its change has finished, so it keeps
+    // running until a remaining box knows too. If all of those run elsewhere, it stays idle.
     for (const [box, number] of this.#removed) {
       if (number > this.#settled || this.#farewells.has(box)) continue;
       this.#farewells.set(box, this.#clock.startTimer(farewellMs, () => this.#dismiss(box)));
@@ -175,7 +190,8 @@ export class Family {
     this.#farewells.delete(box);
     this.#removed.delete(box);
     await this.#stopping.get(box);
-    // Any other box was started by another process, or was killed.
+    // Start only the boxes that this process is responsible for. Any other box was started by
+    // another process, or was killed.
     const isOurs = isAsked ? isOnThisMachine(box) : this.#standingBy.has(box);
     if (this.#isOver || this.#running.has(box) || !isOurs) return;
     if (this.#clock.now() < (this.#failedAt.get(box) ?? -Infinity) + retryMs) return;

@@ -1,11 +1,12 @@
-// `--watch` for the grid file of a box that runs alone. An edit concerns the other boxes too, so it is only reported.
+// `--watch` for the grid file of a box that runs alone. An edit concerns the other boxes too, so it
+// is only reported.
 
 import { resolve } from "@std/path";
 import { FileWatch } from "../../box/file_watch.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { pastable } from "../grid/next_command.ts";
 
-/** Says what to do after each edit of a grid file. */
+/** Watches a grid file, and tells the user what to do after each edit. */
 export function watchGridFile(path: string, say: (line: string) => void): AsyncDisposable {
   const file = resolve(path);
   const read = () => unlessThrown(() => Deno.readTextFileSync(file));

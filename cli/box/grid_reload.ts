@@ -1,5 +1,6 @@
-// `--watch` for the edits that no box can follow by itself: those of the grid file, and of an agent with replicas, which
-// must all run the same code. The parent of the boxes starts them all again, on their data.
+// `--watch` for the edits that a box cannot reload by itself: those of the grid file, and of an
+// agent with replicas, which must all run the same code. The parent process restarts all boxes, and
+// they keep their data.
 
 import { resolve } from "@std/path";
 import { requireModules } from "../../admin/activities.ts";
@@ -27,7 +28,10 @@ export interface GridWatchOptions {
   readonly say: (line: string) => void;
 }
 
-/** Restarts the boxes after each such edit, if the grid still loads. */
+/**
+ * Restarts the boxes after an edit of the grid file or of a replicated agent, if the grid still
+ * loads.
+ */
 export function watchGrid(
   loaded: LoadedGrid,
   call: Call,
@@ -91,13 +95,16 @@ function keepsPlaces(before: Grid, next: Grid): boolean {
   );
 }
 
-/** If the file cannot be read, loading the grid says why. */
+/** The grid file's text; empty if it cannot be read, which loading the grid then reports. */
 function readGrid(path: string): Version {
   const content = unlessThrown(() => Deno.readTextFileSync(path)) ?? "";
   return { file: path, content, inputs: [resolve(path)] };
 }
 
-/** The grid file, the plugins that run, and the modules that the file names now, which may not exist yet. */
+/**
+ * The grid file, the plugins that run, and the modules that the file names now, which may not exist
+ * yet.
+ */
 async function readVersions(loaded: LoadedGrid): Promise<Map<string, Version>> {
   const { path, grid, types } = loaded;
   const written = readGrid(path);

@@ -1,5 +1,5 @@
-// `ovid box --idle`: what a pod of Kubernetes runs once its box has left the grid. A StatefulSet keeps that pod, and
-// probes it like the others.
+// `ovid box --idle`: what a pod of Kubernetes runs once its box has left the grid. A StatefulSet
+// keeps that pod, and probes it like the others.
 
 import { parseAddress } from "../../transport/address.ts";
 import { type Call, UsageError } from "../shell/command.ts";

@@ -6,7 +6,8 @@ import { badValue, type Call } from "../shell/command.ts";
 /**
  * The address at which a box serves its metrics; undefined without the flag.
  *
- * @param index The place of the box among those that one command starts. They get consecutive ports.
+ * @param index The position of the box among those that one command starts. They get consecutive
+ * ports.
  */
 export function readMetricsAddress(call: Call, index = 0): string | undefined {
   const text = call.value("metrics");

@@ -76,7 +76,8 @@ export async function runOneBox(
   inheritance: Inheritance,
 ): Promise<number> {
   const { path, grid } = loaded;
-  // As the first process of a container, a program without listeners ignores SIGTERM, and this can take a while.
+  // Listen for stop signals at once: starting can take a while, and the first process of a
+  // container ignores SIGTERM unless it has a listener.
   const starting = onStopSignals(Deno.exit);
   nameService(box);
   const flags = readBoxFlags(call);
@@ -86,7 +87,8 @@ export async function runOneBox(
   const supervised = call.has("supervised");
   const folder = data ?? dataFolder(path, box);
   const watchdog = newWatchdog(folder, inheritance);
-  // With --watch, saving a file deploys it.
+  // Pin the code, so that a restart deploys nothing. With --watch, saving a file is meant to deploy
+  // it.
   if (!call.has("watch")) pinCode(watchdog, loaded.written?.text);
   const { loaded: present } = await versionEntered(loaded, box, data);
   const terminals = terminalsOf(present.grid, present.definitions);
@@ -103,7 +105,8 @@ export async function runOneBox(
   if (wantsDebugger() && debuggerUrl()) log.info(`a debugger can attach at ${debuggerUrl()}`);
   const used = Promise.withResolvers<void>();
   onActivityCode(used.resolve);
-  // Also beside an activity process, since a plugin may share a module that holds a connection with its activities.
+  // The box needs this guard even if it has an activity process, since a plugin may share a module
+  // that holds a connection with its activities.
   void used.promise.then(() => surviveActivities(log));
   await using remote = new RemoteModules(log, used.resolve);
   using _forwarding = onStopSignals((_, signal) => remote.stopSignal = signal);
@@ -137,7 +140,8 @@ export async function runOneBox(
     : undefined;
   const activities = { ...options.activities };
   const modules = await reload?.readActivities(present, box) ?? [];
-  // Loading has left garbage. Once the box leads a group, the pause of a collection could cause an election.
+  // Collect the garbage from loading now. Once the box leads a group, a collection's pause could
+  // cause an election.
   if (Object.keys(activities).length > 0) collector.collectAll();
   starting[Symbol.dispose]();
   const limiter = startLimiter(watchdog, inheritance.overruns, log);
@@ -156,14 +160,16 @@ export async function runOneBox(
 
 /** How this process runs a box. */
 export interface RunOptions {
-  /** Standard input comes from a parent: it carries control lines, and the box ends when it closes. */
+  /**
+   * Standard input comes from a parent: it carries control lines, and the box ends when it closes.
+   */
   readonly supervised: boolean;
   /** The agent that gets the terminal. */
   readonly attached?: AgentId | undefined;
   readonly about: string;
   /** Resolves if the box loads activities. */
   readonly usesActivities?: Promise<void>;
-  /** Starts what goes on beside the box, and ends with it. */
+  /** Starts a background task, such as the file watcher, that is disposed of when the box ends. */
   readonly beside?: (box: Box) => AsyncDisposable | undefined;
 }
 
@@ -177,7 +183,7 @@ export async function runBox(
   const hurried = Promise.withResolvers<void>();
   let signals = 0;
   using _signals = onStopSignals((code) => {
-    // A supervised box leaves what its terminal sends to its parent.
+    // A supervised box ignores the terminal's signals, which its parent handles.
     if (run.supervised && terminalCodes.includes(code)) return;
     signalled.resolve(code);
     // A terminal that closes may send several signals at once.
@@ -189,7 +195,7 @@ export async function runBox(
   const box = await Promise.race([starting, signalled.promise]);
   if (typeof box === "number") return box;
   const address = options.addressOf?.(options.box) ?? options.box;
-  // Its name, with which each line of the log begins, stays the address in the grid.
+  // The box's name, which begins each log line, is still its address in the grid file.
   const moved = address === options.box ? "" : `, listens on ${address}`;
   log.info(`up, seed ${box.seed}, process ${Deno.pid}${moved}, ${run.about}`);
   await using _beside = run.beside?.(box);
@@ -198,7 +204,8 @@ export async function runBox(
     ? superviseTerminal(box, run.attached)
     : driveTerminal(box, run.attached);
   terminal.catch((error) => log.error(messageOf(error)));
-  // A second signal ends a box that is still handing over. So does the end of the parent, which ends all boxes at once.
+  // Stops gracefully, by handing over leadership first. A second signal cuts that short. If the
+  // parent ends, there is no handover, since all boxes end at once.
   const handOver = async (code: number) => {
     log.info("stops, and hands over what it leads");
     await Promise.race([box.stop(), hurried.promise]);
@@ -220,22 +227,30 @@ export async function runBox(
   return code;
 }
 
-/** @param busy The stores that the box was still writing. */
+/**
+ * The warning for a box that ends before its disk has finished.
+ *
+ * @param busy The stores that the box was still writing.
+ */
 function describeLateEnd(busy: readonly string[]): string {
   const left = busy.length === 0 ? "its journal" : busy.join(", ");
   return `ends before the disk has finished writing ${left}. ` +
     "No acknowledged write is lost, and the next start completes the rest";
 }
 
-/** How long a box may take to close after a signal. The grace periods in cli/export cover this and `Box.stop`. */
+/**
+ * How long a box may take to close after a signal. The grace periods in cli/export cover this and
+ * `Box.stop`.
+ */
 const closeMsMax = 4000;
 
-/** The same after a second signal. */
+/** How long a box may take to close after a second signal. */
 const hurriedMsMax = 500;
 
 /**
- * Waits until a box has closed. After a signal it does not wait for a disk that hangs: what waits for the disk has not
- * left the box.
+ * Waits for a box to close, and returns whether it closed in time. After a signal the wait is
+ * limited, in case the disk hangs. That is safe, since nothing that depends on an unfinished write
+ * has been sent.
  */
 export async function isOverSoon(
   closing: Promise<void>,
@@ -269,7 +284,8 @@ async function driveTerminal(box: Box, agent: AgentId | undefined): Promise<void
 
 // Resolves when the parent has gone.
 async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<void> {
-  // Lines wait for the links, since their answers would be lost before; the parent's end does not wait.
+  // Input lines wait until the links are up, or their answers would be lost. The loop keeps reading
+  // meanwhile, to notice the parent's end.
   let ready: Promise<void> = box.linked;
   for await (const line of readLines(standardInput())) {
     const control = parseControl(line);
@@ -283,7 +299,8 @@ async function superviseTerminal(box: Box, agent: AgentId | undefined): Promise<
 }
 
 /**
- * The agent that gets the terminal: the only one that declares it, or the one that `--attach` names.
+ * The agent that gets the terminal: the only one that declares it, or the one that `--attach`
+ * names.
  *
  * @throws {UsageError} if several declare it and `--attach` names none.
  */
@@ -308,14 +325,14 @@ export function chooseTerminal(candidates: readonly AgentId[], call: Call): Agen
   return candidates[0];
 }
 
-/** How long the other boxes may take to start before the warning. */
+/** How long the other boxes may take to start before this box warns that the grid has no secret. */
 const warningMs = 10_000;
 
 /**
- * Creates the secret only with `--secret`, since released scripts may reach a box from any folder. Dispose of the result
- * when the box ends.
+ * Watches for the grid's secret. It creates one only with `--secret`, since scripts written for
+ * earlier releases may reach a box from any folder. Dispose of the result when the box ends.
  *
- * @param grid That of the file. The box may run another version.
+ * @param grid The grid in the file. The box may run another version.
  */
 function provideSecret(
   grid: Grid,
@@ -324,8 +341,8 @@ function provideSecret(
   log: BoxLog,
 ): Disposable | undefined {
   const isAsked = call.has("secret");
-  // The parent of a supervised box has created the secret, if it wants one.
-  // A box of GoOvid knows no secret.
+  // The parent of a supervised box has already created the secret, if it wants one. GoOvid's boxes
+  // do not support secrets.
   const isExempt = call.has("supervised") || mayHaveGoOvid(grid);
   if (!usesSecret(call) || (isExempt && !isAsked)) return undefined;
   const held = new DisposableStack();

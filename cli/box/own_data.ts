@@ -1,8 +1,8 @@
-// `ovid export` lets each box check that its volume is its own. It does so by a variable and not by a flag, so that its
-// files also run an image with an earlier Ovid.
+// `ovid export` makes each box check that its volume is its own. It uses an environment variable
+// and not a flag, so that exported files also work with an image of an earlier Ovid.
 
 /** With the value `true`, a box checks and marks its data folder. */
 export const ownDataVariable = "OVID_OWN_DATA";
 
-/** What to do about the volume of another box. */
+/** The advice for a box that finds another box's data on its volume. */
 export const exportAgain = "Export again with --from and the file that ran before";

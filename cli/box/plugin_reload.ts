@@ -33,7 +33,7 @@ type Code = Sources | (PluginBundle & Version);
 /** What a box runs that can be reloaded. */
 export interface Reloadable extends Pick<RunnableGrid, "grid" | "types"> {
   readonly modules?: readonly WatchedActivities[];
-  /** The box's option of that name, which a reload changes. */
+  /** The box's `activities` option, which a reload changes in place. */
   readonly activities?: { [agent: string]: ActivityCode };
   readonly remote?: RemoteModules;
 }
@@ -47,7 +47,10 @@ export function readActivities(loaded: LoadedGrid, box: BoxId): Promise<WatchedA
   );
 }
 
-/** The plugins of a grid by their types: those that a box can reload, and those of grid_reload.ts. */
+/**
+ * The code of a grid's plugins by type: those that a box can reload in place, and those that need a
+ * restart by grid_reload.ts.
+ */
 export function versionsOf(
   { grid, types }: Pick<RunnableGrid, "grid" | "types">,
 ): Record<"inPlace" | "byRestart", Map<string, Code>> {
@@ -57,7 +60,8 @@ export function versionsOf(
   for (const [type, { plugin, sandboxed }] of types) {
     const code = plugin?.sources ?? (sandboxed && asVersion(sandboxed.bundle));
     if (code === undefined || roleOf(type) !== undefined) continue;
-    // Agents with "boxes", and composites, have become agents of other types.
+    // Agents with "boxes", and composites, were expanded into agents of other types, so their own
+    // type is unused.
     if (used.has(type)) inPlace.set(type, code);
     if (!used.has(type) || used.has(partType(type, "executor"))) byRestart.set(type, code);
   }
@@ -83,11 +87,11 @@ export function watchPlugins(
     const sandboxed = await describeConfined(code, attrs, readSandbox(call));
     return { definition: sandboxed.definition, source: sandboxed.source, sandboxed };
   };
-  // No type has a line feed in its name.
+  // Activity modules get keys that begin with a line feed, which no type's name contains.
   const watched = new Map(modules.map((module) => [`\n${module.file}`, module]));
   for (const [key, { sources }] of watched) plugins.set(key, sources);
   const definitions = new Map(Array.from(types, ([type, { definition }]) => [type, definition]));
-  // Attempts that run end with the old code.
+  // Attempts that are already running finish with the old code.
   const replaceActivities = async (
     { file, users }: ActivityModule,
     sources: Sources,

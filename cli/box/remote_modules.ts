@@ -1,4 +1,5 @@
-// Loads the activities of `ovid box` into its activity process, and keeps their code for the processes that follow.
+// Loads the activities of `ovid box` into its activity process, and keeps their code for the
+// processes that follow.
 
 import { Pool } from "../../box/isolation/activity_process/pool.ts";
 import type { PinnedModule, Program } from "../../box/isolation/activity_process/protocol.ts";
@@ -14,15 +15,19 @@ import { textIfThere } from "../../box/if_there.ts";
 export class RemoteModules implements AsyncDisposable {
   readonly pool: Pool;
   readonly #onUse: () => void;
-  /** The latest of each file. Agents that name the same module share its variables. */
+  /**
+   * The latest pinned version of each file. Agents that name the same module share its variables.
+   */
   readonly #modules = new Map<string, PinnedModule>();
-  /** By their definitions. */
+  /** The pinned plugins, keyed by their agent definitions. */
   readonly #plugins = new WeakMap<object, Promise<PinnedModule>>();
   readonly #current = new WeakMap<ActivityCode, { program: Program }>();
   #ids = 0;
   /** The signals that modules listen for. */
   readonly #signals = new Set<Deno.Signal>();
-  /** Modules get the signal that has stopped the box only when their attempts have had their time. */
+  /**
+   * The signal that stopped the box. Modules get it only after their attempts have had time to end.
+   */
   stopSignal: Deno.Signal = "SIGTERM";
 
   /** @param onUse Called before each module is loaded. */
@@ -47,7 +52,10 @@ export class RemoteModules implements AsyncDisposable {
     });
   };
 
-  /** Loads a new version of the module behind `code`; undefined if that runs in the box. */
+  /**
+   * Loads a new version of the module behind `code`. Returns undefined if that module runs inside
+   * the box.
+   */
   reload(
     code: ActivityCode,
     sources: Sources,
@@ -58,7 +66,10 @@ export class RemoteModules implements AsyncDisposable {
     return plugin && this.#load({ plugin, activities: this.#pin(sources), declared, reload });
   }
 
-  /** The box has reloaded a plugin. If it is that of `code`, later attempts go by its schemas. */
+  /**
+   * Called when the box has reloaded a plugin. If `code` belongs to that plugin, later attempts use
+   * the new schemas.
+   */
   follow(code: ActivityCode, sources: Sources): void {
     const current = this.#current.get(code);
     if (current?.program.plugin.file !== sources.file) return;
@@ -85,7 +96,7 @@ export class RemoteModules implements AsyncDisposable {
     return code;
   }
 
-  /** Keeps what a module is made of, so that a later process can run the same code. */
+  /** Saves the texts of a module's files, so that a later process can run the same code. */
   #pin({ file, files: texts, manifests: paths }: Sources): PinnedModule {
     const files = Array.from(texts, ([path, { text, imports }]) => {
       const found = [...imports].filter((pair): pair is [string, string] => pair[1] !== undefined);
@@ -101,8 +112,9 @@ export class RemoteModules implements AsyncDisposable {
 }
 
 /**
- * An activity process has all permissions, so a box that Deno has given fewer must not start one. Nor does a box under a
- * debugger, which then reaches handlers and activities alike.
+ * Whether the box may start an activity process. Such a process has all permissions, so a box with
+ * fewer must not start one. Under a debugger activities also stay in the box, so that the debugger
+ * reaches them as well as the handlers.
  */
 export function mayStartProcesses(): boolean {
   return !wantsDebugger() &&

@@ -1,5 +1,5 @@
-// The restart by which a box ends a call that does not return. It is no deploy: the new process
-// runs the grid text, the modules and the version of Ovid that the former one ran.
+// Restarts a box to end a call that does not return. The restart is not a deploy: the new process
+// runs the same grid text, modules and version of Ovid as the old one.
 
 import { resolve } from "@std/path";
 import type { BoxLog } from "../../box/box_options.ts";
@@ -13,10 +13,15 @@ import { exitCodes } from "../shell/command.ts";
 import { pinProgram } from "../shell/self.ts";
 import { codes } from "../shell/signals.ts";
 
-/** The variables that give a restarted box its overruns, and the file with its {@linkcode Code}. */
+/**
+ * The environment variables that give a restarted box its overruns, and the file with its
+ * {@linkcode Code}.
+ */
 const variables = { reports: "OVID_OVERRUN", file: "OVID_PINNED" } as const;
 
-/** By this time after a restart, the former children have seen their pipes close, and ended. */
+/**
+ * By this time after a restart, the old process's children have seen their pipes close, and ended.
+ */
 const formerChildrenMs = 3000;
 
 interface Code {
@@ -24,9 +29,12 @@ interface Code {
   readonly modules: PinnedModules;
 }
 
-/** What a process gets from the one that it has replaced. */
+/** The state that a restarted process inherits from the one that it replaced. */
 export interface Inheritance {
-  /** The causes of all restarts so far, so that two loops cannot take turns for ever. */
+  /**
+   * The causes of all restarts so far, so that two endless loops cannot restart the box in turn for
+   * ever.
+   */
   readonly overruns: readonly Overrun[];
   readonly code: Code | undefined;
 }
@@ -37,9 +45,12 @@ function takeVariable(name: string): string | undefined {
   return value;
 }
 
-/** Call this before any user's code is loaded, and before any child process starts. */
+/**
+ * Reads the state left by a restart. Call this before user code is loaded, and before any child
+ * process starts.
+ */
 export function inherit(): Inheritance {
-  // A process of 0.3.0 passes one overrun, and no list.
+  // Release 0.3.0 passes a single overrun instead of a list.
   const overruns = [JSON.parse(takeVariable(variables.reports) || "[]")].flat().filter(isOverrun);
   if (overruns.length > 0) reapFormerChildren();
   const file = takeVariable(variables.file);
@@ -86,7 +97,9 @@ export function pinCode(watchdog: Watchdog, gridText: string | undefined): void 
   });
 }
 
-/** The box has loaded its code. Later loads, as for `ovid apply`, read the files again. */
+/**
+ * Called once the box has loaded its code. Later loads, as for `ovid apply`, read the files again.
+ */
 export function finishRestart({ code }: Inheritance, log: BoxLog): void {
   loadFromPinned(undefined);
   const [changed] = code?.modules.values().flatMap((files) => files)

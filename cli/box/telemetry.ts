@@ -1,15 +1,20 @@
-// Names a process for OpenTelemetry. The runtime reads the name as it starts, so the process starts again.
+// Names a process for OpenTelemetry. The runtime reads the name as it starts, so the process
+// re-executes itself.
 
 import { selfCommand } from "../shell/self.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { replaceProcess } from "../../box/isolation/thread.ts";
 import { systemHas } from "../../box/system.ts";
 
-/** The box that the environment was prepared for: child boxes inherit the variables of their parent. */
+/**
+ * The variable that names the box for which the environment was prepared. Child boxes inherit their
+ * parent's variables.
+ */
 const madeFor = "OVID_TELEMETRY_BOX";
 
 /**
- * Names the process, if it exports telemetry. May not return, and must be called before anything is opened.
+ * Names the process, if it exports telemetry. May not return, and must be called before anything is
+ * opened.
  *
  * @param box Empty for a process that only starts boxes.
  */
@@ -29,6 +34,6 @@ export function nameService(box: string): void {
   }
   Deno.env.set(madeFor, box);
   const { command, args } = selfCommand(Deno.args);
-  // If this system cannot do that, the process keeps the runtime's default name.
+  // If the process cannot be replaced, it keeps the runtime's default name.
   unlessThrown(() => replaceProcess([command, ...args]));
 }

@@ -1,17 +1,20 @@
-// What the process of a box does about failures that no code handles. Unlike a program that embeds a box, it has only
-// Ovid's code and that of the grid, so an error need not be traced to an activity to be survived.
+// Handles uncaught errors in the process of a box. Unlike a program that embeds a box, this process
+// has only Ovid's code and the grid's. So it can survive an error without tracing it to an
+// activity.
 
 import type { BoxLog, BoxOptions } from "../../box/box_options.ts";
 import { catcherOf, thrownIn, uncaughtEvents } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
 import { decodeUrls, isBrokenBelief, messageOf } from "../../core/error.ts";
 
-/** Of the sources, or of the bundled program. */
+/** The folder of Ovid's sources, or of the bundled program. */
 const ovidFolder = decodeUrls(import.meta.url).replace(/(cli\/box\/)?[^/]*$/, "");
 
 let isSurviving = false;
 
-/** Whether an assertion has failed, or the stack has Ovid's code and none of a user or a package. */
+/**
+ * Whether an assertion has failed, or the stack has Ovid's code and none of a user or a package.
+ */
 export function isOvidsFailure(error: unknown): boolean {
   if (isBrokenBelief(error)) return true;
   const stack = error instanceof Error ? String(error.stack) : "";
@@ -30,7 +33,8 @@ export function surviveActivities(log: BoxLog): void {
     });
   }
   const exit = (code: unknown = "") => {
-    // The `exit` that node:process exports by name has set this, which turns `nextTick` off.
+    // The named export `exit` of node:process has already set `_exiting`, which disables
+    // `nextTick`.
     Reflect.set(globalThis.process, "_exiting", false);
     throw new Error(
       `Cannot call exit(${code}) in a box, which has other work; throw an error instead`,
@@ -41,14 +45,15 @@ export function surviveActivities(log: BoxLog): void {
 }
 
 /**
- * Logs what fails outside of all handlers. If an agent has begun that, by a promise or a timer of the platform, the box
- * goes on: the agent's context takes nothing any more. A failure of the box itself ends the process.
+ * Logs errors thrown outside all handlers. If one comes from a promise or a native timer that an
+ * agent started, the box keeps running, since the agent's context accepts no effects by then. A
+ * failure of the box itself ends the process.
  */
 export function logStrayFailures(
   { log, sources }: BoxOptions & { readonly log: BoxLog },
 ): Disposable {
   const see = (event: Event) => {
-    // The box logs those of activities itself.
+    // The box logs the errors of activities elsewhere.
     if (catcherOf(event) !== undefined) return;
     const error = thrownIn(event);
     const plugins = [...sources?.values() ?? []];

@@ -11,7 +11,9 @@ import { pause } from "../../transport/pause.ts";
 
 const readinessPollMs = 200;
 
-/** Logs a warning for each store of a box with entities that cannot be read, once the box serves. */
+/**
+ * Logs a warning for each store of a box with entities that cannot be read, once the box serves.
+ */
 export async function warnOfUnreadableEntities(
   box: Box,
   log: BoxLog,
@@ -28,14 +30,17 @@ export async function warnOfUnreadableEntities(
   }
 }
 
-/** Whether the groups of a box have begun to serve. An agent that has failed is not worth waiting for. */
+/**
+ * Whether the groups of a box have begun to serve. An agent that has failed is not worth waiting
+ * for.
+ */
 function isServing(box: Box): boolean {
   return box.status().statuses.every(({ life, needs }) =>
     life === "failed" || life !== "idle" && needs === undefined
   );
 }
 
-/** How many entities are read before the box gets a turn. */
+/** How many entities are read before yielding to the event loop. */
 const entitiesAtOnce = 100;
 
 /** Yields a warning for each store with entities that its present code cannot read. */

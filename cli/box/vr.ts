@@ -43,7 +43,7 @@ that the key has then: {"result": "123"}. The host 0.0.0.0 stands for 127.0.0.1.
       "Allow addresses that other machines can reach; anyone who can connect can act as any agent",
     ...addressFlags,
     "--full": "Print the result of each operation, and whether a failed one may have had an effect",
-    // Ends with standard input.
+    // Hidden: ends the server when standard input closes.
     "--supervised": "",
   },
   // The former name of --at.
@@ -164,8 +164,9 @@ async function runServer(members: readonly BoxId[], call: Call): Promise<number>
 }
 
 /**
- * Whether a replica starts for the first time. The mark is beside its data, not inside: a replica whose data is gone
- * has lost its disk, and must not rejoin as if it had never promised anything.
+ * Whether a replica starts for the first time. The marker file is beside the data folder, not
+ * inside it: a replica whose data is gone has lost its disk, and must not rejoin as if it had never
+ * promised anything.
  */
 function isFirstStart(folder: string): boolean {
   if (exists(folder)) return false;
@@ -230,7 +231,10 @@ async function invokeOn(group: GroupClient, operation: KvOperation): Promise<Ans
   }
 }
 
-/** The key's value after the operation, in the format of go-vsr's client, or why the operation failed. */
+/**
+ * The key's value after the operation, in the format of go-vsr's client, or why the operation
+ * failed.
+ */
 function briefly(operation: KvOperation | undefined, result: Answer): string {
   if (result.kind === "failed") return `{"error": ${JSON.stringify(result.why)}}`;
   if (result.kind === "full") return '{"error": "the store is full"}';

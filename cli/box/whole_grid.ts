@@ -1,5 +1,5 @@
-// Runs every box of a grid as a process of its own. This process is their parent: it passes the terminal's input to one
-// of them, labels their log lines, and ends all of them when it ends.
+// Runs every box of a grid as a process of its own. This process is their parent: it passes the
+// terminal's input to one of them, labels their log lines, and ends all of them when it ends.
 
 import { blue, cyan, green, magenta, yellow } from "@std/fmt/colors";
 import { hasAddedGroup, requireBegun } from "../../admin/start/first_start.ts";
@@ -85,7 +85,7 @@ export async function runGrid(loaded: LoadedGrid, call: Call): Promise<number> {
     printError(`ovid: you are typing to agent ${attached} (${type}); Ctrl-D quits`);
     if (doc !== "") printError(`      ${doc}`);
   }
-  // Do not wait for this: standard input may never end.
+  // Not awaited, since standard input may never end.
   if (family.terminal !== undefined) {
     feedTerminal(family, screen).catch((error) => {
       printError(`ovid: ${messageOf(error)}`);
@@ -113,7 +113,10 @@ async function drainUntilSignal(family: Family): Promise<void> {
   await Promise.race([family.drain(), hurried.promise]);
 }
 
-/** Before a first start: the boxes that can listen would leave data of a grid that has never run. */
+/**
+ * Checks before a first start that all addresses are free. Otherwise the boxes that can listen
+ * would leave data behind for a grid that has never run.
+ */
 async function requireAddresses({ path, grid }: LoadedGrid, call: Call): Promise<void> {
   const addresses = [...readAddresses(call, grid).values()];
   const checks = await Promise.allSettled(addresses.map((address) => requireVacant(tcp, address)));
@@ -124,17 +127,17 @@ async function requireAddresses({ path, grid }: LoadedGrid, call: Call): Promise
   throw new Error(`${messageOf(taken.reason)}. ${advice}`, { cause: taken.reason });
 }
 
-/** The terminal, unless a part of the input or output goes elsewhere. */
+/** The terminal's screen; undefined if any standard stream is redirected. */
 function openScreen(): Screen | undefined {
   const streams = [Deno.stdin, Deno.stdout, Deno.stderr];
   if (!streams.every((stream) => stream.isTerminal())) return undefined;
-  // If the terminal was closed, its signal ends the boxes, too.
+  // Ignore write errors: if the terminal was closed, its hangup signal ends the boxes.
   return new Screen((text) => unlessThrown(() => writeAll(Deno.stdout, text)));
 }
 
 async function feedTerminal(family: Family, screen: Screen | undefined): Promise<void> {
   const encoder = new TextEncoder();
-  // Writing to an ended box fails; its end is handled elsewhere.
+  // The write fails if the box has already ended, which `Family` handles.
   const write = (line: string) =>
     family.terminal?.control.write(encoder.encode(line)).catch(() => {});
   for await (const line of readLines(standardInput())) {

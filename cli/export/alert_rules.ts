@@ -1,7 +1,7 @@
 // The alert rules for Prometheus, over the metrics of box/telemetry/metrics/catalog.ts.
 //
-// Leaders and executors move between boxes. So a rule about an agent or a group drops the labels of the box, or each
-// move would restart its wait.
+// Leaders and executors move between boxes. So a rule about an agent or a group drops the labels of
+// the box, or each move would restart its wait.
 
 export interface AlertRule {
   readonly name: string;
@@ -17,13 +17,15 @@ export interface AlertRule {
   readonly page: string;
 }
 
-/** Writes the durations in expressions, so that a test can shorten them. */
+/** Formats the durations in expressions. A test can replace it to shorten them. */
 export interface Durations {
   range(minutes: number): string;
   seconds(minutes: number): number;
 }
 
-/** The labels that tell grids apart. In Kubernetes, two namespaces may have jobs of the same name. */
+/**
+ * The labels that tell grids apart. In Kubernetes, two namespaces may have jobs of the same name.
+ */
 const grid = "job, namespace";
 const agent = `${grid}, agent`;
 const group = `${agent}, group`;
@@ -34,13 +36,16 @@ export function alertRules(durations: Durations): AlertRule[] {
 }
 
 /**
- * Makes the expression for how much a counter has grown in the last minutes, summed by some labels. `increase` alone
- * misses what was counted before the first scrape, so each series takes the first of these that it has:
+ * Makes the expression for how much a counter has grown in the last minutes, summed by some labels.
+ * `increase` alone misses what was counted before the first scrape, so each series uses the first
+ * of these cases that applies:
  *
  * 1. Its increase, if that exceeds its value, as after a restart.
- * 2. Its value, if its box has started in that time. A restart that reaches the old value shows no reset.
- * 3. Its highest value, if the series has begun in that time, even if its pod is gone again. This needs a box that was
- *    scraped before, or is new too: an old box that Prometheus has only just found may have counted long ago.
+ * 2. Its value, if its box has started in that time. A restart that reaches the old value shows
+ *    no reset.
+ * 3. Its highest value, if the series has begun in that time, even if its pod is gone again.
+ *    This needs a box that was scraped before, or is new too: an old box that Prometheus has only
+ *    just found may have counted long ago.
  * 4. Its increase.
  */
 function countWith({ range, seconds }: Durations) {
@@ -67,7 +72,8 @@ function requestRules(durations: Durations): AlertRule[] {
   return [{
     name: "OvidHandlerThrows",
     severity: "critical",
-    // Each type is judged alone, since healthy reads would hide a broken write. The second half is for rare requests.
+    // Each type is judged alone, since healthy reads would hide a broken write. The part after `or`
+    // is for rare requests.
     expression: `${ofType("error", 5)} >= 5
       and ${ofType("error", 5)} > ${ofType("ok", 5)}
       or ${ofType("error", 60)} >= 3
@@ -166,7 +172,8 @@ function groupRules(durations: Durations): AlertRule[] {
   }, {
     name: "OvidReplicaLost",
     severity: "warning",
-    // In a rolling restart, every scrape may find some member down. So the start of a member restarts the wait.
+    // In a rolling restart, every scrape may find some member down. So the start of a member
+    // restarts the wait.
     expression: `min by (${group}) (ovid_group_replicas - ovid_group_replicas_up) > 0
       unless on (${group})
       (ovid_group_has_leader and on (${grid}, box) ovid_uptime_seconds < ${seconds(2)})`,
@@ -208,7 +215,8 @@ function boxRules({ range }: Durations): AlertRule[] {
   return [{
     name: "OvidBoxDown",
     severity: "critical",
-    // Every target of Prometheus has `up`. A box is known by the name of its job, or by what it has reported.
+    // Every target of Prometheus has `up`. A box is known by the name of its job, or by what it has
+    // reported.
     expression: `${up} == 0
       or up == 0 and on (${grid}, instance) last_over_time(ovid_ready[${day}])`,
     minutes: 5,
@@ -218,7 +226,8 @@ function boxRules({ range }: Durations): AlertRule[] {
   }, {
     name: "OvidGridMissing",
     severity: "critical",
-    // A target that service discovery drops has no `up`. While other boxes remain, they report it as unreachable.
+    // A target that service discovery drops has no `up`. While other boxes remain, they report it
+    // as unreachable.
     expression:
       `count by (${grid}) (last_over_time(ovid_ready[${day}]) or last_over_time(${up}[${day}]))
       unless on (${grid}) (ovid_ready or ${up} == 1 or ALERTS{alertname="OvidBoxDown",alertstate="firing"})`,
@@ -305,7 +314,7 @@ function diskRules({ range, seconds }: Durations): AlertRule[] {
 }
 
 function backupRules({ seconds }: Durations): AlertRule[] {
-  // A box does not learn of the points that were made while it was down.
+  // Take the minimum, since a box does not know of backup points made while it was down.
   const age = `min by (${grid}) (ovid_backup_age_seconds)`;
   const interval = `max by (${grid}) (ovid_backup_interval_seconds)`;
   return [{

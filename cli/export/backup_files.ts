@@ -1,11 +1,14 @@
-// Recognizes backups among the files of a project. A backup can have any name, and Docker reads no ignore file below the
-// top folder, so the rules go by the names inside it. Those are the same in all releases, and while a backup is written.
+// Recognizes backups among the files of a project. A backup's folder can have any name, and Docker
+// reads no ignore file below the top folder, so the rules match the names of the files inside.
+// Those names are the same in all releases, and while a backup is being written.
 
 import { basename, dirname, globToRegExp, join } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";
 import { foldersAbove } from "../../box/if_there.ts";
 
-/** A rule for a whole folder `journal` could take away a user's own. */
+/**
+ * These name single files, since a rule for every folder `journal` could exclude one of the user's.
+ */
 const journalPatterns = [
   "agents.json",
   "grid",
@@ -26,13 +29,16 @@ export const backupRules: string = [
 
 const dataPatterns = [...journalPatterns, `${chainPattern}/*`].map((glob) => globToRegExp(glob));
 
-/** The folder of the backup whose data this file has, if any. */
+/** The folder of the backup that a data file belongs to, if any. */
 export function backupOf(file: string): string | undefined {
   if (!dataPatterns.some((pattern) => pattern.test(file))) return undefined;
   return foldersAbove(file)[basename(dirname(file)) === "journal" ? 2 : 1];
 }
 
-/** Whether this is one of the files at the top of a backup. They have no data, and names too common for a rule. */
+/**
+ * Whether a file is one of the metadata files at the top of a backup. They hold no data, and their
+ * names are too common for an ignore rule.
+ */
 export function isBackupMarker(file: string): boolean {
   if (!["FORMAT", "SHA256SUMS", "lock", ".gitignore"].includes(basename(file))) return false;
   const beside = (name: string) =>

@@ -17,9 +17,10 @@ export const backupFlags: Flags = {
 };
 
 /**
- * Undefined if the export has no backup.
+ * Reads the backup flags. Returns undefined if the export has no backup.
  *
- * @throws {UsageError} for a time that `ovid backup` would refuse, and for flags that do not fit together.
+ * @throws {UsageError} for a time that `ovid backup` would refuse, and for flags that do not fit
+ * together.
  */
 export function readBackupPlan(system: string, call: Call): BackupPlan | undefined {
   if (call.value("backup-every") === undefined) {
@@ -38,7 +39,8 @@ export function readBackupPlan(system: string, call: Call): BackupPlan | undefin
   });
   const keepWarning = keepWarningOf(call, "backup-keep");
   if (keepWarning !== undefined) printError(`ovid: ${keepWarning}`);
-  // A new volume of Docker gets the owner of the folder that it covers, and in every image /data is the user's.
+  // A new Docker volume inherits the owner of its mount point, and in every image /data belongs to
+  // the container's user.
   return { flags, folder: system === "systemd" ? folderOfUnit(call) : "/data" };
 }
 

@@ -4,7 +4,7 @@ import { globToRegExp, join, normalize } from "@std/path";
 import { exists, foldersAbove } from "../../box/if_there.ts";
 import { textOf } from "./dockerfile.ts";
 
-/** The last rule that fits a file or one of its folders decides. */
+/** A line of an ignore file. The last rule that matches a file or one of its folders wins. */
 interface Rule {
   readonly keeps: boolean;
   readonly pattern: RegExp;
@@ -31,7 +31,7 @@ export function isInContext(folder: string, file: string): boolean {
     ?.keeps ?? true;
 }
 
-/** The files below `folder` that its ignore file leaves, sorted. */
+/** The files below `folder` that its ignore file does not exclude, sorted. */
 export function buildContext(folder: string): string[] {
   const rules = rulesOf(folder);
   const lastKeeping = rules.findLastIndex(({ keeps }) => keeps);

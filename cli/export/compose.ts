@@ -1,4 +1,5 @@
-// Writes a grid as a compose file: a service for each box, reachable by its name, with a volume for its data.
+// Writes a grid as a compose file: a service for each box, reachable by its name, with a volume for
+// its data.
 
 import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -50,7 +51,8 @@ export function composeFile(deployment: Deployment, folder: string): string {
   const identityOf = (box: BoxId) =>
     grid.security === undefined ? [] : [`--identity=${fileNameOf(box)}`];
   const published = publishedPorts(grid);
-  // An internal network reaches no other system, as activities do, and publishes no port.
+  // These boxes also need the network "outside": an internal network lets no activity reach other
+  // systems, and publishes no port.
   const callers = new Set([
     ...grid.agents.values().filter(({ activities }) => activities !== undefined).map(({ box }) =>
       box
@@ -65,7 +67,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
     ...keysOf(grid, owner, folder, dirname(file)),
   ];
   const client = {
-    // The client's private key belongs to a user of the host, who goes on using it.
+    // Run as root, since the client's private key stays owned by a user of the host.
     ...grid.security !== undefined && { user: "0" },
     ...cache && { environment: cache },
     volumes: mountsOf(clientDefault),
@@ -74,9 +76,9 @@ export function composeFile(deployment: Deployment, folder: string): string {
   };
   const apply = {
     ...common,
-    // With a profile, `docker compose up` does not start it.
+    // The profile keeps `docker compose up` from starting this service.
     profiles: ["apply"],
-    // What follows the service in `docker compose run` is added to this, such as --yes.
+    // `docker compose run` appends its further arguments, such as --yes, to the entrypoint.
     entrypoint: ["ovid", "apply", file, ...reach],
     ...client,
   };
@@ -109,10 +111,11 @@ export function composeFile(deployment: Deployment, folder: string): string {
       ],
       ...published.has(box) && { ports: published.get(box) },
       networks: callers.has(box) ? ["grid", "outside"] : ["grid"],
-      // A box listens at its name, which Docker would resolve to its address in "outside" alone.
+      // A box listens on its service name, which Docker would resolve only to its address in the
+      // network "outside".
       ...callers.has(box) && { extra_hosts: [`${names.get(box)}:0.0.0.0`] },
       init: true,
-      // With "on-failure", Docker would not start it again after a reboot.
+      // With "on-failure", Docker would not restart the box after a reboot.
       restart: "unless-stopped",
       stop_grace_period: "30s",
       ...hasTerminal ? { stdin_open: true, tty: true } : {},
@@ -124,7 +127,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
       ...running && { apply },
       ...backup && { backup: backupService(backup, { image, ...client }, file, reach) },
     },
-    // A NATS server is elsewhere.
+    // With NATS links the network cannot be internal, since the NATS server is outside it.
     networks: {
       grid: grid.links === undefined ? { internal: true } : {},
       ...callers.size > 0 && { outside: {} },
@@ -156,14 +159,15 @@ function backupService(
 }
 
 /**
- * The ports that each box publishes. A gateway that listens on all addresses does so on the host, too; any other on
- * loopback. If boxes of several machines have the same port, Docker picks a free one for all but the first.
+ * The ports that each box publishes. A gateway that listens on all addresses does so on the host,
+ * too; any other on loopback. If boxes of several machines have the same port, Docker picks a free
+ * one for all but the first.
  */
 function publishedPorts(grid: Grid): Map<BoxId, string[]> {
   const published = new Map<BoxId, string[]>();
   const taken = new Set<number>();
   for (const { box, hostname, port } of gatewayPorts(grid)) {
-    // Docker takes no names, and the address of another machine is not this one's.
+    // Docker accepts no host names here, and cannot bind another machine's address.
     const host = isEveryAddress(hostname) ? "0.0.0.0" : "127.0.0.1";
     published.getOrInsert(box, []).push(`${host}:${taken.has(port) ? "" : port}:${port}`);
     taken.add(port);
@@ -220,7 +224,10 @@ function headOf(
   ]);
 }
 
-/** A mount in the long form, since in the short one a colon in a folder's name ends the name. */
+/**
+ * A read-only bind mount. It uses the long syntax, since the short one would split a path at a
+ * colon.
+ */
 function readOnly(source: string, target: string): unknown {
   return { type: "bind", source: mountable(source), target, read_only: true };
 }
@@ -235,7 +242,7 @@ function keysOf({ security }: Grid, owner: string, folder: string, home: string)
   const files = [security.ca, security.cert, security.key].map((path) => ownPath(path, owner));
   const folders = new Set(files.map((path) => dirname(resolve(home, path))));
   return [
-    // They hide the other files of the grid's folder.
+    // Empty tmpfs mounts hide the other certificates in the grid's folder.
     ...Array.from(folders, (target) => ({ type: "tmpfs", target })).filter(({ target }) =>
       target.startsWith(`${home}/`)
     ),
@@ -243,7 +250,7 @@ function keysOf({ security }: Grid, owner: string, folder: string, home: string)
   ];
 }
 
-/** Where a file of the grid is, from the compose file. */
+/** The path of one of the grid's files, as seen from the compose file. */
 function placeOf(folder: string, path: string): string {
   return isAbsolute(path) ? path : join(folder, path);
 }
@@ -257,7 +264,10 @@ function mountable(path: string): string {
   return path === "" ? "." : /^(\.{0,2}\/|\.{1,2}$)/.test(path) ? path : `./${path}`;
 }
 
-/** A port on the loopback of a container cannot be published. */
+/**
+ * The flags that make a box's gateways listen on all addresses, since a port on a container's
+ * loopback cannot be published.
+ */
 function hostFlagsOf(grid: Grid, box: BoxId): string[] {
   const flags = gatewayPorts(grid).filter((each) => each.box === box)
     .map(({ isGobby }) => `--${isGobby ? "gobby-" : ""}gateway-host=0.0.0.0`);

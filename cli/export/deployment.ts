@@ -1,5 +1,5 @@
-// What the writers of `ovid export` have in common: which boxes there are, how they reach each other, and how to use
-// what runs.
+// What the writers of `ovid export` have in common: which boxes there are, how they reach each
+// other, and how to use what runs.
 
 import { basename, dirname, join, relative } from "@std/path";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -12,7 +12,7 @@ import { containerPaths, type GridFiles } from "./files.ts";
 
 /** A project whose image has its code and its packages. */
 export interface ImageProject {
-  /** Where it is on this machine, and in the image. */
+  /** The project's folder on this machine. `place` is its folder in the image. */
   readonly folder: string;
   readonly place: string;
 }
@@ -38,7 +38,7 @@ export interface Deployment {
   /** Whether an agent other than a built-in gateway may serve HTTP. */
   readonly hasOwnServers?: boolean;
   readonly image: string;
-  /** With it, `files` has only the grid's file. */
+  /** The project whose image has the code. If it is set, `files` has only the grid's file. */
   readonly project?: ImageProject | undefined;
   /** The grid's own file comes first. */
   readonly files: GridFiles;
@@ -47,13 +47,13 @@ export interface Deployment {
   /** The box of each volume, by the name of its service or the number of its pod. */
   readonly volumes: ReadonlyMap<string, BoxId>;
   /**
-   * For a change, the boxes that run before it. They are not restarted, and `grid.boxes` has them even if they leave. The
-   * other boxes join.
+   * With --change, the boxes that already run. They are not restarted, and `grid.boxes` includes
+   * those that will leave. The other boxes join.
    */
   readonly running?: readonly BoxId[] | undefined;
   readonly backup?: BackupPlan | undefined;
   readonly sizes?: VolumeSizes;
-  /** For a change, these are the groups after it. */
+  /** The replica groups; with --change, those after the change. */
   readonly groups?: readonly ReplicaGroup[];
   /** Whether a manifest spreads the boxes strictly, drops privileges and requests resources. */
   readonly isProduction?: boolean;
@@ -63,13 +63,16 @@ export interface Deployment {
   readonly isInsecure: boolean;
 }
 
-/** Tells where a container has a file of this machine. */
+/** Returns a function that maps a path on this machine to its path in a container. */
 export function placesIn({ project, files }: Deployment): (path: string) => string {
   if (project === undefined) return containerPaths(files);
   return (path) => join(project.place, relative(project.folder, path));
 }
 
-/** A name for all that belongs to a grid, which every system accepts: that of its file, or of its folder. */
+/**
+ * The name for all of a grid's resources, in a form that every system accepts. It comes from the
+ * grid's file, or from its folder.
+ */
 export function deploymentName(file: string): string {
   const stem = basename(file, ".json");
   const name = (stem === "grid" ? basename(dirname(file)) : stem).toLowerCase()
@@ -77,7 +80,10 @@ export function deploymentName(file: string): string {
   return /^[a-z]/.test(name) ? name : `grid-${name}`.replace(/-$/, "");
 }
 
-/** The flags with which boxes and clients find the boxes at the addresses that `addressOf` gives them. */
+/**
+ * The flags with which boxes and clients find the boxes at the addresses that `addressOf` gives
+ * them.
+ */
 export function reachFlags(
   { boxes, security }: Grid,
   addressOf: (box: BoxId) => string,
@@ -94,7 +100,10 @@ export interface ReplicaGroup {
   readonly size: number;
 }
 
-/** The groups of replicas. Those that a grid file names by hand differ only in their lists of founding members. */
+/**
+ * The grid's replica groups. Groups that a grid file lists by hand are told apart by their founding
+ * members.
+ */
 export function groupsIn(
   { agents }: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,
@@ -110,7 +119,7 @@ export function groupsIn(
   }));
 }
 
-/** A command for people who want to use the grid: its name, what it does, and what follows its flags. */
+/** The example command in an export's header: what it does, its name, and its operands. */
 export function useOf({ agents }: Grid): { does: string; command: string; operands: string } {
   return [...agents.values()].some(({ type }) => type === "gobby_server")
     ? { does: "A prompt of its Gobby", command: "gobby", operands: "" }
@@ -121,11 +130,11 @@ export function useOf({ agents }: Grid): { does: string; command: string; operan
 export const changeHint =
   "To change the grid, edit its file, export it with --change, and follow the first lines of that export.";
 
-/** The line with which an export says that its backup is not safe yet. */
+/** The line with which an export tells the user to copy the backup to other storage. */
 export const shipHint =
   "Copy the backup to other storage, as docs/operations/production.md shows. To restore, see docs/operations/backup.md.";
 
-/** The agent that gets the terminal of a box, if several want it. */
+/** The flag that picks the agent that gets a box's terminal, if several want it. */
 export function attachFlag({ grid, terminals }: Deployment, box: BoxId): string[] {
   const own = terminals.filter((id) => grid.agents.get(id)?.box === box);
   return own.length > 1 ? [`--attach=${own[0]}`] : [];
@@ -141,8 +150,8 @@ export interface GatewayPort {
 }
 
 /**
- * The gateways of a grid, without those that pick a free port. Those of Gobby come last, so that they take no port of
- * the host that an earlier export has given to a `gateway`.
+ * The gateways of a grid, without those that pick a free port. Those of Gobby come last, so that
+ * they take no port of the host that an earlier export has given to a `gateway`.
  */
 export function gatewayPorts({ agents }: Grid): GatewayPort[] {
   return [...agents.values()]
@@ -157,7 +166,10 @@ export function gatewayPorts({ agents }: Grid): GatewayPort[] {
     .sort((a, b) => Number(a.isGobby) - Number(b.isGobby));
 }
 
-/** The port at which each container serves its metrics: the usual one, or the next that the grid does not use. */
+/**
+ * The port at which each container serves its metrics: the usual one, or the next that the grid
+ * does not use.
+ */
 export function metricsPortOf({ agents, boxes }: Grid): number {
   const taken = new Set([
     ...boxes.map(portOf).map(Number),

@@ -1,4 +1,5 @@
-// The Dockerfile of a Node project. Its packages are installed in the image, and Ovid is one of them.
+// The Dockerfile of a Node project. Its packages are installed in the image, and Ovid is one of
+// them.
 
 import { join, relative } from "@std/path";
 import { exists, foldersAbove, textIfThere } from "../../box/if_there.ts";
@@ -7,25 +8,31 @@ import { backupRules } from "./backup_files.ts";
 import { Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 
-/** The label that says where an image has its project. A Dockerfile without it may be for anything else. */
+/**
+ * The label that says where an image has its project. A Dockerfile without it may be for anything
+ * else.
+ */
 export const projectLabel = "ovid.project";
 
 /** The user of all images. */
 export const imageUser = 10001;
 
-/** How an image installs the packages of a project: with the package manager whose lock file the project has. */
+/**
+ * How an image installs the packages of a project: with the package manager whose lock file the
+ * project has.
+ */
 interface Installer {
   /** The command that installs the locked packages, without those for development. */
   readonly install: string;
   /** The command that adds Ovid's archive to the project. */
   readonly add: string;
-  /** Where the project gets Ovid from, if it does so in production. */
+  /** The source of the project's `ovid` package; falsy unless that is a production dependency. */
   readonly ovid: unknown;
 }
 
 const npmInstall = "npm ci --omit=dev";
 
-/** Undefined if `folder` has no lock file. */
+/** The installer that matches the lock file in `folder`; undefined if there is none. */
 function installerOf(folder: string): Installer | undefined {
   const projects = new Projects();
   const lock = projects.read(join(folder, "package-lock.json"));
@@ -50,7 +57,8 @@ function installerOf(folder: string): Installer | undefined {
   const install = yarnLock.includes("# yarn lockfile v1")
     ? `npx -y yarn@${versionOf("yarn", "1")} install --production --frozen-lockfile`
     : `YARN_NODE_LINKER=node-modules npx -y -p @yarnpkg/cli-dist@${versionOf("yarn", "4")} ` +
-      // Only `install` checks the lock file, and only `focus` leaves out the packages for development.
+      // Only `install` checks the lock file, and only `focus` leaves out the packages for
+      // development.
       "-c 'yarn install --immutable --mode=skip-build && yarn workspaces focus --all --production'";
   return {
     install: `${install} && rm -rf ~/.yarn/berry ~/.cache/yarn`,
@@ -63,8 +71,8 @@ function installerOf(folder: string): Installer | undefined {
  * The Dockerfile and its .dockerignore, by their names.
  *
  * @param grid The path of the grid file in the project.
- * @param command Installs the packages, and may need any file. A new service has none: its `npm ci` needs only vendor/,
- * so an edit does not repeat it.
+ * @param command The command that installs the packages, run after all files are copied. A new
+ * service gives none: its `npm ci` needs only vendor/, so Docker can cache that step across edits.
  */
 export function dockerFiles(grid: string, command?: string): Map<string, string> {
   const copy = (paths: string) => `COPY --chown=${imageUser} ${paths}`;
@@ -108,7 +116,10 @@ export function dockerFiles(grid: string, command?: string): Map<string, string>
   ]);
 }
 
-/** Writes both into the project of a grid, and returns their paths. It replaces only the unedited files of a new service. */
+/**
+ * Writes the Dockerfile and .dockerignore into a grid's project, and returns their paths. It
+ * overwrites only the unedited files of a new service.
+ */
 export function writeDockerFiles(gridFile: string): string[] {
   const refuse = (why: string) => new UsageError(`Cannot write a Dockerfile: ${why}`);
   const folder = foldersAbove(gridFile).find(installerOf);
@@ -146,5 +157,5 @@ export function lockWarning(folder: string): string | undefined {
   return `${file} needs a package-lock.json; ${advice}, and export again`;
 }
 
-/** Empty if the file is missing. */
+/** The text of a file; empty if the file is missing. */
 export const textOf = (path: string): string => textIfThere(path) ?? "";

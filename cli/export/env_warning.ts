@@ -1,4 +1,5 @@
-// Finds the lines of `.env` that work on a laptop, but that a supervisor reads differently. Each parses the file itself.
+// Finds the lines of `.env` that work locally, but that Compose, kubectl or systemd would read
+// differently. Each of them has its own parser.
 
 import { readEnvFile } from "../grid/env_file.ts";
 import type { Assignment } from "../grid/env_syntax.ts";
@@ -6,7 +7,7 @@ import type { Assignment } from "../grid/env_syntax.ts";
 interface Reader {
   readonly program: string;
   readonly advice: string;
-  /** Whether it certainly gets the same value as Ovid. */
+  /** Whether the program is sure to read the same value as Ovid. */
   agrees(assignment: Assignment): boolean;
 }
 

@@ -1,10 +1,10 @@
-// The one place where users' text is escaped for the files of `ovid export`. A name or a path must arrive as it is, and
-// add no line, variable or specifier.
+// The one place where users' text is escaped for the files of `ovid export`. A name or a path must
+// arrive as it is, and add no line, variable or specifier.
 
 import { stringify } from "@std/yaml";
 import { shellLiteral } from "../../core/text/wording.ts";
 
-/** What some reader of YAML or of units takes for the end of a line, or refuses. */
+/** Characters that some parser of YAML or of systemd units rejects, or takes for a line break. */
 const unsafe = /[\p{C}\u2028\u2029]/gu;
 
 /** A command for people to copy. */
@@ -27,7 +27,10 @@ export function composeYaml(value: unknown): string {
   return yaml(value).replaceAll("$", "$$$$");
 }
 
-/** A word of the command of a container or probe. Kubernetes replaces `$(NAME)` and `$$`, but leaves `$1` and `${NAME}`. */
+/**
+ * A word of the command of a container or probe. Kubernetes replaces `$(NAME)` and `$$`, but leaves
+ * `$1` and `${NAME}`.
+ */
 export function kubernetesWord(text: string): string {
   return text.replaceAll(/\$(?![\w{])/g, "$$$$");
 }
@@ -43,7 +46,10 @@ export function systemdWord(text: string): string {
   return systemdProgram(text).replaceAll("$", "$$$$");
 }
 
-/** The path in EnvironmentFile, which takes no quotes. It is a pattern, so `?` stands for what cannot be written. */
+/**
+ * Escapes the path in EnvironmentFile, which takes no quotes. The path is a glob, so `?` replaces
+ * characters that cannot be written.
+ */
 export function systemdPattern(path: string): string {
   return path.replaceAll(/[\\*?[\]{}]/g, "\\$&").replaceAll("%", "%%").replaceAll(unsafe, "?");
 }

@@ -1,4 +1,5 @@
-// Keeps backups out of the image of a project whose .dockerignore lacks the rules for them, as those of releases do.
+// Keeps backups out of the image of a project whose .dockerignore lacks the rules for them, as the
+// files written by earlier releases do.
 
 import { join, relative, resolve } from "@std/path";
 import { realOf } from "../../admin/folders.ts";
@@ -12,13 +13,16 @@ import { findImageProject } from "./project_image.ts";
 /** A file of each kind of backup. */
 const typicalFiles = ["127.0.0.1_5000/journal/journal-1", "chain-20270105T143000.000Z/00000001.gz"];
 
-/** Call it before a backup is written to `backup`. Returns what to tell the user. */
+/**
+ * Excludes a backup that is about to be written to the folder `backup`. Returns the messages for
+ * the user.
+ */
 export function excludeNewBackup(backup: string): string[] {
   const path = resolve(backup);
   const existing = [path, ...foldersAbove(path)].find((each) => unlessThrown(() => exists(each))) ??
     path;
   const real = join(realOf(existing), relative(existing, path));
-  // No unreadable file of a project may prevent a backup.
+  // Ignore errors: an unreadable file in a project must not prevent a backup.
   return foldersAbove(real).flatMap((folder) =>
     unlessThrown(() => {
       if (!exists(join(folder, "Dockerfile"))) return [];
@@ -27,14 +31,19 @@ export function excludeNewBackup(backup: string): string[] {
   );
 }
 
-/** The same for the backups that the project in `folder` has already. */
+/**
+ * Excludes the backups that the project in `folder` already has. Returns the messages for the user.
+ */
 export function excludeBackupsIn(folder: string): string[] {
   const byBackup = new Map(buildContext(folder).map((file) => [backupOf(file), file]));
   byBackup.delete(undefined);
   return exclude(folder, [...byBackup.values()]);
 }
 
-/** Adds the rules if the Dockerfile is Ovid's, and warns of the backups whose `files` an image would still have. */
+/**
+ * Adds the rules if the Dockerfile is Ovid's, and warns of the backups whose `files` an image would
+ * still have.
+ */
 function exclude(folder: string, files: readonly string[]): string[] {
   const exposed = () => [
     ...new Set(
@@ -47,7 +56,7 @@ function exclude(folder: string, files: readonly string[]): string[] {
   if (found.length === 0) return [];
   const ignoreFile = ignoreFileOf(folder);
   const isOwn = findImageProject(ignoreFile)?.folder === folder;
-  // The backups of releases have no .gitignore of their own.
+  // Extend .gitignore too, since backups made by earlier releases have none of their own.
   const lists = isOwn ? [ignoreFile, ...[join(folder, ".gitignore")].filter(exists)] : [];
   return [
     ...lists.filter(addRules).map((list) =>
@@ -59,7 +68,10 @@ function exclude(folder: string, files: readonly string[]): string[] {
   ];
 }
 
-/** False if the file has the rules already, or cannot be written. */
+/**
+ * Appends the backup rules to an ignore file. Returns false if it already has them, or cannot be
+ * written.
+ */
 function addRules(list: string): boolean {
   return unlessThrown(() => {
     const text = textOf(list);

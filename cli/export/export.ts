@@ -206,7 +206,7 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
   },
 };
 
-/** Names what is wrong with the files that an export relies on. */
+/** Warnings about the files that an export relies on. */
 function fileWarnings(
   what: string,
   { grid, project }: Deployment,
@@ -218,8 +218,8 @@ function fileWarnings(
 }
 
 /**
- * Warns of shards with `copies`. Ovid spreads those over the hosts that the addresses name, but in Kubernetes the
- * scheduler decides which boxes share a machine.
+ * Warns of shards with `copies`. Ovid spreads those over the hosts that the addresses name, but in
+ * Kubernetes the scheduler decides which boxes share a machine.
  */
 function placementWarning({ agents }: Draft): string | undefined {
   const placed = [...agents.values()]
@@ -269,7 +269,10 @@ function requireFlags(what: string, call: Call): void {
   refuseFlags(call, unused, `with ${what}, which only ${does}`);
 }
 
-/** Where containers get their code: from the image of the project, or else from mounts or a ConfigMap. */
+/**
+ * Where containers get their code: from the image of the project, or else from mounts or a
+ * ConfigMap.
+ */
 async function codeOf(
   what: string,
   { grid, own, graph }: {
@@ -297,7 +300,10 @@ async function codeOf(
   return { image, project, files: new Map(own.entries().take(1)) };
 }
 
-/** What a container mounts. A mount needs only a path. */
+/**
+ * The files and folders that a container mounts. Packages get an empty text, since a mount needs
+ * only the path.
+ */
 function mountedFiles(own: GridFiles, graph: ImportGraph): Pick<Deployment, "files" | "cached"> {
   const { project, cached } = placesOfPackages(graph);
   return { files: new Map([...own, ...project.map((path) => [path, ""] as const)]), cached };

@@ -1,5 +1,6 @@
-// The files that a container needs, and where it has them. Plugins may import from outside the grid's folder, so /grid
-// stands for the folder that holds all of them, and each relative import stays right.
+// The files that a container needs, and where it has them. Plugins may import from outside the
+// grid's folder, so /grid stands for the folder that holds all of them, and each relative import
+// stays right.
 
 import { dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
@@ -39,7 +40,7 @@ export async function readGridFiles(
   return files;
 }
 
-/** Tells where a container has a file or a folder of this machine. */
+/** Returns a function that maps a file or folder on this machine to its path in a container. */
 export function containerPaths(files: GridFiles): (path: string) => string {
   const root = commonFolder(files);
   return (path) => join("/grid", relative(root, path));

@@ -1,4 +1,5 @@
-// Writes a grid, its plugins, its activities and their packages into a folder that runs without their project.
+// Writes a grid, its plugins, its activities and their packages into a folder that runs without
+// their project.
 
 import { dirname, join, relative } from "@std/path";
 import { applyEdits, modify } from "jsonc-parser";
@@ -11,7 +12,9 @@ import { describeFileError } from "../shell/files.ts";
 import { commonFolder, type GridFiles } from "./files.ts";
 import { CarriedPackages } from "./packages.ts";
 
-/** Writes the folder `out`, which must be new or empty; returns the path of the grid's file in it. */
+/**
+ * Writes the folder `out`, which must be new or empty; returns the path of the grid's file in it.
+ */
 export async function writeFolder(
   files: GridFiles,
   graph: ImportGraph,
@@ -31,7 +34,7 @@ export async function writeFolder(
     for (const path of [...files.keys(), ...made.map(([path]) => path)]) {
       await Deno.mkdir(dirname(placeOf(path)), { recursive: true });
     }
-    // A copy keeps its mode, and a grid may hold passwords.
+    // Copy the grid file's mode, since the file may hold passwords.
     const mode = (await Deno.stat(grid)).mode ?? 0o600;
     await Deno.writeTextFile(placeOf(grid), withoutSimulation(gridText, grid), { mode });
     for (const [path] of modules) await Deno.copyFile(path, placeOf(path));
@@ -54,7 +57,10 @@ export async function writeFolder(
   return placeOf(grid);
 }
 
-/** The modules of a simulation stay in the project, and a grid that names missing ones would not pass a check. */
+/**
+ * Removes "simulation" from a grid's text. Its modules are not exported, and a grid that names
+ * missing modules fails `ovid check`.
+ */
 function withoutSimulation(text: string, path: string): string {
   if (parseGrid(text, path).draft.simulation === undefined) return text;
   return applyEdits(text, modify(text, ["simulation"], undefined, {}));

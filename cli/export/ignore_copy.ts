@@ -1,5 +1,5 @@
-// Keeps an export's copy of the grid file out of git, if the grid has a secret that git does not have yet. Any other export
-// stays visible, since many users deploy by committing it.
+// Keeps an export's copy of the grid file out of git, if the grid has a secret that git does not
+// have yet. Any other export stays visible, since many users deploy by committing it.
 
 import { basename, dirname } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";
@@ -19,7 +19,10 @@ function isTracked(file: string): boolean {
   return unlessThrown(() => git.outputSync().success) ?? false;
 }
 
-/** Returns a warning if the file `copy` has a secret of the grid that git could take. */
+/**
+ * Adds the file `copy` to .gitignore if it has a secret of the grid that git could commit, and
+ * returns a warning.
+ */
 export function ignoreCopy(grid: Grid, copy: string): string | undefined {
   if (!hasSecret(grid) || !isInRepository(copy) || isTracked(grid.file)) return undefined;
   // The output may be a device or a pipe.

@@ -1,6 +1,6 @@
-// Takes the packages that a user's files import out of their project. Installers lay them out in many ways, with links
-// and caches, so none of that is copied. Each package gets a folder node_modules/NAME@VERSION, and import maps record what
-// each import meant in the project.
+// Takes the packages that a user's files import out of their project. Installers lay them out in
+// many ways, with links and caches, so none of that is copied. Each package gets a folder
+// node_modules/NAME@VERSION, and import maps record what each import meant in the project.
 
 import { basename, dirname, join, relative, SEPARATOR, toFileUrl } from "@std/path";
 import { isFolder } from "../../box/if_there.ts";
@@ -14,7 +14,7 @@ import { isPath, pathOf, scriptAt } from "../../box/plugins/own_files.ts";
 
 const packageName = /^(?:@[\w.-]+\/)?[\w-][\w.-]*$/;
 
-/** The name of the import maps. */
+/** The file name of the import maps. */
 const mapName = "deno.jsonc";
 
 /** Whether some import needs more than Ovid and the files that are named by paths. */
@@ -56,7 +56,7 @@ function mainsOf(graph: ImportGraph): [string, string][] {
     .map((file) => [file, Deno.readTextFileSync(file)]);
 }
 
-/** The packages of a graph, in their new places. */
+/** The packages of an import graph, laid out for an export. */
 export class CarriedPackages {
   readonly #graph: ImportGraph;
   /** The present folder of each package, and the name of its new one. */
@@ -69,7 +69,7 @@ export class CarriedPackages {
     }
   }
 
-  /** Returns the name of the package's new folder. */
+  /** Registers a package, and returns the name of its new folder. */
   #add(folder: string): string {
     return this.#names.getOrInsertComputed(folder, () => {
       const { name = "package", version = "0" } = this.#graph.resolver.projects.manifest(folder);
@@ -81,10 +81,11 @@ export class CarriedPackages {
   }
 
   /**
-   * Adds the installed packages that the project and its packages declare. Native parts and the code of workers are loaded
-   * by names that no import shows.
+   * Adds the installed packages that the project and its packages declare. Native parts and the
+   * code of workers are loaded by names that no import shows.
    *
-   * @returns The new ones, and the links by which Node's rules find each package: paths and targets below node_modules.
+   * @returns The added packages, and the symlinks by which Node finds each package, as paths and
+   * targets below node_modules.
    */
   addDeclared(): { added: string[]; links: Map<string, string> } {
     const { projects } = this.#graph.resolver;
@@ -100,7 +101,8 @@ export class CarriedPackages {
         // The files of a linked package count as the user's own.
         if (!folder || !isInstalled(folder) || name === "ovid") continue;
         if (name === "zod" && projects.manifest(folder).version === zodVersion) continue;
-        // As npm hoists them: a package may load one that another has declared.
+        // Also link the package at the top, as npm hoists it: a package may load one that only
+        // another has declared.
         for (const path of [join(below, name), name]) links.getOrInsert(path, this.#add(folder));
       }
     };
@@ -131,7 +133,10 @@ export class CarriedPackages {
     return configs.set(join(root, mapName), map);
   }
 
-  /** The modules that are imported, with their package.json and their import map, by their paths below `root`. */
+  /**
+   * The modules that are imported, with their package.json and their import map, by their paths
+   * below `root`.
+   */
   imported(root: string): Map<string, Uint8Array> {
     const { projects } = this.#graph.resolver;
     const modules = this.#packaged();
@@ -143,12 +148,12 @@ export class CarriedPackages {
     return this.#read([...modules, ...manifests], root);
   }
 
-  /** The same, and all other files of these packages, such as their data and native addons. */
+  /** Like `imported`, but with all files of the packages, such as their data and native addons. */
   whole(root: string): Map<string, Uint8Array> {
     return this.#read([...this.#packaged(), ...this.#names.keys().flatMap(filesOfPackage)], root);
   }
 
-  /** The paths below `root` of those files that are programs. */
+  /** The paths below `root` of the packages' executable files. */
   executables(root: string): string[] {
     return this.#names.keys().flatMap(filesOfPackage)
       .filter((file) => (Deno.statSync(file).mode ?? 0) & 0o100)
@@ -222,13 +227,13 @@ function pathUrl(path: string): string {
 function filesOfPackage(folder: string): string[] {
   return Array.from(Deno.readDirSync(folder)).flatMap(({ name, isDirectory, isFile }) => {
     const path = join(folder, name);
-    // A package of a workspace is a folder in which its user works.
+    // Skip backups: a workspace package is a folder in which the user works, and may contain some.
     if (isFile) return backupOf(path) !== undefined || isBackupMarker(path) ? [] : [path];
     return isDirectory && name !== "node_modules" ? filesOfPackage(path) : [];
   });
 }
 
-/** The files of a module's tsconfig.json, and what leads to the packages that it extends. */
+/** The paths that a module's tsconfig.json needs: its files, and the packages that it extends. */
 function placesOfTsconfig(projects: Projects, module: string): string[] {
   const { files = [], packages = [] } = projects.tsconfig(module) ?? {};
   const folders = packages.flatMap(({ file, name }) =>
@@ -242,7 +247,10 @@ function placesOfTsconfig(projects: Projects, module: string): string[] {
   ];
 }
 
-/** What a container must mount to find the packages where they are: files and folders of projects, and of Deno's cache. */
+/**
+ * What a container must mount to find the packages where they are: files and folders of projects,
+ * and of Deno's cache.
+ */
 export function placesOfPackages(graph: ImportGraph): { project: string[]; cached: string[] } {
   const { modules, resolver } = graph;
   const { projects } = resolver;
@@ -265,7 +273,8 @@ export function placesOfPackages(graph: ImportGraph): { project: string[]; cache
       for (const [specifier] of imports.entries().filter(needsMapping)) {
         const mapping = projects.map(specifier, module);
         if (mapping !== undefined) project.add(mapping.config).add(mapping.file);
-        // It may hold only a link to the package.
+        // Mount the node_modules that names the package too, since it may hold only a link to the
+        // real folder.
         const folder = projects.installed(
           parseRequest(mapping?.target ?? specifier)?.name ?? specifier,
           module,

@@ -1,5 +1,5 @@
-// The image of a project with a Dockerfile. Its tag is a hash of the files that go into it, so an export of new code
-// restarts the containers, and never finds an old image under the same name.
+// The image of a project with a Dockerfile. Its tag is a hash of the files that go into it, so an
+// export of new code restarts the containers, and never finds an old image under the same name.
 
 import { createHash } from "node:crypto";
 import { join, relative } from "@std/path";
@@ -25,7 +25,8 @@ export function findImageProject(gridFile: string): ImageProject | undefined {
 /**
  * The image `name`, with a tag unless it has one.
  *
- * @throws {BadGridError} if the image would lack one of the user's `modules`, or would have one of the `secrets`.
+ * @throws {BadGridError} if the image would lack one of the user's `modules`, or would have one of
+ * the `secrets`.
  */
 export function taggedImage(
   name: string,
@@ -62,13 +63,18 @@ export function taggedImage(
   return `${name}:${hash.digest("hex").slice(0, 12)}`;
 }
 
-/** An export must not change its own tag. It is empty while a shell redirects to it. */
+/**
+ * Whether a file may be the output of an export, which must not change the image's tag. That file
+ * is empty while a shell redirects to it.
+ */
 function mayBeExport(bytes: Uint8Array): boolean {
   const head = new TextDecoder().decode(bytes.subarray(0, 32));
   return head === "" || head.startsWith("# Made by `ovid export");
 }
 
-/** A warning if the grid has a token written out, and the image would have the grid or its `copies`. */
+/**
+ * A warning if the grid has a token written out, and the image would have the grid or its `copies`.
+ */
 export function tokenWarning(
   { file, agents }: Grid,
   { folder }: ImageProject,

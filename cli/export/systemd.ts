@@ -1,4 +1,5 @@
-// Writes a grid as systemd units: a template whose instances are the boxes, and a unit for the backup.
+// Writes a grid as systemd units: a template whose instances are the boxes, and a unit for the
+// backup.
 
 import {
   type BackupPlan,
@@ -17,7 +18,10 @@ const installHints = [
   "# Or, as root: save it in /etc/systemd/system, add User=NAME below [Service], and leave out --user.",
 ];
 
-/** The end of both units. Without an identifier, the journal would name all of them after the program's file. */
+/**
+ * The end of both units. Without an identifier, the journal would name all of them after the
+ * program's file.
+ */
 const lastLines = ["SyslogIdentifier=%N", "", "[Install]", "WantedBy=default.target", ""];
 
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
@@ -42,7 +46,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     ...isNew ? ["# For the first start of its replicas alone: take --new away afterwards."] : [],
     "[Unit]",
     `Description=Box %I of ${name}`,
-    // It tries again for as long as it takes, such as until the network is there.
+    // Restart without limit, for example until the network is up.
     "StartLimitIntervalSec=0",
     "",
     "[Service]",
@@ -50,9 +54,10 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     `EnvironmentFile=-${systemdPattern(envFileOf(grid.file))}`,
     "Restart=on-failure",
     "RestartSec=1",
-    // A wrong command or grid stays wrong.
+    // Exit codes 2 and 3 mean wrong usage and a bad grid, which a restart cannot fix.
     "RestartPreventExitStatus=2 3",
-    // A box that is told to stop hands over first, and needs the processes of its agents until then.
+    // Signal only the main process: a stopping box hands over first, and needs its child processes
+    // until then.
     "KillMode=mixed",
     // A box replaces an activity process that has run out of memory.
     "OOMPolicy=continue",
@@ -84,7 +89,7 @@ export function backupUnit(
     "",
     "[Service]",
     execStart(["backup", grid.file, folder, ...flags, ...isInsecure ? ["--insecure"] : []]),
-    // Its temporary files grow with the number of entities, and /tmp may be in memory.
+    // The backup's temporary files grow with the number of entities, and /tmp may be in memory.
     "Environment=TMPDIR=/var/tmp",
     // No exit code is final: the folder's disk may be full, or not mounted yet.
     "Restart=on-failure",

@@ -1,4 +1,5 @@
-// Finds out which volumes the boxes of a grid have had, and of what size, and records them for the next export.
+// Finds out which volumes the boxes of a grid had in earlier exports, and of what size, and records
+// them for the next export.
 
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
@@ -22,7 +23,8 @@ import { sizesDefault, type VolumeSizes } from "./deployment.ts";
 import { unlessThrown } from "../../core/error.ts";
 
 /**
- * The volumes of a grid: by `--from`, by its record, and by the file that `--out` replaces.
+ * Assigns the grid's volumes, from `--from`, the grid's record of volumes, and the file that
+ * `--out` replaces.
  *
  * @throws {UsageError} if the last two contradict each other.
  */
@@ -44,7 +46,7 @@ export async function chooseVolumes(
     return assignVolumes(system, grid.boxes, mergeVolumes(running, recorded));
   }
   const old = volumesIn(system, earlier);
-  // The file may have been of another grid.
+  // Ignore the replaced file if it has none of these boxes: it was for another grid.
   const replaced: Volumes = old.values().some((box) => grid.boxes.includes(box)) ? old : new Map();
   const names = namesByBox(recorded);
   for (const [name, box] of replaced) {
@@ -78,7 +80,10 @@ export function findRunning(system: System, earlier: string): BoxId[] {
   );
 }
 
-/** The text of the earlier export: that of `--from`, or of the file that `--out` replaces. Empty without one. */
+/**
+ * The text of the earlier export: that of `--from`, or of the file that `--out` replaces. Empty
+ * without one.
+ */
 export function readEarlier(call: Call): Promise<string> {
   const from = call.value("from");
   return from !== undefined
@@ -113,24 +118,27 @@ export function recordVolumes(system: System, grid: Grid, volumes: Volumes): voi
   }
 }
 
-/** Empty for a file that is missing, and for a device or a pipe. */
+/** The text of a regular file; empty for a missing file, a device or a pipe. */
 async function textIfFile(what: string, path: string): Promise<string> {
-  // Writing it reports what is wrong with the path.
+  // Ignore a bad path here: writing the file reports it later.
   const isFile = unlessThrown(() => Deno.statSync(path).isFile);
   return isFile ? await readText(what, path) : "";
 }
 
-/** NaN for anything else than a size. Kubernetes would take `20` for bytes, and `500m` for half a byte. */
+/**
+ * Parses a size with a unit; NaN for anything else. Kubernetes would read `20` as bytes, and `500m`
+ * as half a byte.
+ */
 function bytesOf(size: string): number {
   const [, number, prefix = "", binary] = /^(\d{1,7}(?:\.\d{1,3})?)([MGT])(i)?$/.exec(size) ?? [];
   return Number(number) * (binary ? 1024 : 1000) ** ("MGT".indexOf(prefix) + 2);
 }
 
 /**
- * The sizes that the flags name, or else those of the `earlier` export, and a warning for each that has changed.
- * A cluster refuses a StatefulSet whose size has changed.
+ * The sizes that the flags name, or else those of the `earlier` export, and a warning for each that
+ * has changed. A cluster refuses a StatefulSet whose size has changed.
  *
- * @param name That of the boxes' StatefulSet.
+ * @param name The name of the boxes' StatefulSet.
  * @throws {UsageError} for an invalid size.
  */
 export function chooseSizes(

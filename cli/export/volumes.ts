@@ -1,5 +1,6 @@
-// Which volume belongs to which box. Kubernetes names a volume by the number of its pod, and Compose by its service, so
-// a box must keep that name when others come and go. The grid alone cannot say which came first: a file beside it does.
+// Which volume belongs to which box. Kubernetes names a volume by the number of its pod, and
+// Compose by its service, so a box must keep that name when others come and go. The grid file does
+// not say which box came first, so a file beside it records the names.
 
 import { parse } from "@std/yaml";
 import { readBox } from "../../core/config/address.ts";
@@ -13,14 +14,20 @@ import { portOf } from "./deployment.ts";
 /** A system that keeps the data of boxes in volumes. */
 export type System = "compose" | "kubernetes";
 
-/** The box of each volume, by the name of its service or the number of its pod. A box may have left the grid. */
+/**
+ * The box of each volume, by the name of its service or the number of its pod. A box may have left
+ * the grid.
+ */
 export type Volumes = ReadonlyMap<string, BoxId>;
 
 export type VolumesBySystem = { readonly [system in System]: Volumes };
 
 const names = { compose: /^box-\d{1,5}$/, kubernetes: /^(0|[1-9]\d{0,4})$/ };
 
-/** Gives a volume to each box that lacks one. None goes to a second box, since it may still hold data. */
+/**
+ * Assigns a volume to each box that lacks one. A volume is never reused, since it may still hold
+ * data.
+ */
 export function assignVolumes(system: System, boxes: readonly BoxId[], before: Volumes): Volumes {
   const volumes = new Map(before);
   const known = new Set(before.values());
@@ -38,7 +45,9 @@ export function assignVolumes(system: System, boxes: readonly BoxId[], before: V
   return volumes;
 }
 
-/** All of `first`, and those of `second` whose volume and box it does not have. */
+/**
+ * All entries of `first`, and those of `second` whose volume and box are both missing from `first`.
+ */
 export function mergeVolumes(first: Volumes, second: Volumes): Volumes {
   const known = new Set(first.values());
   return new Map([
@@ -52,7 +61,7 @@ export function namesByBox(volumes: Volumes): ReadonlyMap<BoxId, string> {
   return new Map(Array.from(volumes, ([name, box]) => [box, name]));
 }
 
-/** The file with the record of a grid. */
+/** The file that records a grid's volumes. */
 export function recordFile(gridFile: string): string {
   return `${gridFile.replace(/\.json$/, "")}.volumes`;
 }
@@ -92,7 +101,6 @@ export function parseRecord(text: string, file: string): VolumesBySystem {
   return record;
 }
 
-/** The volumes in a file that `ovid export` wrote, or in what `kubectl get` prints of it; none in any other text. */
 export function volumesIn(system: System, text: string): Volumes {
   const documents = documentsIn(text);
   const found = system === "compose" ? compositesIn(documents[0]) : podsIn(documents);
@@ -102,7 +110,10 @@ export function volumesIn(system: System, text: string): Volumes {
   }));
 }
 
-/** The boxes that such a file runs as a part of their grid: none that has left it, or is about to join. */
+/**
+ * The boxes that an exported file runs as members of their grid, without those that have left or
+ * are about to join.
+ */
 export function runningIn(system: System, text: string): BoxId[] {
   const documents = documentsIn(text);
   const [set] = setsIn(documents);
@@ -117,7 +128,7 @@ export function runningIn(system: System, text: string): BoxId[] {
   return [...volumesIn(system, text)].flatMap(([name, box]) => runs(name, box) ? box : []);
 }
 
-/** The size of the volumes of each StatefulSet in such a file, by its name. */
+/** The size of the volumes of each StatefulSet in an exported file, by its name. */
 export function sizesIn(text: string): Map<string, string> {
   const path = ["spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"];
   return new Map(
@@ -128,7 +139,7 @@ export function sizesIn(text: string): Map<string, string> {
   );
 }
 
-/** Whether such a file runs a backup. */
+/** Whether an exported file runs a backup. */
 export function hasBackup(text: string): boolean {
   return objectsIn(documentsIn(text)).some((object) =>
     valueAt(object, ["services", "backup", "command", 0]) === "backup" ||
@@ -161,7 +172,7 @@ function setsIn(documents: readonly unknown[]): unknown[] {
 
 function podsIn(documents: readonly unknown[]): [name: string, address: unknown][] {
   const sets = setsIn(documents);
-  // Several would be of several grids.
+  // Several StatefulSets of boxes would belong to several grids, so none is used.
   const [, list = ""] = sets.length === 1 && listOfBoxes.exec(scriptOf(sets[0])) || [];
   return list.split(" ").map((word, index) => [`${index}`, word.replaceAll("'", "")]);
 }

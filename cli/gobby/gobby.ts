@@ -31,7 +31,7 @@ const subcommandsHelp = Object.entries(subcommands).map(([usage, { doc }]) =>
   .join("\n");
 
 const beside = ["ovid box examples/gobby/grid.json --new"];
-/** Waits until the boxes have elected a master. */
+/** A setup command for the examples, which waits until the boxes have elected a master. */
 const ready = "ovid gobby --timeout 120000 examples/gobby/grid.json put ready yes";
 
 export const command: Command = {
@@ -167,7 +167,7 @@ function findGobby({ agents }: Grid, path: string, addresses: ReadonlyMap<BoxId,
   );
 }
 
-// A failed line does not end the session, but the exit code tells a script.
+// Runs the prompt. A failed line does not end the session, but makes a script exit with 1.
 async function converse(
   execute: (line: Call, signal: AbortSignal) => Promise<number>,
   json: boolean,
@@ -176,8 +176,8 @@ async function converse(
   let failed = false;
   let underWay: AbortController | undefined;
   let left: AbortController | undefined;
-  // Ctrl-C stops the running command. A second one also leaves what a lock's command still has to do, such as its
-  // release. Ctrl-D ends the session.
+  // Ctrl-C stops the running command. A second Ctrl-C stops waiting for its cleanup, such as
+  // releasing a lock. Ctrl-D ends the session.
   const interrupt = () => {
     if (underWay?.signal.aborted) left?.abort(new Error("It goes on in the background"));
     underWay?.abort(new Error("Interrupted; a write that was sent may still happen"));
@@ -210,7 +210,7 @@ async function converse(
   return failed && !interactive ? exitCodes.failure : exitCodes.fine;
 }
 
-// The client behind the prompt was created with these flags, so they cannot change here.
+// Refuses the flags that configure the client, which already exists when the prompt appears.
 function refuseOuter(call: Call): void {
   const outer = flagsIn({ "--timeout MS": "", "--session MS": "", ...clientFlags });
   for (const { name, value } of outer) {
@@ -218,7 +218,7 @@ function refuseOuter(call: Call): void {
   }
 }
 
-// Without an answer, the user has usually started too few boxes, or killed too many.
+// Adds advice to a timeout. Usually the user has started too few boxes, or killed too many.
 function explained(
   error: unknown,
   servers: Readonly<Record<string, string>>,

@@ -10,7 +10,10 @@ import { codes, onStopSignals } from "../shell/signals.ts";
 import { printError } from "../shell/output.ts";
 import { requireUnix } from "../../box/system.ts";
 
-/** Another client has the lock, so the command was not run: EX_TEMPFAIL of sysexits.h, which few commands return. */
+/**
+ * Another client has the lock, so the command was not run: EX_TEMPFAIL of sysexits.h, which few
+ * commands return.
+ */
 export const takenCode = 75;
 
 /** The exit code after a SIGKILL. */
@@ -25,14 +28,14 @@ export interface HoldOptions {
   readonly graceMs: number;
   /** Whether the command gets the terminal, and so Ctrl-C as a SIGINT; default false. */
   readonly foreground?: boolean;
-  /** Stops the command, besides signals. */
+  /** Stops the command, as a stop signal from the system does. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Waits for a lock, and runs a command while it holds the lock. Returns the command's exit code; never 0 if the lock
- * was lost meanwhile. After a second signal, or one that comes when the command has ended, it waits for nothing: in an
- * outage, no server confirms that the lock is released.
+ * Waits for a lock, and runs a command while it holds the lock. Returns the command's exit code;
+ * never 0 if the lock was lost meanwhile. After a second signal, or one that comes when the command
+ * has ended, it returns without waiting for the release, which no server confirms during an outage.
  */
 export async function runUnder(
   { gobby, operands: [name = "", ...command], waitMs, signal: end, ...given }: HoldOptions,
@@ -69,7 +72,8 @@ export async function runUnder(
     const { graceMs, foreground = false } = given;
     const options = { graceMs, haste: haste.signal, foreground };
     const ended = await run(lock, stop.signal, command, options);
-    // Before the client sends the release, it looks at its clock. So it notices if the machine was suspended just now.
+    // Release before checking `lock.signal`: the client reads its clock first, and so notices if
+    // the machine was just suspended.
     void lock.release();
     code = ended.code;
     if (ended.wasEnded && stopCode !== undefined) code = stopCode;
@@ -103,10 +107,12 @@ async function run(
 ): Promise<{ code: number; wasEnded: boolean }> {
   const end = AbortSignal.any([signal, stop]);
   if (end.aborted) return { code: exitCodes.fine, wasEnded: true };
-  // This loads Node's library of processes, which no other command of `ovid gobby` needs.
+  // Imported lazily, since it loads node:child_process, which no other command of `ovid gobby`
+  // needs.
   const { startGuarded } = await import("../shell/guarded_command.ts");
   const env = { OVID_LOCK: key, OVID_TOKEN: `${token}` };
-  // The last keep-alive was sent in the last third of the session's time, so the session lasts for another two thirds.
+  // The last keep-alive was sent in the last third of the session's time, so the session lasts for
+  // another two thirds.
   const command = startGuarded(program, args, { env, foreground, silenceMs: 0.6 * session.ttlMs });
   await unlessAborted(command.code, end).catch(() => {});
   const wasEnded = end.aborted;

@@ -22,7 +22,8 @@ export function showMembers({ epoch, primary, replicas }: GroupMembers): string 
   return [`epoch ${epoch}`, ...lines, ...hintFor(replicas)].join("\n");
 }
 
-// Usually the user forgot --new: without a majority the group cannot admit anyone.
+// Advice for a group in which most replicas have lost their disks. Usually the user forgot --new;
+// without a majority the group cannot admit anyone.
 function hintFor(replicas: readonly GroupReplica[]): string[] {
   const members = replicas.filter(({ isMember }) => isMember);
   const lost = members.filter(({ state }) => state === "lost");
@@ -40,7 +41,7 @@ function describe({ id, isMember, state }: GroupReplica, leads: boolean): string
   return `member${leads && state === "present" ? ", leads" : silent}`;
 }
 
-/** How long a change may take until all who must know of it do, and the time between two looks. */
+/** How long to wait until the replicas know of a change, and the polling interval. */
 const visibleMsMax = 10_000;
 const lookMs = 50;
 
@@ -50,7 +51,8 @@ const lookMs = 50;
  * @param addresses The addresses of all replicas.
  * @param msMax How long to wait until the group has changed, and a new member knows of it.
  * @throws {UsageError} if there is no such change.
- * @throws {Error} if the new group could not make progress, or a new member does not hear from the others.
+ * @throws {Error} if the new group could not make progress, or a new member does not hear from the
+ * others.
  */
 export async function changeMembers(
   gobby: Pick<GobbyClient, "members" | "reconfigure">,
@@ -84,8 +86,9 @@ export async function changeMembers(
 }
 
 /**
- * Waits until a new member knows that it is one. We reach it, but the others may refuse it, as boxes do with another grid
- * file: then it would count as a member, and be of no use.
+ * Waits until a new member knows that it has joined. This client can reach it, but the other
+ * replicas may refuse it, for example if its grid file differs. It would then count as a member and
+ * be of no use.
  */
 async function requireHeard(
   id: string,

@@ -1,5 +1,5 @@
-// Saves all of Gobby's keys to a file and restores them. The file has a line of JSON with the revision, and one line
-// for each key.
+// Saves all of Gobby's keys to a file and restores them. The file has a line of JSON with the
+// revision, and one line for each key.
 
 import { z } from "zod";
 import { type KeyEntry, keyEntry } from "../../agents/gobby/machine/event.ts";
@@ -19,7 +19,7 @@ const header = z.strictObject({
   keys: z.int().min(0),
 });
 
-/** How much one transaction puts: together with its events it fits in one revision. */
+/** The limits of one transaction of a restore, so that it fits in one revision with its events. */
 const stepsMax = 100;
 const charactersMax = Math.floor(lengths.page / 2);
 
@@ -39,8 +39,9 @@ export async function snapshot(
 }
 
 /**
- * Reads all keys page by page. After each page it applies the events since the one before, so that all pages are at the
- * revision of the latest. At the end it might be too late: the history of a busy store is short.
+ * Reads all keys page by page. After each page it applies the events since the previous page, so
+ * that all entries are at the latest page's revision. Applying them only at the end could fail,
+ * since a busy store keeps a short history.
  */
 async function readAll(
   gobby: GobbyClient,
@@ -84,9 +85,10 @@ async function replay(
 }
 
 /**
- * Puts all keys of a file again, except those of sessions, which have ended. The whole file is read before anything is
- * written. Revisions and tokens continue above those of the snapshot. Those that the lost store issued after the
- * snapshot are not reused either, since the revisions of a new store start with its date.
+ * Puts all keys of a file again, except those of sessions, which have ended. The whole file is read
+ * before anything is written. Revisions and tokens continue above those of the snapshot. Those that
+ * the lost store issued after the snapshot are not reused either, since the revisions of a new
+ * store start with its date.
  */
 export async function restore(
   gobby: GobbyClient,
@@ -133,7 +135,7 @@ export function readEntries(text: string, file: string): KeyEntry[] {
     const verdict = validate(schema, value);
     return verdict.ok ? verdict.value : refuse(`line ${number}: ${describeIssues(verdict.issues)}`);
   };
-  // The rest of a newer header may be anything.
+  // Check the version alone first, since a newer header may have any other fields.
   const { gobby: version } = readLine(z.object({ gobby: z.int() }), first, 1);
   const problem = validateFormatVersion("gobby", version);
   if (problem !== undefined) refuse(`line 1: ${problem}`);

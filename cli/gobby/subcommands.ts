@@ -14,13 +14,13 @@ import type { GobbyOutcome } from "../../agents/gobby/machine/result.ts";
 
 export interface Spoken {
   readonly gobby: GobbyClient;
-  /** Undefined for a command on the command line. */
+  /** The locks held at the prompt; undefined for a command given on the command line. */
   readonly prompt: PromptLocks | undefined;
   readonly transport: Transport;
   /** The addresses of the boxes, by the ids of Gobby's agents. */
   readonly addresses: Readonly<Record<string, string>>;
   readonly operands: readonly string[];
-  /** Stops a command that would run on. */
+  /** Interrupts a long-running command. */
   readonly signal: AbortSignal;
   readonly json: boolean;
   readonly graceMs: number;
@@ -162,7 +162,8 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     operands: [0, 0],
     async run({ gobby, addresses, signal, ...spoken }) {
       const status = await gobby.status({ signal });
-      // The status is worth printing even if a plugin of the user's keeps the data, or its majority has just gone.
+      // Ignore a failure to list the members: the status is worth printing even if a user's plugin
+      // keeps the data, or the group has just lost its majority.
       const { replicas } = await gobby.members({ signal })
         .catch(() => ({ replicas: [] }));
       const inState = (wanted: string) =>
@@ -220,7 +221,10 @@ export function findSubcommand(
   return [subcommand, operands];
 }
 
-/** The words of a line, separated by white space; quotes, single or double, keep white space inside a word. */
+/**
+ * The words of a line, separated by white space; quotes, single or double, keep white space inside
+ * a word.
+ */
 export function splitWords(line: string): string[] {
   return Array.from(
     line.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g),
@@ -264,7 +268,8 @@ export function showEntry({ key, value, modifyRevision, session, ttlMs }: KeyEnt
  * The state of the whole service, in a few lines.
  *
  * @param addresses The addresses of the boxes, by the ids of their agents.
- * @param ailing The replicas that do not answer, and those that have lost their disks and were not added again.
+ * @param ailing The replicas that do not answer, and those that have lost their disks and were not
+ * added again.
  */
 export function showStatus(
   status: GobbyOutcome<"status">,
@@ -310,7 +315,7 @@ function describe(event: GobbyEvent): string {
   }
 }
 
-/** The text itself if it is unambiguous, otherwise in quotes. */
+/** Quotes a text if it is empty, or has white space, quotes or control characters. */
 function word(text: string): string {
   return /^[^\s"'\p{C}]+$/u.test(text) ? text : JSON.stringify(text);
 }

@@ -1,5 +1,5 @@
-// Grades agents by the simulations of a lab. Each runs in a process of its own, because a submission may end that
-// process, or never return.
+// Grades agents by the simulations of a lab. Each simulation runs in a process of its own, because
+// a submission may end that process, or never return.
 
 import { basename, dirname, join } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
@@ -49,7 +49,8 @@ export async function gradeAgents(lab: string, options: AgentOptions): Promise<R
     const runs = worth.get(test.name)?.runs ?? runsDefault;
     using copy = temporaryFolder("ovid-grade-");
     await copyFolder(options.submission, copy.path);
-    // The files of the test replace those of the same name: a submission cannot bring its own invariants.
+    // The files of the test replace those of the same name: a submission cannot bring its own
+    // invariants.
     await copyFolder(dirname(test.input), copy.path);
     const run = await simulate(test, copy.path, runs, limits);
     const problems = run.verdict === "error" ? await mistakesIn(test.input) : [];
@@ -58,13 +59,14 @@ export async function gradeAgents(lab: string, options: AgentOptions): Promise<R
       : { ...run, verdict: "ungraded", faults: problems, notes: problems };
   };
   const openJob = () => ({ grade, [Symbol.dispose]() {} });
-  // A seed fails whatever else the machine does. A timeout, or a process that has ended, may be due to the load.
+  // A wrong result depends only on the seed, so it is final. A timeout or a dead process may be due
+  // to the machine's load.
   const isConclusive = ({ verdict }: TestRun) => verdict === "wrong";
   const grading = { ...options, worth, skipped, grade, openJob, isConclusive };
   return await new Schedule(lab, simulations, grading).run();
 }
 
-/** What is wrong with a test's grid, whichever agents it gets. */
+/** The errors in a test's own grid file, which no submission could cause. */
 async function mistakesIn(file: string): Promise<string[]> {
   try {
     const { problems } = parseGrid(await jsonOf(file), basename(file));
@@ -90,12 +92,13 @@ async function simulate(
   let fine = 0;
   let failed: Result | undefined;
   const { code, error } = await run(["sim", grid, "1", ...flags], folder, stop, (line) => {
-    // An agent may print something, too.
+    // Agents may print too, so look for the simulator's JSON at the end of the line.
     const [text] = /\{"scenario":.*$/.exec(line) ?? [];
     if (text === undefined) return;
     const result: Result = JSON.parse(text);
     if (result.verdict === "fine") fine++;
-    // The batch goes on after a history that is too hard to judge, and ends with a failure.
+    // A batch continues after a history that is too hard to judge, so a later real failure replaces
+    // that verdict.
     else if (failed === undefined || failed.verdict === "unknown") failed = result;
   }, clock).finally(() => limit.stop());
   const end = (verdict: Verdict, ...problems: string[]) =>
@@ -110,7 +113,7 @@ async function simulate(
   if (late.signal.aborted) {
     return end("timeout", `It took longer than ${timeoutMs / 1000} s; ${progress}`, ...errors);
   }
-  // An agent may have ended the process.
+  // Too few runs with exit code 0 means that an agent ended the process.
   if (code === exitCodes.fine && fine < runs) {
     return end("error", `The simulation ended early; ${progress}`, ...errors);
   }
@@ -118,7 +121,7 @@ async function simulate(
   return end(code === exitCodes.failure ? "wrong" : "error", error);
 }
 
-/** What went wrong, as the shortest run shows it that was found in time. */
+/** Describes a failure by the shortest failing run that shrinking finds within `shrinkMs`. */
 async function explain(
   { verdict, seed, failure, finding }: Result,
   grid: string,
@@ -135,7 +138,7 @@ async function explain(
   return `${heading}\n  ${failure}\n\nAgain with:\n  ${repeatCommand(grid, seed, {})}`;
 }
 
-/** Runs this program in a folder, whose path is left out of its errors. */
+/** Runs this program in a folder, and strips the folder's path from its output and errors. */
 async function run(
   args: readonly string[],
   folder: string,
@@ -175,7 +178,7 @@ async function run(
   return { code, error: local(error).trim() };
 }
 
-/** Copies files and folders. A link to a folder is left out, since it may lead in a circle. */
+/** Copies files and folders. A link to a folder is skipped, since it may form a cycle. */
 async function copyFolder(from: string, to: string): Promise<void> {
   for await (const { name, isDirectory } of Deno.readDir(from)) {
     if (name.startsWith(".") || name === "node_modules") continue;

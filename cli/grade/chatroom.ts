@@ -1,4 +1,5 @@
-// `ovid chatroom`: runs one server of the numeric chatroom, a box without agents whose peers have numbers.
+// `ovid chatroom`: runs one server of the numeric chatroom, a box without agents whose peers have
+// numbers.
 
 import { standardOutput } from "../../box/devices/devices.ts";
 import { masterPortMin } from "../../box/links/master_port.ts";
@@ -23,7 +24,7 @@ commands of masters on PORT, 10000 or higher, on loopback.`,
     "--base-port PORT": "Port of server 0 for links between servers; default 3000",
     "--debug": "Log debug notes",
     ...logFormatFlag,
-    // Ends with standard input.
+    // Hidden: ends the server when standard input closes.
     "--supervised": "",
   },
   examples: {

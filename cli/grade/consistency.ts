@@ -1,4 +1,4 @@
-// `ovid consistency`: checks from dumped files whether replicas have decided the same.
+// `ovid consistency`: checks from dumped files whether replicas have decided the same values.
 
 import { findDifference, hole } from "../../agents/course/goovid/paxos_chatroom/consistency.ts";
 import { type Command, exitCodes } from "../shell/command.ts";

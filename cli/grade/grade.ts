@@ -41,10 +41,11 @@ import { print, printError, printRaw } from "../shell/output.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { requireUnix } from "../../box/system.ts";
 
-/** A test could not be graded, through no fault of the servers. */
+/** The exit code if a test could not be graded, through no fault of the servers. */
 const ungradedCode = 4;
 
-// Scripts mostly wait. Each needs a processor for a sixth of its time, and its servers need about half of this memory.
+// Scripts mostly wait: each needs a processor for a sixth of its time. Its servers need about half
+// of `jobBytes`.
 const scriptsPerProcessor = 8;
 const jobBytes = 512 * 1024 ** 2;
 const jobsMax = 256;
@@ -155,7 +156,8 @@ ${labs.map(({ title }) => title).join(", ")}.`,
       : unbuilt === undefined
       ? gradeFolder(folder, options)
       : reportFailedBuild(folder, unbuilt);
-    // It fails only for what the user gave it: the folder, its points.json, and files that it cannot write.
+    // Grading throws only for the user's input: the folder, its points.json, or a file that cannot
+    // be written. So its errors count as wrong usage.
     const report = ofSubmission(await grading.catch(blameUser));
     if (unbuilt !== undefined) save(report);
     if (call.has("json")) print(jsonText(jsonReport(report)).trimEnd());
@@ -212,7 +214,7 @@ function serversFolder(call: Call): string | undefined {
 }
 
 /**
- * A jail for the submission. It has no network if this machine allows that.
+ * Opens a jail for the submission, without network access if this machine has network namespaces.
  *
  * @param hidden The folders of the grader, which the submission must not be able to open.
  */
@@ -307,14 +309,16 @@ function readJobs(call: Call): number {
     return 1;
   }
   if (jobs !== undefined) return jobs;
-  // The user has chosen the ports, and scripts that run side by side would leave them.
+  // Run one script at a time, since parallel scripts would not keep to the ports that the user
+  // chose.
   if (call.value("port-offset") !== undefined) return 1;
   const perProcessor = call.value("agents") === undefined ? scriptsPerProcessor : 1;
   const inMemory = Math.floor(availableMemory() / jobBytes);
   return Math.max(1, Math.min(perProcessor * navigator.hardwareConcurrency, inMemory));
 }
 
-// Prints a line for each test in its turn; on a terminal also a progress bar, which the next line replaces.
+// Prints a line for each test, in order. A terminal also gets a progress bar, which the next line
+// replaces.
 function showProgress(call: Call, style: ReportStyle): (progress: Progress) => void {
   const bar = Deno.stderr.isTerminal();
   return (progress) => {
@@ -322,7 +326,7 @@ function showProgress(call: Call, style: ReportStyle): (progress: Progress) => v
     if (progress.kind === "ended" && !call.has("json")) {
       printRaw(formatResult(progress.result, style));
     }
-    // The lines of all later tests wait for this one, so the silence needs a reason.
+    // A postponed test holds back the results of all later ones, so say why the output pauses.
     if (progress.kind === "postponed" && !call.has("json")) {
       const what = progress.run === undefined
         ? "cannot run beside other tests, and will run alone"
@@ -340,6 +344,6 @@ function formatBar({ done, total, running }: Progress): string {
   const line = `[${"#".repeat(filled).padEnd(width, ".")}] ${done} of ${total} ${
     running[0]
   }${more}`;
-  // Only the last row of a line that wraps could be erased.
+  // Cut the bar to the terminal's width, since only the last row of a wrapped line can be erased.
   return printable(line).slice(0, (Deno.consoleSize().columns || 80) - 1);
 }

@@ -1,4 +1,5 @@
-// `ovid lab`: runs one server of a lab, a box whose agent has its master for a terminal.
+// `ovid lab`: runs one server of a lab. It is a box whose agent uses the master's connection as its
+// terminal.
 
 import { join } from "@std/path";
 import { ignoreBoxData } from "../../admin/git/ignore_data.ts";
@@ -31,7 +32,7 @@ ${Object.entries(ownLabs).map(([name, { synopsis }]) => `  ${name} ${synopsis}`)
     "--data FOLDER": "Folder for what must survive a crash; without it, a server starts anew",
     "--debug": "Log debug notes",
     ...logFormatFlag,
-    // Ends with standard input.
+    // Hidden: ends the server when standard input closes.
     "--supervised": "",
   },
   examples: {
@@ -71,11 +72,14 @@ ${Object.entries(ownLabs).map(([name, { synopsis }]) => `  ${name} ${synopsis}`)
   },
 };
 
-/** The port at which a master commands an agent and reads what it prints. The latest connection counts. */
+/**
+ * The port through which a master sends commands to an agent and reads its output. Output goes to
+ * the latest connection.
+ */
 class MasterTerminal {
   readonly #port: number;
   readonly #agent: AgentId;
-  /** The latest is the last. One that sends no more may still read. */
+  /** The masters' connections, oldest first. A half-closed one stays, since it may still read. */
   readonly #masters = new Set<Deno.TcpConn>();
 
   constructor(port: number, agent: AgentId) {
@@ -122,7 +126,7 @@ class MasterTerminal {
         box.deviceEvent(this.#agent, { device: "terminal", event: { type: "line", text } });
       }
     } catch {
-      // The master has gone, or has sent what is not text.
+      // The master has disconnected, or has sent invalid text.
       this.#end(connection);
     }
   }

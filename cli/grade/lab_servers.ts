@@ -1,4 +1,5 @@
-// Ovid's own servers of labs, which `ovid lab` runs as processes, and `ovid grade --simulated` in a simulated world.
+// Ovid's own servers of labs, which `ovid lab` runs as processes, and `ovid grade --simulated` in a
+// simulated world.
 
 import { bayouClient, bayouServer } from "../../agents/course/labs/bayou.ts";
 import { chainReplica } from "../../agents/course/labs/chain.ts";
@@ -15,20 +16,23 @@ import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 /** How many servers a script may start. */
 const serversMax = 1000;
 
-/** How many replicas a chain may have, and how many servers and clients a Bayou, since they do not know the number. */
+/**
+ * The most replicas of a chain, and the most servers or clients of Bayou. Fixed limits are needed,
+ * since these servers are not told how many there are.
+ */
 const replicasMax = 32;
 const bayouMax = 16;
 
-/** The clusters, partitions and clients of a COPS, which a client does not know. */
+/** The limits for COPS, whose clients are not told how many clusters and clients there are. */
 const copsMax = { clusters: 5, partitions: 5, clients: 10 };
 
-/** One server, and all that may run beside it. */
+/** One server of a lab, in a grid with all the servers that may run beside it. */
 export interface LabServer {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   readonly agent: AgentId;
   readonly box: BoxId;
-  /** Its arguments, the first line at its terminal. */
+  /** The server's arguments, which it gets as the first line of terminal input. */
   readonly args: string;
 }
 
@@ -40,7 +44,7 @@ interface OwnLab {
   readonly attrs?: PlainAgent["attrs"];
   /** The id and the type of each server that may run beside the one with these arguments. */
   members(args: readonly string[]): readonly Member[];
-  /** The id of the server that these arguments start; default: the first of them. */
+  /** The id of the server that these arguments start; default: the first argument. */
   idOf?(args: readonly string[]): string | undefined;
 }
 
@@ -102,7 +106,8 @@ export function ownArgs({ name, program, args }: LabLaunch): string[] {
 }
 
 /**
- * The server that `args` start, the name of its lab first. Boxes have the ports from `basePort` on.
+ * Builds the server that `args` describe, beginning with the lab's name. Boxes get consecutive
+ * ports from `basePort`.
  *
  * @throws {SyntaxError} if the lab has no such server.
  */

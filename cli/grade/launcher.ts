@@ -1,5 +1,5 @@
-// What `ovid master` and `ovid grade` have in common: how their servers are started. Ovid's own are this same program,
-// supervised, as a box or as a numeric server.
+// How `ovid master` and `ovid grade` start their servers. Ovid's own servers are this same program,
+// run under supervision as a box or as a numeric chatroom server.
 
 import { masterPortMin } from "../../box/links/master_port.ts";
 import { isLoopback } from "../../core/config/address.ts";
@@ -22,7 +22,10 @@ import { requireUnix } from "../../box/system.ts";
 /** The first port that the original chatroom used for links between servers. */
 const basePort = 3000;
 
-/** The options of a master that both commands have as flags. Foreign servers run in `jail`, if there is one. */
+/**
+ * The options of a master that both commands have as flags. Foreign servers run in `jail`, if there
+ * is one.
+ */
 export function readMasterOptions(call: Call, jail?: Jail) {
   const file = call.value("process");
   if (file !== undefined) {
@@ -63,7 +66,8 @@ function ownLauncher(boxFlags: readonly string[]): Launcher {
 }
 
 function linkPorts({ lab, count, gridFile, masterPort, portOffset }: Launch): number[] | undefined {
-  // A server refuses such a port, and must not pass because it has moved to a higher one.
+  // Do not relocate such a port: a server refuses it, and the test must not pass just because the
+  // port was moved higher.
   if (masterPort < masterPortMin) return undefined;
   const portOf = (box: BoxId) => Number(box.slice(box.lastIndexOf(":") + 1)) + portOffset;
   if (lab !== undefined) return labServer(ownArgs(lab), basePort).grid.boxes.map(portOf);
@@ -72,7 +76,10 @@ function linkPorts({ lab, count, gridFile, masterPort, portOffset }: Launch): nu
   return Array.from({ length: count }, (_, id) => basePort + portOffset + id);
 }
 
-/** The boxes of a grid that does nothing but link them on this machine. Agents may have ports and files of their own. */
+/**
+ * The boxes of a grid that has only dummy agents and loopback links; otherwise undefined, since
+ * other agents may use ports and files of their own.
+ */
 function plainBoxes(gridFile: string): readonly BoxId[] | undefined {
   const text = decodeSavedJson(Deno.readFileSync(gridFile), gridFile, { onGuess() {} });
   const { grid } = parseGrid(text, gridFile);

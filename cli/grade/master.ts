@@ -59,7 +59,7 @@ wrong.`,
     const [path] = call.operands;
     const stop = new AbortController();
     const print = (line: string) => writeAll(Deno.stdout, `${line}\n`);
-    // A pipe gets the bytes that the original printed.
+    // Escape output only for a terminal. A pipe gets the same bytes as from the original master.
     const out = (line: string) => print(Deno.stdout.isTerminal() ? printableLines(line) : line);
     const note = (line: string) => writeAll(Deno.stderr, `ovid: ${printableEntry(line)}\n`);
     const options = { ...readMasterOptions(call), out, note, signal: stop.signal };
@@ -114,7 +114,10 @@ async function runLab(
   return await new LabMaster({ ...options, dataDir: data.path, lab, isSlow }).run(script);
 }
 
-/** The lines of standard input as they come. Its first bytes reveal a file in UTF-16 or with CR, which is read whole. */
+/**
+ * Yields the lines of standard input as they arrive. If the first bytes show UTF-16 or CR line
+ * endings, the whole input is read first.
+ */
 async function* scriptLines(): AsyncGenerator<string> {
   const input = standardInput();
   const { value: first } = await input.next();
@@ -132,7 +135,8 @@ async function* cleaned(lines: AsyncIterable<string>): AsyncGenerator<string> {
   for await (const line of lines) yield cleanLine(line);
 }
 
-// The first line that names a server reveals the script's dialect; that line must not be lost.
+// Reads ahead until a line that names a server reveals the script's dialect. Returns the lines read
+// so far, and an iterator over all lines.
 async function bufferLines(lines: AsyncGenerator<string>) {
   const first: string[] = [];
   while (recogniseDialect(first.map(cleanLine).join("\n")) === undefined) {
@@ -149,7 +153,7 @@ async function bufferLines(lines: AsyncGenerator<string>) {
   };
 }
 
-/** How a line can go on: with a server, and then with what it is told. */
+/** Tab completion: a server's name for the first word, and a command for the next. */
 function complete(line: string, servers: readonly string[]): [string[], string] {
   const last = line.slice(line.lastIndexOf(" ") + 1);
   const candidates = last === line ? [...servers, "sleep", "exit"] : verbs;

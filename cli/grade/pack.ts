@@ -19,8 +19,8 @@ import { labFlag, readLab } from "./launcher.ts";
 import { print, printError } from "../shell/output.ts";
 import { requireUnix } from "../../box/system.ts";
 
-// Gradescope extracts the archive to /autograder/source. The first start of the executable unpacks it, which is done
-// here, once for all submissions.
+// Gradescope extracts the archive to /autograder/source. The executable unpacks itself at its first
+// start, so this script starts it once for all submissions.
 const setup = `#!/bin/sh
 # Gradescope runs this once, when it builds the image.
 cd "$(dirname "$0")" || exit
@@ -65,7 +65,7 @@ run when Gradescope builds the image: it installs the languages of your students
     "ovid pack chat --gradescope": {
       doc: "Writes chat.zip. Upload it under Configure Autograder",
       after: ["ovid new lab chat"],
-      // From its sources, the program first needs an executable.
+      // Run from its sources, the command exits with 2 unless an executable has been built.
       code: [0, 2],
     },
   },
@@ -112,7 +112,10 @@ run when Gradescope builds the image: it installs the languages of your students
   },
 };
 
-/** Adds the packages that the lab's simulations import, in the place of its own node_modules and deno.json. */
+/**
+ * Adds the packages that the lab's simulations import, in place of the lab's own node_modules and
+ * deno.json.
+ */
 async function addPackages(files: Zippable, lab: string): Promise<void> {
   const paths = Object.keys(files).filter((name) => name.startsWith("lab/"))
     .map((name) => join(lab, relative("lab", name))).filter((path) => !isInstalled(path));
@@ -166,7 +169,7 @@ async function programFiles(): Promise<Zippable> {
   }
   const path = isBuilt ? selfCommand([]).command : join(dirname(configFile()), "dist", "ovid");
   const bytes = await Deno.readFile(path).catch(() => new Uint8Array());
-  // It is compressed already.
+  // The executable is already compressed, so the archive stores it as it is.
   if (bytes.length >= executableBytesMin) return { ovid: [bytes, { ...executable, level: 0 }] };
   if (isBuilt) return { ovid: [bytes, executable], ...await packageFiles(dirname(path)) };
   throw new UsageError(
@@ -174,7 +177,10 @@ async function programFiles(): Promise<Zippable> {
   );
 }
 
-/** What the command of the npm package needs beside it: the program, and the runtime and bundler that npm installed. */
+/**
+ * The files that the npm package's command needs: the program, and the runtime and bundler that npm
+ * installed.
+ */
 async function packageFiles(folder: string): Promise<Zippable> {
   printError("ovid: compressing the program and its runtime");
   const runtime = await Deno.readFile(Deno.execPath());
@@ -184,14 +190,14 @@ async function packageFiles(folder: string): Promise<Zippable> {
   const add = async (from: string, to: string) => {
     for await (const path of filesBelow(from)) {
       const name = `${to}/${relative(from, path)}`;
-      // The runtime's cache.
+      // Skip the runtime's cache.
       if (name.startsWith("lib/deno/")) continue;
       files[name] = [await Deno.readFile(path), { ...executable, level: 1 }];
     }
   };
   await add(join(folder, "lib"), "lib");
   let user = folder;
-  // Each is found from the package that depends on it.
+  // Resolve each package from the one that depends on it.
   for (const name of ["esbuild", "@esbuild/linux-x64"]) {
     try {
       user = dirname(createRequire(join(user, "package.json")).resolve(`${name}/package.json`));

@@ -1,5 +1,5 @@
-// The machine of `ovid grade --simulated`: its servers are simulated boxes, and its time is virtual, so a sleep takes no
-// real time.
+// The platform of `ovid grade --simulated`: its servers are simulated boxes, and its time is
+// virtual, so a sleep takes no real time.
 
 import { masterPortMin } from "../../box/links/master_port.ts";
 import { readBox } from "../../core/config/address.ts";
@@ -29,7 +29,7 @@ export const simulated: Required<Pick<GradeOptions, "launcher" | "platform">> = 
     lab === undefined ? new SimulatedPlatform(dialect) : new SimulatedLab(),
 };
 
-// A command takes longer than a line from box to box.
+// A master's command takes longer than a message between boxes.
 const commandMs = 1;
 const firstFreePort = 50_000;
 
@@ -46,7 +46,7 @@ export class SimulatedPlatform implements Platform {
     this.#room = new SimulatedChatroom({ numeric: dialect === "numeric" });
     this.clock = new VirtualClock(() => this.#room.now, (ms) => {
       this.#room.advance(ms);
-      // A server of the chatroom says nothing unless it is asked.
+      // A chatroom server only answers commands, so nothing can happen that the master must notice.
       return false;
     });
   }
@@ -70,7 +70,7 @@ export class SimulatedPlatform implements Platform {
     };
   }
 
-  // A field, since it is passed on without its object.
+  // An arrow function, since callers pass it on unbound.
   readonly dial = (port: number): Promise<ServerConnection | undefined> => {
     const box = this.#boxes.get(port);
     if (box === undefined) return Promise.resolve(undefined);
@@ -97,22 +97,26 @@ function whyRefused(port: number, count: number): string | undefined {
 }
 
 const basePort = 20_000;
-/** Virtual time is in whole microseconds, so a moment may come half of one early. */
+/**
+ * Virtual time is rounded to whole microseconds, so a deadline may come half a microsecond early.
+ */
 const roundingMs = 0.0006;
 
-/** The machine of `ovid grade --simulated` for labs: Ovid's own servers in a simulated world. */
+/** The platform of `ovid grade --simulated` for labs: Ovid's own servers in a simulated world. */
 export class SimulatedLab implements Platform {
   readonly #labs: OwnLabs;
-  /** Made at the first start, which says how many servers there may be. */
+  /**
+   * Created when the first server starts, since its arguments say how many servers there may be.
+   */
   #world: World | undefined;
   #msBefore = 0;
-  /** Whether a connection has carried anything, or ended, while time passed. */
+  /** Whether a server has printed or crashed during the current advance of time. */
   #isNews = false;
   readonly clock: VirtualClock;
   readonly #servers = new Map<number, LabServer>();
   readonly #connected = new Map<BoxId, SimulatedConnection>();
 
-  /** @param labs A test replaces an agent to see whether a suite notices. */
+  /** @param labs Lets a test replace an agent, to see whether a suite notices. */
   constructor(labs: OwnLabs = ownLabs) {
     this.#labs = labs;
     this.clock = new VirtualClock(() => this.#msBefore + (this.#world?.now ?? 0), (ms) => {
@@ -120,7 +124,8 @@ export class SimulatedLab implements Platform {
       const world = this.#world;
       if (world === undefined) this.#msBefore += ms;
       else {
-        // The master must hear what servers say when they say it, since it may pass that on.
+        // Stop at a server's first output: the master must get it at that moment, since it may
+        // forward it.
         const end = world.now + ms - roundingMs;
         world.runUntil(() => this.#isNews || world.now >= end, { withinMs: ms });
       }
@@ -151,7 +156,7 @@ export class SimulatedLab implements Platform {
     };
   }
 
-  // A field, since it is passed on without its object.
+  // An arrow function, since callers pass it on unbound.
   readonly dial = (port: number): Promise<ServerConnection | undefined> => {
     const server = this.#servers.get(port);
     const world = this.#world;
@@ -182,10 +187,10 @@ export class SimulatedLab implements Platform {
   }
 }
 
-// A long time passes in parts, so that signals can arrive.
+// Long waits advance in steps of this size, so that signals can be handled in between.
 const partMs = 60_000;
 
-/** Lets the time of a simulation pass while a master waits for it. */
+/** A clock that advances the simulation whenever the master waits on a timer. */
 class VirtualClock implements Clock {
   /** Virtual milliseconds since the beginning. */
   readonly now: () => number;
@@ -195,8 +200,8 @@ class VirtualClock implements Clock {
   #passing = false;
 
   /**
-   * @param advance Lets so much time pass, or less if a server has said or done what the master must notice: then it
-   * returns true.
+   * @param advance Advances time by `ms`. It stops early and returns true if a server has done
+   * something that the master must notice.
    */
   constructor(now: () => number, advance: (ms: number) => boolean) {
     this.now = this.wallNow = now;
@@ -213,7 +218,8 @@ class VirtualClock implements Clock {
   async #pass(): Promise<void> {
     this.#passing = true;
     while (true) {
-      // All that happens here are promises, and these are settled within a turn of the event loop.
+      // The master's work here consists only of promises, which all settle within one turn of the
+      // event loop.
       await new Promise((resolve) => setImmediate(resolve));
       if (this.#waiting.size === 0) break;
       const nextAt = Math.min(...Array.from(this.#waiting, ({ at }) => at));
@@ -226,7 +232,7 @@ class VirtualClock implements Clock {
   }
 }
 
-/** Connects a master to a simulated server, which gets its lines by `take`. */
+/** Connects a master to a simulated server, which receives each line through `take`. */
 class SimulatedConnection implements ServerConnection {
   readonly #commands = new RawLines();
   readonly #answers = new TextEncoderStream();

@@ -56,14 +56,17 @@ function draw(graph: GridGraph, path: string, call: Call): Promise<string> {
 }
 
 async function readGraph(path: string, call: Call): Promise<GridGraph> {
-  // A picture opens no connections, so any addresses are allowed.
+  // Drawing opens no connections, so any addresses are allowed.
   const options = { ...readGridOptions(call), insecure: true, runPlugins: false };
   const { grid, draft, problems } = await inspectGrid(path, options);
   if (grid === undefined) throw refused("draw", path, problems);
   return call.has("expand") ? graphOf(grid) : graphAsWritten(grid, draft);
 }
 
-/** The grid with each composite or replicated agent as one agent, in a frame that names all of its boxes. */
+/**
+ * The grid with each composite or replicated agent as one agent, in a frame that names all of its
+ * boxes.
+ */
 function graphAsWritten(grid: Grid, draft: Draft): GridGraph {
   const agents = new Map(grid.agents);
   const spreads = new Map<AgentId, Spread>();

@@ -46,7 +46,10 @@ function describeLink({ label, back = label }: GraphLink): string {
   return label === back ? label : `${label} / ${back}`;
 }
 
-/** Text in double quotes. Characters with a meaning in Mermaid or HTML become Mermaid's own entities. */
+/**
+ * Text in double quotes. Characters with a meaning in Mermaid or HTML become Mermaid's own
+ * entities.
+ */
 function quoted(text: string): string {
   return drawnName(text).replaceAll(
     /[#;<>&"`\\\p{Cc}\p{Surrogate}]/gu,

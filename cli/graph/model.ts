@@ -1,5 +1,5 @@
-// The model of a grid's picture: boxes, their agents, and the links between agents, from routes and attrs. It has no
-// positions or styles.
+// The model of a grid's picture: boxes, their agents, and the links between agents, from routes and
+// attrs. It has no positions or styles.
 
 import type { Json } from "../../core/data/data.ts";
 import type { AgentEntry, Grid, Target } from "../../core/grid/grid.ts";
@@ -16,11 +16,14 @@ export interface GraphLink {
   readonly from: string;
   readonly to: string;
   readonly label: string;
-  /** The label of the way back, if there is one; equal to `label` if both directions have the same label. */
+  /** The label of the opposite direction, if the link has one; it may equal `label`. */
   readonly back?: string;
 }
 
-/** A point where many links meet: several agents use one name for the same agents, such as `replicas`. */
+/**
+ * A point where many links meet: several agents use one name for the same agents, such as
+ * `replicas`.
+ */
 export interface GraphHub {
   readonly name: string;
   readonly label: string;
@@ -64,7 +67,7 @@ export interface GridGraph {
   readonly links: readonly GraphLink[];
 }
 
-/** One agent's name for other agents. */
+/** A route or an attr by which one agent refers to others. */
 interface Naming {
   readonly kind: LinkKind;
   readonly from: AgentId;
@@ -72,7 +75,7 @@ interface Naming {
   readonly targets: readonly AgentId[];
 }
 
-/** @param spreads Of the agents that stand for several parts. */
+/** @param spreads The replication and sharding of each agent that stands for several parts. */
 export function graphOf(grid: Grid, spreads?: ReadonlyMap<AgentId, Spread>): GridGraph {
   const namings = [...grid.agents.values()].flatMap((entry) => namingsOf(entry, grid));
   const hubs: GraphHub[] = [];
@@ -80,7 +83,8 @@ export function graphOf(grid: Grid, spreads?: ReadonlyMap<AgentId, Spread>): Gri
   for (const group of gather(namings)) {
     const direct = directLinks(group);
     const hub = hubOf(group, grid, `hub ${hubs.length}`);
-    // A hub is worth it if it saves arrows; it also shows that all agents that know each other are alike.
+    // Use a hub if it needs no more arrows than direct links, and at least three. It also shows
+    // that its agents are peers.
     const isWorthIt = hub.links.length <= direct.length && hub.links.length >= 3;
     if (isWorthIt) hubs.push(hub.hub);
     for (const link of isWorthIt ? hub.links : direct) links.push(link);
@@ -128,7 +132,8 @@ function portsOf(targets: readonly Target[]): string {
   return ports.length === 0 ? "" : `port ${ports.join(" ")}`;
 }
 
-// A single number may mean anything. A list of ids, or an id that is a word, names agents.
+// The agents that an attr's value names: a list of ids, or one id that is not a number. A single
+// number could mean anything.
 function agentsNamed(value: Json, grid: Grid): AgentId[] {
   const find = (item: Json) =>
     grid.agents.get((typeof item === "number" ? String(item) : item) as AgentId)?.id;
@@ -140,7 +145,10 @@ function agentsNamed(value: Json, grid: Grid): AgentId[] {
   return id === undefined ? [] : [id];
 }
 
-/** Groups namings with the same name and the same agents, whether or not an agent's list includes itself. */
+/**
+ * Groups namings with the same name and the same agents, whether or not an agent's list includes
+ * itself.
+ */
 function gather(namings: readonly Naming[]): Naming[][] {
   const keyOf = ({ kind, label }: Naming, ids: Iterable<AgentId>) =>
     JSON.stringify([kind, label, [...new Set(ids)].sort()]);
@@ -164,7 +172,7 @@ function directLinks(group: readonly Naming[]): GraphLink[] {
 /** Merges each pair of opposite links into one. */
 function pair(links: readonly GraphLink[]): GraphLink[] {
   const paired: GraphLink[] = [];
-  // By kind and ends, the links that have no way back yet.
+  // The links that have no opposite yet, keyed by their kind and ends.
   const waiting = new Map<string, { back?: string }[]>();
   const waitingAt = (...key: string[]) => waiting.getOrInsert(JSON.stringify(key), []);
   for (const link of links.map((link) => ({ ...link }))) {

@@ -23,7 +23,7 @@ export interface DrawnLink {
 export interface GraphLayout {
   readonly width: number;
   readonly height: number;
-  /** Keyed by the name of a box, an agent or a hub, as {@linkcode nodeName} makes them. */
+  /** The area of each box, agent and hub, keyed by {@linkcode nodeName}. */
   readonly areas: ReadonlyMap<string, Area>;
   readonly links: readonly DrawnLink[];
 }
@@ -33,7 +33,7 @@ export const fontSizes = { agent: 13, type: 11, box: 11, label: 10 } as const;
 /** The height of an agent with one line below its name, and of each such line. */
 const agentHeight = 40;
 const detailHeight = 15;
-/** How far the frames of a replicated agent are apart. */
+/** The offset between the stacked frames of a replicated agent. */
 const stackOffset = 3;
 const endHeight = 8;
 const labelledEndHeight = 18;
@@ -51,12 +51,15 @@ export function drawnName(name: string): string {
   return shorten(name, nameColumnsMax);
 }
 
-/** Names of different kinds never collide: an agent may have the same name as a box. */
+/**
+ * A node's id in the layout. It includes the kind, since an agent may have the same name as a box.
+ */
 export function nodeName(kind: "box" | "agent" | "hub", name: string): string {
   return `${kind} ${name}`;
 }
 
-// The width of characters relative to the font size, in the widest common sans-serif fonts, DejaVu Sans and Verdana.
+// The width of characters relative to the font size, in the widest common sans-serif fonts, DejaVu
+// Sans and Verdana.
 const widths: readonly (readonly [characters: RegExp, width: number])[] = [
   [/[\u{1100}-\u{10ffff}]/u, 1.28],
   [/[mwMW@%]/, 1.08],
@@ -66,7 +69,7 @@ const widths: readonly (readonly [characters: RegExp, width: number])[] = [
 /** How much wider bold characters are. */
 export const boldStretch = 1.12;
 
-/** The maximum width of a text. */
+/** An upper bound for the width of a text. */
 export function textWidth(text: string, size: number): number {
   const widthOf = (character: string) => widths.find(([each]) => each.test(character))?.[1] ?? 0;
   return Math.ceil(Array.from(text, widthOf).reduce((sum, width) => sum + width, 0) * size);
@@ -92,7 +95,7 @@ const rootOptions = {
   "elk.layered.thoroughness": "20",
 };
 
-/** The most that a picture shows. Up to here the layout takes a few seconds. */
+/** The size limits of a picture. Up to these, the layout takes a few seconds. */
 export const pictureLimits = { agents: 1000, boxes: 100, arrows: 500 } as const;
 
 /** Why a graph is too large for a picture; undefined if it is not. */
@@ -139,7 +142,7 @@ export async function layOutGraph(graph: GridGraph): Promise<GraphLayout> {
     ],
     edges: graph.links.map((link, index) => edgeOf(graph, link, index)),
   };
-  // Loaded only here, since it is large and no other command needs it.
+  // Imported lazily, since elkjs is large and no other command needs it.
   const { default: Elk } = await import("elkjs");
   const laid = await new Elk.default().layout(root);
   const nodes = nodesIn(laid);
@@ -149,7 +152,7 @@ export async function layOutGraph(graph: GridGraph): Promise<GraphLayout> {
   return { width: laid.width ?? 0, height: laid.height ?? 0, areas, links };
 }
 
-// Each agent is wide enough for its box to have room for the box's name.
+// An agent's width fits its own text, and also makes its box wide enough for the box's name.
 function widthOf(agent: GraphAgent, box: string): number {
   const wide = Math.max(
     textWidth(drawnName(agent.id), fontSizes.agent * boldStretch),
@@ -158,10 +161,11 @@ function widthOf(agent: GraphAgent, box: string): number {
   return Math.max(agentWidthMin, wide, textWidth(box, fontSizes.box) - boxPadding);
 }
 
-/** What the frames behind that of a replicated agent add to its width and height. */
+/** The extra width and height that the stacked frames of a replicated agent take. */
 const depthOf = ({ replicas }: GraphAgent) => replicas === undefined ? 0 : 2 * stackOffset;
 
-// The ends of links need space between them, and more if they have labels.
+// An agent's height fits its text and the ends of its links, which need more space if they have
+// labels.
 function heightOf({ links }: GridGraph, agent: GraphAgent): number {
   const { id } = agent;
   const written = agentHeight + (detailsOf(agent).length - 1) * detailHeight + depthOf(agent);

@@ -1,5 +1,6 @@
-// What `ovid new service --add` writes into a user's project, and the commands that it leaves to the user. It edits none of
-// the project's files: their package manager does that, in their own format.
+// What `ovid new service --add` writes into a user's project, and the commands that it leaves to
+// the user. It edits none of the project's files: the user's package manager does that, and keeps
+// their formatting.
 
 import { dirname, join, relative } from "@std/path";
 import { exists } from "../../box/if_there.ts";
@@ -19,15 +20,15 @@ import {
   VENDORED,
 } from "./service_files.ts";
 
-/** A service that is to join a project. */
+/** A service that is to be added to a project. */
 export interface AddedService {
   readonly name: string;
-  /** Its folder, as an absolute path. */
+  /** The service's folder, as an absolute path. */
   readonly folder: string;
   readonly project: HostProject;
 }
 
-/** How each package manager adds a package, and runs the command of one. */
+/** Each package manager's commands to add a package and to run a package's executable. */
 const managerWords: Readonly<Record<PackageManager, { add: string; exec: string }>> = {
   npm: { add: "npm install", exec: "npx" },
   pnpm: { add: "pnpm add", exec: "pnpm exec" },
@@ -58,8 +59,8 @@ export async function addedFiles(service: AddedService): Promise<Map<string, str
 }
 
 /**
- * The name of the tests for `node:test`, which jest must not take for its own. In a CommonJS project `node --test` must not
- * take them either, since it would refuse their imports.
+ * The file name of the tests for `node:test`. Jest must not pick it up. In a CommonJS project
+ * `node --test` must not either, since it would refuse the file's imports.
  */
 function nodeTestName({ isCommonJs }: HostProject): string {
   return isCommonJs ? "tests.ts" : "agent_test.ts";
@@ -95,7 +96,10 @@ export function remainingSteps(service: AddedService): string[] {
   ];
 }
 
-/** A project's own compiler may refuse the service's imports of .ts files, or write the service into its build. */
+/**
+ * Advice to exclude the service from the project's tsconfig.json. The project's compiler may refuse
+ * the service's imports of .ts files, or include the service in its build.
+ */
 function exclusionAdvice(folder: string): string[] {
   const config = new Projects().tsconfig(folder);
   const file = config?.files[0];
@@ -115,14 +119,20 @@ function scriptName({ name, project }: AddedService): string {
   return script;
 }
 
-/** Where Ovid is installed, or will be. Only pnpm keeps a member's packages out of the workspace's root. */
+/**
+ * Where Ovid is installed, or will be. Only pnpm keeps a member's packages out of the workspace's
+ * root.
+ */
 function packageFolder({ folder, root, manager, packages }: HostProject): string {
   const found = "ovid" in packages &&
     new Projects().installed("ovid", join(folder, "package.json"));
   return found || join(manager === "pnpm" ? folder : root, "node_modules", "ovid");
 }
 
-/** The version of the project's zod: the installed one, or else the lowest that it accepts. Empty if it has none. */
+/**
+ * The version of the project's zod: the installed one, or else the lowest that it accepts. Empty if
+ * it has none.
+ */
 function zodOf({ folder, packages }: HostProject): string {
   if (!("zod" in packages)) return "";
   const projects = new Projects();
@@ -150,7 +160,7 @@ function installCommands(project: HostProject): string[] {
   ];
 }
 
-/** These work whatever the "type" of the project's package.json is. */
+/** Compiler settings that work with any "type" in the project's package.json. */
 const compilerSettings = compilerSettingsWith([
   '"target": "es2022"',
   '"lib": ["es2023"]',
@@ -162,7 +172,7 @@ const serviceImports = `import agent from "./agent.ts";
 import invariant from "./invariant.ts";
 import provider from "./stand_in.ts";`;
 
-/** The tests name no file, so they pass in any working folder. */
+/** The text of the service's tests. They name no file, so they pass in any working folder. */
 const tests = (name: string, expectTotal: string): string =>
   `// A rig runs one agent. The test plays its callers and its clock.
 

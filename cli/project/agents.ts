@@ -189,9 +189,11 @@ export interface KnownAgent {
 }
 
 /**
- * Finds all types, and why some cannot be used. This runs the code of plugins, unless --no-plugins is given.
+ * Finds all types, and why some cannot be used. This runs the code of plugins, unless --no-plugins
+ * is given.
  *
- * @param grid The grid file whose plugins to include; without one, the folder plugins/ in the current folder is used.
+ * @param grid The grid file whose plugins to include; without one, the folder plugins/ in the
+ * current folder is used.
  * @throws {BadGridError} if the grid cannot be read.
  */
 export async function findAgents(

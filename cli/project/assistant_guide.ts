@@ -1,13 +1,13 @@
-// The AGENTS.md of a service: what a coding assistant must know before it edits one. The assistant reads it in every task, so
-// it stays at about 20 lines, and leaves the rest to the manual.
+// The AGENTS.md of a service: what a coding assistant must know before it edits one. The assistant
+// reads it in every task, so it stays at about 20 lines, and leaves the rest to the manual.
 
 export const guideName = "AGENTS.md";
 
-/** What differs between projects. */
+/** The parts of the guide that differ between projects. */
 export interface GuideOptions {
   /** The command that checks the work. */
   readonly check: string;
-  /** Where the installed manual is, in Markdown. */
+  /** The location of the installed manual, as Markdown text. */
   readonly manual: string;
 }
 

@@ -98,7 +98,8 @@ Exit code 3 if the grid cannot run, or cannot read or would harm its data.`,
       throw new UsageError("Cannot check without a grid, expected GRID or --schema");
     }
     const runPlugins = !call.has("no-plugins");
-    // Only --sandbox asks whether they can run in one.
+    // Only --sandbox makes it an error that a plugin cannot run in a sandbox. Otherwise such a
+    // plugin is skipped.
     const skipped = given.has("sandbox") ? undefined : new Set<string>();
     const file = await inspectGrid(path, { ...readGridOptions(call), runPlugins, skipped });
     // Most grids have no simulation, and need not wait for the simulator to load.
@@ -168,14 +169,16 @@ function printVerdicts(verdicts: readonly DataVerdict[]): void {
     if (entities.length === 0) continue;
     const lines = entities.slice(0, entitiesShownMax)
       .map(({ key, problem }) => printable(`  ${JSON.stringify(key)}: ${problem}`)).join("\n");
-    // The replicas of a group mostly agree.
+    // The replicas of a group usually have the same problems, so each list is printed once.
     const first = named.getOrInsert(lines, agent);
     print(first === agent ? lines : `  as for ${first}`);
     if (entities.length > entitiesShownMax) print(`  --json names ${entities.length} of them`);
   }
 }
 
-/** A grid file that has only single agents. */
+/**
+ * Formats a grid as a grid file, with composite and replicated agents expanded into their parts.
+ */
 function formatGrid({ agents, plugins }: Grid): string {
   const entries = Array.from(agents.values(), ({ id, routes, ...entry }) => {
     const written = Array.from(routes, ([virtual, targets]) => [
@@ -191,7 +194,7 @@ function formatGrid({ agents, plugins }: Grid): string {
   return JSON.stringify(file, undefined, 2);
 }
 
-/** The grid of a file, with its shards where a version has them. */
+/** The grid of a file, with its shards on the boxes where the stored `version` has placed them. */
 function placedAfterVersion(
   file: GridFile,
   version: GridVersion | undefined,
@@ -241,7 +244,8 @@ async function readData(
   return { data, fields: fields.reports(accepted) };
 }
 
-// Plugins by the names that the grid uses, which may be paths.
+// Prints the JSON Schema of grid files. Plugins appear under the names that the grid uses, which
+// may be paths.
 async function printSchema(path: string | undefined, call: Call): Promise<number> {
   const { findAgents } = await import("./agents.ts");
   const { found, failed } = await findAgents(path, call);

@@ -1,5 +1,5 @@
-// Checks what a box would need to run the activities of a grid. Reading a grid does not, since a simulation has
-// stand-ins for them, and a program may bring them as code.
+// Checks what a box would need to run the activities of a grid. Loading a grid does not check this,
+// since a simulation has stand-ins for them, and a program may bring them as code.
 
 import { noActivitiesInSandbox } from "../../box/start/activity_code.ts";
 import { loadEnvFile } from "../grid/env_file.ts";

@@ -1,5 +1,5 @@
-// `ovid check --data` for requests that wait. Each has stored the type of its answer, and
-// `ctx.answer` throws for any other type.
+// `ovid check --data` for requests that wait for an answer. Each has stored the type of its answer,
+// and `ctx.answer` throws for any other type.
 
 import { count, quote } from "../../core/text/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -14,7 +14,9 @@ export class AnswerCheck {
   readonly #declared: readonly string[];
   readonly #ledger: Ledger | undefined;
   readonly #stored: StoredLedger | undefined;
-  /** By type of answer: the slots of its requests, and the entity of the first one. */
+  /**
+   * For each undeclared type of answer: the slots of its requests, and the entity of the first one.
+   */
   readonly #missing = new Map<string, { slots: Set<string>; key: string | null }>();
 
   constructor({ requests = {} }: AgentDefinition, ledger?: Ledger, stored?: StoredLedger) {
@@ -36,7 +38,7 @@ export class AnswerCheck {
     slots.add(JSON.stringify(caller.slot));
   }
 
-  /** Undefined if the code can answer all of them. */
+  /** Describes the waiting requests that the code cannot answer; undefined if there are none. */
   faultOf(agent: string): string | undefined {
     if (this.#missing.size === 0) return undefined;
     const found = Array.from(this.#missing, ([answer, { slots, key }]) => {

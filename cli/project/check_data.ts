@@ -1,4 +1,5 @@
-// `ovid check --data`: whether the agents of a grid can read data that older versions of them wrote.
+// `ovid check --data`: whether the agents of a grid can read data that older versions of them
+// wrote.
 
 import { join } from "@std/path";
 import { FieldCheck } from "../../agents/field_check.ts";
@@ -59,7 +60,8 @@ interface CheckedGrid extends Pick<RunnableGrid, "grid" | "definitions"> {
  *
  * @param folder Has a folder for each box, as `.ovid/GRID` does.
  * @throws {UsageError} if no box has any data.
- * @throws {OvidError} if the folder is a backup that has lost some, or if the secret in it is damaged.
+ * @throws {OvidError} if the folder is a backup with missing data, or if the secret in it is
+ * damaged.
  */
 export async function checkData(
   folder: string,
@@ -103,7 +105,8 @@ export async function checkData(
           fields.add(entry, data, tell);
           verdicts.push(verdict);
         } catch (error) {
-          // The agent's own code says better why its data cannot be read.
+          // Prefer the error from the agent's own code, which explains better why its data cannot
+          // be read.
           verdicts.push({ ...verdict, fault: verdict.fault ?? messageOf(error) });
         }
       }
@@ -116,7 +119,10 @@ export async function checkData(
   throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
 }
 
-/** A box would not run this file, but the version that it has stored. */
+/**
+ * Throws if the data belong to another version of the grid, which a box would run instead of this
+ * file.
+ */
 function requireVersion(grid: Grid, progress: Progress | undefined): void {
   if (progress === undefined || progress.stage === standingBy) return;
   const relation = relationOf(fingerprintOf(grid), progress);
@@ -156,7 +162,7 @@ function tryAgent(
   }
 }
 
-/** Checks all that a start does not read. */
+/** Checks the data that a start does not read, such as the stored entities and pending work. */
 function checkAgent(instance: AgentInstance, agent: AgentDefinition, tell: Tell): Findings {
   const { entry, entry: { id, type }, definition } = instance;
   const inner = definition["~replicaOf"]?.(id);

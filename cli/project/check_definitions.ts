@@ -16,7 +16,11 @@ import { printable } from "../../core/text/escape.ts";
 import type { Finding } from "../../core/config/field.ts";
 import { unusableNames } from "./check_names.ts";
 
-/** Warns of misspelt options, of unusable names, of schemas whose values cannot be sent or that lack the key, of workflows and agents that may give up work for lack of `recover`, and of agents that a gateway exposes without `unknownFields` or `fromClients`. */
+/**
+ * Warns of misspelt options, of unusable names, of schemas whose values cannot be sent or that lack
+ * the key, of workflows and agents that may give up work for lack of `recover`, and of agents that
+ * a gateway exposes without `unknownFields` or `fromClients`.
+ */
 export function checkDefinitions({ draft, lookUp, source: written }: GridFile): Problem[] {
   const source = withOwners(written, draft);
   const problems = new Problems(source.file);
@@ -72,12 +76,16 @@ function unsendableParts(type: string, shape: AgentShape): Finding[] {
     found: printable(`is ${quote(type)}, whose ${path} has the type ${kind}, which cannot be sent`),
     wanted: "a schema of JSON values",
     hint: jsonForms.get(kind),
-    // A program that never sends an optional part works.
+    // Only a required part fails the check, since a program that never sends an optional part
+    // works.
     ...!isOptional && { failsCheck: true },
   }));
 }
 
-/** Only a warning, since a caller that sends the key in spite of the schema reaches its entity. */
+/**
+ * Warns of messages whose schema lacks the key. It is no error, since a caller that sends the key
+ * anyway reaches its entity.
+ */
 function keylessMessages(type: string, shape: AgentShape): Finding[] {
   const field = quote(shape.keyedBy ?? "");
   return Array.from(Map.groupBy(keylessIn(shape), ({ fault }) => fault), ([fault, messages]) => {

@@ -1,4 +1,5 @@
-// `ovid check --data` for an agent with `verify` or `unique`: the stored entities that its code can read, but objects to.
+// `ovid check --data` for an agent with `verify` or `unique`: finds the stored entities that its
+// code can read, but that fail those checks.
 
 import { count, show } from "../../core/text/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -6,7 +7,10 @@ import { messageOf } from "../../core/error.ts";
 import { type EntitySource, findDuplicates } from "./check_unique.ts";
 import { indexFieldsOf } from "../../core/contract/index_fields.ts";
 
-/** How many entities of one agent or replica are named, and how long a problem may be. The others are counted. */
+/**
+ * How many entities of one agent or replica are listed, and the longest text of a problem. Further
+ * entities are only counted.
+ */
 const most = { named: 10_000, problem: 1000 };
 
 export interface EntityProblem {
@@ -14,7 +18,7 @@ export interface EntityProblem {
   readonly problem: string;
 }
 
-/** Collects what `verify` says of the entities of one agent or replica. */
+/** Collects the problems that `verify` finds in the entities of one agent or replica. */
 export class EntityCheck {
   readonly #agent: AgentDefinition;
   readonly #attrs: unknown;
@@ -51,7 +55,7 @@ export class EntityCheck {
     }
   }
 
-  /** Undefined if none has a problem. */
+  /** The fault and the entities that cause it; undefined if no entity has a problem. */
   verdictFor(agent: string): { fault: string; entities: readonly EntityProblem[] } | undefined {
     const fault = [
       this.#failures > 0 &&

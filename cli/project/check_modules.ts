@@ -1,4 +1,4 @@
-// Warns of the places in a grid's plugins and activities that mean something else than in tsx.
+// Warns of the places in a grid's plugins and activities that behave differently under tsx.
 
 import { relative, resolve } from "@std/path";
 import { needsOf } from "../../box/plugins/import.ts";

@@ -8,7 +8,10 @@ import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 
 const isReserved = (name: string): boolean => name.startsWith("ovid.");
 
-/** Looks at requests, queries and their answers. Ovid's own agents use reserved names for other mail. */
+/**
+ * Checks the names in requests, queries and their answers. Other messages are skipped, since Ovid's
+ * own agents use reserved names for them.
+ */
 export function unusableNames(type: string, shape: AgentShape): Finding[] {
   const served = Object.entries({ ...shape.requests, ...shape.queries }).flat();
   return Object.entries(shape.protocol ?? {}).filter(([name]) => served.includes(name))

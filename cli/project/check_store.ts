@@ -1,4 +1,5 @@
-// `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in bounded memory, and writes nothing.
+// `ovid check --data` for an agent with `keyedBy`, or a replica of one: it tries each entity, in
+// bounded memory, and writes nothing.
 
 import { readOnlyStorage } from "../../agents/field_check.ts";
 import { finish } from "../../core/data/capture.ts";
@@ -35,9 +36,10 @@ import type { States, StoredData } from "../../agents/stored_states.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 
 /**
- * What an agent needs to read its data in `journal`.
+ * The storage with which an agent can read its data in `journal`.
  *
- * @returns Also the image to build it from. If its box runs, the store may have got further than the journal was read.
+ * @returns The storage, and the image to build the agent from. If the box is running, its store may
+ * be ahead of the journal that was read.
  */
 export function dataToCheck(
   journal: string,
@@ -60,12 +62,14 @@ export function dataToCheck(
     open: (name) => Object.assign(viewOf(name), { name, commit: refuse }),
     view: refuse,
   });
-  // A replica chooses among its stores, and skips the records that they have.
+  // A replica needs no adjusted image: it chooses among its stores, and skips the records that they
+  // already have.
   if (checkpoint === undefined || replica !== undefined) return { storage, image };
   const view = viewOf(checkpoint.name);
   if (!isLocked(journal)) return { storage, image };
   const { name, position } = readMeta(view, checkpoint.name);
-  // The box has written to the store since its journal was read.
+  // If the box has written to the store since the journal was read, start the image at the store's
+  // position.
   const first = position - countForStore(image);
   if (first <= checkpoint.position) return { storage, image };
   const pieces = () => piecesNaming(image, name, first);
@@ -73,7 +77,10 @@ export function dataToCheck(
   return { storage, image: streamedImage(image.snapshot?.version, stream) };
 }
 
-/** A warning if `index` gives stored entities other values, and a start would not expect that. */
+/**
+ * A warning if `index` now returns other values for stored entities, and a start would not expect
+ * the change.
+ */
 export function checkIndex(
   { stores: [data], entry }: AgentInstance,
   tell: Tell,
@@ -100,7 +107,7 @@ export function checkRows(
   tell: Tell,
   answers?: AnswerCheck,
 ): void {
-  // A replica starts all the same, to copy the store of another one.
+  // Report the damage here, since a replica starts despite it, to copy another replica's store.
   if (replicaStore !== undefined && data?.damage !== undefined) throw new Error(data.damage);
   const lost = data === undefined ? [] : lossesIn(data.rows);
   const lostKeys = new Set(
@@ -137,7 +144,7 @@ export function checkRows(
   });
   if (data === undefined) return;
   const { rows, store } = data;
-  // Its start has not tried the entities that only its log had.
+  // Loading the replica has not checked the entities that exist only in its log.
   replicaStore?.requireFit();
   const field = replicaStore && finish(findNaN(data.entities.changedStates));
   if (field !== undefined) throw nanError(field, "its log");

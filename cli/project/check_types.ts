@@ -1,4 +1,5 @@
-// The configuration with which `ovid test --check` finds the types of a project's packages, beside those of Ovid.
+// The configuration with which `ovid test --check` finds the types of a project's packages, as well
+// as Ovid's.
 
 import { dirname, join, toFileUrl } from "@std/path";
 import { foldersAbove, isFolder } from "../../box/if_there.ts";
@@ -16,7 +17,8 @@ export async function writeTypesConfig(
   folder: string,
 ): Promise<string> {
   const { projects } = new Resolver();
-  // With a node_modules, the compiler insists on Node's types, and looks for them beside its configuration.
+  // With a node_modules, the compiler insists on Node's types, and looks for them beside its
+  // configuration.
   const nodeTypes = join(folder, "node_modules/@types/node");
   const installed = projects.installed("@types/node", file);
   await Deno.mkdir(installed === undefined ? nodeTypes : dirname(nodeTypes), { recursive: true });
@@ -38,7 +40,8 @@ function configText(projects: Projects, file: string, scripts: readonly string[]
   const isOffered = ([name]: [string, unknown]) =>
     /^(ovid|@std\/assert$)/.test(name) || (/^zod/.test(name) && !projects.mayHaveOwnZod(file));
   const maps = projects.above(file, "deno.json", "deno.jsonc").toReversed().map(importsOf);
-  // Ovid's sources find their own packages in Deno's cache, so there the project's must come from it, too.
+  // Ovid's sources find their packages in Deno's cache, so when Ovid runs from source, the
+  // project's packages must come from there too.
   const isManual = isBuilt &&
     foldersAbove(file).some((folder) => isFolder(join(folder, "node_modules")));
   const options = fieldsOf(projects.read(ours)?.compilerOptions);
@@ -70,7 +73,10 @@ function syntaxOptions(scripts: readonly string[]): Fields {
   return Object.fromEntries(options.filter(([name]) => /^(?:jsx|experimental)/.test(name)));
 }
 
-/** An import map for the `paths` of the project's tsconfig.json. It can express only a `*` at the end, and one place. */
+/**
+ * An import map for the `paths` of the project's tsconfig.json. An import map can express only a
+ * trailing `*`, and one target for each pattern.
+ */
 function aliasMap(projects: Projects, file: string): Fields {
   const entries = Array.from(
     projects.tsconfig(file)?.paths ?? [],
@@ -80,7 +86,7 @@ function aliasMap(projects: Projects, file: string): Fields {
   return Object.fromEntries(entries.filter((entry) => !entry.join().includes("*")));
 }
 
-/** A path in `config` as a URL; anything else as it is. */
+/** Turns a path in `config` into a URL, and returns anything else unchanged. */
 function absolute(target: unknown, config: string): unknown {
   const isRelative = typeof target === "string" && isPath(target);
   return isRelative ? new URL(target, toFileUrl(config)).href : target;

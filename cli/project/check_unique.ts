@@ -1,20 +1,24 @@
-// `ovid check --data` for an agent with `unique`: the values that several entities share. The stored index may be that of
-// older code, so the entities are read. If their values exceed the memory limit, each pass takes a part of them, by hash.
+// `ovid check --data` for an agent with `unique`: finds the values that several entities share. The
+// stored index may come from older code, so the entities are read. If their values exceed the
+// memory limit, each pass takes a part of them, by hash.
 
 import { indexFieldsOf, valuesOf } from "../../core/contract/index_fields.ts";
 import { digestOf } from "../../core/data/digest.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 
-/** The characters that one pass keeps, what an entry takes beside its text, and how many keys of a value are named. */
+/**
+ * The memory limit of one pass in characters, the overhead of each entry, and how many keys are
+ * listed for a value.
+ */
 const limits = { length: 128 << 20, overhead: 150, keys: 10 };
 
-/** Gives all entities with their states, anew for each call. */
+/** Returns a fresh iteration over all entities and their states. */
 export type EntitySource = () => Iterable<readonly [key: string, durable: unknown]>;
 
 export interface Duplicate {
   /** The field and its value, such as `email "ann@example.com"`. */
   readonly claim: string;
-  /** The first entities that have the value, and the number of all. */
+  /** The keys of the first entities that have the value. `count` is their total number. */
   readonly keys: string[];
   count: number;
 }

@@ -1,11 +1,15 @@
-// `ovid check --data` for pending work: whether the present code can end what an older version has begun.
+// `ovid check --data` for pending work: whether the current code can finish the work that an older
+// version has started.
 
 import { count } from "../../core/text/wording.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
 import { nameOf, validateWork } from "../../core/host/work/stored_work.ts";
 
-/** Names each kind of work which it cannot end, with the first of that kind; undefined if it can end all. */
+/**
+ * Lists each kind of pending work that the code cannot finish, with its first example; undefined if
+ * it can finish all.
+ */
 export function checkWork(
   agent: string,
   definition: AgentDefinition,

@@ -1,4 +1,5 @@
-// Reads what `ovid new service --add` must know of a user's project: its package manager, its test runner and its packages.
+// Reads what `ovid new service --add` must know of a user's project: its package manager, its test
+// runner and its packages.
 
 import { dirname, join, resolve } from "@std/path";
 import { exists, foldersAbove } from "../../box/if_there.ts";
@@ -8,25 +9,33 @@ import { UsageError } from "../shell/command.ts";
 
 export type PackageManager = "npm" | "pnpm" | "yarn" | "bun";
 
-/** The project that gets a service. Its paths are absolute. */
+/** The project that a service is added to. Its paths are absolute. */
 export interface HostProject {
   /** The folder of its package.json. */
   readonly folder: string;
   /** The root of its workspace, or else `folder`. */
   readonly root: string;
   readonly manager: PackageManager;
-  /** Jest loads ES modules such as `ovid/sim` only with an experimental flag, so its projects get `node:test`. */
+  /**
+   * Jest loads ES modules such as `ovid/sim` only with an experimental flag, so its projects get
+   * `node:test`.
+   */
   readonly runner: "vitest" | "node:test";
   /** Whether its package.json makes Node take each .ts file for CommonJS. */
   readonly isCommonJs: boolean;
   /** The version range of each package that it depends on. */
   readonly packages: Fields;
-  /** The same, with the packages of its workspace's root, whose commands and types it can use. */
+  /**
+   * `packages`, plus those of the workspace's root, whose commands and types the project can use.
+   */
   readonly tools: Fields;
   readonly scripts: Fields;
 }
 
-/** The files that show a package manager. A package-lock.json is often a leftover, so it comes last. */
+/**
+ * The files that identify a package manager. A package-lock.json is often a leftover, so it comes
+ * last.
+ */
 const managerFiles: ReadonlyMap<string, PackageManager> = new Map([
   ["pnpm-lock.yaml", "pnpm"],
   ["pnpm-workspace.yaml", "pnpm"],
@@ -36,7 +45,10 @@ const managerFiles: ReadonlyMap<string, PackageManager> = new Map([
   ["package-lock.json", "npm"],
 ]);
 
-/** @throws {UsageError} if there is no package.json above the folder `service`, or if that cannot be read. */
+/**
+ * @throws {UsageError} if there is no package.json above the folder `service`, or if that cannot be
+ * read.
+ */
 export function readHostProject(service: string): HostProject {
   const file = foldersAbove(resolve(service)).map((folder) => join(folder, "package.json"))
     .find(exists);
@@ -56,7 +68,7 @@ export function readHostProject(service: string): HostProject {
   const packages = packagesOf(manifest);
   const tools = { ...packagesOf(rootManifest), ...packages };
   const scripts = fieldsOf(manifest.scripts);
-  // Jest would take the name of a vitest file for that of its own test.
+  // Avoid vitest if the test script runs Jest, which would pick up the vitest file as its own test.
   const usesVitest = "vitest" in tools && !/\bjest\b/.test(String(scripts.test));
   return {
     folder,
@@ -74,7 +86,10 @@ function packagesOf({ dependencies, devDependencies }: Fields): Fields {
   return { ...fieldsOf(devDependencies), ...fieldsOf(dependencies) };
 }
 
-/** A project with a lock file of its own is no member of a workspace above it. */
+/**
+ * The root of the workspace that a project belongs to. A project with its own lock file belongs to
+ * none.
+ */
 function workspaceRootOf(manifest: string, projects: Projects): string | undefined {
   if (managerFiles.keys().some((name) => exists(join(dirname(manifest), name)))) return undefined;
   return foldersAbove(manifest).find((folder) =>

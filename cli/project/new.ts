@@ -27,7 +27,7 @@ interface Template {
   readonly files: readonly URL[];
   /** A message that the agent answers, for `ovid send`. */
   readonly message?: object;
-  /** What follows the grid on the command line that runs its boxes. */
+  /** The flags after the grid in the suggested `ovid box` command. */
   readonly boxFlags: string;
 }
 
@@ -51,7 +51,7 @@ const templates: { readonly [kind in "typed" | "text"]: Template } = {
       new URL("../../examples/own_agent/my_letters_invariant.ts", import.meta.url),
       new URL("../../examples/own_agent/my_letters_test.ts", import.meta.url),
     ],
-    // Both have a terminal, and there is one to type at.
+    // Both agents declare a terminal, so the command must choose one.
     boxFlags: " --attach ann",
   },
 };
@@ -66,7 +66,10 @@ function jsonText(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
-/** Moves the boxes of an example from port 5000 and up to 5100 and up: macOS listens on 5000 for AirPlay. */
+/**
+ * Moves the boxes of an example from port 5000 and up to 5100 and up: macOS listens on 5000 for
+ * AirPlay.
+ */
 function movePorts(text: string): string {
   return text.replaceAll(/(?<=127\.0\.0\.1:)500(?=\d\b)/g, "510");
 }
@@ -74,19 +77,23 @@ function movePorts(text: string): string {
 async function filesOf(name: string, template: Template): Promise<NewFile[]> {
   return await Promise.all(template.files.map(async (file) => {
     const own = (text: string) => text.replaceAll(template.name, name);
-    // In the executable, the name of the folder stands in front.
+    // In the executable, the file's name is prefixed with that of its folder.
     const found = file.pathname.slice(file.pathname.lastIndexOf(template.name));
     const text = await Deno.readTextFile(file);
     return [own(found), own(movePorts(text).replace("../../docs/", "./"))] as const;
   }));
 }
 
-/** The deno.json for a folder outside of Ovid's sources: says where to find `ovid` and its dependencies. */
+/**
+ * The deno.json for a folder outside of Ovid's sources: says where to find `ovid` and its
+ * dependencies.
+ */
 function configText(): string {
   const config = configFile();
   const main = fromFileUrl(new URL("../main.ts", import.meta.url));
   const quote = (path: string) => `'${path.replaceAll("'", `'"'"'`)}'`;
-  // A task runs in the folder of its deno.json, but its arguments name files from where the user is.
+  // A task runs in the folder of its deno.json, but paths in its arguments are relative to the
+  // user's folder.
   const tasks = {
     ovid: `cd "$INIT_CWD" && deno run -A --quiet --config ${quote(config)} ${quote(main)}`,
   };
@@ -98,8 +105,8 @@ function configText(): string {
 function sharedFiles(needsConfig: boolean): NewFile[] {
   const shapes = Array.from(builtIns, ([type, definition]) => ({ ...definition, type }));
   const schema: NewFile = [schemaName, jsonText(gridSchema(shapes))];
-  // A single executable contains everything the files import, with its types, and ignores deno.json.
-  // One made by `deno compile` has no files for an editor to read.
+  // A single executable contains everything the files import, with its types, and ignores
+  // deno.json. One made by `deno compile` has no files for an editor to read.
   const types = isBuilt && !Deno.build.standalone ? { "deno.config": typesConfig() } : {};
   const editor: NewFile = [editorName, jsonText({ "deno.enable": true, ...types })];
   if (isBuilt) return [schema, editor];
@@ -132,7 +139,8 @@ async function newAgent(name: string, call: Call): Promise<string[]> {
       : [`If there is no command ovid: alias ovid='${Deno.execPath()} task -q ovid'`, ""],
     "Next:",
     ...relative(Deno.cwd(), folder) === "" ? [] : [`  cd ${shellWord(into)}`],
-    // From the sources, a check takes long; an executable by `deno compile` has none.
+    // Suggest --check only for the built program: it is slow from the sources, and `deno compile`
+    // includes no type checker.
     `  ovid test${isBuilt && !Deno.build.standalone ? " --check" : ""}`,
     `  ovid sim ./${name}.json 1 --runs 200`,
     `  ovid box ./${name}.json${boxFlags}`,
@@ -164,7 +172,7 @@ function findConfig(folder: string): string | undefined {
     .flatMap((each) => [join(each, "deno.json"), join(each, "deno.jsonc")]).find(exists);
 }
 
-/** Each writes its files, and returns the lines to print. */
+/** The function for each kind of project. Each writes its files, and returns the lines to print. */
 const writers = new Map([["service", newService], ["agent", newAgent], ["lab", newLab]]);
 
 export const command: Command = {
@@ -234,7 +242,10 @@ async function newService(path: string, call: Call): Promise<string[]> {
   return await (call.has("add") ? addService(name, folder) : newProject(name, folder));
 }
 
-/** The name is that of a package, an agent and its type, and a part of a URL. */
+/**
+ * Checks a service's name, which also names a package, an agent and its type, and is a part of a
+ * URL.
+ */
 function requireServiceName(name: string): void {
   const refuse = (why: string) =>
     new UsageError(`Cannot name a service ${JSON.stringify(name)}${why}`);
@@ -299,7 +310,8 @@ const agentLab: LabFiles = {
 };
 
 /**
- * Writes an assignment into a new folder, which only its owner can open. Returns the names of its files.
+ * Writes an assignment into a new folder, which only its owner can open. Returns the names of its
+ * files.
  *
  * @throws {UsageError} if there is such a folder.
  */
@@ -311,7 +323,7 @@ async function writeLab(folder: string, files: LabFiles): Promise<string[]> {
     for (const [name, source] of Object.entries(files)) {
       const text = source instanceof URL ? await Deno.readTextFile(source) : source();
       await Deno.mkdir(dirname(join(draft, name)), { recursive: true });
-      // The schema of a grid is not copied.
+      // Drop "$schema", since the schema file is not copied.
       await Deno.writeTextFile(join(draft, name), movePorts(text).replace(/ *"\$schema".*\n/, ""));
     }
     await Deno.rename(draft, folder);

@@ -1,5 +1,6 @@
-// `ovid new service`: writes a project with a service, or with --add only the service. A package.json nearby does not choose
-// between them: scripts run this command in a project or a workspace, and rely on getting a whole project.
+// `ovid new service`: writes a project with a service, or with --add only the service. The flag
+// alone decides, even if a package.json is nearby: scripts run this command in a project or a
+// workspace, and rely on getting a whole project.
 
 import { join, relative, resolve } from "@std/path";
 import { exists, isFile, namesIn } from "../../box/if_there.ts";

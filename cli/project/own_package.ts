@@ -1,5 +1,5 @@
-// The npm package of the Ovid that is running. The registry's package of that name is somebody else's, so a new project
-// gets a copy of this one.
+// The npm package of the Ovid that is running. The registry's package `ovid` is an unrelated one,
+// so a new project gets a copy of this one.
 
 import { dirname, join } from "@std/path";
 import { exists } from "../../box/if_there.ts";
@@ -10,10 +10,13 @@ import { packageArchive } from "./tar.ts";
 import { inDraft } from "../../admin/draft.ts";
 import { tmpdir } from "node:os";
 
-/** The name of the archive, as npm writes it. The executable has it among its files. */
+/** The file name of the archive, as npm writes it. The executable includes this file. */
 export const ARCHIVE = `ovid-${version}.tgz`;
 
-/** What running the package or its examples leaves in its folder: the exclusions of `files` in package.json. */
+/**
+ * Whether a path is left over from running the package or its examples. It matches the exclusions
+ * of `files` in package.json.
+ */
 export function isLeftOver(path: string): boolean {
   return /^lib\/(?:deno|sources\.sha256)(?:\/|$)|^examples\/(?:.*\/)?keys(?:\/|$)/.test(path) ||
     /(?:^|\/)(?:\.ovid|node_modules)(?:\/|$)/.test(path);

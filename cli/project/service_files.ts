@@ -1,4 +1,5 @@
-// The files that `ovid new service` writes: examples/service under another name, and a Node project around it.
+// The files that `ovid new service` writes: examples/service under another name, and a Node project
+// around it.
 
 import { zodVersion } from "../../box/plugins/project.ts";
 import { jsonWord } from "../../box/system.ts";
@@ -15,10 +16,10 @@ const copied: Readonly<Record<string, URL>> = {
   "invariant.ts": new URL("../../examples/service/invariant.ts", import.meta.url),
 };
 
-/** Where a project keeps its Ovid. */
+/** The path of Ovid's archive in a project. */
 export const VENDORED = `vendor/${ARCHIVE}`;
 
-/** A call of the running service. */
+/** A curl command that calls the running service. */
 export function curlLine(
   name: string,
   path = "add",

@@ -1,4 +1,5 @@
-// Writes an archive that npm can install: POSIX's ustar format, compressed by gzip. The same files give the same bytes.
+// Writes an archive that npm can install: POSIX's ustar format, compressed by gzip. The same files
+// give the same bytes.
 
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
@@ -15,13 +16,14 @@ export function packageArchive(files: ReadonlyMap<string, Uint8Array>): Uint8Arr
   return gzipSync(Buffer.concat([...blocks, new Uint8Array(2 * blockBytes)]));
 }
 
-/** Whether a file is to be executable. */
+/** Whether a file begins with a shebang, and so must be executable. */
 export function isScript(bytes: Uint8Array): boolean {
   return Buffer.from("#!").equals(bytes.subarray(0, 2));
 }
 
 function header(path: string, bytes: Uint8Array): Uint8Array {
-  // Some readers, such as publint's, ignore the field for the folder. So only a long path uses it.
+  // Use the header's prefix field only for a long path, since some readers, such as publint's,
+  // ignore it.
   const cut = Buffer.byteLength(path) <= 100 ? -1 : path.lastIndexOf("/");
   const folder = path.slice(0, Math.max(cut, 0));
   const name = path.slice(cut + 1);

@@ -1,5 +1,5 @@
-// `ovid test`: runs the tests of a user's own agents. Ovid, zod and the assertions are included, so there is
-// nothing to install.
+// `ovid test`: runs the tests of a user's own agents. Ovid, zod and the assertions are included, so
+// there is nothing to install.
 
 import { dirname, join, resolve } from "@std/path";
 import { importDefault } from "../../box/plugins/load.ts";
@@ -66,7 +66,7 @@ import vitest are left to it; if there are no others, the project's vitest runs 
   },
 };
 
-// An executable made by `deno compile` does not contain Deno's own tools.
+// Runs tests with Ovid's own runner, since an executable made by `deno compile` lacks Deno's tools.
 async function runAlone(files: readonly string[], call: Call): Promise<number> {
   if (call.has("check")) {
     throw new UsageError("Cannot use --check: this executable has no compiler inside");
@@ -86,12 +86,12 @@ async function checkTypes(paths: readonly string[]): Promise<number> {
   });
 }
 
-/** Such a test works only in vitest's own runner. */
+/** Whether a test imports vitest, and so works only in vitest's runner. */
 function isForVitest(test: string): boolean {
   return /^(?:import\b.*|\}) from ["']vitest["']/m.test(Deno.readTextFileSync(test));
 }
 
-/** Undefined unless the project of these tests has installed vitest. */
+/** The command that runs tests in vitest; undefined unless their project has installed it. */
 function vitestCommand(tests: readonly string[], filter?: string): ToolCommand | undefined {
   const folder = tests[0] && new Projects().installed("vitest", resolve(tests[0]));
   if (!folder) return undefined;
@@ -108,14 +108,17 @@ async function mayLoadPackages(test: string): Promise<boolean> {
 }
 
 /**
- * Runs tests that import packages. Deno's runner would refuse their imports before any hook can resolve them. So it gets
- * a module for each that loads it as a plugin is loaded, under the same path in another folder: it prints that path.
+ * Runs tests that import packages. Deno's runner would refuse their imports before any hook can
+ * resolve them. So the runner gets a stub for each test, which imports it the way a plugin is
+ * imported. The stubs mirror the tests' paths in a temporary folder, since the runner prints those
+ * paths.
  */
 async function runInProject(files: readonly string[], flags: readonly string[]): Promise<number> {
   const loader = new URL("../../box/plugins/import.ts", import.meta.url);
   const place = { dir: Deno.realPathSync(tmpdir()), prefix: "ovid-test-" };
   return await inDraft(place, async (mirror) => {
-    // Deno runs no tests in a node_modules, where the examples of the npm package are.
+    // Rename node_modules, since Deno runs no tests there, and the npm package's examples are
+    // inside one.
     const mirrored = (path: string) =>
       join(
         mirror,
@@ -141,7 +144,7 @@ await importFromProject(${JSON.stringify(resolve(files[index] ?? ""))});`,
 }
 
 async function runTool({ command, args, env }: ToolCommand, cwd = "."): Promise<number> {
-  // The compiler colours its errors in files and pipes, too.
+  // Set NO_COLOR, since the compiler colours its errors even in files and pipes.
   const plain = wantsColour(Deno.stderr) ? {} : { NO_COLOR: "1" };
   const child = new Deno.Command(command, { args, cwd, env: { ...env, ...plain } }).spawn();
   using _signals = onStopSignals(() => child.kill("SIGTERM"));
@@ -246,8 +249,8 @@ async function collect(load: () => Promise<unknown>): Promise<Test[]> {
   return tests;
 }
 
-// The arguments are a name, options and a function; all but the function are optional, and options may contain the
-// rest.
+// Parses the arguments of `Deno.test`: a name, options and a function. Only the function is
+// required, and the options may contain the other two.
 function readTest(args: readonly unknown[]): Test {
   const options = fieldsOf(args.find((arg) => typeof arg === "object"));
   const name = [...args, options.name].find((arg) => typeof arg === "string");

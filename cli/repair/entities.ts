@@ -146,7 +146,7 @@ function cellOf(value: unknown): string {
   return Array.isArray(value) ? `[${value.map(cellOf).join(", ")}]` : pastable(`${value}`);
 }
 
-/** The fields keep their case, as --where needs them. */
+/** The table of entities. Field names keep their case in the header, since --where needs it. */
 function tableOf(entities: readonly EntitySummary[]): string[] {
   const fields = [...new Set(entities.flatMap(({ index = {} }) => Object.keys(index)))];
   return inColumns([

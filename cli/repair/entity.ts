@@ -1,5 +1,5 @@
 // `ovid entity`: shows the state and the pending work of one entity of a running agent.
-// entity_set.ts has `--set`.
+// entity_set.ts implements `--set`.
 
 import { inColumns, quote } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -19,7 +19,7 @@ import { describeWork, timeOf, toEndHold } from "./work_text.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { withDates } from "../../core/text/index_time.ts";
 
-/** How much of the state is shown beside a timeline. */
+/** How many characters of the state are shown when there is also a timeline. */
 const stateLengthMax = 70;
 
 export const command: Command = {
@@ -129,7 +129,7 @@ function describeState({ exists, state, excerpt, problem, timeline = [] }: Entit
   ];
 }
 
-/** One line for each of these values that the run has. */
+/** One line for each of the values in `ids` that the run has. */
 function describeValues({ previews = {} }: EntityView, ids: readonly string[]): string[] {
   return inColumns(ids.flatMap((id) => {
     const { text, isCut } = previews[id] ?? {};

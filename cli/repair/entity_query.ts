@@ -41,7 +41,9 @@ export function readEntityQuery(call: Call): ListQuery {
   return query;
 }
 
-/** Explains an empty result if a value has quotes, spaces or the rest of an operator, as in `a==b`. */
+/**
+ * Explains an empty result if a value has quotes, spaces or the rest of an operator, as in `a==b`.
+ */
 export function describeStrayCharacters(conditions: readonly string[]): string | undefined {
   for (const [field, , text] of conditions.map(parseCondition)) {
     const bare = text.replace(/^[\s=<>~]+/, "").trimEnd().replace(/^(["'])(.*)\1$/s, "$2");
@@ -50,7 +52,10 @@ export function describeStrayCharacters(conditions: readonly string[]): string |
   }
 }
 
-/** The first `=` ends the operator, so both a field and a value may contain `<` or `>`. */
+/**
+ * Parses one --where. The first `=` ends the operator, so both a field and a value may contain `<`
+ * or `>`.
+ */
 export function parseCondition(text: string): TextCondition {
   const [, field = "", sign = "", value = ""] = /^([^=]+?)([<>^]?=)(.*)$/s.exec(text) ??
     /^([^<>=]+)([<>])(.*)$/s.exec(text) ?? [];

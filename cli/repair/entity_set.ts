@@ -12,14 +12,15 @@ import { askYesOrNo } from "../shell/terminal.ts";
 import { userName } from "../shell/user_name.ts";
 import { openInspector } from "./inspector.ts";
 
-/** Returns the exit code. */
+/** Runs `--set`, and returns the exit code. */
 export async function setFields(call: Call, key: string, text: string): Promise<number> {
   const set = readFields(text);
   await using inspector = await openInspector(call, "correct an entity of");
   const { stamp, ...preview } = await previewCorrection(inspector.ask, key, set);
   const { fields } = preview;
   const isJson = call.has("json");
-  // A person sees the states before the question. A script's output has them only if they hold.
+  // At a terminal, show the states before asking for confirmation. For a script, print them only
+  // after the write has succeeded.
   const asks = !isJson && fields.length > 0 && Deno.stdin.isTerminal() && Deno.stdout.isTerminal();
   const names = printable(fields.join(", "));
   if (asks) {

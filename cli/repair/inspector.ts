@@ -1,4 +1,5 @@
-// What `ovid entities`, `entity`, `work` and `send --where` share: their flags, and their link to the agent as an operator.
+// What `ovid entities`, `entity`, `work` and `send --where` share: their flags, and their link to
+// the agent as an operator.
 
 import { askStatus } from "../../admin/ask_status.ts";
 import { type GridId, readGridId } from "../../core/grid/grid_id.ts";
@@ -55,7 +56,7 @@ export function readPaging(call: Call, orderBy?: Ordering): Paging {
 export interface Inspector extends AsyncDisposable {
   readonly agent: string;
   readonly addresses: readonly string[];
-  /** The id of the running grid, from the first of the agent's boxes that tells its status. */
+  /** The id of the running grid, from whichever of the agent's boxes reports its status first. */
   askGridId(): Promise<GridId | undefined>;
   /** False only if the grid file shows that the agent has no shards. */
   readonly mayHaveShards: boolean;
@@ -66,7 +67,7 @@ export interface Inspector extends AsyncDisposable {
    * @throws {OperationError}
    */
   send(request: AnyMessage, idempotencyKey: string): Promise<AnyMessage>;
-  /** Another command for this agent. */
+  /** The command line of another `ovid` command for this agent, to suggest to the user. */
   lineOf(name: string, operands?: readonly string[], flags?: readonly string[]): string;
 }
 
@@ -85,7 +86,7 @@ export async function openInspector(
   const { grid, draft, problems } = await readRunningFile(path, call, false);
   if (grid === undefined) throw refused("ask", path, problems);
   const entry = draft.agents.values().find(({ id }) => id === agent);
-  // Only the code of a composite knows its agents, but they are on its boxes.
+  // A composite's parts are known only to its code, but they run on the composite's boxes.
   const home = entry ?? draft.agents.values().find(({ id }) => agent.startsWith(`${id}/`));
   if (home === undefined) {
     throw new UsageError(unknownWord(`agent ${agent}`, agent, [...draft.agents.keys()]));
@@ -143,7 +144,10 @@ export async function openInspector(
   };
 }
 
-/** Calls `report` if all `count` boxes refuse a connection before any accepts one. A client would wait for its deadline. */
+/**
+ * A transport that calls `report` if all `count` boxes refuse a connection before any accepts one.
+ * Otherwise the client would wait for its deadline.
+ */
 function reportingDown(
   transport: Transport,
   count: number,
@@ -159,7 +163,7 @@ function reportingDown(
         wasUp = true;
         return connection;
       } catch (error) {
-        // A box that is slow may only be busy.
+        // A dial that was aborted does not count, since a slow box may only be busy.
         if (!signal?.aborted) reasons.set(address, messageOf(error));
         if (!wasUp && reasons.size === count) report([...reasons.values()]);
         throw error;

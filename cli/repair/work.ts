@@ -44,7 +44,7 @@ import {
 import { nameWork } from "../operate/pending.ts";
 import { userName } from "../shell/user_name.ts";
 
-/** How many actions on failing work are open at once. */
+/** How many actions on failing work are in flight at once. */
 const concurrency = 100;
 
 const pastOf = {
@@ -242,7 +242,10 @@ async function actOnActivity(inspector: Inspector, asked: Action, name: string):
   return { json: { ...json, ...counts }, lines: [ended, summarize(action, name, counts), toList] };
 }
 
-/** Returns whether the activity was held before. The shards act in turn, so a failure may leave them divided. */
+/**
+ * Sets or ends the hold on an activity, and returns whether it was held before. The shards act in
+ * turn, so a failure may leave only some of them changed.
+ */
 async function changeHold(inspector: Inspector, asked: Action, name: string): Promise<boolean> {
   const { agent, ask, lineOf, mayHaveShards } = inspector;
   const changed = asked.action === "hold" ? "reached" : "ended in";
@@ -326,7 +329,7 @@ async function actOnFailing(inspector: Inspector, asked: Action, name: string): 
     ? "not held, or waiting for a repair"
     : "ended, given up, or with a result already";
   const why = counts.skipped === 0 ? "" : ` (${reasons})`;
-  // Each item has one hold, so releasing them all would also end the holds from before.
+  // Holds do not nest, so releasing all items would also end the holds that existed before.
   const releaseOne = lineOf("work", ["release", "ID"]);
   const toRelease = heldBefore > 0
     ? `${heldBefore} had a hold already. To keep that, release the others one by one: ${releaseOne}`

@@ -21,7 +21,10 @@ const statusWords = {
   givenUp: "given up",
 } satisfies Record<WorkView["status"], string>;
 
-/** An alarm may have a time that no date can hold. */
+/**
+ * Formats a timestamp. It falls back to the number, since an alarm's time may be out of a date's
+ * range.
+ */
 export function timeOf(at: number): string {
   return new Date(at).toJSON()?.replace(/\.\d+Z$/, "Z") ?? `${at}`;
 }
@@ -40,7 +43,7 @@ export function describeHold(hold: ActivityHold, lineOf: Inspector["lineOf"]): s
   ];
 }
 
-/** Blocked queues, and the commands that end the holds in their way. */
+/** Describes blocked queues, with the commands that end the holds that block them. */
 export function describeQueues(blocked: BlockedWork, { agent, lineOf }: Inspector): string[] {
   const held = blocked.behind === "held" ? blocked.queues : [];
   return [
@@ -61,7 +64,7 @@ export const toEndHold = (lineOf: Inspector["lineOf"], name: string): string =>
 export const errorCell = ({ error = "-", thrownAt }: WorkView): string =>
   shortError(error) + (thrownAt ? ` (at ${thrownAt.place})` : "");
 
-/** One row for each. */
+/** A table with one row for each piece of work. */
 export function tableOfWork(all: readonly WorkView[]): string[] {
   const hasKeys = all.some(({ key }) => key !== undefined);
   return inColumns([
@@ -77,7 +80,7 @@ export function tableOfWork(all: readonly WorkView[]): string[] {
   ]);
 }
 
-/** All that is known of it. */
+/** Describes one piece of work in full. */
 export function describeWork(work: WorkView): string[] {
   const { id, status, since, nextAt, input, attempts, error, queue, waitsFor } = work;
   return inColumns([

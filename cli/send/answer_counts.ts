@@ -1,5 +1,6 @@
-// Counts the answers of `ovid send --where` by their type, and by each boolean and enum in them, in bounded memory.
-// A handler turns a request down with an answer such as `{ ok: false }`, which is no failure.
+// Counts the answers of `ovid send --where` by their type, and by each boolean and enum in them, in
+// bounded memory. These counts matter, since a handler declines a request with an answer such as
+// `{ ok: false }`, which does not count as a failure.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -9,10 +10,13 @@ import type { SchemaNode } from "../../core/schema/node.ts";
 import { declaredSchemaOf } from "../../core/schema/schema.ts";
 import { printable } from "../../core/text/escape.ts";
 
-/** The fields of one type, the values of one field, the nesting of objects, and the length of a name or a value. */
+/**
+ * Limits on the fields of one type, the values of one field, the nesting of objects, and the length
+ * of a name or a value.
+ */
 export const countedMax = { fields: 32, values: 64, depth: 4, length: 100 } as const;
 
-/** Stands for the values beyond the limit. */
+/** The label under which values beyond the limit are counted. */
 const otherValues = "(other)";
 
 type Counts = Map<string, number>;
@@ -37,7 +41,7 @@ export class AnswerCounts {
     }
   }
 
-  /** Such as `ok in the answers: 3 false, 1 true`, for each field. */
+  /** One line for each field, such as `ok in the answers: 3 false, 1 true`. */
   describe(): string[] {
     return [...this.#types.values()].flatMap(({ fields }) =>
       Array.from(fields, ([field, counts]) => {
@@ -47,7 +51,9 @@ export class AnswerCounts {
     );
   }
 
-  /** Such as `{ verdict: { count: 4, fields: { ok: { false: 3, true: 1 } } } }`. */
+  /**
+   * The counts by type, such as `{ verdict: { count: 4, fields: { ok: { false: 3, true: 1 } } } }`.
+   */
   toJSON(): object {
     return Object.fromEntries(Array.from(this.#types, ([type, { count, fields }]) => {
       const values = Array.from(fields, ([field, counts]) => [field, Object.fromEntries(counts)]);
@@ -56,7 +62,10 @@ export class AnswerCounts {
   }
 }
 
-/** The booleans in a value, and what one of its possible `schemas` lists as a literal, each with its path. */
+/**
+ * Yields the booleans in a value, and the values that one of its `schemas` lists as literals, each
+ * with its path.
+ */
 function* choicesIn(
   value: unknown,
   schemas: readonly unknown[],
@@ -72,14 +81,17 @@ function* choicesIn(
       const inner = nodes.flatMap((node) =>
         node.kind === "object" ? node.fields.get(name)?.schema ?? [] : []
       );
-      // The names in a record are data, and would crowd out the declared fields.
+      // Skip records: their keys are data, and would crowd out the declared fields.
       const isRecord = inner.length === 0 && nodes.some(({ kind }) => kind === "object");
       if (!isRecord) yield* choicesIn(field, inner, [...path, name]);
     }
   }
 }
 
-/** Looks through unions and wrappers. `depth` ends a schema that contains itself. */
+/**
+ * The object and literal schemas that a schema may stand for, through unions and wrappers. `depth`
+ * limits recursive schemas.
+ */
 function alternativesOf(schema: unknown, depth = 8): SchemaNode[] {
   const node = nodeOf(schema);
   if (node.kind === "object" || node.kind === "literal") return [node];

@@ -1,8 +1,11 @@
-// The idempotency key of `ovid send --where`. An agent scopes such a key to the entity, so one key serves a whole batch.
+// The idempotency key of `ovid send --where`. An agent scopes such a key to the entity, so one key
+// serves a whole batch.
 //
-// A batch is all commands that send one message to one agent of one grid, while one of them is unfinished. Each is on
-// disk from before its first request until it has finished, so a narrower command that finishes does not end the batch
-// of a wider one. A key derived from the command would need no file, but would swallow a second batch that is meant.
+// A batch consists of all commands that send the same message to the same agent and grid, while any
+// of them is unfinished. Each command is stored on disk from before its first request until it has
+// finished, so a narrower command that finishes does not end the batch of a wider one. A key
+// derived from the command would need no file, but an intended second batch would then be dropped
+// as a duplicate.
 
 import { join } from "@std/path";
 import { ifThere } from "../../box/if_there.ts";
@@ -18,7 +21,7 @@ import { areApart, areNested, covers, type Where } from "./overlap.ts";
 /** Agents remember a key for a day. The last hour is left for the batch to finish. */
 export const batchAgeMsMax = 23 * 3_600_000;
 
-/** How many commands that are too old stay in one file, so that their repetition is refused. */
+/** How many expired commands stay in one file, so that repeating them is refused. */
 export const expiredMax = 100;
 
 export interface BulkCommand extends LegacyCommand {
@@ -34,7 +37,9 @@ export interface Batch {
   /** How many commands have used the key on this machine, including this one. */
   readonly rounds: number;
   readonly warnings: readonly string[];
-  /** Marks this command as finished. Returns the conditions of the others that keep the batch open. */
+  /**
+   * Marks this command as finished. Returns the conditions of the others that keep the batch open.
+   */
   finish(): Where[];
 }
 
@@ -43,7 +48,7 @@ export interface BatchOptions {
   readonly now: number;
   /** Whether to begin a new batch beside or in place of an unfinished one. */
   readonly isNew: boolean;
-  /** The user's own key. It works without the folder. */
+  /** The key from --key. With it, the batch works even if the folder cannot be written. */
   readonly key?: string | undefined;
 }
 
@@ -132,7 +137,8 @@ function findBatch(entries: readonly Entry[], opening: Opening): Entry | undefin
   const own = entries.find((each) => isOwn(each, opening) && !each.isGiven);
   const related = own ? [own] : entries.filter((each) => mayJoin(each, opening));
   const current = related.filter((each) => !isExpired(each, now));
-  // Other conditions may be those of a daily job with a new date, which must not stop for ever.
+  // Refuse only for an expired batch with nested conditions. Other conditions may be those of a
+  // daily job with a new date, which must not be blocked for ever.
   const old = related.find((each) => isExpired(each, now) && areNested(each.where, where));
   if (old !== undefined) {
     const began = new Date(old.begunAt).toISOString();
@@ -153,7 +159,8 @@ function finishCommand(name: string, key: string, opening: Opening): Where[] {
     const left = entries.flatMap((each) => {
       // Another command may have begun a new batch meanwhile.
       if (each.key !== key || !isOfGrid(each, opening)) return each;
-      // A covered command stays, since its user was told that repeating it is safe.
+      // Keep the entry of a command that this one covers, since its user was told that repeating it
+      // is safe.
       if (!isOwn(each, opening)) {
         return covers(opening.where, each.where) ? { ...each, isRetired: true } : each;
       }
@@ -203,7 +210,10 @@ const isExpired = ({ begunAt }: Pick<Entry, "begunAt">, now: number): boolean =>
 const isOfGrid = (entry: Entry, { grid }: BulkCommand): boolean =>
   entry.grid === undefined || grid === undefined || isSameGrid(entry.grid, grid);
 
-/** A restored copy of a grid has its id. By the addresses, a command there leaves the original's entry in place. */
+/**
+ * Whether an entry is that of the same command. Addresses are compared too, since a restored copy
+ * of a grid has the same id, and a command there must leave the original's entry alone.
+ */
 const isOwn = (entry: Entry, command: BulkCommand): boolean =>
   isOfGrid(entry, command) && entry.addresses.some((each) => command.addresses.includes(each)) &&
   covers(entry.where, command.where) && covers(command.where, entry.where);

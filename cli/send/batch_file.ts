@@ -1,5 +1,5 @@
-// The file of the unfinished `ovid send --where` commands that send one message to one agent. The message itself is
-// not stored.
+// The file of the unfinished `ovid send --where` commands that send one message to one agent. The
+// message itself is not stored.
 
 import { createHash } from "node:crypto";
 import { homedir } from "node:os";
@@ -18,22 +18,27 @@ const entrySchema = z.object({
   /** How many commands have used this key so far. */
   rounds: z.int(),
   where: z.array(z.string()).readonly(),
-  /** Missing if the boxes have told no id. */
+  /** The grid's id; missing if the boxes reported none. */
   grid: z.object({ id: z.string(), foundedAt: z.number(), aliases: z.array(z.string()).readonly() })
     .optional(),
   addresses: z.array(z.string()).readonly(),
-  /** Set if no other command joins it: one has covered or replaced it, or it is too old. */
+  /**
+   * Set if no other command may join this one, because it was covered or replaced, or is too old.
+   */
   isRetired: z.boolean().optional(),
-  /** Set if its key is from `--key`, so that only a command with that key continues it. */
+  /** Set if the key came from `--key`, so that only a command with that key continues the batch. */
   isGiven: z.boolean().optional(),
-  /** The file of release 0.5.0 that it was read from. */
+  /** The file of release 0.5.0 that this entry was read from. */
   legacyFile: z.string().optional(),
 });
 
 /** An unfinished command. */
 export type Entry = Readonly<z.infer<typeof entrySchema>>;
 
-/** The user's own folder, since an operator may have no data of the grid. */
+/**
+ * The folder of the batch files. It is in the user's home, since an operator may have none of the
+ * grid's data.
+ */
 export function batchFolder(): string {
   const state = Deno.env.get("XDG_STATE_HOME") || join(homedir(), ".local", "state");
   return join(state, "ovid", "batches");
@@ -43,7 +48,8 @@ export const hashOf = (value: Json): string =>
   createHash("sha256").update(JSON.stringify(value)).digest("hex");
 
 /**
- * Replaces the entries of a file, while other commands wait. The file goes with its last entry.
+ * Replaces the entries of a file, while other commands wait. The file is deleted with its last
+ * entry.
  *
  * @param change Gets undefined if the file is damaged.
  */

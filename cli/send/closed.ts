@@ -2,7 +2,7 @@
 
 import { describeClosed } from "../../core/messages/operator.ts";
 
-/** A further line for the error; empty if the box had another reason. */
+/** An extra line of advice for the error; empty if the box refused for another reason. */
 export function adviceIfClosed(type: string, reason: unknown, sendsAll = false): string {
   if (reason !== describeClosed(type)) return "";
   return sendsAll

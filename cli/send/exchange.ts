@@ -1,5 +1,6 @@
-// How `ovid send` gets its answer. The first box that has the agent says whether the message may be repeated.
-// `AgentClient` will not do, since --as names the client, and a late answer to an earlier run must not count.
+// How `ovid send` gets its answer. The first box that has the agent says whether the message may be
+// repeated. It cannot use `AgentClient`, since --as names the client, and a late answer to an
+// earlier run must not count.
 
 import {
   type BoxLink,
@@ -30,7 +31,10 @@ import { adviceIfClosed } from "./closed.ts";
 
 const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };
 
-/** A box that is not running refuses a connection sooner than this. One that takes longer may only be busy. */
+/**
+ * A box that is not running refuses a connection sooner than this. One that takes longer may only
+ * be busy.
+ */
 const slowMs = 900;
 
 export interface Question extends GridAccess {
@@ -42,9 +46,15 @@ export interface Question extends GridAccess {
   readonly message: AnyMessage;
   /** The idempotency key of a request; default: a new one. */
   readonly key: string | undefined;
-  /** Whether the client's name and the `id` of the message identify the request, in place of a key. */
+  /**
+   * Whether the client's name and the `id` of the message identify the request, instead of an
+   * idempotency key.
+   */
   readonly isById: boolean;
-  /** The error for a message that the agent finds invalid, if the schema here does so too. */
+  /**
+   * The error from checking the message against the local schema, if any. It is reported if the
+   * agent also finds the message invalid.
+   */
   readonly refusal: Error | undefined;
   readonly timeoutMs: number;
 }
@@ -53,7 +63,9 @@ type RepeatedQuestion = Question & { readonly kind: "request" | "query" };
 
 /** Sends the message through the links that are up, and settles the answer. */
 interface Sender extends Pick<BoxLinksOptions, "receive" | "up" | "down"> {
-  /** What has become of a message without an answer. `problems` are those of the links. */
+  /**
+   * Describes what may have happened to an unanswered message. `problems` are the links' errors.
+   */
   describeFate(problems: readonly string[]): string;
   stop?(): void;
 }
@@ -65,9 +77,9 @@ export async function exchange(question: Question): Promise<AnyMessage> {
   const { id, path, grid, client, transport, homes, addressOf, timeoutMs } = question;
   const answer: Answer = Promise.withResolvers();
   const startedAt = performance.now();
-  /** Undefined until a box with the agent has greeted. */
+  /** Undefined until a box that has the agent has sent its welcome. */
   let sender: Sender | undefined;
-  /** Why boxes were of no use before that. */
+  /** Why each link failed before any box with the agent was found. */
   const reasons = new Map<BoxLink, string>();
   let search: Promise<void> | undefined;
   let isOver = false;
@@ -111,7 +123,7 @@ export async function exchange(question: Question): Promise<AnyMessage> {
   }
 }
 
-/** Learns from the hellos of the file's other boxes where the agent has moved. */
+/** Asks the grid file's other boxes where the agent has moved. */
 async function askOtherBoxes(
   { id, grid, transport, homes, addressOf, timeoutMs }: Question,
   learn: (place: Place) => void,
@@ -123,7 +135,7 @@ async function askOtherBoxes(
   }));
 }
 
-/** Undefined if the message must not be sent. */
+/** Chooses how to send the message; undefined if it must not be sent. */
 function senderFor(question: Question, { serves }: Welcome, answer: Answer): Sender | undefined {
   const { id, key, message: { type } } = question;
   const kind = kindOf(type, readServed(serves));
@@ -166,7 +178,10 @@ function errorOfPlain(id: AgentId, type: string, failure: AnyMessage): Error {
   return new Error(`Agent ${what}. The message ${certain ? "had no" : "may have had an"} effect`);
 }
 
-/** The message as it is sent, the number that its answer has, and how a person can repeat it safely. */
+/**
+ * The message as it is sent, the number that identifies its answer, and the flag with which a user
+ * can repeat it safely.
+ */
 function identify({ client, message, kind, key: given, isById }: RepeatedQuestion) {
   if (kind === "request" && isById) {
     return { sent: message, number: message.id, flag: `the same id and --as ${shellWord(client)}` };
@@ -183,7 +198,7 @@ function errorOf(
   sent: number,
   advice: string,
 ): Error {
-  // Only an identity that the user has given can be that of an earlier run.
+  // Only a key or client name that the user has given can match an earlier run of this command.
   const idempotencyKey = isById && kind === "request" ? client : key;
   const asked = { type, kind, sent, idempotencyKey };
   const { certain, code, message } = errorOfFailure(id, asked, failure);
@@ -193,12 +208,14 @@ function errorOf(
   return new Error(`Agent ${printable(message)}${isFinal ? "" : advice}${closed}`);
 }
 
-/** Sends a request or a query again and again, through each box in turn. Its answer loses its tags. */
+/**
+ * Retries a request or a query through each box in turn, and strips Ovid's tags from the answer.
+ */
 function sendRepeatedly(question: RepeatedQuestion, answer: Answer): Sender {
   const { id, client, message: { type }, kind } = question;
   const { sent, number, flag } = identify(question);
   const advice = kind === "query" ? "" : `. To repeat it safely within a day, use ${flag}`;
-  /** The links to boxes that recognize a repetition. The last copy went through the first. */
+  /** The links to boxes that recognize duplicates. The first one carried the latest copy. */
   let ready: BoxLink[] = [];
   let waits = 0;
   let copies = 0;
@@ -231,7 +248,8 @@ function sendRepeatedly(question: RepeatedQuestion, answer: Answer): Sender {
       return [fate, ...problems].join("\n");
     },
     up(link, { serves }) {
-      // The box has entered another stage of a change, in which the last copy may have been lost.
+      // A second welcome on a link means that the box has entered another stage of a change, so the
+      // last copy may have been lost.
       const isAgain = ready.includes(link);
       if (isAgain) waits = 0;
       else if (kindOf(type, readServed(serves)) === kind) ready.push(link);

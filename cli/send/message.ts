@@ -34,8 +34,8 @@ export function readMessage(text: string, source: string): AnyMessage {
 }
 
 /**
- * Throws if the agent would refuse the message. A request with a key may have been
- * answered under an earlier schema, so its error is returned, for the case that the agent refuses it too.
+ * Throws if the agent would refuse the message. For a request with an idempotency key it returns
+ * the error instead, since the agent may have answered that request under an earlier schema.
  */
 export function checkMessage(
   { text, message, key }: Pick<Question, "message" | "key"> & { readonly text: string },
@@ -98,7 +98,10 @@ export function checkKeyless(
   if (issues.length > 0) throw new UsageError(refusal + describeIssues(issues));
 }
 
-/** Adds the key of an entity. A list has each key as a string, and the schema may want a number. */
+/**
+ * Adds an entity's key to a message. Lists return keys as strings, but the schema may want a
+ * number.
+ */
 export function addressedTo(
   key: string,
   message: AnyMessage,

@@ -1,4 +1,5 @@
-// Compares the `--where` of two commands by their conditions alone. Each answer is true only if it is certain.
+// Compares the `--where` of two commands by their conditions alone. Each function returns true only
+// if it is certain.
 
 import type { TextCondition } from "../../core/messages/list_text.ts";
 import { parseCondition } from "../repair/entity_query.ts";
@@ -18,7 +19,7 @@ export function covers(wide: Where, narrow: Where): boolean {
   });
 }
 
-/** Whether the two ask for different values of a field, or for ranges that do not meet. */
+/** Whether two lists of conditions ask for different values of a field, or for disjoint ranges. */
 export function areApart(a: Where, b: Where): boolean {
   const isBelow = (low: Where, high: Where): boolean =>
     low.map(parseCondition).some(([field, operator, value]) =>
@@ -34,7 +35,7 @@ export function areApart(a: Where, b: Where): boolean {
   });
 }
 
-/** Whether one is the other with conditions added. */
+/** Whether one list of conditions is a subset of the other. */
 export const areNested = (a: Where, b: Where): boolean =>
   a.every((each) => b.includes(each)) || b.every((each) => a.includes(each));
 

@@ -1,4 +1,4 @@
-// Words a run's refusal of `workflow.repair` for a terminal, with commands that can be pasted.
+// Formats a run's refusal of `workflow.repair` for a terminal, with commands that can be pasted.
 
 import {
   linesOfRefusal,

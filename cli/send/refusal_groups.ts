@@ -7,15 +7,18 @@ import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
 import { describeRefusal } from "./refusal.ts";
 
-/** How many groups are shown, with choices and again without, and how many keys of each. */
+/** How many groups with choices are shown, as many without choices, and how many keys of each. */
 export const shownMax = { groups: 8, keys: 5 } as const;
 
-/** The refusal is that of the first key. */
+/** A group of similar refusals, with the refusal of its first key as the example. */
 export type RefusalGroup = RepairRefusal & { count: number; readonly keys: string[] };
 
 export class RefusalGroups {
   readonly #withChoices = new Map<string, RefusalGroup>();
-  /** These are grouped by their text, which may differ for each run. They must not crowd out the others. */
+  /**
+   * Refusals without choices are grouped by their text, which may differ for each run. They have
+   * their own map, so that they cannot crowd out the others.
+   */
   readonly #withoutChoices = new Map<string, RefusalGroup>();
   #ungrouped = 0;
 
@@ -29,7 +32,7 @@ export class RefusalGroups {
     if (group.keys.length < shownMax.keys) group.keys.push(key);
   }
 
-  /** The largest group comes first. */
+  /** All groups, largest first. */
   list(): RefusalGroup[] {
     return [...this.#withChoices.values(), ...this.#withoutChoices.values()]
       .sort((a, b) => b.count - a.count);

@@ -87,7 +87,7 @@ printed key as --key, it holds anywhere. After a finished batch, or with --again
     if (grid === undefined) throw refused("send to", path, problems);
     const agents = [...grid.agents.values()];
     const written = [...draft.agents.values()].find(({ id }) => id === name);
-    // An agent on several boxes has its name on each of them.
+    // An agent on several boxes is reached through its proxy on each of them.
     const proxies = (written?.boxes ?? []).flatMap((box) =>
       grid.agents.get(proxyOn(box, agentId(name))) ?? []
     );
@@ -140,7 +140,10 @@ printed key as --key, it holds anywhere. After a finished batch, or with --again
   },
 };
 
-/** Returns the exit code. Scripts rely on code 0 for a refused cancel, rewind or deletion. */
+/**
+ * Prints the answer, and returns the exit code. Scripts rely on code 0 for a refused cancel, rewind
+ * or deletion.
+ */
 function printAnswer(call: Call, message: AnyMessage, answer: AnyMessage): number {
   const { type, ...fields } = answer;
   const error = message.type === repairType ? refusalOfRepair(repairType, answer) : undefined;
@@ -150,7 +153,10 @@ function printAnswer(call: Call, message: AnyMessage, answer: AnyMessage): numbe
   return error === undefined ? exitCodes.fine : exitCodes.failure;
 }
 
-/** A sender may have the grid file alone. The box checks the message anyway. */
+/**
+ * Reads the grid, without its plugins if they do not load. The user may have only the grid file,
+ * and the box checks the message anyway.
+ */
 async function readForSender(path: string, call: Call): Promise<GridFile> {
   const file = await readRunningFile(path, call);
   const bare = file.grid === undefined ? await readRunningFile(path, call, false) : undefined;

@@ -1,5 +1,6 @@
-// `ovid send --where`: sends one request to each entity that matches. The entities are listed a page at a time, in the
-// order of their keys, so each comes up once, however the requests change the index.
+// `ovid send --where`: sends one request to each entity that matches. The entities are listed a
+// page at a time, in the order of their keys, so each comes up once, however the requests change
+// the index.
 
 import { countAll, fillPage } from "../../client/pages.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
@@ -26,10 +27,13 @@ import { adviceIfClosed } from "./closed.ts";
 import { addressedTo } from "./message.ts";
 import { Tally } from "./tally.ts";
 
-/** How many requests are open at once. */
+/** How many requests are in flight at once. */
 const concurrency = 64;
 
-/** How many keys are listed at once. A short page keeps the time between an entity's match and its request short. */
+/**
+ * How many keys are listed at once. A short page keeps the time between an entity's match and its
+ * request short.
+ */
 const pageSize = 256;
 
 /** @param message A request of `definition`, without the field of the entity's key. */
@@ -50,7 +54,8 @@ export async function sendWhere(
   const interruption = new Interruption();
   using _listening = interruption.listen();
   const keys = matchingKeys(inspector, filter, tally);
-  // A worker that leaves its loop closes the generator, which stops the others after their open requests.
+  // A worker that leaves its loop closes the generator, which stops the others after their open
+  // requests.
   const work = async () => {
     for await (const key of keys) {
       if (interruption.signal.aborted) return;
@@ -63,7 +68,8 @@ export async function sendWhere(
   const stop = results.find((each) => each.status === "rejected");
   const { counts, statuses, answers, problems } = tally;
   const continued = batch.begunAt !== undefined;
-  // A new batch for the runs that have refused would redo the steps of the others a second time.
+  // Keep the batch open after refusals: a new batch for the runs that refused would redo the steps
+  // of the other runs again.
   const awaitsRuns = counts.refused > 0 && isRedo(message) && (counts.done > 0 || continued);
   const finished = !stop && !interruption.signal.aborted && counts.failed + counts.unknown === 0 &&
     !awaitsRuns;
@@ -77,7 +83,7 @@ export async function sendWhere(
   if (stop) printError(`ovid: ${messageOf(stop.reason)}`);
   if (!finished) printError(describeUnfinished(call, batch));
   else if (counts.refused === 0 || call.value("key") === undefined) {
-    // With --key, a command whose runs have refused stays on disk, which counts its rounds.
+    // With --key, a command that runs have refused stays on disk, so that its rounds are counted.
     for (const where of batch.finish()) {
       printError(`The batch stays unfinished until you repeat it with ${describeWhere(where)}`);
     }
@@ -103,7 +109,10 @@ async function countMatches(
   return count;
 }
 
-/** Prints the key, and tells the user whenever an entity may skip the request as a repetition. */
+/**
+ * Opens the batch and prints its key. Tells the user whenever an entity may skip the request as a
+ * duplicate.
+ */
 async function batchOf(call: Call, inspector: Inspector, message: AnyMessage): Promise<Batch> {
   const [gridFile = ""] = call.operands;
   const { agent, addresses } = inspector;
@@ -138,22 +147,26 @@ const isRedo = ({ type, redo }: AnyMessage): boolean =>
   type === repairType && Array.isArray(redo) && redo.length > 0;
 
 /**
- * The keys that a run is sent in turn, until it does not refuse. A refusal changes nothing, but is stored as the answer
- * to its key, so each round of the batch needs one more. A run that has accepted one key never gets the next.
+ * The idempotency keys to try on a run in turn, until it accepts one. A refusal changes nothing,
+ * but is stored as the answer to its key, so each round of the batch needs one more key. A run that
+ * has accepted one key never gets the next.
  */
 function idempotencyKeysOf(
   { key, rounds }: Batch,
   { type }: AnyMessage,
   isGiven: boolean,
 ): string[] {
-  // Scripts of 0.5.0 may rely on their own key to get the first refusal again.
+  // Scripts written for 0.5.0 may rely on their own key returning the first refusal again.
   if (isGiven && type !== repairType) return [key];
-  // A given key may have had its first round on another machine.
+  // Allow one more round for the user's own key, which may have been used first on another machine.
   const length = isGiven ? rounds + 1 : rounds;
   return Array.from({ length }, (_, round) => round === 0 ? key : hashOf([key, round]));
 }
 
-/** An entity that the agent cannot list is counted as failed, since it may match. */
+/**
+ * Yields the keys of the matching entities. An entity that the agent cannot list is counted as
+ * failed, since it may match.
+ */
 async function* matchingKeys(
   { ask }: Inspector,
   filter: Filter,
@@ -191,7 +204,8 @@ async function sendTo(
     let refusal: RepairRefusal | undefined;
     for (const idempotencyKey of idempotencyKeys) {
       const answer = await inspector.send(request, idempotencyKey);
-      // A deleted run answers with the status `unknown`, which would read like the outcome of that name.
+      // Do not count a deleted run's status `unknown`, which would be confused with the outcome of
+      // that name.
       if (!isWorkflow(definition) || answer.status === "unknown") return tally.addDone(answer);
       const error = refusalOfRepair(message.type, answer);
       if (error === undefined) return tally.addDone(answer, String(answer.status));

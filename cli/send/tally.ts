@@ -11,7 +11,10 @@ import { RefusalGroups } from "./refusal_groups.ts";
 /** How many entities with a problem are named. */
 export const problemsMax = 20;
 
-/** `refused`: a run has answered that it cannot be repaired. `unknown`: the request may have had an effect. */
+/**
+ * An entity whose request did not succeed. `refused` means that a run answered that it cannot be
+ * repaired, and `unknown` that the request may have had an effect.
+ */
 export type Problem = {
   readonly key: string;
   readonly outcome: "refused" | "failed" | "unknown";
@@ -22,15 +25,16 @@ export class Tally {
   readonly counts = { done: 0, refused: 0, failed: 0, unknown: 0 };
   /** How many of the runs that are done have answered with each status. */
   readonly statuses: Record<string, number> = {};
-  /** The first problems of all kinds. */
+  /** The first `problemsMax` problems, of any kind. */
   readonly problems: Problem[] = [];
   readonly refusals: RefusalGroups = new RefusalGroups();
   /** The problems that are not in `refusals`: the first of them, and their number. */
   readonly #others: { readonly first: Problem[]; count: number } = { first: [], count: 0 };
 
   /**
-   * @param answers Those of the requests that are done.
-   * @param isOfRuns Whether the text shows only `statuses`, since the rest of a run's answer is its own outcome.
+   * @param answers Counts the answers of the requests that are done.
+   * @param isOfRuns Whether the entities are workflow runs. The text then shows only `statuses`,
+   * since the rest of an answer is specific to its run.
    */
   constructor(readonly answers: AnswerCounts = new AnswerCounts(), readonly isOfRuns = false) {}
 
@@ -56,7 +60,7 @@ export class Tally {
     if (this.problems.length < problemsMax) this.problems.push(problem);
   }
 
-  /** Such as `198 done, 2 refused`. */
+  /** The summary, such as `198 done, 2 refused`. */
   describe(): string {
     return listCounts(
       Object.entries(this.counts).filter(([name, count]) => count > 0 || name === "done"),

@@ -24,12 +24,13 @@ export const exitCodes = {
 } as const;
 
 /**
- * The flags of a subcommand as its help shows them: `--runs N`, or `--json` for one without a value, and what each does.
- * A flag without a description is not shown: it is for use between parts of the program.
+ * The flags of a subcommand as its help shows them: `--runs N`, or `--json` for one without a
+ * value, and what each does. A flag without a description is not shown: it is for use between parts
+ * of the program.
  */
 export type Flags = Readonly<Record<`--${string}`, string>>;
 
-/** One of these flags. */
+/** A parsed entry of {@linkcode Flags}. */
 export interface Flag {
   readonly name: string;
   /** The placeholder for its value; undefined for a flag without a value. */
@@ -44,18 +45,21 @@ export function flagsIn(flags: Flags): Flag[] {
   });
 }
 
-/** What an example in the help of a subcommand shows, and what it needs to run: the tests run all of them. */
+/**
+ * An example in a subcommand's help, and what it needs in order to run. The tests run every
+ * example.
+ */
 export interface CommandExample {
   readonly doc: string;
-  /** What the user types into it, one item for each line. */
+  /** The lines that the user types into the command. */
   readonly input?: readonly string[];
-  /** Commands that must run before it. */
+  /** Commands that must run before the example. */
   readonly after?: readonly string[];
-  /** Commands that must keep running meanwhile. */
+  /** Commands that must keep running during the example. */
   readonly beside?: readonly string[];
-  /** What it prints once it is ready, if it runs until it is stopped. */
+  /** For a command that runs until it is stopped, the text that it prints once it is ready. */
   readonly serves?: string;
-  /** Its exit code, or the possible ones; default 0. */
+  /** The expected exit code, or the possible ones; default 0. */
   readonly code?: number | readonly number[];
 }
 
@@ -67,13 +71,16 @@ export interface Command {
   readonly flags: Flags;
   /** Other spellings of flags, such as a single letter. */
   readonly aliases?: Readonly<Record<string, string>>;
-  /** By the shell command; a text says what it does. */
+  /** The examples, keyed by their command lines. A plain string is an example's description. */
   readonly examples: Readonly<Record<string, string | CommandExample>>;
-  /** The possible words for its first operand besides a path, if they can be listed. */
+  /** The words that shell completion offers for the first operand, besides paths. */
   readonly words?: readonly string[];
   /** The minimum and maximum number of operands. */
   readonly operands: readonly [least: number, most: number];
-  /** Whether its first operand may be left out for {@linkcode defaultGrid}. Not for commands that change a grid. */
+  /**
+   * Whether its first operand may be left out for {@linkcode defaultGrid}. Not for commands that
+   * change a grid.
+   */
   readonly hasDefaultGrid?: boolean;
   /** Groups of flags of which only one can be given. */
   readonly alternatives?: readonly (readonly string[])[];
@@ -108,12 +115,12 @@ export function badValue(what: string, text: string, expected: string): UsageErr
   return new UsageError(`Cannot use ${JSON.stringify(text)} for ${what}, expected ${expected}`);
 }
 
-/** Throws an error about something that the user has given, as one of usage. */
+/** Rethrows an error as a {@linkcode UsageError}, since the user's input caused it. */
 export function blameUser(error: unknown): never {
   throw new UsageError(messageOf(error));
 }
 
-/** What `read` makes of something that the user has given. Its errors become those of usage. */
+/** Runs `read` on the user's input, and rethrows its errors as a {@linkcode UsageError}. */
 export function givenByUser<T>(read: () => T): T {
   try {
     return read();
@@ -122,7 +129,10 @@ export function givenByUser<T>(read: () => T): T {
   }
 }
 
-/** Says that a flag has no effect. For uses that a release has accepted, which must not become errors. */
+/**
+ * Warns that a flag has no effect. It is for uses that an earlier release accepted, which must not
+ * become errors.
+ */
 export function warnIgnored(flag: string, where: string): void {
   printError(`ovid: warning: --${flag} has no effect ${where}`);
 }
@@ -185,12 +195,12 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   const aliases: Readonly<Record<string, string>> = { h: "help", ...command.aliases };
   const unknown: string[] = [];
   const spelled = goStyle(args, flags);
-  // Web pages and word processors turn -- into such a dash.
+  // Web pages and word processors turn -- into a typographic dash.
   for (const arg of flagsOf(args).filter((arg) => /^-?[\u2010-\u2015\u2212\uff0d]/.test(arg))) {
     printError(`ovid: warning: ${quote(arg)} begins with a typographic dash: a flag needs --`);
   }
-  // The parser keeps operands under "_", and takes seconds for a long cluster of one-letter flags, which Ovid does not
-  // have.
+  // Refuse two forms before parsing: --_, since the parser stores operands under "_", and clusters
+  // of one-letter flags, which Ovid lacks and which can take the parser seconds.
   const [own] = flagsOf(spelled).filter((arg) =>
     /^(--_(=|$)|-[^-])/s.test(arg) && !Object.hasOwn(aliases, arg.slice(1))
   );
@@ -250,7 +260,7 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   };
 }
 
-/** The parser drops all values of a flag but the last. */
+/** Warns of a repeated flag, since the parser keeps only its last value. */
 function warnOfRepeats(
   command: Usage,
   spelled: readonly string[],
@@ -267,7 +277,10 @@ function warnOfRepeats(
   }
 }
 
-/** Refuses a flag that names the file of an operand, and warns of one that names a picture. */
+/**
+ * Refuses a FILE flag that names the same file as an operand, and warns if it names an image format
+ * other than SVG.
+ */
 function checkFileFlags(
   flags: readonly Flag[],
   parsed: Readonly<Record<string, unknown>>,
@@ -287,14 +300,17 @@ function checkFileFlags(
   }
 }
 
-/** @throws {UsageError} if `text`, which the user gave for `what`, is not a number from `min` to `max`. */
+/**
+ * @throws {UsageError} if `text`, which the user gave for `what`, is not a number from `min` to
+ * `max`.
+ */
 export function wholeNumber(what: string, text: string, min: number, max: number): number {
   const number = Number(text);
   if (/^\d+$/.test(text) && number >= min && number <= max) return number;
   throw badValue(what, text, `a whole number from ${min} to ${max}`);
 }
 
-/** @throws {UsageError} if it is not an unsigned 64-bit number. */
+/** Parses a seed, which must be an unsigned 64-bit number, or throws a {@linkcode UsageError}. */
 export function readSeed(text: string): bigint {
   return givenByUser(() => parseSeed(text));
 }
@@ -315,8 +331,9 @@ function flagsOf(args: readonly string[]): readonly string[] {
   return end < 0 ? args : args.slice(0, end);
 }
 
-// Go programs write -debug and -master=10000 with one dash. Ovid has no clusters of one-letter flags, so one dash
-// before a known name can only mean that flag. Arguments after -- are not our flags.
+// Go programs write -debug and -master=10000 with one dash. Ovid has no clusters of one-letter
+// flags, so one dash before a known name can only mean that flag. Arguments after -- are not our
+// flags.
 function goStyle(args: readonly string[], flags: readonly Flag[]): string[] {
   const end = flagsOf(args).length;
   return args.map((arg, index) => {
@@ -327,7 +344,8 @@ function goStyle(args: readonly string[], flags: readonly Flag[]): string[] {
 }
 
 /**
- * "Unknown flag --dbug, did you mean --debug": `what` as the user wrote it, and the closest of `known`.
+ * Builds a message such as "Unknown flag --dbug, did you mean --debug", from `what` as the user
+ * wrote it and the closest word of `known`.
  *
  * @param more Words that may be meant, but are too many to list.
  */
@@ -371,7 +389,7 @@ export interface CommandEntry {
   load(): Promise<Command>;
 }
 
-/** How the commands end that judge a run or a history. */
+/** The exit codes of the commands that judge a run or a history. */
 export const verdictCodes = {
   fine: exitCodes.fine,
   safety: 10,
@@ -396,7 +414,7 @@ export function refuseFlags(call: Call, flags: readonly string[], where: string)
   if (flag !== undefined) throw new UsageError(`Cannot use --${flag} ${where}`);
 }
 
-/** @throws {UsageError} unless a word is one of the choices. */
+/** Returns `word` if it is one of the choices, or throws a {@linkcode UsageError}. */
 export function readChoice<T extends string>(what: string, word: string, choices: readonly T[]): T {
   const found = choices.find((each) => each === word);
   if (found !== undefined) return found;

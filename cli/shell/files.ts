@@ -50,18 +50,18 @@ export async function readText(what: string, file: string): Promise<string> {
   }
 }
 
-/** Writes such a file, or prints the text if the user has named none. */
+/** Writes the file that the user has named, or prints the text if there is none. */
 export async function printOrWrite(file: string | undefined, text: string): Promise<void> {
   if (file === undefined) printRaw(text.trimEnd());
   else await writeOutput(file, text);
 }
 
 /**
- * Replaces the text of a file. Until that is done, other processes that call this function for the same file wait. A
- * reader finds the old text or the new one, never half of one.
+ * Replaces the text of a file. Until that is done, other processes that call this function for the
+ * same file wait. A reader finds the old text or the new one, never half of one.
  *
- * @param change Gets the present text, or undefined if there is no such file. Returns the new text, or undefined to leave
- * the file as it is.
+ * @param change Gets the present text, or undefined if there is no such file. Returns the new text,
+ * or undefined to leave the file as it is.
  */
 export function updateFile(
   path: string,
@@ -71,7 +71,8 @@ export function updateFile(
   const found = ifThere(() => Deno.lstatSync(path));
   if (found !== undefined && !found.isFile) return writeInPlace(path, change, isPrivate);
   const draft = draftOf(path);
-  // A mandatory lock on the draft would fail its write, and reads after the rename.
+  // Where locks are mandatory, lock a separate file: a lock on the draft would make its write fail,
+  // and also reads after the rename.
   const lock = systemHas.advisoryLocks
     ? draft
     : join(process.getBuiltinModule("node:os").tmpdir(), "ovid-update.lock");
@@ -88,7 +89,10 @@ export function updateFile(
   }
 }
 
-/** A device, a pipe or a link must stay what it is: root would replace even `/dev/null`. */
+/**
+ * Updates a device, a pipe or a link without replacing it. As root, a rename would replace even
+ * `/dev/null`.
+ */
 function writeInPlace(
   path: string,
   change: Parameters<typeof updateFile>[1],
@@ -106,7 +110,8 @@ function openLocked(path: string, options: Deno.OpenOptions): Deno.FsFile {
   while (true) {
     const file = Deno.openSync(path, { ...options, create: true, write: true });
     file.lockSync(true);
-    // The process that had the lock before has renamed or removed this file, and another one may have its name now.
+    // Retry if the previous holder of the lock has renamed or removed this file, since its path may
+    // now name another one.
     if (ifThere(() => Deno.statSync(path))?.ino === file.statSync().ino) return file;
     file.close();
   }
@@ -123,7 +128,10 @@ export async function untilStopped<T>(work: (signal: AbortSignal) => Promise<T>)
   return await work(stopped.signal).finally(() => leaving);
 }
 
-/** Lets `write` fill a new folder, and move it or its files to their places. Not even a signal leaves the folder behind. */
+/**
+ * Gives `write` a temporary folder to fill and move into place. The folder is cleaned up even after
+ * a signal.
+ */
 export function withDraft<T>(
   place: DraftPlace,
   write: (draft: string, signal: AbortSignal) => Promise<T>,

@@ -2,7 +2,10 @@
 
 import type { OptionName, OptionNamer } from "../../core/text/option_name.ts";
 
-/** Each other flag is the name of its option, with hyphens and without a unit. */
+/**
+ * The options whose flags have other names. Every other flag is its option's name in kebab case,
+ * without a unit.
+ */
 const renamed: { readonly [option in OptionName]?: string } = {
   isNew: "new",
   pluginFolders: "plugins",

@@ -1,8 +1,10 @@
-// Runs a command that never outlives this program, even if the program is killed or suspended. A guardian shell kills
-// the command and everything it has started when this program falls silent.
+// Runs a command that never outlives this program, even if the program is killed or suspended. A
+// guardian shell kills the command and everything it has started when this program's heartbeats
+// stop.
 //
-// The command leads a process group of its own. It waits until the guardian knows that group, so that it never runs
-// without a guardian. A process that leaves the group is found by its environment, if the system shows that as files.
+// The command leads a process group of its own. It waits until the guardian knows that group, so
+// that it never runs without a guardian. A process that leaves the group is found by its
+// environment, on systems that have /proc.
 
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
@@ -13,10 +15,10 @@ import { assert, unlessThrown } from "../../core/error.ts";
 
 const markVariable = "OVID_GUARD";
 
-// The guardian first reads the numbers of the group and of this program's child, then an empty line
-// at regular intervals. It kills the group when a line is overdue, as when this program was
-// suspended, or when its input ends. The child dies first: if that is `jobControl`, it must not take
-// the terminal from the user's shell, which has it again by then.
+// The guardian's script. It reads the ids of the process group and of this program's child, and
+// then an empty line as each heartbeat. It kills the group when a heartbeat is overdue, as when
+// this program is suspended, or when its input ends. It kills the child first: if that is
+// `jobControl`, it must not take the terminal back from the user's shell.
 const guardian = `
 finish() {
   grep -qs "$1" "/proc/$child/environ" && kill -9 "$child"
@@ -50,17 +52,17 @@ const jobControl = 'trap : INT; trap "" TSTP; set -m; "$@"; code=$?; set +m; exi
 const pollMs = 20;
 
 export interface GuardedCommand {
-  /** Its exit code; 128 plus the signal's number if a signal ended it, as in shells. */
+  /** The command's exit code; 128 plus the signal's number if a signal ended it, as in shells. */
   readonly code: Promise<number>;
   /**
-   * Ends all that is left of it: by SIGTERM, then by SIGKILL after `graceMs`, or as soon as `urgent` aborts. Resolves when
-   * none of it is running.
+   * Ends the command's remaining processes: by SIGTERM, and then by SIGKILL after `graceMs` or as
+   * soon as `urgent` aborts. Resolves when none is running.
    */
   end(graceMs: number, urgent?: AbortSignal): Promise<void>;
 }
 
 export interface GuardOptions {
-  /** Added to its environment. */
+  /** Variables to add to the command's environment. */
   readonly env: Readonly<Record<string, string>>;
   /** How long this program may be suspended before the command is killed. */
   readonly silenceMs: number;
@@ -101,7 +103,7 @@ export function startGuarded(
   });
   const gate = child.stdio[3];
   assert(gate instanceof Duplex, "a further pipe of a child works in both directions");
-  // The command may be killed before it has read this.
+  // Ignore pipe errors: the command may be killed before it has read its go-ahead.
   gate.on("error", () => {});
   const code = new Promise<number>((resolve) => {
     child.on("exit", (code, signal) => {
@@ -116,7 +118,7 @@ export function startGuarded(
     await say(`${group} ${child.pid}\n\n`);
     beat = setInterval(() => say("\n"), silenceMs / 3);
     gate.end("go\n");
-    // Without its guardian, the command could outlive this program.
+    // Kill the command if the guardian dies, or it could outlive this program.
     guard.status.then(() => tell(group, "SIGKILL"));
     return group;
   });

@@ -1,5 +1,5 @@
-// The log of a process: lines on standard error, coloured on a terminal, and optionally in a file; as text for people,
-// or as JSON for programs.
+// The log of a process: lines on standard error, coloured on a terminal, and optionally in a file;
+// as text for people, or as JSON for programs.
 
 import { blue, red, yellow } from "@std/fmt/colors";
 import { BaseHandler, getLogger, type LevelName, type LogRecord, setup } from "@std/log";
@@ -15,11 +15,11 @@ import { redact } from "../../transport/redaction.ts";
 
 export interface LogOptions {
   readonly debug: boolean;
-  /** Appended to; its folder is created if missing. */
+  /** A file to append the log to. Its folder is created if missing. */
   readonly file?: string | undefined;
   /** Default: text. */
   readonly format?: LogFormat;
-  /** The box that logs. Text lines get its name elsewhere. */
+  /** The name of the box, for JSON lines. Text lines get it from the parent process. */
   readonly name?: string;
 }
 
@@ -49,7 +49,10 @@ const colours: Readonly<Record<string, (text: string) => string>> = {
   ERROR: red,
 };
 
-/** Hands each line to a function at once, so that a killed process leaves everything that it had logged. */
+/**
+ * Hands each line to a function at once, so that a killed process leaves everything that it had
+ * logged.
+ */
 class LineHandler extends BaseHandler {
   readonly #write: (line: string) => void;
 
@@ -71,7 +74,7 @@ export function openLog(options: LogOptions): BoxLog {
   const { debug, file: path, format = "text", name } = options;
   const level = debug ? "DEBUG" : "INFO";
   const useColours = format === "text" && wantsColour(Deno.stderr);
-  // Opened for each line, since others may rotate it, or make room on its disk.
+  // The file is opened for each line, since others may rotate it, or free space on its disk.
   const append = (text: string) => path && writeOwnerOnly(path, text, { append: true });
   if (path !== undefined) Deno.mkdirSync(dirname(path), { recursive: true });
   append("");
@@ -94,7 +97,8 @@ export function openLog(options: LogOptions): BoxLog {
   let isFailing = false;
   const keep = (line: string) => {
     try {
-      // Half of the last line may have been written.
+      // After a failed write, start a new line, since half of the previous one may have been
+      // written.
       append(isFailing ? `\n${line}\n` : `${line}\n`);
       isFailing = false;
     } catch (error) {

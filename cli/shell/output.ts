@@ -1,9 +1,9 @@
-// All that commands print goes through here, so that no text of a message, a file or a name reaches a terminal as an
-// escape. A text that must also stay on its line is the caller's job: see `printable`.
+// All output of commands goes through this module, so that no message, file or name can send escape
+// sequences to a terminal. Keeping a text on one line is the caller's job: see `printable`.
 
 import { printableLines } from "../../core/text/escape.ts";
 
-/** What `console.log` is while agents are not muted. */
+/** The real `console.log`, saved while agents are muted. */
 let unmuted: typeof console.log | undefined;
 
 /** Until the result is disposed, agents print nothing by `console.log`. */
@@ -25,7 +25,9 @@ export function printError(text: string): void {
   printRaw(printableLines(text), "error");
 }
 
-/** Prints a text as it is: a document, or one that has colours and was escaped before it got them. */
+/**
+ * Prints a text without escaping it: a document, or text that was escaped before it was coloured.
+ */
 export function printRaw(text: string, stream: "output" | "error" = "output"): void {
   if (stream === "output") (unmuted ?? console.log)(text);
   else console.error(text);

@@ -38,7 +38,7 @@ export async function servePages(
   return code;
 }
 
-/** The answer to a request for a page; if it cannot be made, the reason. */
+/** The response for a page, or an error page with the reason if it cannot be built. */
 export async function answerPage(page: Promise<string>): Promise<Response> {
   const headers = {
     "content-type": "text/html; charset=utf-8",

@@ -9,7 +9,7 @@ export const denoVersion = "2.9.5";
 /** Ends the process in an older Deno, which would fail later for a missing function. */
 export function requireDeno(): void {
   const found = Deno.version.deno;
-  // A numeric collation would load locale data at every start.
+  // Compare padded strings, since a numeric collation would load locale data at every start.
   const padded = (version: string) => version.replaceAll(/\d+/g, (part) => part.padStart(4, "0"));
   if (padded(found) >= padded(denoVersion)) return;
   printError(

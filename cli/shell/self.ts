@@ -1,4 +1,5 @@
-// Builds the commands by which the program starts itself again, for boxes in processes of their own.
+// Builds the commands by which the program starts itself again, for boxes in processes of their
+// own.
 
 import { basename, dirname, fromFileUrl, join } from "@std/path";
 import { isWindows } from "../../box/system.ts";
@@ -39,16 +40,22 @@ export function selfCommand(
 
 /** The commands that run this version of the program later, even after an upgrade. */
 export interface PinnedProgram {
-  /** The command for as long as the `ctime` of its executable is `changedAt`. */
+  /**
+   * The command to use while its executable is unchanged, that is, while its `ctime` is
+   * `changedAt`.
+   */
   readonly self: SelfCommand;
   readonly changedAt: number | undefined;
-  /** The command after that. It runs the files that this version has unpacked, if there are any. */
+  /**
+   * The command to use once the executable has been replaced. It runs the files that this version
+   * has unpacked, if there are any.
+   */
   readonly unpacked: SelfCommand;
 }
 
 const changeTimeOf = (file: string) => unlessThrown(() => Deno.statSync(file).ctime?.getTime());
 
-/** Like {@linkcode selfCommand}, for later use. */
+/** Like {@linkcode selfCommand}, but the result still runs this version after an upgrade. */
 export function pinnedCommand(args: readonly string[]): () => SelfCommand {
   const { self, changedAt, unpacked } = pinProgram(args);
   return () => changeTimeOf(self.command) === changedAt ? self : unpacked;
@@ -60,7 +67,8 @@ export function pinProgram(args: readonly string[]): PinnedProgram {
   if (!isBuilt || isWindows || Deno.build.standalone) return { self, changedAt, unpacked: self };
   const script = "self=$0 folder=$1 deno_dir=$1/deno runtime=$2/$3; shift 3; " +
     'export OVID_OUTDATED=$$; . "$folder/lib/launch.sh"';
-  // Deno's `node:child_process` rewrites the arguments after the path of the runtime, so that path goes in two parts.
+  // Deno's `node:child_process` rewrites the arguments after the path of the runtime, so that path
+  // goes in two parts.
   const runtime = [dirname(Deno.execPath()), basename(Deno.execPath())];
   const places = [self.command, dirname(programFolder()), ...runtime];
   const unpacked = { command: "/bin/sh", args: ["-c", script, ...places, ...args] };
@@ -74,9 +82,11 @@ export interface ToolCommand extends SelfCommand {
   readonly env: Record<string, string>;
 }
 
-/** The command that runs tests with the modules that they may import; `args` are flags and paths. */
+/**
+ * The command that runs tests with the modules that they may import; `args` are flags and paths.
+ */
 export function testCommand(args: readonly string[]): ToolCommand {
-  // With --quiet, the runner would swallow what tests print.
+  // No --quiet here, or the runner would hide what tests print.
   const run = ["test", "--allow-all", "--no-prompt", "--no-check"];
   if (!isBuilt) return toolCommand([...run, "--config", configFile(), ...args]);
   const settings = ["--no-config", "--no-lock", "--no-remote"];
@@ -89,7 +99,8 @@ export function testCommand(args: readonly string[]): ToolCommand {
 /**
  * The command that type-checks files and folders.
  *
- * @param config A configuration that has the packages of their project; these may be in the user's own cache.
+ * @param config A configuration that has the packages of their project; these may be in the user's
+ * own cache.
  */
 export function checkCommand(paths: readonly string[], config?: string): ToolCommand {
   const used = config ?? (isBuilt ? typesConfig() : configFile());
@@ -98,7 +109,10 @@ export function checkCommand(paths: readonly string[], config?: string): ToolCom
   return config === undefined ? command : { ...command, env };
 }
 
-/** The configuration that maps what agents import to its types, if the program is a single executable. */
+/**
+ * The configuration that maps what agents import to its types, if the program is a single
+ * executable.
+ */
 export function typesConfig(): string {
   return join(programFolder(), "types", "deno.json");
 }
@@ -117,7 +131,10 @@ function toolCommand(args: string[]): ToolCommand {
 /** The file of the built program that holds its licence and those of all that it bundles. */
 export const LICENSES = "licenses.txt";
 
-/** The licences of the program. Its sources bundle nothing. */
+/**
+ * The licence text of the program. Run from its sources it bundles nothing, so that is only its
+ * own.
+ */
 export function readLicenses(): Promise<string> {
   const folder = isBuilt ? programFolder() : dirname(configFile());
   return Deno.readTextFile(join(folder, isBuilt ? LICENSES : "LICENSE"));
@@ -133,19 +150,21 @@ export function configFile(): string {
   return fromFileUrl(new URL("../../deno.json", import.meta.url));
 }
 
-// A self-extracting executable runs in the runtime that it contained, and passes its own path in the environment.
+// A self-extracting executable runs in the runtime that it contained, and passes its own path in
+// the environment.
 function builtExecutable(): string {
   const outer = Deno.build.standalone ? undefined : Deno.env.get("OVID_EXE");
   return outer ?? Deno.execPath();
 }
 
 /**
- * Removes the variables that the executable set for its runtime, so that child processes get the user's environment. Until
- * this process ends, no other version removes the folder that a self-extracting executable has unpacked.
+ * Removes the variables that the executable set for its runtime, so that child processes get the
+ * user's environment. It also locks the folder that a self-extracting executable has unpacked, so
+ * that no other version removes it while this process runs.
  */
 export function settleIn(): void {
   if (!isBuilt) return;
-  // Other executables have no such file.
+  // Only a self-extracting executable has this lock file, so errors are ignored.
   unlessThrown(() => Deno.openSync(join(dirname(Deno.execPath()), "in_use")).lockSync());
   for (const name of Deno.env.get("OVID_UNSET")?.split(" ") ?? []) Deno.env.delete(name);
 }

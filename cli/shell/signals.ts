@@ -4,7 +4,7 @@ import { startThread } from "../../box/isolation/thread.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { systemHas } from "../../box/system.ts";
 
-/** The exit code of a program that such a signal has ended. */
+/** The exit code for each stop signal. */
 export const codes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
 /** The exit code after the terminal was closed. */
@@ -13,17 +13,20 @@ export const hangupCode = codes.SIGHUP;
 /** The exit codes of signals that a terminal sends to all of its processes. */
 export const terminalCodes: readonly number[] = [hangupCode, codes.SIGINT];
 
-/** The signal that has ended a program, also if the program took it and ended by itself; null for none. */
+/**
+ * The signal that ended a program, even if the program handled SIGTERM and exited by itself; null
+ * for none.
+ */
 export function endedBy({ code, signal }: Deno.CommandStatus): Deno.Signal | null {
   return signal ?? (code === codes.SIGTERM ? "SIGTERM" : null);
 }
 
-/** Whether a process with this exit code was ended by such a signal. */
+/** Whether a process with this exit code was ended by a stop signal. */
 export function isStopCode(code: number): boolean {
   return Object.values(codes).some((each) => each === code);
 }
 
-/** Calls `stop` with the exit code of each such signal, until it is disposed. */
+/** Calls `stop` with the exit code of each stop signal, until the result is disposed. */
 export function onStopSignals(stop: (code: number, signal: Deno.Signal) => void): Disposable {
   const listening = new DisposableStack();
   for (const signal of stopSignals()) {
@@ -40,21 +43,22 @@ export function stopSignals(): readonly (keyof typeof codes)[] {
   return survivesHangup ? ["SIGINT", "SIGTERM"] : ["SIGHUP", "SIGINT", "SIGTERM"];
 }
 
-/** Whether `nohup` started this program, once that is known. */
+/** Whether `nohup` started this program; undefined until first checked. */
 let survivesHangup: boolean | undefined;
 
 function ignoresHangup(): boolean {
   const status = unlessThrown(() => Deno.readTextFileSync("/proc/self/status")) ?? "";
   const [, ignored = "0"] = /^SigIgn:\s*(\w+)/m.exec(status) ?? [];
   const isIgnored = (BigInt(`0x${ignored}`) & 1n) === 1n;
-  // Deno 2.9.5 forgets what it has to ignore as soon as a program listens for any signal.
+  // Keep ignoring SIGHUP with an empty listener: Deno 2.9.5 forgets the inherited setting as soon
+  // as a program listens for any signal.
   if (isIgnored) Deno.addSignalListener("SIGHUP", () => {});
   return isIgnored;
 }
 
-/** Lets a signal end a long search, which then still says what it has found. */
+/** Lets a signal interrupt a long search, so that the search can still report what it has found. */
 export class Interruption {
-  /** The exit code, once there was a signal. */
+  /** The signal's exit code; undefined until a signal arrives. */
   code: number | undefined;
   readonly #stop = new AbortController();
   #lookedAt = performance.now();
@@ -64,8 +68,8 @@ export class Interruption {
   }
 
   /**
-   * Listens until the result is disposed. A second signal ends the program. While this thread is busy, signals wait: do
-   * not listen while code runs that may never end.
+   * Listens until the result is disposed. A second signal ends the program. While this thread is
+   * busy, signals wait: do not listen while code runs that may never end.
    */
   listen(): Disposable {
     const listening = onStopSignals((code) => {
@@ -76,7 +80,10 @@ export class Interruption {
     return listening;
   }
 
-  /** Lets signals arrive during long work. That takes 2 ms, so it happens ten times a second, however often this is called. */
+  /**
+   * Yields to the event loop, so that signals can arrive during long work. That takes 2 ms, so it
+   * yields at most ten times a second, however often it is called.
+   */
   async look(): Promise<void> {
     if (performance.now() - this.#lookedAt < 100) return;
     await new Promise((resolve) => setTimeout(resolve));
@@ -84,16 +91,16 @@ export class Interruption {
   }
 }
 
-/** How long the last export may take; less than a parent waits for its boxes. */
+/** How long the final telemetry export may take. It is less than a parent waits for its boxes. */
 const exportMsMax = 2000;
 
-/** A box with activities replaces `Deno.exit`. */
+/** The original `Deno.exit`, which a box with activities replaces. */
 const exitNow = Deno.exit;
 
 /** Ends the process with this exit code. */
 export async function leave(code: number): Promise<never> {
   if (Deno.env.get("OTEL_DENO") === "true") {
-    // The export keeps this thread busy.
+    // The telemetry export at exit blocks this thread, so another thread enforces the time limit.
     await startThread(({ exit }, { code, afterMs }) => {
       setTimeout(() => exit(code), afterMs);
     }, { code, afterMs: exportMsMax }).ready;

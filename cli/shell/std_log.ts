@@ -14,10 +14,13 @@ export interface LogRecord {
   readonly datetime: Date;
 }
 
-/** Makes the line of a record. */
+/** Formats a record as a line. */
 export type FormatterFunction = (record: LogRecord) => string;
 
-/** Takes the records of its level and above, and gives each as a line to `log()`, which a subclass defines. */
+/**
+ * Takes the records of its level and above, and gives each as a line to `log()`, which a subclass
+ * defines.
+ */
 export abstract class BaseHandler {
   readonly level: number;
   readonly #formatter: FormatterFunction;

@@ -1,4 +1,5 @@
-// Standard output for a command that prints more lines than fit in memory, for another program to read.
+// Standard output for a command that prints more lines than fit in memory, for another program to
+// read.
 
 import { inStretches } from "../../box/turns.ts";
 import { messageOf } from "../../core/error.ts";
@@ -15,8 +16,8 @@ export function divertConsole(): Disposable {
 }
 
 /**
- * Prints lines as fast as their reader takes them, and returns early if it has gone, as after `| head`. Signals are
- * handled meanwhile. An undefined item prints nothing.
+ * Prints lines as fast as their reader takes them, and returns early if it has gone, as after
+ * `| head`. Signals are handled meanwhile. An undefined item prints nothing.
  */
 export async function streamLines(lines: Iterable<string | undefined>): Promise<void> {
   const pause = inStretches();

@@ -6,7 +6,10 @@ import { fieldsOf } from "../../core/data/record.ts";
 
 export { readLines, writeAll };
 
-/** The bytes of standard input, or of a connection, as they arrive. Deno's own streams would add 3 ms to each start. */
+/**
+ * The bytes of standard input, or of a connection, as they arrive. Deno's own streams would add 3
+ * ms to each start.
+ */
 export async function* standardInput(
   input: Pick<Deno.Conn, "read"> = Deno.stdin,
 ): AsyncGenerator<Uint8Array> {
@@ -20,11 +23,11 @@ export async function* standardInput(
 
 /** What {@linkcode typedLines} may do besides reading lines. */
 export interface TypedOptions {
-  /** Called for Ctrl-C, which otherwise ends the lines. */
+  /** Called on Ctrl-C. Without it, Ctrl-C ends the input. */
   readonly interrupt?: () => void;
-  /** Ends the lines. */
+  /** Ends the input when it aborts. */
   readonly signal?: AbortSignal;
-  /** How a line can go on, and the part of it that this replaces. */
+  /** Tab completion: returns the choices, and the part of the line that they replace. */
   readonly completer?: (line: string) => [choices: string[], part: string];
 }
 
@@ -33,7 +36,7 @@ export async function* typedLines(
   prompt: string,
   { interrupt, ...options }: TypedOptions = {},
 ): AsyncGenerator<string> {
-  // Loaded late: most programs have no terminal.
+  // Imported lazily, since most runs have no terminal.
   const { createInterface } = await import("node:readline");
   const { stdin: input, stdout: output } = await import("node:process");
   const terminal = createInterface({ input, output, prompt, ...options });
@@ -53,14 +56,14 @@ export async function* typedLines(
 }
 
 /**
- * Prints a line of a command that goes on until it is stopped. Stops it when its reader has gone, as after
- * `| head`: `console.log` would not notice.
+ * Prints a line for a command that runs until it is stopped. If the reader has gone, as after
+ * `| head`, it stops the process; `console.log` would not notice.
  */
 export function printOn(lines: string): void {
   printRawOn(printableLines(lines));
 }
 
-/** The same for lines that were escaped before they got their colours. */
+/** Like {@linkcode printOn}, for lines that were escaped before they were coloured. */
 export function printRawOn(lines: string): void {
   try {
     writeAll(Deno.stdout, `${lines}\n`);
@@ -70,7 +73,10 @@ export function printRawOn(lines: string): void {
   }
 }
 
-/** What a parent writes to a supervised box, one JSON text for each line. When the pipe closes, the box ends. */
+/**
+ * What a parent writes to a supervised box, one JSON text for each line. When the pipe closes, the
+ * box ends.
+ */
 export type Control =
   /** A line for the terminal. */
   | { readonly line: string }

@@ -1,4 +1,4 @@
-// Flags whose values are lengths of time, or moments.
+// Parses flags whose values are durations or points in time.
 
 import { badValue, type Call, UsageError } from "./command.ts";
 
@@ -10,13 +10,15 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** The milliseconds of a number with a unit; NaN for other text. A bare number needs `defaultUnit`. */
+/**
+ * The milliseconds of a number with a unit; NaN for other text. A bare number needs `defaultUnit`.
+ */
 function parseDuration(text: string, defaultUnit = ""): number {
   const [, number, unit = defaultUnit] = /^(\d+)(ms|[smhd])?$/.exec(text) ?? [];
   return Number(number) * (unitMs[unit] ?? NaN);
 }
 
-/** Milliseconds, or a number with a unit. */
+/** Reads a flag's duration, given in milliseconds or with a unit. */
 export function readDuration(call: Pick<Call, "value">, flag: string): number | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
@@ -25,7 +27,10 @@ export function readDuration(call: Pick<Call, "value">, flag: string): number | 
   throw badValue(`--${flag}`, text, "milliseconds, or a time such as 10s, 5m, 12h or 7d");
 }
 
-/** A warning if the time to keep points is a bare number below an hour, which was probably meant in another unit. */
+/**
+ * A warning if the retention time of backup points is a bare number below an hour, which was
+ * probably meant in another unit.
+ */
 export function keepWarningOf(call: Pick<Call, "value">, flag: string): string | undefined {
   const text = call.value(flag) ?? "";
   if (!/^\d+$/.test(text) || Number(text) >= parseDuration("1h")) return undefined;
@@ -57,7 +62,7 @@ export function parseMoment(text: string): Moment | undefined {
     (_, hours, minutes = "00") => `${hours}:${minutes}`,
   );
   const moment = new Date(exact + (offset ?? "Z"));
-  // JavaScript reads February 30 as a day in March.
+  // Refuse impossible dates: JavaScript reads February 30 as a day in March.
   if (Number.isNaN(moment.getTime()) || new Date(`${exact}Z`).toJSON() !== `${exact}Z`) {
     return undefined;
   }
@@ -66,8 +71,9 @@ export function parseMoment(text: string): Moment | undefined {
 }
 
 /**
- * A date and time as in RFC 3339. It must have a zone: the machines of a grid and its operator may be in different ones.
- * Or a span back from `nowMs`. That must have a unit, since a bare number could be a year or a Unix time.
+ * Reads a flag's point in time, in one of two forms. A date and time as in RFC 3339 must have a
+ * zone, since a grid's machines and its operator may be in different ones. A duration back from
+ * `nowMs` must have a unit, since a bare number could be a year or a Unix time.
  */
 export function readMoment(
   call: Pick<Call, "value">,

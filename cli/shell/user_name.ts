@@ -3,7 +3,7 @@
 import { userInfo } from "node:os";
 import { unlessThrown } from "../../core/error.ts";
 
-/** The user of a container may have only a number. */
+/** The user's name, or else the user id, since a container's user may have no name. */
 export function userName(): string {
   return unlessThrown(() => userInfo().username) ?? `user ${Deno.uid()}`;
 }

@@ -1,4 +1,5 @@
-// Decides whether workflow code may throw by accident. It knows a short list of safe constructs, and suspects all others.
+// Decides whether workflow code may throw by accident. It knows a short list of safe constructs,
+// and suspects all others.
 
 import {
   type CallNode,
@@ -13,7 +14,10 @@ import {
 import { arrayExtendedBy } from "./origins.ts";
 import type { Tasks } from "./tasks.ts";
 
-/** The nodes that throw only if one of their parts does. Operators are taken to get primitive values. */
+/**
+ * The nodes that throw only if one of their parts does. Operands are assumed to be primitive
+ * values.
+ */
 const compounds = new RegExp(
   "^(?:(?:Block|Expression|If|Return|While|DoWhile|For|Switch|Try)Statement|SwitchCase|CatchClause|" +
     "Variable(?:Declaration|Declarator)|TemplateLiteral|" +
@@ -32,13 +36,18 @@ export class Accidents {
   readonly #recovers: boolean;
   readonly #known = new Map<Node, boolean>();
 
-  /** @param recovers Whether the workflow has `recover`, with which a plain `Error` is an accident too. */
+  /**
+   * @param recovers Whether the workflow has `recover`, with which a plain `Error` is an accident
+   * too.
+   */
   constructor(tasks: Tasks, recovers: boolean) {
     this.#tasks = tasks;
     this.#recovers = recovers;
   }
 
-  /** The built-in classes of the errors that make a run stuck, as far as code usually throws them. */
+  /**
+   * The built-in classes of the errors that make a run stuck, as far as code usually throws them.
+   */
   get errorClasses(): readonly string[] {
     return ["TypeError", "RangeError", "ReferenceError", ...this.#recovers ? ["Error"] : []];
   }
@@ -46,14 +55,17 @@ export class Accidents {
   mayHappenIn(node: Node | null | undefined): boolean {
     if (!node) return false;
     if (!this.#known.has(node)) {
-      // A recursion finds this value, and may indeed overflow the stack.
+      // Assume a throw while this node is being checked: recursive code may overflow the stack.
       this.#known.set(node, true);
       this.#known.set(node, !this.#isSafe(node));
     }
     return this.#known.get(node) === true;
   }
 
-  /** Whether an expression makes an error that fails the run, and does not make it stuck. */
+  /**
+   * Whether an expression creates an error that fails the run on purpose, instead of making it
+   * stuck.
+   */
   isDeliberate(error: Node): boolean {
     return error.type === "NewExpression" && this.#isDeliberateClass(error.callee, new Set());
   }
@@ -91,7 +103,7 @@ export class Accidents {
             this.#tasks.madeBy(task) !== undefined && this.#areSafe([task])
           );
       case "ThrowStatement":
-        // A `catch` that throws its error again adds no accident to those of its `try` block.
+        // A `catch` that rethrows its error adds no accidental throw to those of its `try` block.
         return this.isDeliberate(node.argument)
           ? this.#areSafe([node.argument])
           : origins.of(node.argument).every(({ type }) => type === "CatchClause");
@@ -110,7 +122,7 @@ export class Accidents {
     if (call.type === "NewExpression") return this.isDeliberate(call);
     const array = arrayExtendedBy(call);
     if (array !== undefined) return this.#isArray(array) && this.#areSafe([array]);
-    // A wrong call of a flow throws nothing: it makes the run stuck at once.
+    // A wrong call of a flow's method does not throw: it makes the run stuck at once.
     if (this.#tasks.methodOf(call.callee) !== "") {
       return call.arguments.flatMap((each) => [each, ...origins.elementsOf(each)])
         .flatMap((each) => origins.of(each))

@@ -1,10 +1,11 @@
-// Finds a task that is begun twice. Conditions are not evaluated, so two uses that may exclude each other pass.
+// Finds a task that is begun twice. Conditions are not evaluated, so two uses that may exclude each
+// other pass.
 
 import { isCall, isCast, isFunction, type Node } from "../../box/plugins/compile/syntax.ts";
 import type { Syntax, Variable } from "./syntax.ts";
 import { combinators, type Tasks } from "./tasks.ts";
 
-/** A use that begins a task again. In a loop, `first` and `second` are the same. */
+/** Two uses that start the same task. In a loop, `first` and `second` are the same node. */
 export interface Repeat {
   readonly first: Node;
   readonly second: Node;
@@ -26,7 +27,10 @@ export function findRepeat(tasks: Tasks, variable: Variable): Repeat | undefined
   return undefined;
 }
 
-/** Whether a task goes to `yield*`: directly, or through a flow's method, a parameter or another variable. */
+/**
+ * Whether a task goes to `yield*`: directly, or through a flow's method, a parameter or another
+ * variable.
+ */
 function isBegun(tasks: Tasks, node: Node, seen: Set<Node>): boolean {
   const { syntax } = tasks;
   const parent = syntax.parentOf(node);
@@ -62,7 +66,7 @@ function leadsTo(syntax: Syntax, first: Node, second: Node): boolean {
       nodesBetween(syntax, node, first).some((each) => isCall(each) || isJump(each))
     );
   if (!mayBeSkipped) return true;
-  // A failure of the first use goes straight to the `catch` of its `try`.
+  // If the first use fails, control jumps straight to the `catch` of its `try`.
   const handler = common?.type === "TryStatement"
     ? syntax.pathOf(second, common).at(-1)
     : undefined;

@@ -1,5 +1,6 @@
-// Follows a bug through a `catch` or `finally` block and the functions that it calls, to the first step with an effect.
-// Each method gets the rest of the path as a function, so that both arms of a condition can be followed to their ends.
+// Follows a bug through a `catch` or `finally` block and the functions that it calls, to the first
+// step with an effect. Each method gets the rest of the path as a continuation, so that both arms
+// of a condition can be followed to their ends.
 
 import type * as ast from "@babel/types";
 import {
@@ -17,10 +18,13 @@ import {
 import { type Bindings, type BugValues, equalityOf, truthOf, type Value } from "./bug_values.ts";
 import { combinators, type Tasks } from "./tasks.ts";
 
-/** The rest of a path. It returns the first step with an effect on it. */
+/**
+ * A continuation: the rest of a control path. It returns the first step with an effect on that
+ * path.
+ */
 export type Rest = (bindings: Bindings) => Node | undefined;
 
-/** Where a path goes after each way in which a statement can end. */
+/** The continuation for each way in which a statement can end. */
 export interface Exits {
   readonly next: Rest;
   readonly break: Rest;
@@ -31,10 +35,15 @@ export interface Exits {
 
 export const deadEnd: Rest = () => undefined;
 
-/** The number of paths doubles with each condition, and the stack grows with each node. Beyond this many nodes, no step is found. */
+/**
+ * The search gives up after visiting this many nodes. The number of paths doubles with each
+ * condition, and the stack grows with each node.
+ */
 const visitsMax = 1_000;
 const effectMethods: readonly string[] = ["run", "ask", "child"];
-/** The names of functions from packages that are taken to throw an error that they do not accept. */
+/**
+ * Functions from packages with these names are assumed to throw any error that they do not expect.
+ */
 const assertions = /(?:^|\.)(?:assert|invariant|ensure|rethrow|throw)/;
 
 export class BugPaths {
@@ -110,7 +119,10 @@ export class BugPaths {
     }
   }
 
-  /** Skips names and literals, which would only use up visits. */
+  /**
+   * The path through several nodes in order. It skips names and literals, which would only use up
+   * visits.
+   */
   #sequence(nodes: readonly Node[], exits: Exits): Rest {
     return nodes.filter(({ type }) => !/^Identifier$|Literal$/.test(type))
       .reduceRight((next: Rest, node) => this.through(node, { ...exits, next }), exits.next);
@@ -129,7 +141,7 @@ export class BugPaths {
     return this.#counted((known) => branch(this.#values.of(test, known), yes, no)(known));
   }
 
-  /** A loop that runs once or not at all, as its condition or its list says. */
+  /** The path through a loop, whose body is assumed to run once or not at all. */
   #loop(head: Node | null | undefined, body: Node, exits: Exits): Rest {
     const round = this.through(body, { ...exits, break: exits.next, continue: exits.next });
     return head
@@ -165,7 +177,10 @@ export class BugPaths {
     return this.through(block, { ...outer, throw: caught });
   }
 
-  /** A call that makes no task matters if it is given the error, since it may throw it. */
+  /**
+   * The path through a call. A call that makes no task matters only if it is given the error, which
+   * it may throw.
+   */
   #call(call: CallNode, exits: Exits): Rest {
     return (known) => {
       const isChecked = this.#values.dependsOnError(call, known) &&
@@ -226,13 +241,16 @@ export class BugPaths {
     }));
   }
 
-  /** A task whose code cannot be found, such as `undos.pop()()`, counts as a step, unless it is given the error. */
+  /**
+   * A task whose code cannot be found, such as `undos.pop()()`, counts as a step, unless it is
+   * given the error.
+   */
   #unknownTask(node: Node, exits: Exits): Rest {
     return (known) => this.#values.dependsOnError(node, known) ? exits.next(known) : node;
   }
 }
 
-/** Exits that first take another path, such as that of a `finally` block. */
+/** Wraps each exit so that it first takes another path, such as that of a `finally` block. */
 function beforeEach(exits: Exits, first: (next: Rest) => Rest): Exits {
   return {
     next: first(exits.next),
@@ -243,7 +261,10 @@ function beforeEach(exits: Exits, first: (next: Rest) => Rest): Exits {
   };
 }
 
-/** A test that cannot be evaluated, but depends on the error, is a guard unless both of its arms lead to a step. */
+/**
+ * Follows the arms of a condition. One that depends on the error but cannot be evaluated counts as
+ * a guard, unless both arms lead to a step.
+ */
 function branch(test: Value, yes: Rest, no: Rest): Rest {
   const truth = truthOf(test);
   if (truth === "derived") return (known) => yes(known) && no(known);

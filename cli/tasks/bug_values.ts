@@ -1,4 +1,5 @@
-// Evaluates the conditions in a `catch` or `finally` block, supposing that the error is a bug of one class.
+// Evaluates the conditions in a `catch` or `finally` block, supposing that the error is a bug of
+// one class.
 
 import type * as ast from "@babel/types";
 import {
@@ -17,8 +18,9 @@ import type { Variable } from "./syntax.ts";
 import type { Tasks } from "./tasks.ts";
 
 /**
- * `bug` is the error itself. `derived` depends on the error in a way that cannot be followed, so a
- * test of it is trusted as a guard. `unrelated` does not depend on the error, and may be anything.
+ * The abstract value of an expression. `bug` is the error itself. `derived` depends on the error in
+ * a way that cannot be followed, so a test of it is trusted as a guard. `unrelated` does not depend
+ * on the error, and may be anything.
  */
 export type Value = "bug" | "derived" | "unrelated" | { readonly constant: unknown };
 
@@ -51,7 +53,7 @@ function negationOf(value: Value): Value {
 export class BugValues {
   readonly #tasks: Tasks;
   readonly #errorClass: string;
-  /** The predicates that are being evaluated. */
+  /** The predicates that are being evaluated, to stop recursion. */
   readonly #entered = new Set<Node>();
 
   constructor(tasks: Tasks, errorClass: string) {
@@ -94,7 +96,7 @@ export class BugValues {
     );
   }
 
-  /** The bindings after a name, a member or a pattern has got a value. */
+  /** The bindings after a value is assigned to a name, a member or a pattern. */
   assign(target: Node, value: Value, bindings: Bindings): Bindings {
     if (target.type === "AssignmentPattern") return this.assign(target.left, value, bindings);
     if (target.type !== "ObjectPattern") {
@@ -110,7 +112,10 @@ export class BugValues {
     );
   }
 
-  /** The bindings after a declaration. Other constants than flags are left out, since they say nothing of the error. */
+  /**
+   * The bindings after a declaration. Of constants only booleans are kept, since others say nothing
+   * about the error.
+   */
   declare(target: Node, source: Node | null | undefined, bindings: Bindings): Bindings {
     const matters = source &&
       (source.type === "BooleanLiteral" || this.dependsOnError(source, bindings));
@@ -125,7 +130,7 @@ export class BugValues {
     );
   }
 
-  /** What stands for an expression in bindings; empty unless it is a variable or a member of one. */
+  /** An expression's key in the bindings; empty unless it is a variable or a member of one. */
   keyOf(node: Node): Variable | string {
     if (!isMember(node)) return this.#tasks.syntax.variableOf(node) ?? "";
     const name = dottedName(node);
@@ -168,7 +173,7 @@ export class BugValues {
     return second === "derived" ? second : first;
   }
 
-  /** Follows a predicate of the user's that consists of one expression. */
+  /** Evaluates a call of a user's predicate, if its body is a single expression. */
   #resultOf(call: CallNode, bindings: Bindings): Value {
     const { origins, syntax } = this.#tasks;
     if (!this.dependsOnError(call, bindings)) return "unrelated";

@@ -1,4 +1,5 @@
-// Checks the source of a grid's workflows, for `ovid check`, `ovid sim` and `--watch`. Only a grid with a workflow loads the parser.
+// Checks the source of a grid's workflows, for `ovid check`, `ovid sim` and `--watch`. Only a grid
+// with a workflow loads the parser.
 
 import { relative } from "@std/path";
 import type { Loaded } from "../../box/start/loader.ts";
@@ -10,7 +11,10 @@ import { readSources } from "../../box/plugins/sources.ts";
 import type { Version } from "../../box/plugins/version.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 
-/** The tasks that never begin, are begun twice or run after a bug, in the workflows and the user's files that they import. */
+/**
+ * Finds the tasks that never begin, are begun twice or run after a bug, in the workflows and the
+ * user's files that they import.
+ */
 export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem[]> {
   const files = workflowFiles(loaded);
   if (files.length === 0) return [];
@@ -26,10 +30,13 @@ export async function checkTasks(loaded: Pick<Loaded, "types">): Promise<Problem
     .map((problem) => ({ ...problem, file: printable(relative(Deno.cwd(), problem.file)) }));
 }
 
-/** The present code of plugins, by their files. A plugin that was never edited may be missing. */
+/** The current code of plugins, keyed by file. A plugin that was never edited may be missing. */
 type Sources = ReadonlyMap<string, Pick<Version, "content">>;
 
-/** The check for `--watch`: a box runs a workflow that lacks a `yield*` until its next step, which may have effects. */
+/**
+ * Runs the check for `--watch`. Without it, a box would run a workflow that lacks a `yield*` on to
+ * its next step, which may have effects.
+ */
 export class TaskWarnings {
   /** The workflows of the last check, with their code. */
   #checked = "";

@@ -1,4 +1,5 @@
-// Finds tasks that can never begin. It follows each new task to its uses, and trusts any use that it does not know.
+// Finds tasks that can never begin. It follows each new task to its uses, and assumes that any
+// unknown use starts the task.
 
 import { arrayExtendedBy } from "./origins.ts";
 import {
@@ -28,7 +29,7 @@ const advice = {
 /** The methods of arrays that drop or only test what their callback returns. */
 const droppingMethods = /^(?:forEach|filter|some|every|find(?:Last)?(?:Index)?)$/;
 
-/** Advice, if `node` makes a task that can never begin. */
+/** Returns advice if `node` makes a task that can never begin. */
 export function adviceIfNeverBegun(tasks: Tasks, node: Node): string | undefined {
   const kind = tasks.madeBy(node);
   if (kind !== undefined) return new Uses(tasks).misuseOf(node, kind);

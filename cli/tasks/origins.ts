@@ -1,5 +1,6 @@
-// Follows an expression back to where its values are made: through variables, imports, members, arguments and results.
-// An expression that cannot be followed is its own origin, so callers can tell "always" from "sometimes".
+// Follows an expression back to where its values are made: through variables, imports, members,
+// arguments and results. An expression that cannot be followed is its own origin, so callers can
+// tell "always" from "sometimes".
 
 import type { Program } from "@babel/types";
 import {
@@ -13,7 +14,10 @@ import {
 } from "../../box/plugins/compile/syntax.ts";
 import type { Syntax } from "./syntax.ts";
 
-/** An expression with more origins counts as unknown, which keeps the cost linear for much-used functions. */
+/**
+ * An expression with more origins than this counts as unknown, which keeps the cost linear for
+ * much-used functions.
+ */
 const originsMax = 100;
 
 export class Origins {
@@ -25,7 +29,8 @@ export class Origins {
   constructor(syntax: Syntax) {
     this.#syntax = syntax;
     const calls = syntax.nodes.filter(isCall);
-    // A call that is found gives values to parameters, which may be called in turn.
+    // Repeat until nothing changes: each call found binds parameters, which may be functions that
+    // are called in turn.
     for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
       this.#known.clear();
@@ -43,7 +48,7 @@ export class Origins {
   of(node: Node): readonly Node[] {
     const known = this.#known.get(node);
     if (known !== undefined) return known;
-    // A cycle adds no origin.
+    // Mark the node first, so that a cycle adds no origin.
     this.#known.set(node, []);
     const sources = this.sourcesOf(node);
     const found = new Set(sources.length === 0 ? [node] : sources.flatMap((each) => this.of(each)));
@@ -97,7 +102,7 @@ export class Origins {
       }
       case "CallExpression": {
         if (isMember(node.callee) && nameOf(node.callee) === "bind") {
-          // Bound arguments would shift the parameters.
+          // Give up on `bind` with arguments, which would shift the parameters.
           return node.arguments.length > 1 ? [] : [node.callee.object];
         }
         const callees = this.of(node.callee);
@@ -153,7 +158,7 @@ export class Origins {
     }
   }
 
-  /** The values that an array literal begins with, or that are added through its variable. */
+  /** The elements of an array: those of its literal, and those added through its variable. */
   elementsOf(list: Node): Node[] {
     const syntax = this.#syntax;
     return this.of(list).flatMap((origin): Node[] => {
@@ -173,7 +178,10 @@ export class Origins {
     });
   }
 
-  /** A computed name, which is undefined, may mean any property of an object literal. */
+  /**
+   * The members `name` of an object. `name` is undefined for a computed key, which may mean any
+   * property of an object literal.
+   */
   #members(object: Node, name: string | undefined, seen = new Set<Node>()): Node[] {
     return this.of(object).flatMap((owner): Node[] => {
       if (seen.has(owner)) return [];

@@ -1,4 +1,5 @@
-// The syntax trees of a user's modules, with the parent of each node and the variable that each name means.
+// The syntax trees of a user's modules, with the parent of each node and the variable that each
+// name means.
 
 import type * as ast from "@babel/types";
 import {
@@ -9,7 +10,7 @@ import {
   parseScript,
 } from "../../box/plugins/compile/syntax.ts";
 
-/** Where modules come from. */
+/** Reads the user's modules, and resolves their imports. */
 export interface Modules {
   read(file: string): string;
   /** The file that an import means; undefined unless it is one of the user's scripts. */
@@ -28,7 +29,7 @@ function isScope(node: Node): boolean {
     /^(?:Program|CatchClause|\w+Block|(?:Block|Switch|For\w*)Statement)$/.test(node.type);
 }
 
-/** Some modules, and all of the user's modules that they import. */
+/** The parsed entry modules, and all of the user's modules that they import. */
 export class Syntax {
   readonly nodes: Node[] = [];
   /** The error of each file that could not be read or parsed. */

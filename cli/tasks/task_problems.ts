@@ -1,4 +1,5 @@
-// The mistakes with tasks that the source of workflows shows. A run cannot notice a generator that never begins.
+// Finds mistakes with tasks in the source of workflows. This must be a static check, since a run
+// cannot notice a generator that is never started.
 
 import { basename } from "@std/path";
 import { compareProblems, type Problem } from "../../core/config/problem.ts";
@@ -17,7 +18,7 @@ const undoAdvice = {
     `declare "let isBug = false;", add "catch (error) { isBug = !(${isExpected}); throw error; }", and take the step only "if (!isBug)"`,
 } as const;
 
-/** Reads these files and what they import, and runs none of it. */
+/** Checks these files and their imports, without running any of them. */
 export function taskProblems(files: readonly string[], modules: Modules): Problem[] {
   const syntax = new Syntax(files, modules);
   const tasks = new Tasks(syntax);
@@ -63,7 +64,10 @@ function problemAt(node: Node, found: string, hint: string): Problem {
   return { ...placeOf(node), severity: "warning", failsCheck: true, path, found, wanted: "", hint };
 }
 
-/** This warning does not fail the check, since such a program is right as long as it has no bug. */
+/**
+ * The warning for an unguarded undo. It does not fail the check, since such a program is correct as
+ * long as it has no bug.
+ */
 function undoProblem({ keyword, block, step }: UnguardedUndo): Problem {
   const { file, line } = placeOf(step);
   const where = printable(`${basename(file)}:${line}`);

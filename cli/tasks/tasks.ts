@@ -1,5 +1,6 @@
-// Decides which expressions of a workflow's source are flows and tasks. A name alone proves nothing: a flow comes from
-// `defineWorkflow` or has one of Ovid's types, and a generator of plain data is no task.
+// Decides which expressions of a workflow's source are flows and tasks. A name alone proves
+// nothing: a flow comes from `defineWorkflow` or has one of Ovid's types, and a generator of plain
+// data is no task.
 
 import { Origins } from "./origins.ts";
 import {
@@ -13,7 +14,10 @@ import {
 } from "../../box/plugins/compile/syntax.ts";
 import type { Syntax } from "./syntax.ts";
 
-/** What an expression makes. An `optional` task may be null or undefined instead, and `run` may return a `restart`. */
+/**
+ * The kind of value that an expression makes. An `optional` task may also be null or undefined. A
+ * `restart` is what a workflow's `run` may return.
+ */
 export type TaskKind = "task" | "optional" | "restart";
 
 /** The methods of a flow that take tasks. */
@@ -56,7 +60,7 @@ export class Tasks {
     }
   }
 
-  /** The method of a flow that an expression means, or "". */
+  /** The name of the flow's method that an expression refers to, or "". */
   methodOf(callee: Node): string {
     const [origin, ...others] = this.origins.of(callee);
     const access = origin && others.length === 0 ? this.origins.accessOf(origin) : undefined;
@@ -118,7 +122,7 @@ export class Tasks {
     if (isCast(node) || node.type === "ConditionalExpression") {
       return this.origins.sourcesOf(node).flatMap((each) => this.#alternativesOf(each));
     }
-    // A task whose variable is read elsewhere too may begin there.
+    // Follow a variable only if this is its sole use, since another read may start the task.
     const variable = this.syntax.variableOf(node);
     const declarator = this.syntax.parentOf(variable?.declaration);
     const isOnlyUse = variable?.reads.length === 1 && variable.writes.length === 0 &&
@@ -171,7 +175,8 @@ export class Tasks {
       const statement = this.syntax.parentOf(origin);
       const isOvids = statement?.type === "ImportDeclaration" &&
         /\bovid\b/.test(statement.source.value);
-      // The names `Flow` and `Task` are common, so their package must be known.
+      // Other packages also export `Flow` and `Task`, so those names count only if imported from
+      // Ovid.
       return names.includes(name) && (isOvids || name === "defineWorkflow" || name === "FlowOf");
     });
   }

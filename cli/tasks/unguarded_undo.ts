@@ -1,5 +1,6 @@
-// Finds the `catch` and `finally` blocks of workflows that take a step with an effect after a bug. The bug then makes
-// the run stuck, and the fixed code would go on from work that the step has undone.
+// Finds the `catch` and `finally` blocks of workflows that take a step with an effect after a bug.
+// The bug then makes the run stuck, and the fixed code would go on from work that the step has
+// undone.
 
 import type * as ast from "@babel/types";
 import { type Node, nodesBelow } from "../../box/plugins/compile/syntax.ts";
@@ -32,7 +33,7 @@ export function findUnguardedUndo(
   const owner = tasks.syntax.functionOf(statement);
   if (!tasks.generators.has(owner)) return undefined;
   const { runs, recoveringRuns } = tasks;
-  // Any of the workflows may call a helper.
+  // A helper counts as recovering if any workflow does, since any of them may call it.
   const recovers = runs.has(owner) ? recoveringRuns.has(owner) : recoveringRuns.size > 0;
   const accidents = new Accidents(tasks, recovers);
   if (!accidents.mayHappenIn(statement.block)) return undefined;
@@ -49,7 +50,10 @@ export function findUnguardedUndo(
   return finalizer && step ? { keyword: "finally", block: finalizer, step } : undefined;
 }
 
-/** A `catch` that swallows a bug, or fails the run in its place, leaves no stuck run, so its `finally` does no harm. */
+/**
+ * The path of a bug into the `finally` block. If the `catch` swallows the bug or fails the run on
+ * purpose, no run gets stuck, so the `finally` does no harm.
+ */
 function pathThroughFinally(
   { handler, finalizer }: ast.TryStatement,
   paths: BugPaths,
@@ -70,8 +74,9 @@ interface Analyses {
 }
 
 /**
- * The error, and the flags that still have their first values when it is thrown: those that are set
- * only in the `catch`, or after the last statement of the `try` block that may throw by accident.
+ * The bindings when a bug is thrown: the error, and the flags that still have their initial values.
+ * These are those that are set only in the `catch`, or after the last statement of the `try` block
+ * that may throw by accident.
  */
 function bindingsAtBug(
   { block, handler }: ast.TryStatement,

@@ -1,4 +1,5 @@
-// The pod of a box. All pods of a StatefulSet have one template, so the number at the end of a pod's name selects its box.
+// The pod of a box. All pods of a StatefulSet have one template, so the number at the end of a
+// pod's name selects its box.
 
 import type { Container, PodSpec, Probe } from "kubernetes-types/core";
 import { livePath, readyPath } from "../../../box/telemetry/metrics/port.ts";
@@ -38,7 +39,8 @@ export function boxPod(deployment: Deployment, access: PodAccess, keys: PodKeys)
   };
   return {
     securityContext,
-    // The pod's pause container is then process 1, and reaps the programs that a killed activity process leaves.
+    // The pod's pause container is then process 1, and reaps the programs that a killed activity
+    // process leaves.
     shareProcessNamespace: true,
     ...spreadFields(deployment),
     containers: [container],
@@ -50,15 +52,18 @@ function probe(path: string, periodSeconds: number): Probe {
   return { httpGet: { path, port: "metrics" }, periodSeconds, timeoutSeconds: 5 };
 }
 
-/** volumes.ts reads the first line and the idle boxes from the script of an earlier export. */
+/**
+ * The shell script that starts a pod's box. Keep it in step with volumes.ts, which parses the first
+ * line and the idle boxes from an earlier export's script.
+ */
 function scriptOf(deployment: Deployment, { files, reach }: PodAccess): string {
   const { grid, volumes, isNew, running } = deployment;
   const length = Math.max(...volumes.keys().map(Number)) + 1;
   const boxes = Array.from({ length }, (_, number) => volumes.get(`${number}`) ?? "none");
   const present = new Set<string>(grid.boxes);
   const idle = boxes.slice(0, podCount(deployment)).filter((box) => !present.has(box));
-  // A pod knows its short name before the cluster does. But the running boxes dial a new one where it says that it
-  // listens, and cannot resolve that name.
+  // A pod can resolve its short name before the cluster's DNS knows the pod. But during a change,
+  // the running boxes dial the address that a new box announces, so it needs the full name.
   const host = running === undefined ? "$POD" : "$(hostname -f)";
   const flags = [
     "--data=/data",

@@ -16,10 +16,16 @@ export interface PodAccess {
   readonly reach: readonly string[];
 }
 
-/** Does nothing until it is stopped. The first process of a container ignores a signal for which it has no handler. */
+/**
+ * A script that sleeps until SIGTERM. It needs the trap, since a container's first process ignores
+ * signals without a handler.
+ */
 const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
 
-/** A pod with the files of the boxes and the client's certificate, and the step that puts the latter into `secretName`. */
+/**
+ * A pod with the boxes' files and the client's certificate, and the manual step that puts the
+ * certificate into the Secret `secretName`.
+ */
 function clientPodOf(
   deployment: Deployment,
   { files }: PodAccess,
@@ -35,7 +41,10 @@ function clientPodOf(
   };
 }
 
-/** The backup, if any, and how to use it. As a StatefulSet it never runs twice, and `kubectl delete -f` leaves its volume. */
+/**
+ * The backup's StatefulSet, if any, and the instructions for it. A StatefulSet never runs two
+ * copies, and `kubectl delete -f` keeps its volume.
+ */
 export function backupSetOf(
   deployment: Deployment,
   access: PodAccess,
@@ -83,11 +92,11 @@ export function applyPodOf(
   const pod: Pod = {
     apiVersion: "v1",
     kind: "Pod",
-    // With the labels of the boxes, their Service and their budget would count it.
+    // The pod has labels of its own, or the boxes' Service and disruption budget would count it.
     metadata: { name: own, labels: labelsOf("ovid-apply", name) },
     spec: client.spec,
   };
-  // A pod lacks the modules of a "simulation".
+  // Skip the rehearsal, since a pod lacks the modules of the grid's "simulation".
   const apply = ["ovid", "apply", file, "--rehearse=0", ...reach];
   const steps = [
     ...client.steps,

@@ -1,5 +1,6 @@
-// The Services of a grid's gateways in Kubernetes. A selector can name one pod of a StatefulSet or all, but not those
-// that have a gateway. So the Service that several gateways share leads to HAProxy, which also checks their health.
+// The Services of a grid's gateways in Kubernetes. A selector can name one pod of a StatefulSet or
+// all, but not those that have a gateway. So the Service that several gateways share leads to
+// HAProxy, which also checks their health.
 
 import type { Deployment as KubernetesDeployment } from "kubernetes-types/apps";
 import type { Service } from "kubernetes-types/core";
@@ -14,7 +15,10 @@ import { productionFields } from "./production.ts";
 const balancerImage = "haproxy:3.2-alpine";
 const balancerPort = 8080;
 
-/** Services for the gateways that listen on all addresses, and for each other one the command that reaches it. */
+/**
+ * Services for the gateways that listen on all addresses, and for each other one the command that
+ * reaches it.
+ */
 export function publishGateways(
   deployment: Deployment,
   { name, labels }: Metadata,
@@ -66,7 +70,7 @@ export function publishGateways(
   return { objects, hints };
 }
 
-/** The same for gateways that serve the same things to the same callers. */
+/** A key that is equal for gateways that serve the same things to the same callers. */
 function offerOf({ agents }: Grid, { id, isGobby }: GatewayPort): string {
   const { token, client, expose = [], list = [], origins = [] } = agents.get(id)?.attrs ?? {};
   // A grid may have several Gobbys, and only the gateway's client names its servers.
@@ -79,11 +83,11 @@ function service(metadata: Metadata, spec: NonNullable<Service["spec"]>): Servic
   return { apiVersion: "v1", kind: "Service", metadata, spec };
 }
 
-/** It passes connections on unread, so streams and certificates work as they do without it. */
+/** HAProxy's configuration. It proxies plain TCP, so streams and TLS work as they do without it. */
 function balancerConfig({ security }: Grid, servers: readonly string[]): string {
   return [
     "global",
-    // It sizes its tables by the limit of open files, which may be a billion in a container.
+    // HAProxy sizes its tables by the limit of open files, which may be a billion in a container.
     "  fd-hard-limit 50000",
     "listen gateways",
     `  bind :${balancerPort}`,
@@ -93,7 +97,7 @@ function balancerConfig({ security }: Grid, servers: readonly string[]): string 
     "  timeout client 5m",
     "  timeout server 5m",
     "  option redispatch 1",
-    // It has no certificate, and can only see whether the port is open.
+    // With TLS, HAProxy has no certificate, and can only check that the port is open.
     ...security === undefined ? [`  option httpchk GET ${healthPath}`] : [],
     ...servers.map((server) => `  server ${server} check`),
   ].join("\n");

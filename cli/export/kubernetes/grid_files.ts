@@ -1,5 +1,6 @@
-// The Secret and the ConfigMap that carry a grid and its plugins into the pods. Each version of the files has
-// names of its own. So new files restart the pods, and a rollback gets the old files with the old image.
+// The Secret and the ConfigMap that carry a grid and its plugins into the pods. Each version of the
+// files has names of its own. So new files restart the pods, and a rollback gets the old files with
+// the old image.
 
 import { createHash } from "node:crypto";
 import { basename, dirname, relative } from "@std/path";
@@ -11,7 +12,7 @@ import { keysFolder } from "./keys.ts";
 import { type Metadata, secretMode } from "./objects.ts";
 import { putInImage } from "./pod_files.ts";
 
-/** How much a ConfigMap takes. */
+/** The size limit of a ConfigMap. */
 const configBytesMax = 1 << 20;
 /** The label with the hash of the files. */
 const hashLabel = "ovid/files";
@@ -78,8 +79,8 @@ export function carryFiles(deployment: Deployment, shared: Metadata): CarriedFil
 }
 
 /**
- * The text of a grid's file with the certificates in /keys, where each box sees only its own. Its numbers keep all of
- * their digits.
+ * The text of a grid's file with the certificates in /keys, where each box sees only its own. Its
+ * numbers keep all of their digits.
  *
  * @param home The grid's folder in a pod.
  */

@@ -1,4 +1,5 @@
-// The certificates of the pods. A command makes their Secret, so that no private key is written into the manifest.
+// The certificates of the pods. A command makes their Secret, so that no private key is written
+// into the manifest.
 
 import type { KeyToPath, Volume, VolumeMount } from "kubernetes-types/core";
 import { fileNameOf } from "../../../admin/folders.ts";
@@ -38,7 +39,8 @@ export function boxKeys(deployment: Deployment, name: string): PodKeys {
   });
   return {
     volumes: [{ name: "keys", secret: { secretName, defaultMode: secretMode, items } }],
-    // When the Secret changes, a folder that is mounted by subPath loses its files (kubernetes#126112). A file stays.
+    // Mount single files: when the Secret changes, a folder mounted by subPath loses its files
+    // (kubernetes#126112).
     mounts: ["ca.crt", "box.crt", "box.key"].map((each) => ({
       name: "keys",
       mountPath: `${keysFolder}/${each}`,

@@ -1,4 +1,5 @@
-// Writes a grid as objects of Kubernetes. The types of the objects are those of its API, so that the compiler checks them.
+// Writes a grid as objects of Kubernetes. The types of the objects are those of its API, so that
+// the compiler checks them.
 
 import type { Service } from "kubernetes-types/core";
 import type { PodDisruptionBudget } from "kubernetes-types/policy";
@@ -36,8 +37,9 @@ import { nodesHint, withoutProduction } from "./production.ts";
 /**
  * The text of a manifest for `kubectl apply`.
  *
- * @param warn Gets each warning that the top of the manifest has about its size.
- * @throws {BadGridError} if the grid and its plugins are too long, or if a change brings back a box that has left.
+ * @param warn Called with each warning about the manifest's size. Its header repeats them.
+ * @throws {BadGridError} if the grid and its plugins are too long, or if a change brings back a box
+ * that has left.
  */
 export function kubernetesManifest(
   deployment: Deployment,
@@ -112,8 +114,9 @@ export function kubernetesManifest(
 }
 
 /**
- * For a change, the number of the first new pod. Those below it keep their template, so none is restarted: a box would
- * take up a part of the edited file by itself, and one that leaves would stop too early.
+ * With --change, the number of the first new pod. Pods below it keep their template, so none
+ * restarts. A restarted box would adopt part of the edited file by itself, and a leaving box would
+ * stop too early.
  */
 function partitionOf(deployment: Deployment): number | undefined {
   const { grid, running } = deployment;
@@ -128,7 +131,8 @@ function partitionOf(deployment: Deployment): number | undefined {
 
 /** What to do before and after a running grid gets this manifest. */
 function updateSteps({ grid }: Deployment, { name, files }: PodAccess): string[] {
-  // A preStop hook could delay that stop, but not call it off. It would also delay a repair, and a stop of all boxes.
+  // The user must check by hand that no box is down. A preStop hook could only delay the stop, not
+  // cancel it, and would also delay a repair or a stop of all boxes.
   const check = [
     "An update stops a box even while another is down. Unless it repairs that box, apply it only if this succeeds:",
     `kubectl rollout status statefulset/${name} --timeout=10s`,

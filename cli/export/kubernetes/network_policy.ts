@@ -1,15 +1,22 @@
-// The NetworkPolicy of a grid's boxes in Kubernetes. Without certificates, any pod that reaches the port of a box controls
-// the grid. The policy limits only incoming connections, so not activities or DNS. Probes use the port of the metrics.
+// The NetworkPolicy of a grid's boxes in Kubernetes. Without certificates, any pod that reaches the
+// port of a box controls the grid. The policy limits only incoming connections, so not activities
+// or DNS. Probes use the port of the metrics.
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
 import { gatewayType, gobbyGatewayType } from "../../../core/grid/gateway.ts";
 import { type Deployment, metricsPortOf } from "../deployment.ts";
 import { boxPort, type Metadata } from "./objects.ts";
 
-/** The label, with the value "true", by which a pod of the same namespace may connect to the boxes of a grid. */
+/**
+ * The label, with the value "true", by which a pod of the same namespace may connect to the boxes
+ * of a grid.
+ */
 export const clientLabel = (name: string): string => `ovid.client/${name}`;
 
-/** Without certificates, it opens `boxPort` only to the grid's own pods and to labelled clients. */
+/**
+ * The policy for a grid's boxes. Without certificates, it opens `boxPort` only to the grid's own
+ * pods and to labelled clients.
+ */
 export function networkPolicy(
   deployment: Deployment,
   metadata: Metadata,
@@ -41,7 +48,8 @@ function publicPorts(deployment: Deployment): NetworkPolicyPort[] {
     const mayServe = isGatewayType(type) ? hostname !== undefined : hasOwnServers;
     return mayServe && isPort(port) && port !== boxPort ? [port] : [];
   });
-  // The grid file need not name the port of a plugin, and lacks that of a gateway which a change removes.
+  // Open all other ports if some may be unknown: the grid file need not name a plugin's port, and
+  // lacks the port of a gateway that a change removes.
   const others = hasOwnServers || running !== undefined
     ? [{ port: 1, endPort: boxPort - 1 }, { port: boxPort + 1, endPort: portMax }]
     : [];

@@ -26,10 +26,13 @@ export const securityContext: PodSecurityContext = {
   fsGroup: imageUser,
 };
 
-/** For files with secrets. They belong to root and to the pod's `fsGroup`, so the box reads them by its group. */
+/**
+ * The mode of files with secrets. They belong to root and to the pod's `fsGroup`, so the box needs
+ * group access.
+ */
 export const secretMode = 0o440;
 
-/** Makes `kubectl create` replace what is there. */
+/** A suffix that makes `kubectl create` update an object that already exists. */
 export const orUpdate = "--dry-run=client -o yaml | kubectl apply -f -";
 
 export function labelsOf(program: string, name: string): Metadata["labels"] {
@@ -49,7 +52,10 @@ export function podName(deployment: Deployment, box: BoxId): string {
   return `${deploymentName(deployment.grid.file)}-${podNumber(deployment, box)}`;
 }
 
-/** The pods of a StatefulSet have no gaps in their numbers, so this also counts idle ones, whose boxes have left. */
+/**
+ * The number of pods. A StatefulSet numbers its pods without gaps, so this includes the idle pods
+ * of boxes that have left.
+ */
 export function podCount(deployment: Deployment): number {
   return Math.max(...deployment.grid.boxes.map((box) => podNumber(deployment, box))) + 1;
 }
@@ -73,7 +79,7 @@ export function statefulSetOf(
       serviceName: name,
       replicas,
       podManagementPolicy: "Parallel",
-      // Without a value, the partition of a change might stay in the cluster.
+      // Always set the partition, or the one from an earlier change might stay in the cluster.
       updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: partition ?? 0 } },
       selector: { matchLabels: labels },
       template: {

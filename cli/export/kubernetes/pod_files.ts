@@ -1,5 +1,5 @@
-// The files that a pod gets from its ConfigMap, which is small and holds only text: of packages it has only the modules
-// that are imported, without their comments and white space.
+// The files that a pod gets from its ConfigMap, which is small and holds only text: of packages it
+// has only the modules that are imported, without their comments and white space.
 
 import { basename } from "@std/path";
 import { withEsbuild } from "../../../box/plugins/bundled_imports.ts";
@@ -10,7 +10,7 @@ import { cannotExport } from "../deployment.ts";
 import { commonFolder, type GridFiles } from "../files.ts";
 import { CarriedPackages } from "../packages.ts";
 
-/** What to do about packages that no ConfigMap can hold. */
+/** The advice for packages that do not fit into a ConfigMap. */
 export const putInImage =
   "give the project an image with `ovid export dockerfile`; or copy the node_modules that `ovid export folder` writes to /node_modules in your image, and add --packages-in-image";
 

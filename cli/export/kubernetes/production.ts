@@ -1,5 +1,5 @@
-// What `--production` adds to a manifest. Each part could stop a cluster that works without it: by a lack of nodes
-// or of room, or because an activity needs a privilege.
+// What `--production` adds to a manifest. Each part could stop a cluster that works without it: by
+// a lack of nodes or of room, or because an activity needs a privilege.
 
 import type { Container, PodSpec } from "kubernetes-types/core";
 import { majorityOf } from "../../../core/grid/majority.ts";
@@ -7,7 +7,10 @@ import type { BoxId } from "../../../core/id.ts";
 import type { Deployment, ReplicaGroup } from "../deployment.ts";
 import { podName, podNameLabel } from "./objects.ts";
 
-/** What each kind of container asks for. docs/reference/deployment.md has the measurements. */
+/**
+ * The resource requests of each kind of container. docs/reference/deployment.md has the
+ * measurements.
+ */
 const requests = {
   box: { cpu: "250m", memory: "512Mi" },
   backup: { cpu: "50m", memory: "256Mi" },
@@ -19,7 +22,10 @@ export const withoutProduction =
   "without --production, one node may get a majority of the boxes, the pods request no memory or processor time, and " +
   'a namespace that enforces the Pod Security Standard "restricted" refuses them';
 
-/** The fields by which a container meets the Pod Security Standard "restricted", and a quota of requests. */
+/**
+ * The fields by which a container meets the Pod Security Standard "restricted", and a quota of
+ * requests.
+ */
 export function productionFields(
   { isProduction }: Deployment,
   kind: keyof typeof requests,
@@ -42,10 +48,11 @@ interface StrictSpread {
 }
 
 /**
- * Undefined if no group has several boxes. Boxes without replicas, and those that leave, may run anywhere.
+ * The strict spread constraint; undefined if no group has several boxes. Boxes without replicas,
+ * and those that leave, may run anywhere.
  *
- * All pods have one template, which can have only one strict constraint for nodes. So the boxes of all groups are spread
- * together, by the lowest limit of any group.
+ * All pods have one template, which can have only one strict constraint for nodes. So the boxes of
+ * all groups are spread together, by the lowest limit of any group.
  */
 function strictSpread({ isProduction, groups = [] }: Deployment): StrictSpread | undefined {
   const spread = groups.filter(({ boxes }) => new Set(boxes).size > 1);
@@ -62,7 +69,7 @@ function boxesPerNode({ boxes, size }: ReplicaGroup): number {
   return Math.max(1, Math.floor((size - majorityOf(size)) / Math.max(...replicasPerBox)));
 }
 
-/** The line that says how many nodes the manifest needs, if it needs any number. */
+/** The header line that says how many nodes the manifest needs; none without a strict spread. */
 export function nodesHint(deployment: Deployment): string[] {
   const strict = strictSpread(deployment);
   if (strict === undefined) return [];
@@ -71,8 +78,9 @@ export function nodesHint(deployment: Deployment): string[] {
 }
 
 /**
- * Spreads the boxes over the nodes. The scheduler also counts a node that is cordoned or tainted. So under the strict
- * constraint, the box of a drained node waits for that node, or for an empty one.
+ * Spreads the boxes over the nodes. The scheduler also counts a node that is cordoned or tainted.
+ * So under the strict constraint, the box of a drained node waits for that node, or for an empty
+ * one.
  *
  * There is only one constraint, since `kubectl apply` merges all that have the same `topologyKey`.
  */
@@ -101,8 +109,9 @@ export function spreadFields(
       ...among(boxes),
       maxSkew: perNode,
       whenUnsatisfiable: "DoNotSchedule",
-      // The skew counts from the emptiest node, but from zero if there are fewer nodes than this. With this many, one is
-      // empty whenever a box needs a place. So `maxSkew` is the limit of each node, however many nodes there are.
+      // Kubernetes measures skew from the emptiest node, or from zero if there are fewer nodes than
+      // `minDomains`. With one node per box, some node is empty whenever a box is scheduled. So
+      // `maxSkew` limits the boxes per node, however many nodes there are.
       minDomains: boxes.length,
     }],
   };

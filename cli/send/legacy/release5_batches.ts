@@ -1,5 +1,6 @@
-// Finds the unfinished batches of release 0.5.0. Each has a file whose name is a hash of the grid file's real path, the
-// agent, the message and the conditions. So only a guess of all four finds it.
+// Finds the unfinished batches of release 0.5.0. Each has a file whose name is a hash of the grid
+// file's real path, the agent, the message and the conditions. So a file can be found only by
+// guessing all four.
 
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { realOf } from "../../../admin/folders.ts";
@@ -23,10 +24,13 @@ export interface LegacyCommand {
   readonly where: Where;
 }
 
-/** Wider commands are guessed for up to this many conditions. */
+/** The most conditions for which all subsets are tried, to find the batches of wider commands. */
 const conditionsMax = 6;
 
-/** Recognizes the same command and wider ones, also from the other releases of a link such as `current`. */
+/**
+ * Reads the legacy batches. It recognizes those of the same command and of wider ones, even if a
+ * symlink such as `current` pointed to another release directory then.
+ */
 export function readLegacyBatches(folder: string, command: LegacyCommand): LegacyBatch[] {
   const files = namesIn(folder).filter((name) => /^[0-9a-f]{64}$/.test(name));
   if (files.length === 0) return [];
@@ -45,7 +49,7 @@ export function readLegacyBatches(folder: string, command: LegacyCommand): Legac
     if (typeof key === "string" && typeof begunAt === "number") {
       return { legacyFile, key, begunAt, where };
     }
-    // A damaged batch counts as too old, which keeps its command from sending anew.
+    // A damaged batch counts as expired, which keeps its command from sending again.
     return where === undefined ? [] : { legacyFile, key: "", begunAt: 0, where };
   });
 }
@@ -58,7 +62,10 @@ function subsetsOf(where: Where): Where[] {
   return where.reduce<Where[]>((all, each) => all.flatMap((some) => [some, [...some, each]]), [[]]);
 }
 
-/** The file's real path, and those that it would have if a link above it led to a neighbour of its target. */
+/**
+ * The grid file's real path, and the paths it would have if a symlink above it pointed to a sibling
+ * of its target.
+ */
 function pathsOf(gridFile: string): string[] {
   const paths = [realOf(gridFile)];
   const given = resolve(gridFile);
