@@ -15,7 +15,7 @@ import { commands } from "./commands.ts";
 import { withoutSystemCalls } from "./shell/files.ts";
 import { requireDeno } from "./shell/require_deno.ts";
 import { leave } from "./shell/signals.ts";
-import { readLicenses, settleIn, version } from "./shell/self.ts";
+import { prepareProcess, readLicenses, version } from "./shell/self.ts";
 import { print, printError } from "./shell/output.ts";
 
 /**
@@ -97,6 +97,6 @@ async function help([topic]: readonly string[]): Promise<number> {
 
 if (import.meta.main) {
   requireDeno();
-  settleIn();
+  prepareProcess();
   await leave(await main(Deno.args));
 }

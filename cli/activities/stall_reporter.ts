@@ -9,7 +9,7 @@ import { startThread } from "../../box/isolation/thread.ts";
  * Indexes into the shared array. `beats` rises while the event loop runs; `Sample` explains the
  * others.
  */
-const places = { beats: 0, running: 1, epoch: 2, begun: 3 } as const;
+const slots = { beats: 0, running: 1, epoch: 2, begun: 3 } as const;
 
 /**
  * Used in place of a ticket while the main thread waits for its box to read. That is not a stall.
@@ -21,12 +21,12 @@ export class StallReporter {
 
   /** Records a heartbeat of the main thread. Call it every `sampleMs`. */
   beat(): void {
-    Atomics.add(this.#shared, places.beats, 1n);
+    Atomics.add(this.#shared, slots.beats, 1n);
   }
 
   /** Records the ticket of the attempt whose code runs from now on; 0 for none. */
   runs(ticket: bigint): void {
-    this.#shared[places.running] = ticket;
+    this.#shared[slots.running] = ticket;
   }
 
   /**
@@ -34,12 +34,12 @@ export class StallReporter {
    * the box never withdraws an attempt that has begun.
    */
   admit(ticket: bigint, epoch: number): boolean {
-    Atomics.store(this.#shared, places.begun, ticket);
-    return Number(Atomics.load(this.#shared, places.epoch)) === epoch;
+    Atomics.store(this.#shared, slots.begun, ticket);
+    return Number(Atomics.load(this.#shared, slots.epoch)) === epoch;
   }
 
   start(): Promise<unknown> {
-    return startThread(({ exit }, { shared, places, pipe, sampleMs }) => {
+    return startThread(({ exit }, { shared, slots, pipe, sampleMs }) => {
       const box = new (process.getBuiltinModule("node:net").Socket)({ fd: pipe });
       const kill = () => Deno.build.os === "windows" ? exit(0) : Deno.kill(-Deno.pid, "SIGKILL");
       // The delay lets a main thread that is not blocked exit first, and run its exit listeners.
@@ -56,20 +56,20 @@ export class StallReporter {
       setInterval(() => {
         const wasStalled = missed > missedMax;
         const before = beats;
-        const running = read(places.running);
-        beats = read(places.beats);
+        const running = read(slots.running);
+        beats = read(slots.beats);
         missed = beats === before && running >= 0 ? missed + 1 : 0;
         const isStalled = missed > missedMax;
-        if (isStalled && missed % perSecond === 0) Atomics.add(shared, places.epoch, 1n);
+        if (isStalled && missed % perSecond === 0) Atomics.add(shared, slots.epoch, 1n);
         const residentBytes = Deno.memoryUsage().rss;
         const hasGrown = residentBytes > reportedBytes + growthBytesMax;
         if (count++ % perSecond !== 0 && !isStalled && !wasStalled && !hasGrown) return;
         reportedBytes = residentBytes;
-        const epoch = read(places.epoch);
-        const begun = read(places.begun);
+        const epoch = read(slots.epoch);
+        const begun = read(slots.begun);
         const sample: Sample = { isStalled, running, epoch, begun, residentBytes };
         box.write(`${JSON.stringify([sample])}\n`);
       }, sampleMs);
-    }, { shared: this.#shared, places, pipe: pipes.samples, sampleMs }).ready;
+    }, { shared: this.#shared, slots, pipe: pipes.samples, sampleMs }).ready;
   }
 }

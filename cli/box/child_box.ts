@@ -33,21 +33,22 @@ export interface Child {
  * The prefix of lines on standard error that are meant for the parent. Log lines never contain a
  * control character.
  */
-const newsMark = "\x1eovid ";
+const parentLinePrefix = "\x1eovid ";
 
 /** Tells the process that has started this box which boxes the grid needs. */
 export function tellParent(news: GridNews): void {
-  printRaw(newsMark + JSON.stringify(news), "error");
+  printRaw(parentLinePrefix + JSON.stringify(news), "error");
 }
 
 /** Tells the parent that this box must be drained before it ends, or that it has been drained. */
 export function tellParentOfDrain(state: "needed" | "done"): void {
-  printRaw(`${newsMark}drain ${state}`, "error");
+  printRaw(`${parentLinePrefix}drain ${state}`, "error");
 }
 
 function newsIn(line: string): GridNews | undefined {
   // A plugin may print anything, so a line with the prefix may still be invalid.
-  const parse = () => line.startsWith(newsMark) && JSON.parse(line.slice(newsMark.length));
+  const parse = () =>
+    line.startsWith(parentLinePrefix) && JSON.parse(line.slice(parentLinePrefix.length));
   const news = unlessThrown(parse);
   return Array.isArray(fieldsOf(news).boxes) ? news : undefined;
 }
@@ -91,8 +92,8 @@ export function startChild(
       forEach(readLines(process.stderr), (line) => {
         const news = newsIn(line);
         if (news !== undefined) onNews?.(news);
-        else if (line === `${newsMark}drain needed`) drained = Promise.withResolvers();
-        else if (line === `${newsMark}drain done`) drained?.resolve();
+        else if (line === `${parentLinePrefix}drain needed`) drained = Promise.withResolvers();
+        else if (line === `${parentLinePrefix}drain done`) drained?.resolve();
         else log(prefix + line);
       }),
       screen && forEach(process.stdout.pipeThrough(new TextDecoderStream()), screen.print),

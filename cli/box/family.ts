@@ -13,7 +13,7 @@ import { type Child, stopChild } from "./child_box.ts";
 /**
  * How long a removed box keeps running, so that its clients learn where their agents have moved.
  */
-const farewellMs = 3000;
+const lingerMs = 3000;
 
 /** How long to wait before retrying a box that has failed to start. */
 const retryMs = 5000;
@@ -52,7 +52,7 @@ export class Family {
   #settled = 0;
   /** The boxes that have reported their removal, each with the grid version that removed it. */
   readonly #removed = new Map<BoxId, number>();
-  readonly #farewells = new Map<BoxId, ClockTimer>();
+  readonly #lingerTimers = new Map<BoxId, ClockTimer>();
   readonly #stopping = new Map<BoxId, Promise<void>>();
   readonly #failedAt = new Map<BoxId, number>();
   /**
@@ -103,7 +103,7 @@ export class Family {
   /** Ends all boxes. */
   async stop(): Promise<void> {
     this.#isOver = true;
-    for (const timer of this.#farewells.values()) timer.stop();
+    for (const timer of this.#lingerTimers.values()) timer.stop();
     for (const box of [...this.#running.keys()]) this.#stop(box);
     await Promise.all(this.#stopping.values());
   }
@@ -180,14 +180,14 @@ export class Family {
     // A removed box may be the only one that knows that its change has finished, so it keeps
     // running until a remaining box knows too. If all of those run elsewhere, it stays idle.
     for (const [box, number] of this.#removed) {
-      if (number > this.#settled || this.#farewells.has(box)) continue;
-      this.#farewells.set(box, this.#clock.startTimer(farewellMs, () => this.#dismiss(box)));
+      if (number > this.#settled || this.#lingerTimers.has(box)) continue;
+      this.#lingerTimers.set(box, this.#clock.startTimer(lingerMs, () => this.#stopRemoved(box)));
     }
   }
 
   async #add(box: BoxId, isAsked: boolean): Promise<void> {
-    this.#farewells.get(box)?.stop();
-    this.#farewells.delete(box);
+    this.#lingerTimers.get(box)?.stop();
+    this.#lingerTimers.delete(box);
     this.#removed.delete(box);
     await this.#stopping.get(box);
     // Start only the boxes that this process is responsible for. Any other box was started by
@@ -199,8 +199,8 @@ export class Family {
     this.#start(box, true);
   }
 
-  #dismiss(box: BoxId): void {
-    this.#farewells.delete(box);
+  #stopRemoved(box: BoxId): void {
+    this.#lingerTimers.delete(box);
     this.#removed.delete(box);
     if (!this.#running.has(box)) return;
     this.#options.say(`ovid: stops box ${box}, which the grid no longer has`);

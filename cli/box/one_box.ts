@@ -221,7 +221,7 @@ export async function runBox(
   ]);
   // A box that has just ended may have unsent output in a socket.
   const closing = run.supervised ? box.settle().then(() => box.close()) : box.close();
-  if (!await isOverSoon(closing, signalled.promise, hurried.promise)) {
+  if (!await closesInTime(closing, signalled.promise, hurried.promise)) {
     log.warn(describeLateEnd(options.journal?.journal.stores?.folder?.busy ?? []));
   }
   return code;
@@ -252,7 +252,7 @@ const hurriedMsMax = 500;
  * limited, in case the disk hangs. That is safe, since nothing that depends on an unfinished write
  * has been sent.
  */
-export async function isOverSoon(
+export async function closesInTime(
   closing: Promise<void>,
   signalled: Promise<unknown>,
   hurried: Promise<void>,

@@ -10,7 +10,7 @@ import { systemHas } from "../../box/system.ts";
  * The variable that names the box for which the environment was prepared. Child boxes inherit their
  * parent's variables.
  */
-const madeFor = "OVID_TELEMETRY_BOX";
+const preparedBoxVariable = "OVID_TELEMETRY_BOX";
 
 /**
  * Names the process, if it exports telemetry. May not return, and must be called before anything is
@@ -19,7 +19,7 @@ const madeFor = "OVID_TELEMETRY_BOX";
  * @param box Empty for a process that only starts boxes.
  */
 export function nameService(box: string): void {
-  if (Deno.env.get("OTEL_DENO") !== "true" || Deno.env.get(madeFor) === box) return;
+  if (Deno.env.get("OTEL_DENO") !== "true" || Deno.env.get(preparedBoxVariable) === box) return;
   if (!systemHas.exec) return;
   const attributes = (Deno.env.get("OTEL_RESOURCE_ATTRIBUTES") ?? "").split(",").filter((each) =>
     each.trim() !== "" && !each.trim().startsWith("service.instance.id=")
@@ -32,7 +32,7 @@ export function nameService(box: string): void {
   if (!Deno.env.get("OTEL_TRACES_SAMPLER")) {
     Deno.env.set("OTEL_TRACES_SAMPLER", "parentbased_always_on");
   }
-  Deno.env.set(madeFor, box);
+  Deno.env.set(preparedBoxVariable, box);
   const { command, args } = selfCommand(Deno.args);
   // If the process cannot be replaced, it keeps the runtime's default name.
   unlessThrown(() => replaceProcess([command, ...args]));

@@ -10,15 +10,15 @@ import {
   attachFlag,
   type BackupPlan,
   changeHint,
+  containerPathMapper,
   type Deployment,
   gatewayPorts,
   isEveryAddress,
   metricsFlag,
-  placesIn,
   portOf,
   reachFlags,
   shipHint,
-  useOf,
+  usageExampleOf,
 } from "./deployment.ts";
 import { comments, composeYaml, shellLine } from "./escape.ts";
 import { isWithin } from "./files.ts";
@@ -36,7 +36,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
   const { grid, image, project, isNew, terminals, files, volumes, running, backup, cached = [] } =
     deployment;
   const names = namesByBox(volumes);
-  const inContainer = placesIn(deployment);
+  const inContainer = containerPathMapper(deployment);
   const file = inContainer(grid.file);
   const home = dirname(grid.file);
   const onHost = (path: string) => mountable(join(folder, relative(home, path)));
@@ -185,7 +185,7 @@ function headOf(
   const privateKeys = grid.security === undefined
     ? []
     : grid.boxes.map((box) => placeOf(folder, ownPath(grid.security?.key, box)));
-  const { does, command, operands } = useOf(grid);
+  const { does, command, operands } = usageExampleOf(grid);
   const [box = "" as BoxId] = grid.boxes;
   const inside = ["docker", "compose", "exec", namesByBox(volumes).get(box) ?? "", "ovid"];
   const use = [...inside, command, file, ...flagsOf(box)];

@@ -64,7 +64,7 @@ export interface Deployment {
 }
 
 /** Returns a function that maps a path on this machine to its path in a container. */
-export function placesIn({ project, files }: Deployment): (path: string) => string {
+export function containerPathMapper({ project, files }: Deployment): (path: string) => string {
   if (project === undefined) return containerPaths(files);
   return (path) => join(project.place, relative(project.folder, path));
 }
@@ -120,7 +120,9 @@ export function groupsIn(
 }
 
 /** The example command in an export's header: what it does, its name, and its operands. */
-export function useOf({ agents }: Grid): { does: string; command: string; operands: string } {
+export function usageExampleOf(
+  { agents }: Grid,
+): { does: string; command: string; operands: string } {
   return [...agents.values()].some(({ type }) => type === "gobby_server")
     ? { does: "A prompt of its Gobby", command: "gobby", operands: "" }
     : { does: "A message to one of its agents", command: "send", operands: " AGENT MESSAGE" };

@@ -103,7 +103,7 @@ export function parseRecord(text: string, file: string): VolumesBySystem {
 
 export function volumesIn(system: System, text: string): Volumes {
   const documents = documentsIn(text);
-  const found = system === "compose" ? compositesIn(documents[0]) : podsIn(documents);
+  const found = system === "compose" ? composeServicesIn(documents[0]) : podsIn(documents);
   return new Map(found.flatMap(([name, address]) => {
     const { box } = readBox(`${address}`);
     return box !== undefined && names[system].test(name) ? [[name, box]] : [];
@@ -151,7 +151,7 @@ function documentsIn(text: string): unknown[] {
   return unlessThrown(() => text.split(/^---\r?$/m).map((document) => parse(document))) ?? [];
 }
 
-function compositesIn(document: unknown): [name: string, address: unknown][] {
+function composeServicesIn(document: unknown): [name: string, address: unknown][] {
   return Object.entries(fieldsOf(fieldsOf(document).services))
     .map(([name, service]) => [name, valueAt(service, ["command", 2])]);
 }

@@ -96,9 +96,9 @@ another client has the lock, so lock or elect did not run its command.`,
     },
   },
   async run(call) {
-    const [path = "", ...spoken] = call.operands;
+    const [path = "", ...commandWords] = call.operands;
     // A wrong command is reported first, even if the grid is wrong, too.
-    if (spoken.length > 0) findSubcommand(spoken);
+    if (commandWords.length > 0) findSubcommand(commandWords);
     const { grid, problems } = await readRunningFile(path, call);
     if (grid === undefined) throw refused("run", path, problems);
     const addresses = readClientAddresses(call, grid);
@@ -118,7 +118,7 @@ another client has the lock, so lock or elect did not run its command.`,
       deadlineMs,
       warn,
     });
-    const prompt = spoken.length === 0 ? new PromptLocks() : undefined;
+    const prompt = commandWords.length === 0 ? new PromptLocks() : undefined;
     const known = { gobby, prompt, transport, addresses: { ...servers, ...replicas } };
     const options = optionsOf(call);
     const execute = async (line: Call, signal: AbortSignal) => {
@@ -129,10 +129,10 @@ another client has the lock, so lock or elect did not run its command.`,
       }
       const json = options.json || own.json;
       return await subcommand.run({ ...known, ...own, json, operands, signal }).catch((error) => {
-        throw explained(error, servers, own.stale, path);
+        throw withTimeoutAdvice(error, servers, own.stale, path);
       });
     };
-    if (spoken.length === 0) return await converse(execute, options.json);
+    if (commandWords.length === 0) return await runPrompt(execute, options.json);
     return await execute(call, new AbortController().signal);
   },
 };
@@ -168,19 +168,19 @@ function findGobby({ agents }: Grid, path: string, addresses: ReadonlyMap<BoxId,
 }
 
 // Runs the prompt. A failed line does not end the session, but makes a script exit with 1.
-async function converse(
+async function runPrompt(
   execute: (line: Call, signal: AbortSignal) => Promise<number>,
   json: boolean,
 ): Promise<number> {
   const interactive = Deno.stdin.isTerminal();
   let failed = false;
-  let underWay: AbortController | undefined;
+  let runningCommand: AbortController | undefined;
   let left: AbortController | undefined;
   // Ctrl-C stops the running command. A second Ctrl-C stops waiting for its cleanup, such as
   // releasing a lock. Ctrl-D ends the session.
   const interrupt = () => {
-    if (underWay?.signal.aborted) left?.abort(new Error("It goes on in the background"));
-    underWay?.abort(new Error("Interrupted; a write that was sent may still happen"));
+    if (runningCommand?.signal.aborted) left?.abort(new Error("It goes on in the background"));
+    runningCommand?.abort(new Error("Interrupted; a write that was sent may still happen"));
   };
   const lines = interactive ? typedLines("gobby> ", { interrupt }) : readLines(standardInput());
   for await (const line of lines) {
@@ -193,10 +193,10 @@ async function converse(
         print(subcommandsHelp);
         continue;
       }
-      refuseOuter(call);
-      underWay = new AbortController();
+      refuseClientFlags(call);
+      runningCommand = new AbortController();
       left = new AbortController();
-      const code = await unlessAborted(execute(call, underWay.signal), left.signal);
+      const code = await unlessAborted(execute(call, runningCommand.signal), left.signal);
       if (code !== exitCodes.fine) failed = true;
     } catch (error) {
       failed = true;
@@ -204,14 +204,14 @@ async function converse(
       if (json) print(JSON.stringify({ failed: why }));
       else printError(why);
     } finally {
-      underWay = undefined;
+      runningCommand = undefined;
     }
   }
   return failed && !interactive ? exitCodes.failure : exitCodes.fine;
 }
 
 // Refuses the flags that configure the client, which already exists when the prompt appears.
-function refuseOuter(call: Call): void {
+function refuseClientFlags(call: Call): void {
   const outer = flagsIn({ "--timeout MS": "", "--session MS": "", ...clientFlags });
   for (const { name, value } of outer) {
     refuseFlags(call, [name], `at the prompt, expected ovid gobby GRID --${name} ${value}`);
@@ -219,7 +219,7 @@ function refuseOuter(call: Call): void {
 }
 
 // Adds advice to a timeout. Usually the user has started too few boxes, or killed too many.
-function explained(
+function withTimeoutAdvice(
   error: unknown,
   servers: Readonly<Record<string, string>>,
   stale: boolean,

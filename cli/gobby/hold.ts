@@ -43,11 +43,11 @@ export async function runUnder(
 ): Promise<number> {
   requireUnix("run a command under a lock");
   const stop = new AbortController();
-  const haste = new AbortController();
+  const skipWaits = new AbortController();
   let hasEnded = false;
   let stopCode: number | undefined;
   const onStop = (code: number) => {
-    if (hasEnded || stopCode !== undefined) haste.abort();
+    if (hasEnded || stopCode !== undefined) skipWaits.abort();
     stopCode = code;
     stop.abort(new Error("It was told to stop"));
   };
@@ -70,7 +70,7 @@ export async function runUnder(
   let code: number;
   try {
     const { graceMs, foreground = false } = given;
-    const options = { graceMs, haste: haste.signal, foreground };
+    const options = { graceMs, skipWaits: skipWaits.signal, foreground };
     const ended = await run(lock, stop.signal, command, options);
     // Release before checking `lock.signal`: the client reads its clock first, and so notices if
     // the machine was just suspended.
@@ -88,14 +88,14 @@ export async function runUnder(
     }
   } finally {
     hasEnded = true;
-    await unlessAborted(lock.release(), haste.signal).catch(() =>
+    await unlessAborted(lock.release(), skipWaits.signal).catch(() =>
       warn(
         `no server has confirmed yet that lock ${key} is free: ` +
           `if none hears of it, its session expires after ${ttlMs} ms`,
       )
     );
   }
-  return haste.signal.aborted && stopCode !== undefined ? stopCode : code;
+  return skipWaits.signal.aborted && stopCode !== undefined ? stopCode : code;
 }
 
 /** Runs a command until it ends, or must end because the lock is not safe or `stop` aborts. */
@@ -103,7 +103,11 @@ async function run(
   { key, token, session, signal }: GobbyLock,
   stop: AbortSignal,
   [program = "", ...args]: readonly string[],
-  { graceMs, haste, foreground }: { graceMs: number; haste: AbortSignal; foreground: boolean },
+  { graceMs, skipWaits, foreground }: {
+    graceMs: number;
+    skipWaits: AbortSignal;
+    foreground: boolean;
+  },
 ): Promise<{ code: number; wasEnded: boolean }> {
   const end = AbortSignal.any([signal, stop]);
   if (end.aborted) return { code: exitCodes.fine, wasEnded: true };
@@ -123,12 +127,12 @@ async function run(
   if (signal.aborted) cutGrace();
   else signal.addEventListener("abort", cutGrace);
   // Once the session is over, another client may have the lock, so there is no more grace.
-  const urgent = AbortSignal.any([overdue.signal, session.ended, haste]);
+  const urgent = AbortSignal.any([overdue.signal, session.ended, skipWaits]);
   // Processes that the command left behind must not continue without the lock either.
   await command.end(graceMs, urgent);
   signal.removeEventListener("abort", cutGrace);
   clearTimeout(timer);
-  if (wasEnded && await command.code === killedCode && !haste.aborted) {
+  if (wasEnded && await command.code === killedCode && !skipWaits.aborted) {
     const limit = urgent.aborted ? "while the lock was safe" : `within --grace, ${graceMs} ms`;
     warn(`the command was killed, since it did not end ${limit}`);
   }

@@ -43,7 +43,7 @@ function describe({ id, isMember, state }: GroupReplica, leads: boolean): string
 
 /** How long to wait until the replicas know of a change, and the polling interval. */
 const visibleMsMax = 10_000;
-const lookMs = 50;
+const pollMs = 50;
 
 /**
  * Changes the group by one replica, and returns the new group.
@@ -75,12 +75,12 @@ export async function changeMembers(
   // Under Multi-Paxos the new group starts some slots later.
   const endMs = clock.now() + msMax;
   while (members.epoch < begun && clock.now() < endMs) {
-    await pause(lookMs, undefined, clock);
+    await pause(pollMs, undefined, clock);
     members = await gobby.members(options);
   }
   const joins = change === "remove" ? undefined : replicas.at(-1);
   if (joins !== undefined) {
-    await requireHeard(joins, addresses[joins] ?? "", { transport, endMs, clock, ...options });
+    await awaitJoined(joins, addresses[joins] ?? "", { transport, endMs, clock, ...options });
   }
   return members;
 }
@@ -90,7 +90,7 @@ export async function changeMembers(
  * replicas may refuse it, for example if its grid file differs. It would then count as a member and
  * be of no use.
  */
-async function requireHeard(
+async function awaitJoined(
   id: string,
   address: string,
   { transport, endMs, clock, ...options }: InvokeOptions & {
@@ -114,7 +114,7 @@ async function requireHeard(
     });
     const own = replicas.find((replica) => replica.id === id);
     if (own?.isMember === true && own.state === "present") return;
-    await pause(lookMs, undefined, clock);
+    await pause(pollMs, undefined, clock);
   } while (clock.now() < endMs);
   throw new Error(
     `${id} is a member now, but does not hear from the others. The logs of their boxes say why, such as another grid ` +

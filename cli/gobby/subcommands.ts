@@ -12,7 +12,7 @@ import { restore, snapshot } from "./snapshot.ts";
 import type { GobbyEvent, KeyEntry } from "../../agents/gobby/machine/event.ts";
 import type { GobbyOutcome } from "../../agents/gobby/machine/result.ts";
 
-export interface Spoken {
+export interface SubcommandContext {
   readonly gobby: GobbyClient;
   /** The locks held at the prompt; undefined for a command given on the command line. */
   readonly prompt: PromptLocks | undefined;
@@ -36,7 +36,7 @@ export interface Spoken {
 export interface Subcommand {
   readonly doc: string;
   readonly operands: readonly [least: number, most: number];
-  run(spoken: Spoken): Promise<number>;
+  run(context: SubcommandContext): Promise<number>;
 }
 
 /** All commands, as the help shows them. */
@@ -44,33 +44,33 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   "put KEY VALUE": {
     doc: "Set a key to a value",
     operands: [2, 2],
-    async run({ gobby, operands: [key = "", value = ""], signal, ...spoken }) {
+    async run({ gobby, operands: [key = "", value = ""], signal, ...context }) {
       const { revision, version } = await gobby.put(key, value, { signal });
-      return printResult(spoken, { revision, version }, "stored");
+      return printResult(context, { revision, version }, "stored");
     },
   },
   "get KEY [--stale]": {
     doc: "Print the value of a key",
     operands: [1, 1],
-    async run({ gobby, operands: [key = ""], signal, stale, ...spoken }) {
+    async run({ gobby, operands: [key = ""], signal, stale, ...context }) {
       if (stale) {
         const { entry = null, revision, ageMs } = await gobby.get(key, { stale, signal });
         const code = entry === null ? exitCodes.failure : exitCodes.fine;
         const text = `${entry?.value ?? "no such key"}${ageText(ageMs)}`;
-        return printResult(spoken, { entry, revision, ageMs }, text, code);
+        return printResult(context, { entry, revision, ageMs }, text, code);
       }
       const entry = await gobby.get(key, { signal });
-      if (entry !== undefined) return printResult(spoken, entry, entry.value);
-      return printResult(spoken, null, "no such key", exitCodes.failure);
+      if (entry !== undefined) return printResult(context, entry, entry.value);
+      return printResult(context, null, "no such key", exitCodes.failure);
     },
   },
   "delete KEY": {
     doc: "Delete a key",
     operands: [1, 1],
-    async run({ gobby, operands: [key = ""], signal, ...spoken }) {
+    async run({ gobby, operands: [key = ""], signal, ...context }) {
       const existed = await gobby.delete(key, { signal });
-      if (existed) return printResult(spoken, { existed }, "deleted");
-      return printResult(spoken, { existed }, "no such key", exitCodes.failure);
+      if (existed) return printResult(context, { existed }, "deleted");
+      return printResult(context, { existed }, "no such key", exitCodes.failure);
     },
   },
   "range PREFIX [--stale]": {
@@ -99,13 +99,13 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   "cas KEY REVISION VALUE": {
     doc: "Put the value if the key's modify revision is this; 0 for a key that does not exist",
     operands: [3, 3],
-    async run({ gobby, operands: [key = "", text = "", value = ""], signal, ...spoken }) {
+    async run({ gobby, operands: [key = "", text = "", value = ""], signal, ...context }) {
       if (!/^\d{1,15}$/.test(text)) {
         throw new UsageError(`Cannot use ${JSON.stringify(text)} as a revision, expected a number`);
       }
       const stored = await gobby.cas(key, Number(text), value, { signal });
-      if (stored !== undefined) return printResult(spoken, stored, "stored");
-      return printResult(spoken, null, "the key has another revision", exitCodes.failure);
+      if (stored !== undefined) return printResult(context, stored, "stored");
+      return printResult(context, null, "the key has another revision", exitCodes.failure);
     },
   },
   "watch PREFIX [--from REVISION] [--count N]": {
@@ -131,36 +131,36 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   "lock KEY -- COMMAND...": {
     doc: "Run a command while holding the lock",
     operands: [2, Infinity],
-    run: (spoken) => runUnder(spoken, (key, options) => spoken.gobby.lock(key, options)),
+    run: (context) => runUnder(context, (key, options) => context.gobby.lock(key, options)),
   },
   "elect NAME -- COMMAND...": {
     doc: "Run a command as the leader; the key NAME then holds HOST:PID",
     operands: [2, Infinity],
-    run(spoken) {
+    run(context) {
       const value = `${Deno.hostname()}:${Deno.pid}`;
-      return runUnder(spoken, (name, options) => spoken.gobby.elect(name, { ...options, value }));
+      return runUnder(context, (name, options) => context.gobby.elect(name, { ...options, value }));
     },
   },
   "acquire KEY [--wait MS]": {
     doc: "At the prompt: take a free lock, and print its token",
     operands: [1, 1],
-    async run({ gobby, operands: [key = ""], signal, waitMs = 0, ...spoken }) {
-      const token = await requirePrompt(spoken).acquire(gobby, key, { waitMs, signal });
-      return printResult(spoken, { token }, `acquired, token ${token}`);
+    async run({ gobby, operands: [key = ""], signal, waitMs = 0, ...context }) {
+      const token = await requirePrompt(context).acquire(gobby, key, { waitMs, signal });
+      return printResult(context, { token }, `acquired, token ${token}`);
     },
   },
   "release KEY [TOKEN]": {
     doc: "At the prompt: release a lock that acquire has taken",
     operands: [1, 2],
-    async run({ operands: [key = "", token], signal, ...spoken }) {
-      await requirePrompt(spoken).release(key, token, signal);
-      return printResult(spoken, { released: true }, "released");
+    async run({ operands: [key = "", token], signal, ...context }) {
+      await requirePrompt(context).release(key, token, signal);
+      return printResult(context, { released: true }, "released");
     },
   },
   "status": {
     doc: "Print the revision, the master and the size of the store",
     operands: [0, 0],
-    async run({ gobby, addresses, signal, ...spoken }) {
+    async run({ gobby, addresses, signal, ...context }) {
       const status = await gobby.status({ signal });
       // Ignore a failure to list the members: the status is worth printing even if a user's plugin
       // keeps the data, or the group has just lost its majority.
@@ -168,35 +168,39 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
         .catch(() => ({ replicas: [] }));
       const inState = (wanted: string) =>
         replicas.filter(({ isMember, state }) => isMember && state === wanted).map(({ id }) => id);
-      const ailing = { silent: inState("silent"), lost: inState("lost") };
-      return printResult(spoken, { ...status, ...ailing }, showStatus(status, addresses, ailing));
+      const unhealthy = { silent: inState("silent"), lost: inState("lost") };
+      return printResult(
+        context,
+        { ...status, ...unhealthy },
+        showStatus(status, addresses, unhealthy),
+      );
     },
   },
   "members [add R|remove R|replace OLD NEW]": {
     doc: "Print or change the replicas that keep the data",
     operands: [0, 3],
-    async run({ gobby, transport, addresses, operands: [change, ...replicas], ...spoken }) {
-      const options = { signal: spoken.signal };
+    async run({ gobby, transport, addresses, operands: [change, ...replicas], ...context }) {
+      const options = { signal: context.signal };
       const members = change === undefined
         ? await gobby.members(options)
         : await changeMembers(gobby, change, replicas, { ...options, transport, addresses });
-      return printResult(spoken, members, showMembers(members));
+      return printResult(context, members, showMembers(members));
     },
   },
   "snapshot FILE": {
     doc: "Write all keys, as of one revision, to a file",
     operands: [1, 1],
-    async run({ gobby, operands: [file = ""], signal, ...spoken }) {
+    async run({ gobby, operands: [file = ""], signal, ...context }) {
       const { revision, keys } = await snapshot(gobby, file, { signal });
-      return printResult(spoken, { revision, keys }, `${keys} keys as of revision ${revision}`);
+      return printResult(context, { revision, keys }, `${keys} keys as of revision ${revision}`);
     },
   },
   "restore FILE [--force]": {
     doc: "Put the keys of a backup, except those that belonged to sessions",
     operands: [1, 1],
-    async run({ gobby, operands: [file = ""], signal, force, ...spoken }) {
+    async run({ gobby, operands: [file = ""], signal, force, ...context }) {
       const { put, left } = await restore(gobby, file, { signal, force });
-      return printResult(spoken, { put, left }, `${put} keys put, ${left} of sessions left out`);
+      return printResult(context, { put, left }, `${put} keys put, ${left} of sessions left out`);
     },
   },
 };
@@ -232,7 +236,7 @@ export function splitWords(line: string): string[] {
   );
 }
 
-function requirePrompt({ prompt }: Pick<Spoken, "prompt">): PromptLocks {
+function requirePrompt({ prompt }: Pick<SubcommandContext, "prompt">): PromptLocks {
   if (prompt !== undefined) return prompt;
   throw new UsageError(
     "Cannot use acquire or release as a single command, since a lock ends with its program. " +
@@ -245,7 +249,7 @@ function ageText(ageMs: number): string {
 }
 
 function printResult(
-  { json }: Pick<Spoken, "json">,
+  { json }: Pick<SubcommandContext, "json">,
   result: unknown,
   text: string,
   code: number = exitCodes.fine,
@@ -268,8 +272,8 @@ export function showEntry({ key, value, modifyRevision, session, ttlMs }: KeyEnt
  * The state of the whole service, in a few lines.
  *
  * @param addresses The addresses of the boxes, by the ids of their agents.
- * @param ailing The replicas that do not answer, and those that have lost their disks and were not
- * added again.
+ * @param unhealthy The replicas that do not answer, and those that have lost their disks and were
+ * not added again.
  */
 export function showStatus(
   status: GobbyOutcome<"status">,

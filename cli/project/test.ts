@@ -50,7 +50,9 @@ import vitest are left to it; if there are no others, the project's vitest runs 
     if (left.length > 0 && vitest === undefined) {
       printError(`Left to vitest: ${left.join(", ")}; run npx vitest run`);
     }
-    if (Deno.build.standalone && (!vitest || call.has("check"))) return await runAlone(files, call);
+    if (Deno.build.standalone && (!vitest || call.has("check"))) {
+      return await runWithOwnRunner(files, call);
+    }
     if (call.has("check") && await checkTypes(paths) !== exitCodes.fine) return exitCodes.failure;
     if (vitest) return await runTool(vitest);
     if (files.length === 0) {
@@ -67,7 +69,7 @@ import vitest are left to it; if there are no others, the project's vitest runs 
 };
 
 // Runs tests with Ovid's own runner, since an executable made by `deno compile` lacks Deno's tools.
-async function runAlone(files: readonly string[], call: Call): Promise<number> {
+async function runWithOwnRunner(files: readonly string[], call: Call): Promise<number> {
   if (call.has("check")) {
     throw new UsageError("Cannot use --check: this executable has no compiler inside");
   }

@@ -119,7 +119,7 @@ export function startGuarded(
     beat = setInterval(() => say("\n"), silenceMs / 3);
     gate.end("go\n");
     // Kill the command if the guardian dies, or it could outlive this program.
-    guard.status.then(() => tell(group, "SIGKILL"));
+    guard.status.then(() => signalGroup(group, "SIGKILL"));
     return group;
   });
   return {
@@ -127,12 +127,12 @@ export function startGuarded(
     async end(graceMs, urgent) {
       const killAt = performance.now() + graceMs;
       const group = await guarded;
-      let runs = tell(group, "SIGTERM");
+      let runs = signalGroup(group, "SIGTERM");
       while (runs && performance.now() < killAt && !urgent?.aborted) {
         await new Promise((resolve) => setTimeout(resolve, pollMs));
-        runs = tell(group, 0);
+        runs = signalGroup(group, 0);
       }
-      if (runs) tell(group, "SIGKILL");
+      if (runs) signalGroup(group, "SIGKILL");
       // The guardian must not kill `jobControl` before that has returned the terminal.
       if (!detached) await code;
       clearInterval(beat);
@@ -157,7 +157,7 @@ export function isProgram(name: string): boolean {
 }
 
 /** Sends a signal to a process group; 0 only checks for it. Returns whether the group exists. */
-function tell(group: number | undefined, signal: "SIGTERM" | "SIGKILL" | 0): boolean {
+function signalGroup(group: number | undefined, signal: "SIGTERM" | "SIGKILL" | 0): boolean {
   if (group === undefined) return false;
   return unlessThrown(() => process.kill(-group, signal)) ?? false;
 }

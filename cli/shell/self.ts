@@ -162,7 +162,7 @@ function builtExecutable(): string {
  * user's environment. It also locks the folder that a self-extracting executable has unpacked, so
  * that no other version removes it while this process runs.
  */
-export function settleIn(): void {
+export function prepareProcess(): void {
   if (!isBuilt) return;
   // Only a self-extracting executable has this lock file, so errors are ignored.
   unlessThrown(() => Deno.openSync(join(dirname(Deno.execPath()), "in_use")).lockSync());

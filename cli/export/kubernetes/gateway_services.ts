@@ -42,7 +42,7 @@ export function publishGateways(
     );
     const selector = { ...labels, [podNameLabel]: podName(deployment, box) };
     objects.push(service({ name: own, labels }, { selector, ports: [{ name: "http", port }] }));
-    alike.getOrInsert(offerOf(grid, each), []).push(each);
+    alike.getOrInsert(balancingKeyOf(grid, each), []).push(each);
   }
   // Until a change has ended, the running balancer must keep the gateways that leave.
   const groups = running !== undefined
@@ -71,7 +71,7 @@ export function publishGateways(
 }
 
 /** A key that is equal for gateways that serve the same things to the same callers. */
-function offerOf({ agents }: Grid, { id, isGobby }: GatewayPort): string {
+function balancingKeyOf({ agents }: Grid, { id, isGobby }: GatewayPort): string {
   const { token, client, expose = [], list = [], origins = [] } = agents.get(id)?.attrs ?? {};
   // A grid may have several Gobbys, and only the gateway's client names its servers.
   const served = isGobby ? [agents.get(client as AgentId)?.attrs.servers ?? id] : [expose, list];

@@ -13,7 +13,7 @@ import {
   deploymentName,
   reachFlags,
   sizesDefault,
-  useOf,
+  usageExampleOf,
 } from "../deployment.ts";
 import { comments, shellLine, yaml } from "../escape.ts";
 import { applyWarnings } from "./apply_limit.ts";
@@ -80,7 +80,7 @@ export function kubernetesManifest(
     : applyPodOf(deployment, access);
   const backup = backupSetOf(deployment, access, sizes.backup);
   const gateways = publishGateways(deployment, metadata);
-  const { does, command, operands } = useOf(grid);
+  const { does, command, operands } = usageExampleOf(grid);
   const pod = grid.boxes.slice(0, 1).map(podOf);
   const use = ["kubectl", "exec", "-it", ...pod, "--", "ovid", command, files.gridFile, ...reach];
   const policy = networkPolicy(deployment, metadata);
