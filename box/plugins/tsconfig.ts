@@ -7,6 +7,7 @@ import { isFolder } from "../if_there.ts";
 /** The files of a project. */
 export interface ConfigReader {
   read(file: string): Readonly<Record<string, unknown>> | undefined;
+  installed(name: string, importer: string): string | undefined;
   /** See tsconfig_bases.ts. Without it, no package is extended. */
   readonly findPackagedBase?: ((name: string, config: string) => string | undefined) | undefined;
 }
@@ -106,8 +107,19 @@ const isPath = (name: string): boolean => /^\.\.?(?:[\\/]|$)/.test(name) || isAb
 
 /** A path is followed here, since the reader may have a file that is no longer on the disk. */
 function findExtended(name: string, file: string, reader: ConfigReader): string | undefined {
-  if (!isPath(name)) return reader.findPackagedBase?.(name, file);
-  const path = resolve(dirname(file), name.replaceAll("\\", "/"));
+  if (isPath(name)) return configAt(resolve(dirname(file), name.replaceAll("\\", "/")), reader);
+  if (reader.findPackagedBase === undefined) return undefined;
+  const found = reader.findPackagedBase(name, file);
+  if (found !== undefined && !isScript(found)) return found;
+  // Releases up to 0.5.0 also take a file that the package does not export, though tsc does not.
+  const [, packageName = name, subpath = ""] = /^((?:@[^/]+\/)?[^/]+)\/?(.*)/.exec(name) ?? [];
+  const folder = reader.installed(packageName, file);
+  return folder && configAt(resolve(folder, subpath), reader);
+}
+
+const isScript = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
+
+function configAt(path: string, reader: ConfigReader): string {
   if (!isFolder(path) && (path.endsWith(".json") || reader.read(path))) return path;
   const isFolderMeant = isFolder(path) && !reader.read(`${path}.json`);
   return isFolderMeant ? resolve(path, "tsconfig.json") : `${path}.json`;
