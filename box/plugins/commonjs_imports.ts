@@ -105,7 +105,7 @@ export function isPackageUrl(url: string): boolean {
   return compilerOfUrl(url).resolver.isPackaged(moduleAt(url));
 }
 
-function statementsOf(url: string): readonly ImportStatement[] {
+export function statementsOf(url: string): readonly ImportStatement[] {
   return statements.getOrInsertComputed(url, () => {
     const file = moduleAt(url);
     const text = textAt(url);
@@ -117,7 +117,12 @@ const urlPath = (module: string): string => isRemote(module) ? new URL(module).p
 
 /** The names that a package seems to take from a namespace. One that was built for bundlers may need more than Node finds. */
 function membersUsedIn(url: string, namespace: string): string[] {
-  const member = new RegExp(`(?<![\\w$.])${RegExp.escape(namespace)}\\.([\\w$]+)`, "g");
-  return Array.from(textAt(url).matchAll(member), ([, name = ""]) => name)
+  const text = textAt(url);
+  const escaped = RegExp.escape(namespace);
+  const member = new RegExp(`(?<![\\w$.])${escaped}\\.([\\w$]+)`, "g");
+  const pattern = new RegExp(`\\{([^{}]*)\\}\\s*=\\s*${escaped}(?![\\w$.])`, "g");
+  const destructured = text.matchAll(pattern)
+    .flatMap(([, fields = ""]) => fields.matchAll(/(?:^|,)\s*([\w$]+)/g));
+  return [...text.matchAll(member), ...destructured].map(([, name = ""]) => name)
     .filter((name) => name !== "default");
 }

@@ -21,7 +21,7 @@ import { namespaceName } from "./commonjs_modules.ts";
 import { isTypeScript } from "./compile/plain.ts";
 import { optionalExport, type WholeExports } from "./compile/type_exports.ts";
 import { firstGeneration, type Generation } from "./generation.ts";
-import { loadAhead, noteCommonJs, noteEsModule, runEarly } from "./load_ahead.ts";
+import { loadAhead, noteCommonJs, noteEsModule, noteImport, runEarly } from "./load_ahead.ts";
 import {
   admit,
   adopt,
@@ -107,6 +107,9 @@ const resolveHook: ResolveHookSync = (specifier, context, next) => {
       }
       const url = find(specifier);
       const type = context.importAttributes?.type;
+      if (type === undefined && isKnown(url) && !isPackageUrl(parentURL)) {
+        noteImport(parentURL, specifier, url);
+      }
       if (type === undefined && isCommonJsUrl(url)) {
         return { url: inBetween(specifier, parentURL, url), shortCircuit: true };
       }

@@ -1,8 +1,9 @@
 // Loads a user's module before it runs, together with the ES modules that it may require.
 //
-// Loading runs nothing, with one exception: `export * from` a CommonJS file needs the names that only
-// running that file tells. It then runs early, after the CommonJS files that were found before it,
-// since one of them may set up its environment.
+// Loading runs nothing, with two exceptions. One is in setup_imports.ts. The other is
+// `export * from` a CommonJS file, which needs the names that only running that file tells. It then
+// runs early, after the CommonJS files that were found before it, since one of them may set up its
+// environment.
 
 import { createRequire } from "node:module";
 import { isAbsolute, join } from "@std/path";
@@ -18,6 +19,7 @@ import {
   runAwaitingImports,
 } from "./required_modules.ts";
 import { isOvids, type Resolver } from "./resolver.ts";
+import { filesToRunFirst, type ImportGraph } from "./setup_imports.ts";
 
 /** One call of {@linkcode loadAhead}. */
 interface Load {
@@ -27,6 +29,7 @@ interface Load {
   readonly seen: Set<string>;
   /** The CommonJS files that ES modules import, in the order in which they were found. */
   readonly commonJs: Set<string>;
+  readonly graph: ImportGraph;
   /** The user's ES modules that the hooks have loaded for the present module. */
   esModules: string[];
   /** The exports of the files that have run early. */
@@ -52,13 +55,20 @@ export async function loadAhead(url: string, scripts: readonly string[]): Promis
     scripts: new Map(scripts.map((file) => [file, false])),
     seen: new Set(),
     commonJs: new Set(),
+    graph: new Map(),
     esModules: [],
     ran: new Map(),
     early: undefined,
     isGuess: false,
   };
-  await loadModule(load, url, false);
+  const isLoaded = await loadModule(load, url, false);
   await loadRequired(load);
+  if (isLoaded) runAll(load, filesToRunFirst(url, load.graph, [...load.commonJs]));
+}
+
+/** Takes note of what a specifier in a user's ES module means. */
+export function noteImport(parentUrl: string, specifier: string, url: string): void {
+  current?.graph.getOrInsert(parentUrl, new Map()).set(specifier, url);
 }
 
 /** Takes note of a CommonJS file that an ES module imports. */
@@ -99,10 +109,12 @@ async function loadModule(load: Load, url: string, isGuess: boolean): Promise<bo
     if (early === undefined || isGuess) return isDone;
     const files = [...load.commonJs];
     await loadRequired(load);
-    for (const file of [...files.slice(0, Math.max(0, files.indexOf(early))), early]) {
-      load.ran.getOrInsertComputed(file, () => createRequire(file)(file));
-    }
+    runAll(load, [...files.slice(0, Math.max(0, files.indexOf(early))), early]);
   }
+}
+
+function runAll({ ran }: Load, files: readonly string[]): void {
+  for (const file of files) ran.getOrInsertComputed(file, () => createRequire(file)(file));
 }
 
 async function loadRequired(load: Load): Promise<void> {

@@ -59,7 +59,7 @@ export function differencesFromTsx(modules: readonly string[]): Difference[] {
   );
   return parsed.filter(({ file }) => !resolver.isCommonJs(file)).flatMap((each) => {
     const script = { ...each, resolver, required };
-    const finders = [findEarlyRun, findComputedRequire, findOtherNeighbour];
+    const finders = [findEarlyRun, findEarlySetup, findComputedRequire, findOtherNeighbour];
     if (isCommonJsInTsx(script)) {
       finders.push(findWrappedDefault, findCopiedVariable, findTestedVariable, findTwoCopies);
     }
@@ -116,6 +116,25 @@ function findEarlyRun(node: Node, script: Script): Finding[] {
     node,
     `export * runs the CommonJS file ${quote(node.source.value)} before all ES modules`,
     "name its exports, as in export { a, b } from, so that it runs in its turn",
+  ]];
+}
+
+/** An import without names, below one of the user's ES modules. See setup_imports.ts. */
+function findEarlySetup(node: Node, script: Script): Finding[] {
+  if (node.type !== "ImportDeclaration" || node.specifiers.length > 0) return [];
+  const { file, nodes, resolver } = script;
+  const module = commonJsOf(node, script);
+  if (module === undefined || !resolver.isPackaged(module)) return [];
+  const isBelowOwn = nodes.some((each) => {
+    if (each.type !== "ImportDeclaration" || each.importKind === "type") return false;
+    const above = (each.start ?? 0) < (node.start ?? 0) && resolver.follow(each.source.value, file);
+    return above && isScript(above) && !resolver.isPackaged(above) && !resolver.isCommonJs(above);
+  });
+  if (!isBelowOwn) return [];
+  return [[
+    node,
+    `this import runs the CommonJS package ${quote(node.source.value)} before the modules above it`,
+    "move it to the top, or use await import() if it needs those modules",
   ]];
 }
 

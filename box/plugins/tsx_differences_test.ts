@@ -34,6 +34,7 @@ function warningsOf(text: string, manifest = {}): string[] {
 
 const always = {
   'export * from "./own.cjs";': "1:1 export * runs the",
+  'import "./modern.ts"; import "compiled";': "1:23 this import runs the",
   "export const load = (name) => require(name);": "1:31 an ES module that",
   'import "./lib/linked.ts";': '1:1 "../modern.ts" means',
 };
@@ -53,7 +54,7 @@ Deno.test("each difference from tsx that the manual lists has a warning with its
 
 Deno.test('with "type": "module", only the differences that remain have a warning', () => {
   const count = (text: string) => warningsOf(text, { type: "module" }).length;
-  assertEquals(Object.keys(always).map(count), [1, 1, 1]);
+  assertEquals(Object.keys(always).map(count), [1, 1, 1, 1]);
   assertEquals(Object.keys(withoutTypeModule).map(count), [0, 0, 0, 0]);
 });
 
@@ -61,6 +62,7 @@ Deno.test("what each warning advises has no warning", () => {
   const texts = [
     'export { fixed } from "./own.cjs"; export * from "./modern.ts"; export type * from "./own.cjs";',
     'export const load = (name) => [require(`./mails/${name}`), require("./" + name), require(`dual`)];',
+    'import "compiled"; import "./modern.ts"; import "./own.cjs"; await import("compiled");',
     'import "./lib/fine.ts";',
     'import all from "compiled"; export const one = all.default;',
     'import own, { fixed, open } from "./own.cjs";',

@@ -67,11 +67,13 @@ function partsOf(
   const fields = ["word", "count", "add"].map((each) =>
     `get ${name}_${each}() { return ${id}_${each}; }`
   );
+  // Without a name, such a package runs early, which the manual lists as a difference.
+  const isSetup = edge.to.style && isInstalled(edge.to) && !isInstalled(from);
   return {
     named: { head: `import { ${names} } from ${quoted};`, all: `({ ${fields} })` },
     default: { head: `import ${id} from ${quoted};`, all: id },
     namespace: { head: `import * as ${id} from ${quoted};`, all: id },
-    bare: { head: `import ${quoted};` },
+    bare: { head: isSetup ? `import ${id} from ${quoted}; void ${id};` : `import ${quoted};` },
     reexport: { head: `export { ${name}_word as ${from.name}_passed_${name} } from ${quoted};` },
     star: { head: `export * from ${quoted};` },
     require: { body: `const ${id} = require(${quoted});`, all: id },

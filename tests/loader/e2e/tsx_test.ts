@@ -13,7 +13,8 @@ Deno.test("drawn projects run as in tsx: in a box, in an activity, and after a r
   await test.step("canary: a module that runs too early is noticed", async () => {
     const { differences } = await compare(tsx, [56], (folder) => {
       const entry = "p56/src/m0.ts";
-      folder.write({ [entry]: `import "m7";\n${Deno.readTextFileSync(folder.file(entry))}` });
+      const text = Deno.readTextFileSync(folder.file(entry));
+      folder.write({ [entry]: `import early from "m7"; void early;\n${text}` });
     });
     assertMatch(differences.join(), /^p56, in a box: report 0 is "package m7 begins"/);
   });
