@@ -12,7 +12,11 @@ export interface ActivityDeclaration {
   readonly input: Schema<unknown>;
   /** The schema of what it returns, of which the fields that it keeps must be JSON. Any other result waits for repair. */
   readonly output: Schema<unknown>;
-  /** After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default 30,000. With `recover`, that default doubles after each timeout, up to an hour. */
+  /**
+   * After how many milliseconds an attempt counts as failed, and its `signal` is aborted; default
+   * 30,000. With `recover` and unlimited `attempts`, that default doubles after each timeout, up to
+   * an hour.
+   */
   readonly timeoutMs?: number;
   /** How many attempts may fail before the activity does; default 10, or with `recover` no limit. `Infinity` never gives up. */
   readonly attempts?: number;
@@ -89,9 +93,13 @@ export function optionOf(
   return declarationOf(agent, name)?.[option] ?? defaultsOf(agent)[option];
 }
 
-/** Whether an activity's timeout doubles. Otherwise endless attempts could all be cut off. */
+/**
+ * Whether an activity's timeout doubles, since its endless attempts could otherwise all be cut off.
+ * With a limit on `attempts`, a program may rely on the time after which the activity gives up.
+ */
 export const hasGrowingTimeout = (agent: Declaring, name: string): boolean =>
-  agent.recover === true && declarationOf(agent, name)?.timeoutMs === undefined;
+  agent.recover === true && declarationOf(agent, name)?.timeoutMs === undefined &&
+  optionOf(agent, name, "attempts") === Infinity;
 
 /** The timeout of an activity's next attempt, after so many of its attempts have timed out. */
 export function timeoutMsOf(agent: Declaring, name: string, timeouts = 0): number {

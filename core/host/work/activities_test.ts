@@ -208,7 +208,7 @@ test("with recover, a default timeout doubles up to an hour", { recover: true },
   assertMatch(errorOf(agent), /within 3600000 ms; set timeoutMs of activity work/);
 });
 
-for (const options of [{ recover: true, timeoutMs: 30_000 }, {}]) {
+for (const options of [{ recover: true, timeoutMs: 30_000 }, { recover: true, attempts: 5 }, {}]) {
   test(`the timeout stays with ${JSON.stringify(options)}`, options, (agent, first) => {
     assertEquals(timeoutsOf(agent, first, 3), [30, 30, 30]);
     assertEquals(errorOf(agent), "it did not end within 30000 ms");
