@@ -52,34 +52,6 @@ const byOperator = { share: 1 / 2, besideChurn: true, isCalm: true, rank: 4 };
 const fromWrongFile = { share: 1 / 2, besideChurn: true, isCalm: false, rank: 0, lasts: false };
 
 export const faultTable: { readonly [Kind in FaultKind]: Fault<Kind> } = {
-  duplicate: {
-    does: "delivers 1 to 30 % twice",
-    needs: [],
-    applies: always,
-    share: 1 / 2,
-    besideChurn: true,
-    isCalm: false,
-    severity: percent(1, 30),
-  },
-  delay: {
-    does: "delays messages by up to 40 ms",
-    needs: [],
-    applies: always,
-    share: 1 / 2,
-    besideChurn: false,
-    isCalm: false,
-    // The longest latency, in microseconds.
-    severity: (random) => randomInteger(random, 1_000, 40_000),
-  },
-  reorder: {
-    does: "lets 1 to 50 % overtake others",
-    needs: [],
-    applies: always,
-    share: 1 / 2,
-    besideChurn: true,
-    isCalm: false,
-    severity: percent(1, 50),
-  },
   loss: {
     does: "drops 1 to 20 % of messages between boxes",
     needs: [],
@@ -89,15 +61,43 @@ export const faultTable: { readonly [Kind in FaultKind]: Fault<Kind> } = {
     isCalm: false,
     severity: (random, { loss }) => loss ?? percent(1, 20)(random),
   },
-  heavyTail: {
-    does: "delays a few up to 100 times longer",
+  duplicate: {
+    does: "delivers 1 to 30 % of messages twice",
+    needs: [],
+    applies: always,
+    share: 1 / 2,
+    besideChurn: true,
+    isCalm: false,
+    severity: percent(1, 30),
+  },
+  reorder: {
+    does: "lets 1 to 50 % of messages overtake others",
+    needs: [],
+    applies: always,
+    share: 1 / 2,
+    besideChurn: true,
+    isCalm: false,
+    severity: percent(1, 50),
+  },
+  delay: {
+    does: "delays messages by up to 40 ms",
     needs: [],
     applies: always,
     share: 1 / 2,
     besideChurn: false,
     isCalm: false,
-    // A factor for the longest latency. In a measurement, a deliberately broken lease was never
-    // caught with uniform delays alone, but in one of 200 seeds once half of them had heavy tails.
+    // The severity is the longest latency, in microseconds.
+    severity: (random) => randomInteger(random, 1_000, 40_000),
+  },
+  heavyTail: {
+    does: "delays a few messages up to 100 times longer",
+    needs: [],
+    applies: always,
+    share: 1 / 2,
+    besideChurn: false,
+    isCalm: false,
+    // The severity multiplies the longest latency. In a measurement, a deliberately broken lease
+    // was never caught with uniform delays alone, but in 1 of 200 seeds once half had heavy tails.
     severity: (random) => randomInteger(random, 10, 100),
   },
   clog: {
@@ -207,7 +207,7 @@ export const faultTable: { readonly [Kind in FaultKind]: Fault<Kind> } = {
     share: 1 / 2,
     besideChurn: false,
     isCalm: false,
-    // The longest sync, in microseconds.
+    // The severity is the longest sync, in microseconds.
     severity: (random) => randomInteger(random, 2_000, 50_000),
   },
   kill: {
