@@ -1,7 +1,7 @@
 // Promises of the host about activities, which no invariant of a user could state: a retry waits no longer than its
 // limit, an activity that has a result does not run again, and a queue keeps its order and its concurrency.
 
-import { activityDefaults } from "../../core/contract/activity.ts";
+import { activityBackoffMsMax } from "../../core/host/work/activity_backoff.ts";
 import { handlerThrewPrefix } from "../../core/host/handlers/faults.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import {
@@ -102,10 +102,10 @@ export function checkQueues(runner: Runner): void {
   }
 }
 
-/** The longest wait before a retry, including up to 50 % of jitter. */
+/** The longest wait before a retry, including jitter. */
 function limitOf({ definition }: Runner, work: Activity): number {
   if (isPostponed(work)) return waitAfterThrowMs(Infinity);
-  return 1.5 * (definition.activities?.[work.name]?.retryMsMax ?? activityDefaults.retryMsMax);
+  return activityBackoffMsMax(definition, work.name);
 }
 
 /** Watches the waits of activities once the faults are over. */

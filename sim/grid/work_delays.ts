@@ -4,6 +4,7 @@
 import { optionOf } from "../../core/contract/activity.ts";
 import { timeoutOf } from "../../core/activities/attempt_outcome.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
+import { activityBackoffMs } from "../../core/host/work/activity_backoff.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import type { Attempt, Trouble } from "../world/devices/activities.ts";
@@ -204,11 +205,9 @@ export class WorkDelay {
   /** The least time from the start of one attempt to that of a later one, if all between fail or time out. */
   #attemptsMs(from: number, to: number, timeOut: boolean): number {
     const { runner: { definition = {} }, name } = this.#target;
-    const option = (which: "retryMs" | "retryMsMax" | "timeoutMs") =>
-      optionOf(definition, name, which);
-    let ms = timeOut ? (to - from) * option("timeoutMs") : 0;
+    let ms = timeOut ? (to - from) * optionOf(definition, name, "timeoutMs") : 0;
     for (let attempt = from; attempt < to; attempt++) {
-      ms += Math.min(option("retryMs") * 2 ** Math.min(attempt - 1, 50), option("retryMsMax"));
+      ms += activityBackoffMs(definition, name, { failures: attempt - 1, jitter: 0 });
     }
     return ms;
   }
