@@ -60,14 +60,20 @@ export type TypedQueues<Act> = {
 /** The activities of an agent, by their names. */
 export type ActivityDeclarations = { readonly [name: string]: ActivityDeclaration };
 
+/** The name of an option in an {@linkcode ActivityDeclaration}. */
+export type ActivityOption = Exclude<keyof ActivityDeclaration, "input" | "output">;
+
+/** The options that have a default. The others have no effect unless they are given. */
+type DefaultedOption = Exclude<ActivityOption, "perSecond" | "queue">;
+
 /** The defaults of an {@linkcode ActivityDeclaration}. */
-export const activityDefaults = {
+export const activityDefaults: Readonly<Record<DefaultedOption, number>> = {
   timeoutMs: 30_000,
   attempts: 10,
   retryMs: 100,
   retryMsMax: 60_000,
   concurrency: 100,
-} as const;
+};
 
 /** The bound of a default timeout that doubles. */
 const timeoutMsMax = 3_600_000;
@@ -75,7 +81,7 @@ const timeoutMsMax = 3_600_000;
 type Declaring = { readonly activities?: ActivityDeclarations; readonly recover?: boolean };
 
 /** The defaults of an agent's activities. */
-export const defaultsOf = ({ recover }: Declaring): Record<keyof typeof activityDefaults, number> =>
+export const defaultsOf = ({ recover }: Declaring): Record<DefaultedOption, number> =>
   recover ? recoveringDefaults : activityDefaults;
 
 const recoveringDefaults = { ...activityDefaults, attempts: Infinity };
@@ -88,7 +94,7 @@ export function declarationOf(agent: Declaring, name: string): ActivityDeclarati
 export function optionOf(
   agent: Declaring,
   name: string,
-  option: keyof typeof activityDefaults,
+  option: DefaultedOption,
 ): number {
   return declarationOf(agent, name)?.[option] ?? defaultsOf(agent)[option];
 }

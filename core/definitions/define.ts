@@ -1,17 +1,17 @@
 // defineAgent infers a definition's types, checks its shape, and erases its types, so that hosts can hold agents of
 // every kind.
 
-import { type ActivityDeclarations, activityDefaults } from "../contract/activity.ts";
-import {
-  type Agent,
-  type Answering,
-  type Asks,
-  type Durable,
-  type Nothing,
-  type Protocol,
-  type State,
-  timerMsMax,
+import type { ActivityDeclarations } from "../contract/activity.ts";
+import type {
+  Agent,
+  Answering,
+  Asks,
+  Durable,
+  Nothing,
+  Protocol,
+  State,
 } from "../contract/agent.ts";
+import { validateActivityOptions } from "./activity_options.ts";
 import { askingParts } from "./ask.ts";
 import { fieldsOf } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
@@ -193,52 +193,14 @@ function validateActivities(
     return `recover is ${JSON.stringify(recover)}, expected true or false`;
   }
   for (const [name, declared] of Object.entries(activities)) {
-    const { input, output, queue, perSecond, ...options } = fieldsOf(declared);
+    const { input, output, ...options } = fieldsOf(declared);
     if (!isToken(name)) return `activities names ${JSON.stringify(name)}, expected no white space`;
     if (!isSchema(input) || !isSchema(output)) {
       return `activities.${name} needs the schemas input and output`;
     }
-    const problem = validateQueue(queue) ?? validatePerSecond(perSecond);
+    const problem = validateActivityOptions(options);
     if (problem !== undefined) return `activities.${name}.${problem}`;
-    for (const [option, value] of Object.entries(options)) {
-      const place = `activities.${name}.${option}`;
-      if (!Object.hasOwn(activityDefaults, option)) {
-        const known = [...Object.keys(activityDefaults), "perSecond", "queue"];
-        return `${place} is unknown, expected one of ${known.join(", ")}`;
-      }
-      const most = option.includes("Ms") ? timerMsMax : Infinity;
-      if (value === undefined || (typeof value === "number" && value >= 1 && value <= most)) {
-        continue;
-      }
-      return `${place} is ${value}, expected a number from 1 to ${most}`;
-    }
   }
-}
-
-function validatePerSecond(value: unknown): string | undefined {
-  if (value === undefined || (typeof value === "number" && value > 0)) return undefined;
-  const found = typeof value === "number" || value === null
-    ? value
-    : typeof value === "string"
-    ? JSON.stringify(value)
-    : `of type ${typeof value}`;
-  return `perSecond is ${found}, expected a number above 0, such as 25, or 1 / 60 for one a minute`;
-}
-
-/** Each admission to a queue counts up to this many rows. */
-const queueConcurrencyMax = 1000;
-
-function validateQueue(queue: unknown): string | undefined {
-  if (queue === undefined) return undefined;
-  const { by, concurrency = 1, ...others } = fieldsOf(queue);
-  if (typeof by !== "function") {
-    return "queue.by is not a function; write queue: { by: (input, key) => key }";
-  }
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) return `queue.${unknown} is unknown, expected by or concurrency`;
-  const count = Number.isInteger(concurrency) ? Number(concurrency) : 0;
-  if (concurrency === Infinity || (count >= 1 && count <= queueConcurrencyMax)) return undefined;
-  return `queue.concurrency is ${concurrency}, expected a whole number from 1 to ${queueConcurrencyMax}, or Infinity`;
 }
 
 /** These parts are about an agent as a whole, which has no state of its own beside its entities. */
