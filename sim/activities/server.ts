@@ -8,6 +8,7 @@ export type Options = CheckActivitiesOptions<ActivityFunctions, unknown>;
 
 /** A request that the server has handled. */
 export interface Exchange {
+  readonly method: string;
   /** Its method and path. */
   readonly target: string;
   /** Its URL, headers and body. */
@@ -76,7 +77,8 @@ export class Server {
       const body = new Uint8Array(await response.arrayBuffer());
       this.effects = this.#readEffects();
       const key = keyPattern.exec(text)?.[0];
-      return { target, text, key, hasActed: this.effects !== before, response, body };
+      const hasActed = this.effects !== before;
+      return { method: request.method, target, text, key, hasActed, response, body };
     } catch (cause) {
       const whole = `Cannot check activities: serve() has failed at ${target}: ${messageOf(cause)}`;
       const message = redact(whole);

@@ -147,7 +147,7 @@ export function requireOwnKeys(trial: Trial): void {
     if (key === undefined || body.length === 0) continue;
     const isShared = trial.exchanges.some((other) =>
       other.key === key && other.text !== text && !other.hasActed &&
-      other.target.startsWith("POST") &&
+      other.method === "POST" &&
       other.body.join() === body.join()
     );
     if (!isShared) continue;

@@ -10,7 +10,7 @@ import { InvariantWatch, type NamedInvariant, type Shown } from "../checks/invar
 import { withReads } from "../checks/invariant_reads.ts";
 import { beforeOverdue } from "../checks/overdue.ts";
 import { livenessMsDefault } from "../search/plan.ts";
-import type { Play, Stage } from "../search/scenario.ts";
+import { type Play, type Stage, subjectOfUsersPlay } from "../search/scenario.ts";
 import type { Replicated } from "../workload/replicated.ts";
 import type { SkippingPlay } from "../workload/scripted_play.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
@@ -116,6 +116,11 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     call: (box, servers) => play.call?.(box, servers),
     committed: () => play.committed(),
     waitsFor: () => play.waitsFor?.() ?? watch.waitsFor(),
+    awaitedSubject() {
+      if (play.waitsFor?.() === undefined) return watch.waitsFor() && watch.broken?.subject;
+      const isUsersWorkload = typeof options.simulation.workload === "string";
+      return isUsersWorkload ? subjectOfUsersPlay(play) : "all answers";
+    },
     broken: () => watch.broken,
     states: (seen) => watch.states(seen),
     skipToAlarm: (beforeMs) => pending.skipToAlarm(beforeMs),

@@ -36,7 +36,13 @@ import {
 import type { Model } from "../checker/model.ts";
 import { describeLeftOut, describeStandingBy, unansweredIn, unlessLivelocked } from "./liveness.ts";
 import { faultEventsMax } from "./protocol.ts";
-import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
+import {
+  type ChangePlay,
+  type Exposure,
+  type Play,
+  type Scenario,
+  subjectOfUsersPlay,
+} from "./scenario.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import { startDate } from "../world/start_date.ts";
 import type { Observer } from "../world/transcript.ts";
@@ -488,8 +494,7 @@ class Run {
         }
         // The work that a request was waiting for has ended without an answer.
         if (!play.done()) return over("all answers");
-        // A play of the user's own may name what it waits for, before a colon.
-        const subject = play.waitsFor?.()?.split(":", 1)[0];
+        const subject = play.awaitedSubject ? play.awaitedSubject() : subjectOfUsersPlay(play);
         if (subject === undefined) return over("all boxes to agree");
         // More time would not have helped an invariant, so its failure is no timeout.
         return play.broken?.() ?? { ...over("an invariant"), subject };

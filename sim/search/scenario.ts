@@ -151,6 +151,13 @@ export interface Play {
   done(): boolean;
   /** The answers that are still missing, for the error when they do not come in time. */
   waitsFor?(): string | undefined;
+  /**
+   * The `Finding.subject` of what `waitsFor` describes; undefined if nothing is missing. Only plays
+   * that users write lack it: see `subjectOfUsersPlay`.
+   *
+   * @internal
+   */
+  awaitedSubject?(): string | undefined;
   /** The activities and durable questions that have not ended, for the same error; undefined if all have. */
   pending?(): string | undefined;
   /** When an activity with `perSecond` last had its result. The run gets more time while such work advances. @internal */
@@ -201,6 +208,11 @@ export interface Play {
   readonly model?: Model<unknown>;
   /** Judges the whole run, by throwing or by `violated`. */
   conclude?(): void;
+}
+
+/** What a user's play waits for. It may name that before a colon in the text of `waitsFor`. */
+export function subjectOfUsersPlay(play: Play): string | undefined {
+  return play.waitsFor?.()?.split(":", 1)[0];
 }
 
 /** Types of agents, by name or as a list. */
