@@ -1,8 +1,10 @@
 // Asks one running box for its status.
 
 import { type BoxStatus, makeStatusSchema } from "../box/operator/status.ts";
+import type { BoxReport } from "../box/status_report.ts";
 import type { BoxId } from "../core/id.ts";
 import type { Transport } from "../transport/transport.ts";
+import { guessReport } from "./legacy/release5_status.ts";
 import { OperatorLink } from "./operator_link.ts";
 
 /** How long a box may take to answer. */
@@ -33,7 +35,12 @@ export async function askStatus(
   const link = new OperatorLink("status", {
     transport,
     address,
-    hello: { status: true, ...withAgents && { agents: true }, ...asWitness && { witness: true } },
+    hello: {
+      status: true,
+      report: true,
+      ...withAgents && { agents: true },
+      ...asWitness && { witness: true },
+    },
     // A box that is starting is asked again.
     outlasts: ["unreachable", "lost"],
     up: () => problem = "it answers, but does not tell its status: it may be an older version",
@@ -44,6 +51,9 @@ export async function askStatus(
     .catch(({ kind }) => ({ box, fault: problem, ...kind === "refused" && { isRefused: true } }))
     .finally(() => link.close());
 }
+
+/** The typed part of a status, whichever release the box runs. */
+export const reportIn = (status: BoxStatus): BoxReport => status.report ?? guessReport(status);
 
 /** How long a peer may take during a probe. Exported probes have 5 s in all, and must pass while the peers are down. */
 export const peerMsMax = 1500;

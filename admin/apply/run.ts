@@ -1,8 +1,7 @@
 // The part of `applyGrid` that talks to the boxes. Each step looks at their latest reports again and again, and sends
 // what is still missing, so it does not matter which messages are lost or which boxes restart meanwhile.
 
-import type { BoxStatus } from "../../box/operator/status.ts";
-import { pendingField } from "../../core/host/status.ts";
+import type { ReportedAgent } from "../../box/status_report.ts";
 import type { Report } from "../../agents/config_agent/protocol.ts";
 import {
   type Change,
@@ -28,7 +27,7 @@ import {
 import type { ApplyGridOptions, ApplyStep } from "./options.ts";
 import { agreedAt, fingerprintAfter, hasReached, type Survey, surveyOf } from "./survey.ts";
 import { ConfigAgentLink } from "./config_agents.ts";
-import type { StatusAnswer } from "../ask_status.ts";
+import { reportIn, type StatusAnswer } from "../ask_status.ts";
 import { type CodeHashes, differingModules } from "../code_hashes.ts";
 import { gridError, type GridErrorCode } from "../error.ts";
 import { lacksSecret } from "../../transport/identity.ts";
@@ -140,18 +139,18 @@ export class ApplyRun implements AsyncDisposable {
     );
     for (const { id } of to.draft.agents.values()) removed.delete(id);
     if (removed.size === 0) return [];
-    const statuses = await Promise.all(this.#old.map((link) => this.#statusesOf(link)));
-    return statuses.flat().filter(({ agent, says }) => removed.has(agent) && pendingField in says)
+    const reports = await Promise.all(this.#old.map((link) => this.#reportsOf(link)));
+    return reports.flat().filter(({ agent, findings }) => removed.has(agent) && findings.pending)
       .map(({ agent }) => agent);
   }
 
   /** Asks again while the box is up, since a busy one must not pass for one without work. */
-  async #statusesOf(link: ConfigAgentLink): Promise<BoxStatus["statuses"]> {
+  async #reportsOf(link: ConfigAgentLink): Promise<readonly ReportedAgent[]> {
     const { signal } = this.#options;
     for (const endsAt = performance.now() + downMsMax; link.isUp; await pause(lookMs, signal)) {
       signal?.throwIfAborted();
       const answer = await link.askStatus();
-      if ("status" in answer) return answer.status.statuses;
+      if ("status" in answer) return reportIn(answer.status).agents;
       if (performance.now() < endsAt) continue;
       throw this.#error("apply.unreachable", `${link.box} does not tell its work: ${answer.fault}`);
     }

@@ -12,7 +12,7 @@
 // are for replicas that keep an agent's entities or ledger in a store.
 
 import type { CompactionPass } from "../../core/contract/compaction.ts";
-import { type AgentStatus, awaitsField, type Done } from "../../core/contract/agent.ts";
+import type { Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../core/data/lengths.ts";
@@ -51,7 +51,7 @@ import {
 import { hasSlowDisk, isBackingOff, leaveSlowDisk, noteSlowSyncs } from "./leader/slow_disk.ts";
 import { onGetRows, onRows } from "./store_copy.ts";
 import { keepUpStore, onStoreTimer, onUnsettled, storeStatus } from "./store_upkeep.ts";
-import { leadingField } from "../../core/host/status.ts";
+import { type Findings, reporting } from "../../core/host/findings.ts";
 import { answerMs } from "./leader/heartbeat.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 
@@ -201,27 +201,9 @@ export function makeHandlers<S extends GroupState, C extends GroupContext, R ext
       machine.journal?.open((state.checkpointCopy as GroupApplication).state);
     },
     /** What `ovid status` shows. */
-    status(state: S, ctx: C): AgentStatus {
-      const step = stepOf(state, ctx);
-      const position = consensus.position(step);
-      if (!consensus.takesPart(step)) return { member: false, position, ...storeStatus(step) };
-      const hears = consensus.leads(step) || state.heardAt + electionTimeoutOf(step) > ctx.now;
-      const isLed = consensus.leads(step) || (hears && consensus.follows(step));
-      const awaits = isLed ? awaitedUnderLeader(step) : "a leader";
-      return {
-        leader: isLed ? consensus.leader(step) : null,
-        ...awaits && { [awaitsField]: awaits },
-        ...consensus.stamp(step),
-        position,
-        ready: !(hears && consensus.isBehind(step)),
-        // The box compares these members with the replicas in its grid.
-        members: consensus.members(step).map(({ agent }) => agent),
-        ...versionStatus(step),
-        ...memberStatus(step),
-        ...auditStatus(step),
-        ...storeStatus(step),
-      };
-    },
+    status: reporting((state: S, ctx: C) => (
+      { own: {}, findings: findingsOf(stepOf(state, ctx)) }
+    )),
     /** Messages from clients, and from agents of the same box. */
     onClient: {
       request: open(onRequest),
@@ -346,11 +328,33 @@ export function announceEpoch(step: Step): void {
  */
 const silence = { answers: 4, msMin: 2000 } as const;
 
+function findingsOf(step: Step): Findings {
+  const { state, ctx, consensus } = step;
+  const position = consensus.position(step);
+  if (!consensus.takesPart(step)) return { member: false, position, ...storeStatus(step) };
+  const hears = consensus.leads(step) || state.heardAt + electionTimeoutOf(step) > ctx.now;
+  const isLed = consensus.leads(step) || (hears && consensus.follows(step));
+  const needs = isLed ? awaitedUnderLeader(step) : "a leader";
+  return {
+    leader: isLed ? consensus.leader(step) : null,
+    ...needs && { needs },
+    ...consensus.stamp(step),
+    position,
+    ready: !(hears && consensus.isBehind(step)),
+    // The box compares these members with the replicas in its grid.
+    members: consensus.members(step).map(({ agent }) => agent),
+    ...versionStatus(step),
+    ...memberStatus(step),
+    ...auditStatus(step),
+    ...storeStatus(step),
+  };
+}
+
 /**
  * Only at a leader, for its box's metrics: the group's size, how many members are up, and the
  * largest replication lag among them.
  */
-function memberStatus(step: Step): AgentStatus {
+function memberStatus(step: Step): Findings {
   const { state, ctx, consensus } = step;
   if (!consensus.leads(step)) return {};
   const since = ctx.now - Math.max(silence.msMin, silence.answers * answerMs(step));
@@ -358,7 +362,7 @@ function memberStatus(step: Step): AgentStatus {
   const up = others.filter((agent) => (state.heard.get(agent) ?? -Infinity) > since);
   const own = consensus.position(step);
   const lag = Math.max(0, ...up.map((agent) => own - (consensus.positionOf(step, agent) ?? own)));
-  return { [leadingField]: { members: others.length + 1, up: up.length + 1, lag } };
+  return { leading: { members: others.length + 1, up: up.length + 1, lag } };
 }
 
 /**

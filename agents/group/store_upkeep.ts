@@ -3,9 +3,8 @@
 // changed by another code version than the group's, and so may differ between replicas (see
 // core/host/store/group_version.ts).
 
-import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
 import { lengths } from "../../core/data/lengths.ts";
-import { storeFaultField } from "../../core/host/status.ts";
+import type { Findings } from "../../core/host/findings.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import { Sweep } from "../../core/host/store/sweep.ts";
 import { faultEventOf } from "../../core/store.ts";
@@ -149,7 +148,7 @@ const noSnapshot =
   "Its copy of the store counts only after a snapshot, and the box cannot write one. Its log says why";
 
 /** What `ovid status` shows of the store. */
-export function storeStatus(step: Step): AgentStatus {
+export function storeStatus(step: Step): Findings {
   const { store } = step;
   if (store === undefined) return {};
   const { damage, refusal, group, sweep, snapshot } = store.data;
@@ -161,12 +160,12 @@ export function storeStatus(step: Step): AgentStatus {
     ? `the entities (${store.incoming?.entities.size ?? 0} of ${copying?.entities})`
     : "the store";
   return {
-    ...fault !== undefined && { [storeFaultField]: fault },
+    ...fault !== undefined && { storeFault: fault },
     ...(store.data.isStopped || missing !== undefined) && { ready: false },
     // A copy is not ready before its snapshot, since a restart or a backup may find only the old
     // store.
-    ...snapshot.requested !== "none" && { ready: false, [awaitsField]: "a snapshot of its copy" },
-    ...copying?.needsRows && { ready: false, [awaitsField]: `a copy of ${copied}` },
+    ...snapshot.requested !== "none" && { ready: false, needs: "a snapshot of its copy" },
+    ...copying?.needsRows && { ready: false, needs: `a copy of ${copied}` },
     ...group !== undefined && group.unsettled > 0 && { unsettled: group.unsettled },
     ...sweep?.status,
   };

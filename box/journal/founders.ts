@@ -11,6 +11,7 @@ import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { readCheckedJson, type Unchecked, writeCheckedJson } from "./checked_file.ts";
 import { afterLossAdvice, readHeard } from "./heard.ts";
+import type { Words } from "../status_report.ts";
 
 const fileName = "founders";
 
@@ -123,11 +124,15 @@ export function describeRival(
   peer: BoxId,
   { founder, isLater }: Rival,
   isNew: string,
-): string {
+): Words {
   const [earlier, later] = isLater ? [box, peer] : [peer, box];
-  return `ignores all mail from ${peer}: ${founder} was started with ${isNew} a second time, on an empty disk. ` +
-    `${earlier} has the data from before that, and ${later} those since. ` +
-    'Keep both, and read "A group that was founded twice" in docs/reference/recovery.md';
+  return [
+    `ignores all mail from ${peer}: `,
+    { agent: founder },
+    ` was started with ${isNew} a second time, on an empty disk. `,
+    `${earlier} has the data from before that, and ${later} those since. `,
+    'Keep both, and read "A group that was founded twice" in docs/reference/recovery.md',
+  ];
 }
 
 /**

@@ -19,7 +19,7 @@ import { Follower, welcomeFollower } from "./followers.ts";
 import { withAgents } from "../operator/grid_status.ts";
 import type { ClientTable } from "./client_table.ts";
 import { wholeGridOf } from "../regrid.ts";
-import type { BoxStatus } from "../operator/status.ts";
+import { type BoxStatus, forClient } from "../operator/status.ts";
 import { Tracing } from "../telemetry/tracing.ts";
 import {
   openSession,
@@ -102,14 +102,15 @@ export class Clients {
     }
     if (admission !== undefined) this.#sessions.set(to, admission);
     this.#followers.set(to, follower);
-    const { starts, status: wantsStatus, agents } = fieldsOf(caller.hello);
+    const { starts, status: wantsStatus, agents, report } = fieldsOf(caller.hello);
     if (typeof starts === "string" && validateBox(caller, starts) === undefined) {
       this.#boxes.add(to);
     }
     if (wantsStatus !== true) return undefined;
-    void mesh.measure(roundTripMsMax).then(() =>
-      tell(agents === true ? withAgents(status(), options()) : status())
-    );
+    void mesh.measure(roundTripMsMax).then(() => {
+      const whole = agents === true ? withAgents(status(), options()) : status();
+      tell(forClient(whole, report === true));
+    });
   }
 
   #admitApplier(id: AgentId, caller: ClientCaller): string | undefined {

@@ -10,6 +10,7 @@ import { describeRival, Founders } from "../journal/founders.ts";
 import { HeardReplicas } from "../journal/heard.ts";
 import { describeOrigin, Origin } from "../journal/origin.ts";
 import { OutdatedPeers } from "./outdated_peers.ts";
+import { textOf, type Words } from "../status_report.ts";
 
 const replicasOf = ({ grid, box, definitions }: BoxOptions) =>
   agentsOf(grid, box).filter(({ type }) => definitions.get(type)?.replica);
@@ -21,7 +22,7 @@ export class Lineage {
   founders: Founders;
   readonly outdated: OutdatedPeers;
   readonly #options: () => BoxOptions;
-  readonly #objections = new Map<BoxId, string>();
+  readonly #objections = new Map<BoxId, Words>();
 
   /** @param stored The agents that have data on the disk. */
   constructor(options: () => BoxOptions, stored: Iterable<AgentId>) {
@@ -53,7 +54,7 @@ export class Lineage {
   }
 
   /** The boxes whose data do not go with those of this one, each with the reason. No mail passes. */
-  get objections(): ReadonlyMap<BoxId, string> {
+  get objections(): ReadonlyMap<BoxId, Words> {
     return this.#objections;
   }
 
@@ -67,14 +68,14 @@ export class Lineage {
     const objection = this.#objectionTo(peer, hello);
     this.#objections.delete(peer);
     if (objection !== undefined) this.#objections.set(peer, objection);
-    return objection;
+    return objection && textOf(objection);
   }
 
-  #objectionTo(peer: BoxId, hello: Json | undefined): string | undefined {
+  #objectionTo(peer: BoxId, hello: Json | undefined): Words | undefined {
     const { box, stageDriver, nameOption = asInCode } = this.#options();
     const foreign = stageDriver?.meet(peer, hello);
-    if (foreign !== undefined) return foreign;
-    if (!this.origin.meet(hello)) return describeOrigin(peer, nameOption("isNew"));
+    if (foreign !== undefined) return [foreign];
+    if (!this.origin.meet(hello)) return [describeOrigin(peer, nameOption("isNew"))];
     const rival = this.founders.meet(hello);
     return rival && describeRival(box, peer, rival, nameOption("isNew"));
   }

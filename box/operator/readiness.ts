@@ -1,20 +1,18 @@
 // What keeps a box from serving. Most of that passes by itself, and the box is not ready until it has. But a group that
 // lacks a majority needs other boxes to start, and a script that starts them one at a time must not wait for this one.
 
-import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
+import type { AgentReport } from "../../core/host/findings.ts";
 import type { InstanceStatus } from "../../core/host/handlers/instance.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { agentOfGroup, formerOf, groupOf } from "../../core/grid/parts.ts";
 import { isMajority } from "../../core/grid/majority.ts";
+import { titled, type Words } from "../status_report.ts";
 
 /** An agent of the box, as its host describes it. */
-export interface AgentCondition {
+export interface AgentCondition extends AgentReport {
   readonly agent: AgentId;
   readonly life: InstanceStatus;
-  readonly says: AgentStatus;
-  /** The members of its group, if it is one of them. */
-  readonly members?: readonly AgentId[] | undefined;
   /** Why it has failed. */
   readonly failure?: string | undefined;
 }
@@ -22,7 +20,7 @@ export interface AgentCondition {
 /** What a box waits for, in words. */
 export interface Readiness {
   /** While there is any of this, the box is not ready. */
-  readonly awaits: string[];
+  readonly awaits: Words[];
   /** The agents and composites that cannot serve until other boxes are up. */
   readonly lacks: string[];
 }
@@ -33,36 +31,36 @@ export function readinessOf(
   grid: Pick<Grid, "agents">,
   down: ReadonlySet<BoxId>,
 ): Readiness {
-  const boxOf = (id: AgentId) => grid.agents.get(id)?.box;
+  const boxOf = (id: string) => grid.agents.get(id as AgentId)?.box;
   const isDown = (box: BoxId | undefined) => box === undefined || down.has(box);
-  const lacksMajority = (ids: readonly AgentId[]) => {
+  const lacksMajority = (ids: readonly string[]) => {
     const up = ids.filter((id) => !isDown(boxOf(id)));
     return ids.length > 0 && !isMajority(up.length, ids.length);
   };
-  const needsOthers = ({ agent, members }: AgentCondition) => {
+  const needsOthers = ({ agent, findings: { members } }: AgentCondition) => {
     const group = groupOf(agent);
     if (group === "") return members === undefined ? down.size > 0 : lacksMajority(members);
     const parts = [...grid.agents.keys()].filter((id) => groupOf(id) === group);
     const former = boxOf(formerOf(agentOfGroup(group) as AgentId));
-    const beside = agents.find((each) => groupOf(each.agent) === group && each.members);
+    const beside = agents.find((each) => groupOf(each.agent) === group && each.findings.members);
     // Gobby's spares vote on its master, though their replicas are no members.
     const oneOnEachBox = [...new Map(parts.map((id) => [boxOf(id), id])).values()];
-    return lacksMajority(beside?.members ?? []) || lacksMajority(oneOnEachBox) ||
+    return lacksMajority(beside?.findings.members ?? []) || lacksMajority(oneOnEachBox) ||
       (former !== undefined && isDown(former));
   };
-  const awaits: string[] = [];
+  const awaits: Words[] = [];
   const lacks = new Set<string>();
   for (const each of agents) {
-    const { agent, life, says, members = [], failure } = each;
+    const { agent, life, findings: { ready, needs, members = [] }, failure } = each;
     // A leader notices only after a while that it has lost the others.
-    const what = lacksMajority(members) ? "a majority of its group" : says[awaitsField];
-    const description = `agent ${agent}${what === undefined ? "" : ` (it needs ${what})`}`;
+    const what = lacksMajority(members) ? "a majority of its group" : needs;
+    const description = [titled(agent), what === undefined ? "" : ` (it needs ${what})`];
     if (life === "failed") {
       // Or an upgrade would go on to the next box with code that fails.
       awaits.push(
-        `a restart, since agent ${agent} has failed${failure ? `: ${failure}` : ""}`,
+        ["a restart, since ", titled(agent), ` has failed${failure ? `: ${failure}` : ""}`],
       );
-    } else if (life === "idle" || life === "faulted" || says.ready === false) {
+    } else if (life === "idle" || life === "faulted" || ready === false) {
       awaits.push(description);
     } else if (what !== undefined) {
       if (needsOthers(each)) lacks.add(agentOfGroup(groupOf(agent)) || agent);

@@ -2,10 +2,11 @@
 // message. A box answers whatever its groups do, so that a supervisor never waits for other boxes.
 
 import { z } from "zod";
-import { type AgentStatus, awaitsField } from "../../core/contract/agent.ts";
+import type { AgentStatus } from "../../core/contract/agent.ts";
 import { agentsOf, type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import type { ClockOffset } from "../../core/grid/grid_clock.ts";
 import type { AgentId } from "../../core/id.ts";
+import { jsonLength, lengthsOf, lineBytesMax } from "../../core/data/lengths.ts";
 import { asInCode } from "../../core/text/option_name.ts";
 import { agentOfGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { Infer } from "../../core/schema/schema.ts";
@@ -13,9 +14,18 @@ import type { Mesh } from "../../transport/mesh/mesh.ts";
 import type { BoxOptions } from "../box_options.ts";
 import type { DiskSpace } from "../disk_space.ts";
 import { gridStatusOf, makeGridSchema } from "./grid_status.ts";
-import { leadingField, storeFaultField } from "../../core/host/status.ts";
+import { flatten } from "../../core/host/findings.ts";
 import type { Journal } from "../journal/journal.ts";
 import { type AgentCondition, readinessOf } from "./readiness.ts";
+import {
+  type BoxFinding,
+  type BoxReport,
+  describeStoreTrouble,
+  type ReportedAgent,
+  textOf,
+  type Words,
+  wordsOf,
+} from "../status_report.ts";
 import { describeOffset } from "../time_of_day.ts";
 import { rulesOf } from "../../core/contract/compatibility.ts";
 import type { OperatedBox } from "./service.ts";
@@ -98,6 +108,8 @@ export function makeStatusSchema() {
       roundTripMs: count.nullable(),
       queuedCharacters: count,
     })).readonly(),
+    /** The typed form of `statuses`, `awaits`, `objections` and `remarks`. Since release 0.6.0. */
+    report: z.custom<BoxReport>().optional(),
   });
 }
 
@@ -120,7 +132,7 @@ interface BoxParts extends OperatedBox {
   readonly unstored: BoxStatus["unstored"];
   readonly heard: readonly AgentId[];
   readonly founders: readonly AgentId[];
-  readonly objections: readonly string[];
+  readonly objections: readonly (string | Words)[];
   readonly offset: ClockOffset | undefined;
   readonly overloadedSandboxes: readonly AgentId[];
   /** Why agents were stopped. */
@@ -129,9 +141,12 @@ interface BoxParts extends OperatedBox {
   readonly isLinked: boolean;
 }
 
-const describeMissing = (replica: AgentId, missing: string) =>
-  `has a grid file without ${missing}, which the group of ${replica} still counts as members, so it survives ` +
-  'fewer losses. Name their boxes again, and read "Change the boxes" in docs/operations/replicate.md';
+const describeMissing = (replica: AgentId, missing: string): Words => [
+  `has a grid file without ${missing}, which the group of `,
+  { agent: replica },
+  " still counts as members, so it survives fewer losses. Name their boxes again, and read ",
+  '"Change the boxes" in docs/operations/replicate.md',
+];
 
 /** What the log and the status say of a box with `holdWork`. */
 export function describeHold({ nameOption = asInCode }: BoxOptions): string {
@@ -145,77 +160,123 @@ function excusesThrows({ agents }: Grid, name: string): boolean {
   );
 }
 
+/** The agents of a box that have something to report, each with why it has failed. */
+function conditionsOf(parts: BoxParts, now: number): AgentCondition[] {
+  const { host, failures, overloadedSandboxes } = parts;
+  const { grid } = parts.options();
+  const hosted = host.reports(now).map((each) => {
+    // An executor fails because its agent has.
+    const cause = isExecutor(grid, each.agent)
+      ? failures.get(agentOfGroup(groupOf(each.agent)))
+      : undefined;
+    return { ...each, failure: cause ?? failures.get(each.agent) };
+  });
+  const sandboxed = overloadedSandboxes.map((agent): AgentCondition => (
+    { agent, life: "running", own: {}, findings: { overloaded: true } }
+  ));
+  return [...hosted, ...sandboxed];
+}
+
+const isExecutor = ({ agents }: Grid, agent: AgentId): boolean =>
+  roleOf(agents.get(agent)?.type ?? "") === "executor";
+
+/** What needs an operator at one agent: a faulty store, or members that the grid file lacks. */
+function objectionsAt({ agent, findings }: AgentCondition, parts: BoxParts): Words[] {
+  const { grid, stageDriver } = parts.options();
+  const { storeFault, members = [], epoch } = findings;
+  // The members of the first epoch come from the grid file, which may have had more of them.
+  const group = epoch === 0 && groupOf(agent);
+  const known = [...parts.heard, ...parts.founders];
+  const earlier = group ? known.filter((id) => groupOf(id) === group) : [];
+  const missing = [...new Set([...members, ...earlier])]
+    .filter((id) => !grid.agents.has(id as AgentId));
+  return [
+    ...storeFault === undefined ? [] : [describeStoreTrouble(agent, storeFault)],
+    ...missing.length > 0 && !stageDriver?.isChanging
+      ? [describeMissing(agent, missing.join(", "))]
+      : [],
+  ];
+}
+
+/** @param awaited What the box's agents wait for. */
+function findingsOfBox(
+  parts: BoxParts,
+  conditions: readonly AgentCondition[],
+  awaited: readonly Words[],
+): BoxFinding[] {
+  const options = parts.options();
+  const { troubles } = parts.host.disk;
+  const { level, description } = parts.room;
+  const as = (kind: BoxFinding["kind"], all: readonly (string | Words)[]) =>
+    all.map((words) => ({ kind, words: typeof words === "string" ? [words] : words }));
+  const { grave = [], mild = [] } = Object.groupBy(
+    troubles,
+    ({ isGrave }) => isGrave ? "grave" : "mild",
+  );
+  return [
+    ...as("awaits", [
+      ...parts.isLinked ? [] : ["its links to the other boxes"],
+      ...grave.toReversed().map(({ description }) => `its disk, which ${description}`),
+      ...awaited,
+    ]),
+    ...as("objection", [
+      ...parts.objections,
+      ...parts.driver().upkeep?.objections ?? [],
+      ...options.stageDriver?.objections ?? [],
+      ...options.activityPool?.objections ?? [],
+      ...conditions.flatMap((each) => objectionsAt(each, parts)),
+      ...mild.map(({ description }) => `has a disk that ${description}`),
+    ]),
+    // Commands of 0.5.0 expect this to be the first remark.
+    ...as("lowDisk", level === "low" ? [`has a disk that ${description}`] : []),
+    ...as("remark", [
+      ...options.stageDriver?.remarks ?? [],
+      ...options.legacyRemark ? [options.legacyRemark] : [],
+      ...options.holdWork ? [describeHold(options)] : [],
+    ]),
+  ];
+}
+
+/** An entry of `statuses`. Its `says` lacks the findings that a status has in other fields. */
+function flatEntryOf({ agent, life, own, findings }: ReportedAgent): BoxStatus["statuses"][number] {
+  const { needs, storeFault: _fault, members: _members, leading: _leading, ...shown } = findings;
+  if (needs === undefined) return { agent, life, says: flatten({ own, findings: shown }) };
+  return { agent, life, says: flatten({ own, findings: { ...shown, ready: false } }), needs };
+}
+
 /** Describes a running box. */
 export function statusOf(parts: BoxParts): BoxStatus {
-  const { host, mesh, journal, heard, founders, startedAt, isLinked, failures, offset } = parts;
+  const { host, mesh, journal, heard, founders, startedAt, offset } = parts;
   const options = parts.options();
   const driver = parts.driver();
   const now = parts.clock.now();
-  const { box, grid, definitions, version = "" } = options;
-  const objections = [
-    ...parts.objections,
-    ...driver.upkeep?.objections ?? [],
-    ...options.stageDriver?.objections ?? [],
-    ...options.activityPool?.objections ?? [],
-  ];
-  const { level, description, freeBytes, storeBytes } = parts.room;
-  const typeOf = (agent: AgentId) => grid.agents.get(agent)?.type ?? "";
-  const replicas: ReplicaStatus[] = [];
-  const conditions = host.statuses(now).map((each): AgentCondition => {
-    const { [storeFaultField]: storeFault, ...said } = each.says;
-    if (storeFault !== undefined) {
-      objections.push(`has trouble with the store of agent ${each.agent}. ${storeFault}`);
-      each = { ...each, says: said };
-    }
-    if (definitions.get(typeOf(each.agent))?.replica !== undefined) {
-      const { members = [], [leadingField]: _, ...says } = each.says;
-      const replica = replicaStatusOf(each.agent, each.says);
-      if (replica !== undefined) replicas.push(replica);
-      // The members of the first epoch come from the grid file, which may have had more of them.
-      const group = says["epoch"] === 0 && groupOf(each.agent);
-      const earlier = group ? [...heard, ...founders].filter((id) => groupOf(id) === group) : [];
-      const missing = [...new Set([members, earlier].flat())]
-        .filter((id) => !grid.agents.has(id as AgentId));
-      if (missing.length > 0 && !options.stageDriver?.isChanging) {
-        objections.push(describeMissing(each.agent, missing.join(", ")));
-      }
-      const failure = failures.get(each.agent);
-      return { ...each, says, failure, members: each.says["members"] as AgentId[] | undefined };
-    }
-    const isExecutor = roleOf(typeOf(each.agent)) === "executor";
-    // An executor fails because its agent has.
-    const cause = isExecutor ? failures.get(agentOfGroup(groupOf(each.agent))) : undefined;
-    return { ...each, failure: cause ?? failures.get(each.agent) };
-  });
-  for (const agent of parts.overloadedSandboxes) {
-    conditions.push({ agent, life: "running", says: { overloaded: true }, failure: undefined });
-  }
+  const { box, grid, version = "" } = options;
+  const { level, freeBytes, storeBytes } = parts.room;
+  const conditions = conditionsOf(parts, now);
   // Boxes that have left stay linked, but are not expected.
   const links = mesh.links().filter(({ peer }) => grid.boxes.includes(peer));
   const down = new Set(links.filter(({ up }) => !up).map(({ peer }) => peer));
   const { awaits, lacks } = readinessOf(conditions, grid, down);
-  const statuses = conditions.map(({ agent, life, says: { [awaitsField]: needs, ...says } }) => {
-    // What a running executor says is what its agent says, or one shard of it.
-    const isExecutor = life === "running" && roleOf(typeOf(agent)) === "executor";
-    const name = isExecutor ? groupOf(agent) : agent;
-    if (needs === undefined) return { agent: name, life, says };
-    return { agent: name, life, says: { ...says, ready: false }, needs: String(needs) };
-  });
+  const report: BoxReport = {
+    agents: conditions.map(({ agent, life, own, findings }) => {
+      const name = life === "running" && isExecutor(grid, agent) ? groupOf(agent) : agent;
+      return { agent: name, life, own, findings };
+    }),
+    findings: findingsOfBox(parts, conditions, awaits),
+  };
+  const textsOf = (...kinds: BoxFinding["kind"][]) =>
+    wordsOf(report, ...kinds).map((words) => textOf(words));
   const { troubles } = host.disk;
-  for (const { description, isGrave } of troubles) {
-    if (isGrave) awaits.unshift(`its disk, which ${description}`);
-    else objections.push(`has a disk that ${description}`);
-  }
   const running = gridStatusOf(options);
-  return {
+  return withAllFields({
     type: "status",
     box,
     version,
     upMs: Math.round(now - startedAt),
-    awaits: [...isLinked ? [] : ["its links to the other boxes"], ...awaits],
+    awaits: textsOf("awaits"),
     lacks,
     agents: agentsOf(grid, box).length,
-    statuses,
+    statuses: report.agents.map(flatEntryOf),
     queued: host.queued,
     held: driver.held,
     syncMs: driver.syncMs ?? null,
@@ -225,26 +286,38 @@ export function statusOf(parts: BoxParts): BoxStatus {
       excusesThrows(grid, each.agent) ? { ...each, throwing: [] } : each
     ),
     ...parts.unstored && { unstored: parts.unstored },
-    replicas,
+    replicas: conditions.flatMap((each) => replicaStatusOf(each) ?? []),
     ...troubles[0] && { disk: troubles[0].name },
     journalBytes: journal.bytesSinceSnapshot + journal.snapshotBytes,
     ...freeBytes < Infinity && { storeBytes, freeBytes },
     ...parts.backup && { backup: parts.backup },
     heard,
     founders,
-    objections,
-    remarks: [
-      ...level === "low" ? [`has a disk that ${description}`] : [],
-      ...options.stageDriver?.remarks ?? [],
-      ...options.legacyRemark ? [options.legacyRemark] : [],
-      ...options.holdWork ? [describeHold(options)] : [],
-    ],
+    objections: textsOf("objection"),
+    remarks: textsOf("lowDisk", "remark"),
     ...offset && { clock: { aheadMs: offset.aheadMs, trouble: describeOffset(offset) } },
     ...running && { grid: running },
     links: links.map(({ peer, up, roundTripMs = null, queuedCharacters }) => (
       { peer, up, roundTripMs, queuedCharacters }
     )),
-  };
+    report,
+  });
+}
+
+/** Makes the compiler name each field that `statusOf` forgets, even an optional one. */
+function withAllFields<S extends BoxStatus>(
+  status: S & Record<Exclude<keyof BoxStatus, keyof S>, unknown>,
+): BoxStatus {
+  return status;
+}
+
+/**
+ * A status as a client gets it. The report doubles its length, so it is left out unless the client
+ * has asked for it, and it fits into a line.
+ */
+export function forClient(status: BoxStatus, wantsReport: boolean): BoxStatus {
+  const { report: _, ...rest } = status;
+  return wantsReport && jsonLength(status) <= lengthsOf(lineBytesMax).part ? status : rest;
 }
 
 /** Makes the schema of an entry in the field `replicas` of a status. */
@@ -262,15 +335,15 @@ function makeReplicaSchema() {
 
 type ReplicaStatus = z.infer<ReturnType<typeof makeReplicaSchema>>;
 
-/** Undefined for a replica that is no member. */
-function replicaStatusOf(agent: string, says: AgentStatus): ReplicaStatus | undefined {
-  const { members, leader, differsFrom, [leadingField]: leading } = says;
-  if (!Array.isArray(members)) return undefined;
+/** Undefined for an agent that is no member of a group. */
+function replicaStatusOf({ agent, findings }: AgentCondition): ReplicaStatus | undefined {
+  const { members, leader, differsFrom, leading } = findings;
+  if (members === undefined) return undefined;
   return {
     agent,
     group: groupOf(agent) || String(members[0]),
     hasLeader: typeof leader === "string",
     differs: differsFrom !== undefined,
-    ...leading !== undefined && { leading: leading as ReplicaStatus["leading"] },
+    ...leading !== undefined && { leading },
   };
 }

@@ -2,54 +2,18 @@
 
 import { format as formatDuration } from "@std/fmt/duration";
 import { z } from "zod";
-import type { AgentStatus } from "../../core/contract/agent.ts";
+import type { ReportedAgent } from "../../box/status_report.ts";
 import { inColumns, plural } from "../../core/text/wording.ts";
-import { fieldsOf } from "../../core/data/record.ts";
-import { pendingField } from "../../core/host/status.ts";
+import type { Findings } from "../../core/host/findings.ts";
+import type { PendingItem, PendingStatus } from "../../core/host/work/pending_status.ts";
 import { unlessThrown } from "../../core/error.ts";
-import type { BlockedWork } from "../../core/messages/inspection.ts";
 import { pastable } from "../grid/next_command.ts";
 import { describeIssues } from "../../core/schema/schema.ts";
 
 /** Writes another command for the same grid, for the user to paste. */
 export type LineOf = (command: string, ...operands: string[]) => string;
 
-const workSchema = z.object({
-  kind: z.string(),
-  name: z.string(),
-  to: z.string().optional(),
-  key: z.string().optional(),
-  ageMs: z.number(),
-  attempt: z.number().optional(),
-  queue: z.string().optional(),
-  isQueued: z.boolean().optional(),
-  error: z.string().optional(),
-});
-
-/** A `PendingStatus`, as it comes from a box. */
-const pendingSchema = z.object({
-  alarms: z.number(),
-  activities: z.number(),
-  questions: z.number(),
-  failing: z.number().optional(),
-  held: z.number().optional(),
-  heldActivities: z.array(z.string()).optional(),
-  heldPending: z.array(z.number()).optional(),
-  blocked: z.array(z.object({
-    name: z.string(),
-    behind: z.enum(["failing", "held"]),
-    waiting: z.number(),
-    isLowerBound: z.literal(true).exactOptional(),
-    queues: z.array(z.object({ queue: z.string(), waiting: z.number(), id: z.string() })),
-  })).optional(),
-  givenUp: z.number().optional(),
-  nextAlarmAt: z.number().optional(),
-  oldest: z.array(workSchema),
-  oldestUnhandled: z.array(workSchema).optional(),
-});
-
-type PendingWork = z.infer<typeof workSchema>;
-type Statuses = readonly { readonly agent: string; readonly says: AgentStatus }[];
+type Reports = readonly Pick<ReportedAgent, "agent" | "findings">[];
 
 /** How much of an error has room in a table. --json has the rest. */
 const errorLengthMax = 120;
@@ -59,30 +23,16 @@ export function shortError(whole: string): string {
   return error.length > errorLengthMax ? `${error.slice(0, errorLengthMax)}...` : error;
 }
 
-function pendingIn(says: AgentStatus) {
-  return pendingSchema.safeParse(says[pendingField]).data;
+/** How many items of work fail. An old box has no count, and tells only of its oldest work. */
+export function failingIn({ pending }: Findings): number {
+  return pending?.failing ?? pending?.oldest.filter(({ error }) => error !== undefined).length ?? 0;
 }
-
-/** How many items of work fail. A box of an earlier release has no count, and tells only the errors of its oldest work. */
-export function failingIn(says: AgentStatus): number {
-  const { failing, oldest } = fieldsOf(says[pendingField]);
-  return Number(failing) ||
-    [oldest].flat().filter((work) => fieldsOf(work).error !== undefined).length;
-}
-
-export const stuckIn = (says: AgentStatus): number =>
-  Number(fieldsOf(says[pendingField]).stuck) || 0;
-
-export const unhandledIn = (says: AgentStatus): number =>
-  Number(fieldsOf(says[pendingField]).unhandled) || 0;
 
 /** The held activities, each with how much work it has pending. A box of 0.5.0 has no counts. */
-export function heldActivitiesIn(says: AgentStatus): Map<string, number | undefined> {
-  const { heldActivities = [], heldPending } = pendingIn(says) ?? {};
+export function heldActivitiesIn({ pending }: Findings): Map<string, number | undefined> {
+  const { heldActivities = [], heldPending } = pending ?? {};
   return new Map(heldActivities.map((name, at) => [name, heldPending?.[at]]));
 }
-
-export const blockedWorkIn = (says: AgentStatus): BlockedWork[] => pendingIn(says)?.blocked ?? [];
 
 /** The command that begins or ends the hold on all work of an activity. */
 export const holdCommandOf = (
@@ -93,9 +43,8 @@ export const holdCommandOf = (
 ): string => `${lineOf("work", agent, action)} --all ${pastable(name)}`;
 
 /** How much an agent has pending, as phrases. */
-export function countPending(says: AgentStatus): string[] {
-  const pending = pendingIn(says);
-  const { alarms, activities, questions, nextAlarmAt, failing, held, givenUp } = pending ?? {};
+export function countPending(pending: PendingStatus): string[] {
+  const { alarms, activities, questions, nextAlarmAt, failing, held, givenUp } = pending;
   // Null for a time that no date can hold.
   const next: string | null = new Date(nextAlarmAt ?? NaN).toJSON();
   const when = next === null ? "" : ` (next at ${next.replace(/\.\d+Z$/, "Z")})`;
@@ -109,19 +58,19 @@ export function countPending(says: AgentStatus): string[] {
   ];
 }
 
-export function nameWork({ kind, name, to }: Pick<PendingWork, "kind" | "name" | "to">): string {
+export function nameWork({ kind, name, to }: Pick<PendingItem, "kind" | "name" | "to">): string {
   return `${kind} ${name}${to === undefined ? "" : ` to ${to}`}`;
 }
 
-function describePlace({ queue, isQueued }: PendingWork): string {
+function describePlace({ queue, isQueued }: PendingItem): string {
   if (queue === undefined) return "";
   return `, ${isQueued ? "waiting in" : "at the front of"} queue ${JSON.stringify(queue)}`;
 }
 
 /** A table of the oldest pending work of each agent; empty if no agent has any. */
-export function listPending(statuses: Statuses): string[] {
-  const rows = statuses.flatMap(({ agent, says }) => {
-    const { oldest = [], oldestUnhandled = [] } = pendingIn(says) ?? {};
+export function listPending(reports: Reports): string[] {
+  const rows = reports.flatMap(({ agent, findings }) => {
+    const { oldest = [], oldestUnhandled = [] } = findings.pending ?? {};
     return [...oldest, ...oldestUnhandled].map((work) => [
       agent,
       nameWork(work) + (oldest.includes(work) ? describePlace(work) : ", given up"),
@@ -136,13 +85,13 @@ export function listPending(statuses: Statuses): string[] {
 }
 
 /**
- * For each agent, what that table lacks, and the commands that show it.
+ * For each agent, says if the table of pending work is incomplete, and which commands list all.
  *
- * @param statuses The shards of an agent have its name.
+ * @param reports Each shard must have the name of its agent.
  */
-export function pointToWork(statuses: Statuses, lineOf: LineOf): string[] {
-  return [...Map.groupBy(statuses, ({ agent }) => agent)].flatMap(([agent, shards]) => {
-    const all = shards.flatMap(({ says }) => pendingIn(says) ?? []);
+export function pointToWork(reports: Reports, lineOf: LineOf): string[] {
+  return [...Map.groupBy(reports, ({ agent }) => agent)].flatMap(([agent, shards]) => {
+    const all = shards.flatMap(({ findings }) => findings.pending ?? []);
     const isCut = all.some(({ activities, questions, failing = 0, oldest }) =>
       activities + questions > oldest.filter(({ kind }) => kind !== "alarm").length ||
       failing > oldest.filter(({ error }) => error !== undefined).length

@@ -1,13 +1,12 @@
-// `ovid status`: asks each box of a running grid for its condition, for people, scripts and supervisors.
+// `ovid status`: asks each box of a running grid for its condition, on behalf of people, scripts
+// and supervisors.
 
-import { format as formatBytes } from "@std/fmt/bytes";
-import { z } from "zod";
 import { comingLinks } from "../../box/operator/readiness.ts";
+import { textOf, type Words } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { inColumns } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { pendingField, runsField, waitingField } from "../../core/host/status.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
@@ -18,29 +17,32 @@ import {
   askStatus,
   type AskStatusOptions,
   peerMsMax,
+  reportIn,
   type StatusAnswer,
   willLink,
 } from "../../admin/ask_status.ts";
 import { type Call, type Command, exitCodes, refuseFlags, UsageError } from "../shell/command.ts";
 import { gridFlags, readGridFile, refused } from "../grid/file.ts";
-import { nextCommand, pastable } from "../grid/next_command.ts";
+import { nextCommand } from "../grid/next_command.ts";
 import { requireBox } from "../grid/boxes.ts";
 import { warnOfExpiry } from "../grid/security.ts";
 import { Interruption } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
+import { describeAgent } from "./agent_phrases.ts";
+import { tableOfBoxes } from "./box_columns.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { type Reported, reportsIn, WholeStatus } from "./whole_status.ts";
-import { countPending, inSeconds, type LineOf, listPending, pointToWork } from "./pending.ts";
+import { type LineOf, listPending, pointToWork } from "./pending.ts";
 import { describeAnswer, lacksAt, throwingIn, troublesAt, troublesOf } from "./troubles.ts";
-import { countRuns, pointToFailedRuns } from "./runs.ts";
-import { statusesByAgent, warningsOf } from "./warnings.ts";
+import { pointToFailedRuns } from "./runs.ts";
+import { reportsByAgent, warningsOf } from "./warnings.ts";
 import { accessAs, type GridAccess } from "../grid/access.ts";
 
 const answerS = answerMsMax / 1000;
 
-/** The time between two looks of --watch, and of --wait. */
+/** How often --watch and --wait ask the boxes again. */
 const watchMs = 1000;
 const waitStepMs = 200;
 
@@ -117,7 +119,7 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
     const show = (seen: Look) =>
       call.has("json") ? asJson(seen, lineOf) : asText(seen, lineOf, call.has("parts"));
     if (!call.has("watch")) {
-      // A script that restarts one box after another may be rolling out the fix.
+      // With --wait, a throwing handler is excused: the script may be rolling out its fix.
       const excusesThrows = waitMs > 0 && !call.has("strict");
       const isFine = ({ answers, grid }: Look) =>
         troublesOf(answers, grid).every(({ kind }) => excusesThrows && kind === "throwing") &&
@@ -162,7 +164,7 @@ async function probe(
   return isFine(answer) ? exitCodes.fine : exitCodes.failure;
 }
 
-/** Looks until all is fine, or the time is over. Returns what it has seen last. */
+/** Calls `look` until its result is fine or `waitMs` has passed, and returns the last result. */
 async function lookUntil<T>(
   isFine: (seen: T) => boolean,
   waitMs: number,
@@ -176,159 +178,83 @@ async function lookUntil<T>(
   }
 }
 
-/** The upgrades that the leaders on a box know of. They are no trouble, or a script could not go on to the next box. */
-function upgradesAt({ statuses }: BoxStatus, grid: Pick<Grid, "agents">): string[] {
-  const boxOf = (agent: string) => grid.agents.get(agent as AgentId)?.box ?? agent;
-  return statuses.flatMap(({ agent, says }) => {
-    const { to, waitsFor } = upgradeSchema.safeParse(says["upgrade"]).data ?? {};
-    if (waitsFor === undefined) return [];
-    const boxes = waitsFor.map(boxOf).join(", ");
-    const isPart = roleOf(grid.agents.get(agent as AgentId)?.type ?? "") === "replica";
-    const what = isPart ? groupOf(agent) : `the group of ${agent}`;
-    return [`the upgrade of ${what} to version ${to} waits for ${boxes}`];
+/**
+ * The upgrades that the leaders on a box wait for. They are no troubles, since a script must go on
+ * to upgrade the next box.
+ */
+function upgradesAt(status: BoxStatus, grid: Pick<Grid, "agents">): Words[] {
+  const entryOf = (agent: string) => grid.agents.get(agent as AgentId);
+  return reportIn(status).agents.flatMap(({ agent, findings: { upgrade } }) => {
+    if (upgrade === undefined) return [];
+    const boxes = upgrade.waitsFor.map((id) => entryOf(id)?.box ?? id).join(", ");
+    const isPart = roleOf(entryOf(agent)?.type ?? "") === "replica";
+    const group = isPart ? { agent: groupOf(agent) } : `the group of ${agent}`;
+    return [["the upgrade of ", group, ` to version ${upgrade.to} waits for ${boxes}`]];
   });
 }
 
-const upgradeSchema = z.object({ to: z.number(), waitsFor: z.array(z.string()) });
-
-function asJson({ answers, grid }: Look, lineOf: LineOf): string {
+export function asJson({ answers, grid }: Look, lineOf: LineOf): string {
   const backup = lastBackupIn(answers);
   return answers.map((answer) => {
-    const troubles = [...troublesAt(answer), ...throwingIn([answer])];
+    const troubles = [...troublesAt(answer).map((words) => textOf(words)), ...throwingIn([answer])];
     if ("fault" in answer) {
       return JSON.stringify({ box: answer.box, fault: answer.fault, troubles, warnings: [] });
     }
-    const { type: _, ...status } = answer.status;
+    const { type: _type, report: _report, ...status } = answer.status;
     if (status.grid !== undefined) status.grid = { ...status.grid, agents: undefined };
-    const upgrades = upgradesAt(answer.status, grid);
+    const upgrades = upgradesAt(answer.status, grid).map((words) => textOf(words));
     const warnings = warningsOf([answer], grid, lineOf, backup).map(({ text }) => text);
     return JSON.stringify({ ...status, backup, troubles, warnings, upgrades });
   }).join("\n");
 }
 
-/** What people read. */
+/** The output of `ovid status` without --json. */
 export function asText(look: Look, lineOf: LineOf, showsParts: boolean): string {
   const { answers, grid } = look;
-  const up = answers.flatMap((answer) => "fault" in answer ? [] : [answer]);
-  const boxes = up.map(({ box, status }) => [
-    box,
-    status.version,
-    inSeconds(status.upMs),
-    `${status.agents}`,
-    `${status.queued}`,
-    `${status.held}`,
-    formatBytes(status.journalBytes),
-    ...[status.storeBytes, status.freeBytes].map((bytes) =>
-      bytes === undefined ? "-" : formatBytes(bytes)
-    ),
-    status.disk === "stalled" || status.disk === "slow" ? status.disk : inMs(status.syncMs),
-    `${status.links.filter((link) => link.up).length}/${status.links.length}`,
-    inMs(slowest(status.links)),
-  ]);
-  const statuses = reportsIn(answers);
-  const positions = new Map(statuses.map(({ agent, says }) => [agent, Number(says["position"])]));
-  const phrasesOf = (status: Reported) => describeStatus(status, positions);
+  const boxes = answers.flatMap((each) => "fault" in each ? [] : { ...each.status, box: each.box });
+  const reports = reportsIn(answers);
+  const positions = new Map(reports.map(({ agent, findings }) => [agent, findings.position]));
+  const phrasesOf = (report: Reported) => describeAgent(report, positions);
   const shownGrid = showsParts ? noAgents : grid;
   const whole = new WholeStatus(shownGrid, answers);
   const agents = [
     ...whole.rows(phrasesOf),
-    ...statuses.filter(({ agent }) => !whole.covers(agent)).map((status) => [
-      whole.reword(status.agent),
-      status.box,
-      phrasesOf(status).join(", ") || (status.says.ready ? "ready" : "running"),
+    ...reports.filter(({ agent }) => !whole.covers(agent)).map((report) => [
+      whole.nameOf(report),
+      report.box,
+      phrasesOf(report).join(", ") || (report.findings.ready ? "ready" : "running"),
     ]),
   ];
   const backup = lastBackupIn(answers);
   const remarks = [
     ...look.remarks,
-    ...backup && !backup.overdue ? [describeBackup(backup)] : [],
-    ...up.flatMap(({ status }) => upgradesAt(status, grid)),
-  ].map((remark) => whole.reword(remark)).concat(
-    pointToFailedRuns(statusesByAgent(answers, grid), lineOf),
+    ...backup && !backup.overdue ? [[describeBackup(backup)]] : [],
+    ...boxes.flatMap((status) => upgradesAt(status, grid)),
+  ].map((words) => whole.textOf(words)).concat(
+    pointToFailedRuns(reportsByAgent(answers, grid), lineOf),
     warningsOf(answers, grid, lineOf).map(({ text }) => `warning: ${text}`),
     troublesOf(answers, shownGrid).map(({ text }) => `! ${text}`),
   );
   const names = new WholeAgents(grid.agents.values());
   const pending = [
-    ...listPending(statuses.map((each) => ({ ...each, agent: whole.reword(each.agent) }))),
-    ...pointToWork(statuses.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),
+    ...listPending(reports.map((each) => ({ ...each, agent: whole.nameOf(each) }))),
+    ...pointToWork(reports.map((each) => ({ ...each, agent: names.nameOf(each.agent) })), lineOf),
   ];
-  const columns = "BOX VERSION UP AGENTS QUEUED UNSYNCED JOURNAL STORES FREE SYNC LINKS PING";
   return [
-    ...inColumns(boxes.length === 0 ? [] : [columns.split(" "), ...boxes]),
+    ...inColumns(tableOfBoxes(boxes)),
     ...agents.length === 0 ? [] : ["", ...inColumns([["AGENT", "BOX", "STATUS"], ...agents])],
     ...pending.length === 0 ? [] : ["", ...pending],
     ...remarks.length === 0 ? [] : ["", ...remarks],
   ].join("\n").trimStart();
 }
 
-/** A grid in which nothing is a part. */
+/** With this grid, no part is attributed to an agent, so each gets a row of its own. */
 const noAgents = { agents: new Map() };
 
-/** @param positions How far each replica has got. */
-function describeStatus(
-  { agent, life, says, needs }: Reported,
-  positions: ReadonlyMap<string, number>,
-): string[] {
-  const { [pendingField]: _pending, [runsField]: _runs, [waitingField]: waiting, ...plain } = says;
-  const { ready, leader, position, ...all } = plain;
-  const { toUpgrade, upgraded: _upgraded, outdated, ...others } = all;
-  const rest = typeof toUpgrade === "number" ? others : all;
-  // A replica's remarks have lines of their own.
-  const isShown = (name: string) =>
-    position === undefined || (name !== "upgrade" && name !== "differsFrom");
-  const lead = positions.get(String(leader)) ?? NaN;
-  // The boxes answer at slightly different moments.
-  const behind = Math.max(0, lead - Number(position)) || 0;
-  return [
-    ...life === "running" ? [] : [life],
-    ...needs ? [`needs ${needs}`] : ready === false ? ["not ready"] : [],
-    ...leader === agent ? ["leads"] : typeof leader === "string" ? [`follows ${leader}`] : [],
-    ...behind === 0 ? [] : [`${behind} behind`],
-    ...position === undefined ? [] : [`position ${position}`],
-    ...Object.entries(rest).filter(([name]) => isShown(name)).map(([name, value]) => {
-      if (name === "holdsWork" && value === true) return "holds all work";
-      if (name === "holdsBackQuestionsOf") {
-        return `holds back questions of ${value} (too many are open)`;
-      }
-      if (name === "indexed" && "entities" in rest) {
-        return `builds its index (${value} of ${rest.entities}${describeWaiting(waiting)})`;
-      }
-      if (typeof value === "boolean") return value ? name : `not ${name}`;
-      return `${name} ${JSON.stringify(value)}`;
-    }),
-    ...typeof toUpgrade === "number" ? [describeUpgrade(toUpgrade, outdated)] : [],
-    ...countRuns(says),
-    ...countPending(says),
-  ];
-}
-
-/** A box of an earlier release does not name the fields. */
-function describeWaiting(fields: unknown): string {
-  if (!Array.isArray(fields)) return "";
-  if (fields.length === 0) return "; no list waits";
-  const names = fields.includes("*")
-    ? "any field"
-    : fields.map((field) => pastable(String(field))).join(" or ");
-  return `; lists by ${names} wait`;
-}
-
-function describeUpgrade(left: number, failed: unknown): string {
-  const remain = left === 1 ? "1 entity remains" : `${left} entities remain`;
-  return `upgrading (${remain}${failed === undefined ? "" : `, ${failed} failing`})`;
-}
-
-/** The longest round trip to another box. */
-function slowest(links: BoxStatus["links"]): number | null {
-  const known = links.flatMap(({ roundTripMs }) => roundTripMs ?? []);
-  return known.length === 0 ? null : Math.max(...known);
-}
-
-function inMs(ms: number | null): string {
-  return ms === null ? "-" : `${ms.toFixed(1)} ms`;
-}
-
-/** The status of `box`, for `--ready`. It also awaits the links that are about to come up, to those of `boxes`. */
+/**
+ * The status of `box`, for `--ready`. Its `awaits` also lists the missing links to those of `boxes`
+ * that are running, since these links are about to come up.
+ */
 export async function askReadiness(
   box: BoxId,
   boxes: readonly BoxId[],

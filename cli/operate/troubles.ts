@@ -1,12 +1,13 @@
-// What is wrong with a running grid, by the statuses of its boxes. Any trouble makes `ovid status` exit with 1, and the
-// page of `ovid watch` red. warnings.ts has the lesser findings.
+// What is wrong with a running grid, by the statuses of its boxes. Any trouble makes `ovid status`
+// exit with 1, and the page of `ovid watch` red. Lesser problems are in warnings.ts.
 
-import type { StatusAnswer } from "../../admin/ask_status.ts";
+import { reportIn, type StatusAnswer } from "../../admin/ask_status.ts";
+import { joinWords, type Words, wordsOf } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { quote } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { replicaPartOf } from "../../core/grid/parts.ts";
-import { WholeStatus } from "./whole_status.ts";
+import { reportsIn, WholeStatus } from "./whole_status.ts";
 
 /** The statuses of the boxes that have answered. */
 export const statusesIn = (answers: readonly StatusAnswer[]): BoxStatus[] =>
@@ -24,7 +25,11 @@ export function lacksAt(answer: StatusAnswer): string[] {
 }
 
 export interface Trouble {
-  /** `box`: one is down, cut off or objects. `group`: one has no member. `throwing`: a handler fails for every request. */
+  /**
+   * - `box`: a box is down, cut off, not ready, or needs an operator.
+   * - `group`: a group has no member.
+   * - `throwing`: a handler fails for every request.
+   */
   readonly kind: "box" | "group" | "throwing";
   readonly text: string;
 }
@@ -38,47 +43,57 @@ export function troublesOf(
   const whole = new WholeStatus(grid, answers);
   const ofBoxes = answers.flatMap((answer) => troublesAt(answer, down));
   return [
-    ...ofBoxes.map((text): Trouble => ({ kind: "box", text: whole.reword(text) })),
-    ...unbornIn(answers).map((text): Trouble => ({ kind: "group", text: whole.reword(text) })),
+    ...ofBoxes.map((words): Trouble => ({ kind: "box", text: whole.textOf(words) })),
+    ...memberlessGroupsIn(answers).map((words): Trouble => ({
+      kind: "group",
+      text: whole.textOf(words),
+    })),
     ...throwingIn(answers).map((text): Trouble => ({ kind: "throwing", text })),
   ];
 }
 
-/** Names the groups whose replicas all wait to be taken in. */
-function unbornIn(answers: readonly StatusAnswer[]): string[] {
-  // A group may be on the box that is down.
+/** A trouble for each group in which all replicas wait to become members. */
+function memberlessGroupsIn(answers: readonly StatusAnswer[]): Words[] {
+  // The members may be on a box that is down.
   if (answers.some((answer) => "fault" in answer)) return [];
-  const all = statusesIn(answers).flatMap(({ statuses }) => statuses);
-  const isUnborn = (statuses: typeof all) =>
-    statuses.some(({ says }) => says["member"] === false) &&
-    !statuses.some(({ says }) => "leader" in says);
+  const all = reportsIn(answers);
+  const hasNoMember = (reports: typeof all) =>
+    reports.some(({ findings }) => findings.member === false) &&
+    reports.every(({ findings }) => findings.leader === undefined);
   const advice =
     "stop all boxes and start them with --new, which keeps all data; otherwise restore a backup";
-  if (isUnborn(all)) return [`no replica belongs to a group: if the grid is new, ${advice}`];
+  if (hasNoMember(all)) return [[`no replica belongs to a group: if the grid is new, ${advice}`]];
   const groups = Map.groupBy(all, ({ agent }) => replicaPartOf(agent)?.group);
-  return [...groups].filter(([name, statuses]) => name !== undefined && isUnborn(statuses))
-    .map(([name]) => `no replica of ${name} belongs to its group: if that agent is new, ${advice}`);
+  return [...groups].flatMap(([agent, reports]) =>
+    agent !== undefined && hasNoMember(reports)
+      ? [["no replica of ", { agent }, ` belongs to its group: if that agent is new, ${advice}`]]
+      : []
+  );
 }
 
-/** @param down The boxes that do not answer. It is no news that others have no link to them. */
-export function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): string[] {
-  if ("fault" in answer) return [describeAnswer(answer)];
-  const { box, status: { awaits, links, statuses, clock, objections = [] } } = answer;
+/** @param down The boxes that do not answer. A missing link to one of them is not reported. */
+export function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): Words[] {
+  if ("fault" in answer) return [[describeAnswer(answer)]];
+  const { box, status: { links, clock } } = answer;
+  const report = reportIn(answer.status);
+  const awaits = wordsOf(report, "awaits");
   const unlinked = links.filter(({ up, peer }) => !up && !down?.has(peer)).map(({ peer }) => peer);
-  // Boxes of earlier releases do not say what their replicas need.
-  const alone = statuses.filter(({ says, needs }) => says["leader"] === null && !needs);
+  // A replica without a leader says that it `needs` one, unless its box is of an early release.
+  const leaderless = report.agents.filter(({ findings }) =>
+    findings.leader === null && !findings.needs
+  );
   return [
-    ...awaits.length === 0 ? [] : [describeAnswer(answer)],
-    ...unlinked.length === 0 ? [] : [`${box} has no link to ${unlinked.join(", ")}`],
-    ...lacksAt(answer),
-    ...objections.map((objection) => `${box} ${objection}`),
-    ...clock === undefined ? [] : [`${box} ${clock.trouble}`],
-    ...alone.map(({ agent }) => `${agent} hears no leader`),
-    ...statuses.flatMap(({ agent, says: { differsFrom, position } }) =>
-      position !== undefined && Array.isArray(differsFrom)
-        ? [`the state of ${agent} differs from that of ${differsFrom.join(" and ")}`]
-        : []
-    ),
+    ...awaits.length === 0 ? [] : [[`${box} waits for `, ...joinWords(awaits, ", ")]],
+    ...unlinked.length === 0 ? [] : [[`${box} has no link to ${unlinked.join(", ")}`]],
+    ...lacksAt(answer).map((text) => [text]),
+    ...wordsOf(report, "objection").map((words) => [`${box} `, ...words]),
+    ...clock === undefined ? [] : [[`${box} ${clock.trouble}`]],
+    ...leaderless.map(({ agent }) => [{ agent }, " hears no leader"]),
+    ...report.agents.flatMap(({ agent, findings: { differsFrom } }) => {
+      if (differsFrom === undefined) return [];
+      const others = joinWords(differsFrom.map((agent) => [{ agent }]), " and ");
+      return [["the state of ", { agent }, " differs from that of ", ...others]];
+    }),
   ];
 }
 

@@ -1,24 +1,18 @@
-// What an operator should look into, though the grid serves. `ovid status` and the page of `ovid watch` share it.
-// Unlike a trouble, a warning changes the exit code only with --strict: scripts that restart boxes must go on.
+// What an operator should look into, though the grid serves. `ovid status` and the page of
+// `ovid watch` share it. Unlike a trouble, a warning changes the exit code only with --strict, so
+// that a script which restarts boxes can go on.
 
-import type { StatusAnswer } from "../../admin/ask_status.ts";
+import { reportIn, type StatusAnswer } from "../../admin/ask_status.ts";
+import { type ReportedAgent, textOf, wordsOf } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
-import type { AgentStatus } from "../../core/contract/agent.ts";
+import type { Findings } from "../../core/host/findings.ts";
 import { count } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { describeGroup, groupOf, shardIn } from "../../core/grid/parts.ts";
 import { unindexedCountMax } from "../../core/host/index/entity_index.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeBackup, type LastBackup, lastBackupIn } from "./last_backup.ts";
-import {
-  blockedWorkIn,
-  failingIn,
-  heldActivitiesIn,
-  holdCommandOf,
-  type LineOf,
-  stuckIn,
-  unhandledIn,
-} from "./pending.ts";
+import { failingIn, heldActivitiesIn, holdCommandOf, type LineOf } from "./pending.ts";
 import { nameLogs, requestsByAgent, statusesIn, troublesAt } from "./troubles.ts";
 import { unhandledCountMax } from "../../core/host/work/given_up.ts";
 import { mergeBlocked } from "../../core/host/work/blocked_queues.ts";
@@ -57,8 +51,8 @@ export function warningsOf(
   backup: LastBackup | undefined = lastBackupIn(answers),
 ): Warning[] {
   const boxes = statusesIn(answers);
-  const agents = statusesByAgent(answers, grid);
-  // A box that is down, cut off or not ready is named already, and explains its silent replicas.
+  const agents = reportsByAgent(answers, grid);
+  // A box that is down, cut off or not ready is a trouble. Its silent replicas get no warning.
   const areBoxesFine = answers.every((answer) => troublesAt(answer).length === 0);
   return [
     ...[...agents].flatMap(([agent, parts]) => warnOfAgent(agent, parts, lineOf)),
@@ -76,37 +70,43 @@ export function warningsOf(
   ];
 }
 
-/** The statuses of each agent's shards and parts, by the agent's name in the grid file. */
-export function statusesByAgent(
+/** The reports of each agent's shards and parts, by the agent's name in the grid file. */
+export function reportsByAgent(
   answers: readonly StatusAnswer[],
   grid: Pick<Grid, "agents">,
-): Map<string, BoxStatus["statuses"]> {
+): Map<string, readonly ReportedAgent[]> {
   const whole = new WholeAgents(grid.agents.values());
-  return Map.groupBy(latestStatuses(statusesIn(answers)), ({ agent }) => whole.nameOf(agent));
+  return Map.groupBy(latestReports(statusesIn(answers)), ({ agent }) => whole.nameOf(agent));
 }
 
-/** One status for each name. A former leader may still tell of its shard, so the box that has got furthest counts. */
-function latestStatuses(boxes: readonly BoxStatus[]): BoxStatus["statuses"] {
-  const all = boxes.flatMap(({ statuses }) => {
-    const leaders = statuses.filter(({ agent, says }) => says.leader === agent);
-    const led = new Map(leaders.map(({ agent, says }) => [groupOf(agent), Number(says.position)]));
-    return statuses.map((status) => ({ ...status, position: led.get(status.agent) ?? -1 }));
+/**
+ * One report for each name. A former leader may still report on its shard, so the box whose leader
+ * has the highest position counts.
+ */
+function latestReports(boxes: readonly BoxStatus[]): readonly ReportedAgent[] {
+  const all = boxes.flatMap((box) => {
+    const { agents } = reportIn(box);
+    const leaders = agents.filter(({ agent, findings }) => findings.leader === agent);
+    const positions = new Map(
+      leaders.map(({ agent, findings }) => [groupOf(agent), findings.position]),
+    );
+    return agents.map((report) => ({ ...report, position: positions.get(report.agent) ?? -1 }));
   });
   return [...Map.groupBy(all, ({ agent }) => agent).values()].flatMap((same) =>
     same.sort((a, b) => b.position - a.position).slice(0, 1)
   );
 }
 
-function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf): Warning[] {
+function warnOfAgent(agent: string, parts: readonly ReportedAgent[], lineOf: LineOf): Warning[] {
   const warnings: Warning[] = [];
   const add = (
     kind: Warning["kind"],
-    finding: string,
+    problem: string,
     advice: string,
     amount?: number,
     waiting = 0,
   ) => {
-    const summary = `${agent} ${finding}`;
+    const summary = `${agent} ${problem}`;
     if (amount !== 0) {
       warnings.push({
         kind,
@@ -118,39 +118,41 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
       });
     }
   };
-  const sum = (read: (says: AgentStatus) => unknown) =>
-    parts.reduce((total, { says }) => total + (Number(read(says)) || 0), 0);
-  const stuck = sum(stuckIn);
+  const sum = (read: (findings: Findings) => number | undefined) =>
+    parts.reduce((total, { findings }) => total + (read(findings) ?? 0), 0);
+  const stuck = sum(({ pending }) => pending?.stuck);
   // Each stuck run is also one item of failing work.
   const failing = Math.max(0, sum(failingIn) - stuck);
   const seeWork = `see why with ${lineOf("work", agent)}`;
   const { failing: behindFailing = [], held: behindHeld = [] } = Object.groupBy(
-    mergeBlocked(parts.flatMap(({ says }) => blockedWorkIn(says))),
+    mergeBlocked(parts.flatMap(({ findings }) => findings.pending?.blocked ?? [])),
     ({ behind }) => behind,
   );
-  const findings = [
+  const phrases = [
     `has ${count(failing, "failing work item")}`,
     ...behindFailing.map(describeBlocked),
   ];
   const waiting = behindFailing.reduce((total, each) => total + each.waiting, 0);
-  add("failing", findings.join(", and "), seeWork, failing, waiting);
-  const unhandled = sum(unhandledIn);
+  add("failing", phrases.join(", and "), seeWork, failing, waiting);
+  const unhandled = sum(({ pending }) => pending?.unhandled);
   const has = unhandled < unhandledCountMax ? "has" : "has at least";
   const retry = `retry or cancel each with ${lineOf("work", agent)}`;
   add("unhandled", `${has} ${count(unhandled, "unhandled activity failure")}`, retry, unhandled);
   add("stuck", `has ${count(stuck, "stuck run")}`, `deploy corrected code; ${seeWork}`, stuck);
-  for (const name of new Set(parts.flatMap(({ says }) => [...heldActivitiesIn(says).keys()]))) {
+  for (
+    const name of new Set(parts.flatMap(({ findings }) => [...heldActivitiesIn(findings).keys()]))
+  ) {
     add("held", ...describeHold(agent, name, parts, lineOf));
   }
   for (const blocked of behindHeld) {
     add("held", `has ${describeBlocked(blocked)}`, `see which with ${lineOf("work", agent)}`);
   }
-  // Each replica counts them too, but only the running agent tells its `entities`.
-  const unindexed = sum((says) => says.entities && says.unindexed);
+  // Replicas also count unindexed entities, but only the running agent reports `entities`.
+  const unindexed = sum(({ entities, unindexed }) => entities && unindexed);
   const amount = unindexed < unindexedCountMax ? unindexed : `at least ${unindexed}`;
   const mendIndex = `deploy corrected code; see why with ${lineOf("entities", agent)} --failing`;
   add("unindexed", `cannot index ${amount} of its entities`, mendIndex, unindexed);
-  if (parts.some(({ says }) => says.overloaded === true)) {
+  if (parts.some(({ findings }) => findings.overloaded === true)) {
     const advice = "send fewer calls, move computation to activities, or add shards";
     add("overloaded", "is overloaded", advice);
   }
@@ -161,17 +163,19 @@ function warnOfAgent(agent: string, parts: BoxStatus["statuses"], lineOf: LineOf
 function describeHold(
   agent: string,
   name: string,
-  parts: BoxStatus["statuses"],
+  parts: readonly ReportedAgent[],
   lineOf: LineOf,
-): [finding: string, advice: string] {
-  const holders = parts.filter(({ says }) => heldActivitiesIn(says).has(name));
-  const counts = holders.map(({ says }) => heldActivitiesIn(says).get(name));
+): [problem: string, advice: string] {
+  const holders = parts.filter(({ findings }) => heldActivitiesIn(findings).has(name));
+  const counts = holders.map(({ findings }) => heldActivitiesIn(findings).get(name));
   const pending = counts.reduce((sum: number, each) => sum + (each ?? NaN), 0);
   const withPending = Number.isNaN(pending) ? "" : `, with ${pending} pending`;
   const shardsOf = (part?: { readonly agent: string }) => shardIn(part?.agent ?? "", agent)?.into;
   const all = shardsOf(holders[0]) ?? 1;
   // While the number of shards changes, both the old and the new ones report.
-  const shards = parts.filter((part) => shardsOf(part) === all && part.says.entities !== undefined);
+  const shards = parts.filter((part) =>
+    shardsOf(part) === all && part.findings.entities !== undefined
+  );
   const held = shards.filter((part) => holders.includes(part)).length;
   const release = holdCommandOf(lineOf, agent, "release", name);
   if (held < shards.length) {
@@ -217,18 +221,13 @@ function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
   });
 }
 
-/** The remark in which a box says that its disk is nearly full, which is its first. It is shown as a warning instead. */
-export function lowDiskRemarkOf({ room, remarks }: BoxStatus): string | undefined {
-  return room === "low" ? remarks?.[0] : undefined;
-}
-
-/** A full disk is a trouble, which its box objects to. */
+/** Warns of a nearly full disk. A full one is an objection of its box, and so a trouble. */
 function warnOfDisk(status: BoxStatus): Warning[] {
   if (status.room !== "low") return [];
-  const remark = lowDiskRemarkOf(status) ?? "has a disk that is nearly full";
+  const [words = ["has a disk that is nearly full"]] = wordsOf(reportIn(status), "lowDisk");
   return [{
     kind: "disk",
     summary: `The disk of ${status.box} is nearly full`,
-    text: `${status.box} ${remark}; delete data, or free room on the disk`,
+    text: `${status.box} ${textOf(words)}; delete data, or free room on the disk`,
   }];
 }

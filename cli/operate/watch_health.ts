@@ -1,10 +1,10 @@
-// The health of a grid, from the statuses of its boxes. A shard counts once, and one that cannot be reached is named.
+// The health of a grid for the page of `ovid watch`, from the statuses of its boxes. Each shard
+// counts once, though several boxes may report on it.
 
 import { isConfigAgent } from "../../core/grid/change.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import { sumRuns } from "../../core/contract/run_statuses.ts";
-import { pendingField, runsField } from "../../core/host/status.ts";
+import type { Findings } from "../../core/host/findings.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentHealth, Health } from "../../web/watch/protocol.ts";
@@ -12,13 +12,15 @@ import type { Look } from "./running_grid.ts";
 import { failingIn, type LineOf } from "./pending.ts";
 import { requestsByAgent, troublesOf } from "./troubles.ts";
 import { warningsOf } from "./warnings.ts";
-import type { AgentStatus } from "../../core/contract/agent.ts";
+import { reportIn } from "../../admin/ask_status.ts";
+import { type BoxReport, textOf } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 
-type Statuses = ReadonlyMap<string, BoxStatus>;
+/** The status of each box that has answered. */
+type Statuses = ReadonlyMap<string, BoxStatus & { readonly report: BoxReport }>;
 
-/** Where an agent or a shard runs, and what it says. */
-type Running = { readonly box: string; readonly says: AgentStatus };
+/** Where an agent or a shard runs, and Ovid's findings about it. */
+type Running = { readonly box: string; readonly findings: Findings };
 
 /** For each agent, its replicas; or its own entry, if it has one box. */
 export function entriesByAgent({ grid }: Look): Map<string, AgentEntry[]> {
@@ -35,7 +37,9 @@ const shardOf = ({ id, type }: AgentEntry): string => roleOf(type) === "replica"
 export function healthOf(look: Look, lineOf: LineOf): Health {
   const { answers, grid, remarks } = look;
   const up: Statuses = new Map(
-    answers.flatMap((each) => "fault" in each ? [] : [[each.box, each.status]]),
+    answers.flatMap((each) =>
+      "fault" in each ? [] : [[each.box, { ...each.status, report: reportIn(each.status) }]]
+    ),
   );
   return {
     boxes: answers.map(({ box }) => {
@@ -53,7 +57,7 @@ export function healthOf(look: Look, lineOf: LineOf): Health {
       all.some(({ throwing }) => throwing.length > 0)
     ).map(([agent]) => agent),
     warnings: warningsOf(answers, grid, lineOf),
-    remarks,
+    remarks: remarks.map((words) => textOf(words)),
   };
 }
 
@@ -61,32 +65,35 @@ function healthOfAgent(agent: string, entries: readonly AgentEntry[], up: Status
   const shards = Array.from(Map.groupBy(entries, shardOf), ([name, own]) => (
     { name, running: findRunning(name, own, up) }
   ));
-  const hasEntities = (running?: Running) => typeof running?.says.entities === "number";
+  const hasEntities = (running?: Running) => running?.findings.entities !== undefined;
   const isKeyed = shards.some(({ running }) => hasEntities(running));
   // A new leader says nothing of its shard until it has begun to take over.
   const unreached = shards.filter(({ running }) => isKeyed ? !hasEntities(running) : !running);
   const all = shards.flatMap(({ running }) => running ?? []);
-  const sum = (read: (says: AgentStatus) => unknown) =>
-    all.reduce((total, { says }) => total + (Number(read(says)) || 0), 0);
-  const work = (field: string) => sum((says) => fieldsOf(says[pendingField])[field]);
-  const reports = all.map(({ says }) => says[runsField]);
+  const sum = (read: (findings: Findings) => number | undefined) =>
+    all.reduce((total, { findings }) => total + (read(findings) ?? 0), 0);
+  const work = (field: "alarms" | "activities" | "questions" | "held" | "givenUp") =>
+    sum(({ pending }) => pending?.[field]);
+  const reports = all.map(({ findings }) => findings.runs);
   // A shard on a box of an earlier release counts no runs, so the sum would be too low.
-  const isCounted = all.every(({ says }) => runsField in says || says.entities === undefined);
+  const isCounted = all.every(({ findings }) =>
+    findings.runs !== undefined || findings.entities === undefined
+  );
   const runs = isCounted ? sumRuns(reports) : undefined;
   return {
     agent,
     shards: shards.length,
     runsOn: [...new Set(all.map(({ box }) => box))],
     unreached: unreached.map(({ name }) => describeGroup(name)),
-    ...isKeyed && { entities: sum((says) => says.entities) },
+    ...isKeyed && { entities: sum((findings) => findings.entities) },
     ...runs !== undefined && { runs },
     pending: work("alarms") + work("activities") + work("questions"),
     failing: sum(failingIn),
     held: work("held"),
     givenUp: work("givenUp"),
-    outdated: sum((says) => says.toUpgrade && says.outdated),
-    holdsWork: all.some(({ says }) => says.holdsWork === true),
-    isIndexing: isKeyed && all.some(({ says }) => says.indexed !== undefined),
+    outdated: sum((findings) => findings.toUpgrade && findings.outdated),
+    holdsWork: all.some(({ findings }) => findings.holdsWork === true),
+    isIndexing: isKeyed && all.some(({ findings }) => findings.indexed !== undefined),
   };
 }
 
@@ -95,23 +102,24 @@ function findRunning(
   entries: readonly AgentEntry[],
   up: Statuses,
 ): Running | undefined {
-  const statusAt = (box: string, id: string) =>
-    up.get(box)?.statuses.find(({ agent }) => agent === id);
-  const positionOf = ({ box, id }: AgentEntry) => Number(statusAt(box, id)?.says.position);
+  const reportAt = (box: string, id: string) =>
+    up.get(box)?.report.agents.find(({ agent }) => agent === id);
+  const positionOf = ({ box, id }: AgentEntry) => Number(reportAt(box, id)?.findings.position);
   // A leader that has lost the others still calls itself one for a while.
   const leads = ({ box, id }: AgentEntry) =>
-    statusAt(box, id)?.says.leader === id && !up.get(box)?.lacks?.includes(agentOfGroup(name));
+    reportAt(box, id)?.findings.leader === id && !up.get(box)?.lacks?.includes(agentOfGroup(name));
   const [runner] = entries.filter((entry) => entry.id === name ? up.has(entry.box) : leads(entry))
     .sort((a, b) => positionOf(b) - positionOf(a));
   if (runner === undefined) return undefined;
   const { box, id } = runner;
-  // An agent that runs and has nothing to say has no status. An executor that fails has one under its own name.
-  const { life = "running", says = {}, needs } = statusAt(box, name) ??
-    up.get(box)?.statuses.find((each) =>
+  // A running agent with an empty report is not listed. A failed executor is listed under its own
+  // id, and not under its shard's.
+  const { life = "running", findings = {} } = reportAt(box, name) ??
+    up.get(box)?.report.agents.find((each) =>
       id !== name && groupOf(each.agent) === name && each.life !== "running"
     ) ?? {};
-  // An agent may stop itself.
-  return (life === "running" || life === "stopped") && needs === undefined
-    ? { box, says }
+  // An agent that has stopped itself does not count as unreachable.
+  return (life === "running" || life === "stopped") && findings.needs === undefined
+    ? { box, findings }
     : undefined;
 }

@@ -10,7 +10,7 @@ import { parseAsk, parseOrdering, whereOf } from "../../core/messages/list_text.
 import type { ActionResult, Answers } from "../../web/watch/protocol.ts";
 import { pause } from "../../transport/pause.ts";
 import { holdCommandOf, type LineOf } from "./pending.ts";
-import { explainUnknownRelease } from "./unknown_release.ts";
+import { explainUnknownRelease } from "./legacy/release5_actions.ts";
 import { type Look, lookAt } from "./running_grid.ts";
 import { entriesByAgent, healthOf } from "./watch_health.ts";
 import { correctFromPage } from "./watch_correction.ts";

@@ -1,18 +1,24 @@
-// The lines of `ovid status` about agents with `boxes`. Boxes report on parts. People get one row for each agent or
-// shard, with what it says of itself, and with those of its replicas that need attention.
+// The lines of `ovid status` about agents with `boxes`. Boxes report on parts, but people get one
+// row for each agent or shard, with its status and the replicas that need attention.
 
-import type { StatusAnswer } from "../../admin/ask_status.ts";
-import type { BoxStatus } from "../../box/operator/status.ts";
+import { reportIn, type StatusAnswer } from "../../admin/ask_status.ts";
+import {
+  byId,
+  type Mention,
+  type ReportedAgent,
+  textOf,
+  type Words,
+} from "../../box/status_report.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 
 /** What a box says of one of its agents. */
-export type Reported = BoxStatus["statuses"][number] & { readonly box: string };
+export type Reported = ReportedAgent & { readonly box: string };
 
 export const reportsIn = (answers: readonly StatusAnswer[]): Reported[] =>
   answers.flatMap(({ box, ...answer }) =>
-    "fault" in answer ? [] : answer.status.statuses.map((each) => ({ box, ...each }))
+    "fault" in answer ? [] : reportIn(answer.status).agents.map((each) => ({ box, ...each }))
   );
 
 /** The statuses of a grid, divided into those of agents with `boxes` and all others. */
@@ -29,10 +35,11 @@ export class WholeStatus {
     this.#reported = reportsIn(answers);
   }
 
-  /** Whether {@linkcode rows} stands for what is reported under this name. */
+  /** Whether the report under this name is included in {@linkcode rows}. */
   covers(agent: string): boolean {
     const entry = this.#entries.get(agent);
-    // What an executor runs has no entry. Other parts report only trouble, which keeps its row.
+    // An agent with `boxes` has no entry, and nor has a shard. Parts other than replicas report
+    // only when they are in trouble, and then get rows of their own.
     if (entry === undefined) return this.#whole.names.has(this.#whole.nameOf(agent));
     return roleOf(entry.type) === "replica";
   }
@@ -46,14 +53,16 @@ export class WholeStatus {
     const replicas = this.#entries.values().filter(({ type }) => roleOf(type) === "replica");
     return [...Map.groupBy(replicas, ({ id }) => groupOf(id))].flatMap(([group, all]) => {
       const asked = all.filter(({ box }) => this.#answers.some((answer) => answer.box === box));
-      const statuses = asked.flatMap(({ id }) => this.#statusOf(id) ?? []);
-      const [leader] = statuses.filter(({ agent, says }) => says.leader === agent)
-        .sort((a, b) => Number(b.says.position) - Number(a.says.position));
-      const followed = statuses.map(({ says }) => says.leader).find((id) => typeof id === "string");
-      // The executor beside the leader runs the agent. Another one may believe that it still does.
+      const statuses = asked.flatMap(({ id }) => this.#reportOf(id) ?? []);
+      const [leader] = statuses.filter(({ agent, findings }) => findings.leader === agent)
+        .sort((a, b) => Number(b.findings.position) - Number(a.findings.position));
+      const followed = statuses.map(({ findings }) => findings.leader).find((id) =>
+        typeof id === "string"
+      );
+      // The agent runs on the leader's box. A former leader's box may still report on it.
       const box = leader?.box ?? this.#entries.get(followed ?? "")?.box;
       const own = this.#reported.find((each) => each.agent === group && each.box === box);
-      const version = leader?.says.groupVersion ?? leader?.says.version;
+      const version = leader?.findings.groupVersion ?? leader?.findings.version;
       const phrases = [
         // Scripts find the leader's box by this word, in the second column.
         ...leader !== undefined ? ["leads"] : box === undefined ? ["no leader"] : [],
@@ -80,35 +89,39 @@ export class WholeStatus {
     return troubles.length === 0 ? count : `${count} (${troubles.join(", ")})`;
   }
 
-  /** What keeps a replica from being of use; undefined if nothing does. */
+  /** Why a replica is not up to date; undefined if it is. */
   #troubleOf({ id, box }: AgentEntry, leader: Reported | undefined): string | undefined {
     const answer = this.#answers.find((each) => each.box === box);
     if (answer !== undefined && "fault" in answer) return "is down";
     if (answer?.status.disk !== undefined) return `has a ${answer.status.disk} disk`;
-    const status = this.#statusOf(id);
+    const status = this.#reportOf(id);
     if (status === undefined) return "is missing";
-    const { life, says, needs } = status;
+    const { life, findings } = status;
     if (life !== "running") return life === "failed" ? "has failed" : `is ${life}`;
-    if (says.member === false) return "stands by";
-    if (needs !== undefined) return `needs ${needs}`;
-    const behind = Number(leader?.says.position) - Number(says.position);
+    if (findings.member === false) return "stands by";
+    if (findings.needs !== undefined) return `needs ${findings.needs}`;
+    const behind = Number(leader?.findings.position) - Number(findings.position);
     if (behind > 0) return `is ${behind} behind`;
-    return says.ready === false ? "is catching up" : undefined;
+    return findings.ready === false ? "is catching up" : undefined;
   }
 
-  /** A sentence of a box, with the names of parts in its user's terms. */
-  reword(sentence: string): string {
-    return sentence.replace(/(agent )?([^\s,()]*\/[^\s,()]*[^\s,():.])/g, (all, agent = "", id) => {
-      const entry = this.#entries.get(id);
-      if (entry === undefined) return this.covers(id) ? agent + describeGroup(id) : all;
-      if (!this.#whole.isPart(id)) return all;
-      const role = roleOf(entry.type);
-      if (role === "replica") return `the replica of ${describeGroup(groupOf(id))} on ${entry.box}`;
-      return role === "executor" ? agent + describeGroup(groupOf(id)) : all;
-    });
+  /** The text of `words`, with parts named in the terms of the grid file. */
+  textOf(words: Words): string {
+    return textOf(words, (mention) => this.nameOf(mention));
   }
 
-  #statusOf(agent: string): Reported | undefined {
+  /** What a user calls a part, such as "the replica of votes on BOX" for `votes/r1of3`. */
+  nameOf(mention: Mention): string {
+    const { agent: id } = mention;
+    const asGroup = (group: string) => byId({ ...mention, agent: describeGroup(group) });
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return this.covers(id) ? asGroup(id) : byId(mention);
+    const role = this.#whole.isPart(id) ? roleOf(entry.type) : undefined;
+    if (role === "replica") return `the replica of ${describeGroup(groupOf(id))} on ${entry.box}`;
+    return role === "executor" ? asGroup(groupOf(id)) : byId(mention);
+  }
+
+  #reportOf(agent: string): Reported | undefined {
     return this.#reported.find((each) => each.agent === agent);
   }
 }

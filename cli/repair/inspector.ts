@@ -26,7 +26,7 @@ import { type Call, type Flags, unknownWord, UsageError } from "../shell/command
 import { userName } from "../shell/user_name.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { accessAs } from "../grid/access.ts";
-import { explainUnknownRelease } from "../operate/unknown_release.ts";
+import { explainUnknownRelease } from "../operate/legacy/release5_actions.ts";
 import { resolveDates, timeFieldsOf } from "../operate/date_filter.ts";
 
 const timeoutMsDefault = 10_000;

@@ -5,7 +5,7 @@ import { quote } from "../../core/text/wording.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
-import { explainUnknownRelease } from "../operate/unknown_release.ts";
+import { explainUnknownRelease } from "../operate/legacy/release5_actions.ts";
 import { printable } from "../../core/text/escape.ts";
 import {
   type Inspections,

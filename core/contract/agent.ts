@@ -279,14 +279,6 @@ export interface AgentStatus {
   readonly [field: string]: Json | undefined;
 }
 
-/**
- * The field of its status in which a part of a group says, in words, what it needs before it can serve. Unlike `ready`,
- * that may depend on boxes that are down.
- *
- * @internal
- */
-export const awaitsField = "ovid.awaits";
-
 /** An object without fields. */
 export type Nothing = Readonly<Record<never, never>>;
 

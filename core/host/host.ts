@@ -15,7 +15,8 @@ import { Dispatcher, type Item } from "./scheduling/dispatcher.ts";
 import { Scheduler } from "./scheduling/scheduler.ts";
 import { Queue } from "./queue.ts";
 import { definitionFor, planRegrid } from "./regrid.ts";
-import { statusOf } from "./status.ts";
+import { type AgentReport, flatten } from "./findings.ts";
+import { reportOf } from "./status.ts";
 import type { Batch, DurableImage, Envelope, Input, MailInput } from "../messages/envelope.ts";
 import { assert } from "../error.ts";
 import { agentsOf, type Grid } from "../grid/grid.ts";
@@ -483,12 +484,26 @@ export class Host {
    * with an empty status are left out.
    */
   statuses(now: number): { agent: AgentId; life: AgentInstance["status"]; says: AgentStatus }[] {
+    return this.reports(now).map((each) => (
+      { agent: each.agent, life: each.life, says: flatten(each) }
+    ));
+  }
+
+  /**
+   * Like `statuses`, with Ovid's findings apart from each agent's own fields.
+   *
+   * @internal
+   */
+  reports(now: number): (AgentReport & { agent: AgentId; life: AgentInstance["status"] })[] {
     this.#effects.now = now;
     return Array.from(this.#dispatcher.agents, ([agent, { context, overload }]) => {
       const { status: life } = context.instance;
-      const says = life === "running" ? statusOf(context) : {};
-      return { agent, life, says: overload.isSet(now) ? { ...says, overloaded: true } : says };
-    }).filter(({ life, says }) => life !== "running" || Object.keys(says).length > 0);
+      const { own, findings } = life === "running" ? reportOf(context) : { own: {}, findings: {} };
+      const overloaded = overload.isSet(now) && { overloaded: true } as const;
+      return { agent, life, own, findings: { ...findings, ...overloaded } };
+    }).filter(({ life, own, findings }) =>
+      life !== "running" || Object.keys({ ...own, ...findings }).length > 0
+    );
   }
 
   /**

@@ -2,7 +2,6 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { Accounts } from "../../tests/rigs/stored.ts";
 import { defineWorkflow } from "../workflow/define.ts";
-import { runsField } from "./status.ts";
 
 const nap = defineWorkflow({
   type: "nap",
@@ -22,11 +21,11 @@ Deno.test("a workflow reports no counts of runs while the status of one is unkno
   for (const _place of ["journal", "store"]) {
     agent.restart();
     agent.advance(1000);
-    assertEquals(agent.status[runsField], null);
+    assertEquals(agent.status["ovid.runs"], null);
     agent.checkpoint();
   }
   isBroken = false;
   agent.restart();
   agent.advance(1000);
-  assertEquals(agent.status[runsField].running, 1);
+  assertEquals(agent.status["ovid.runs"].running, 1);
 });

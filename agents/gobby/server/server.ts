@@ -8,7 +8,7 @@
 
 import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import { assert } from "../../../core/error.ts";
-import { awaitsField } from "../../../core/contract/agent.ts";
+import { reporting } from "../../../core/host/findings.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { awaitsGroupSpace, groupSpaceLevel } from "../../group/leader/full_disk.ts";
 import { refusesData } from "../../../core/host/disk/free_space.ts";
@@ -208,14 +208,15 @@ export function makeGobbyServer(
       },
     } as object,
     onStop: (state, ctx) => step(state, ctx, ({ lease }) => leave(lease)),
-    status(state, ctx) {
+    status: reporting((state, ctx) => {
       const { phase, term } = state;
-      if (phase === "serving") return { master: true, term };
-      if (phase !== "none") return { master: false, term, [awaitsField]: "to begin its term" };
-      return knownOwner(leaseOf(state, ctx, rules)).owner === null
-        ? { [awaitsField]: "a master" }
-        : {};
-    },
+      if (phase === "none") {
+        const hasMaster = knownOwner(leaseOf(state, ctx, rules)).owner !== null;
+        return { own: {}, findings: hasMaster ? {} : { needs: "a master" } };
+      }
+      const master = phase === "serving";
+      return { own: { master, term }, findings: master ? {} : { needs: "to begin its term" } };
+    }),
     check(state) {
       checkLease(state.lease);
       checkServer(state);

@@ -5,7 +5,7 @@
 // client_calls.ts sends requests, client_inquiries.ts looks up the members, and client_changes.ts
 // reconfigures the group. Section numbers refer to "Viewstamped Replication Revisited" (2012).
 
-import { awaitsField } from "../../../core/contract/agent.ts";
+import { reporting } from "../../../core/host/findings.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import {
@@ -129,10 +129,13 @@ export function makeVrClient(rules: VrClientRules = vrClientRules): AgentDefinit
      * Reports "not ready" while the replica on this box may still have to join, so that a rolling
      * restart does not stop the next box before the group is back at full strength.
      */
-    status({ isSettled, request }) {
-      if (!isSettled) return { ready: false, [awaitsField]: "its replica to be a member" };
-      return request?.command.kind === "open" ? { [awaitsField]: "an answer from its group" } : {};
-    },
+    status: reporting(({ isSettled, request }) => {
+      if (!isSettled) {
+        return { own: {}, findings: { ready: false, needs: "its replica to be a member" } };
+      }
+      const isOpening = request?.command.kind === "open";
+      return { own: {}, findings: isOpening ? { needs: "an answer from its group" } : {} };
+    }),
     check(state) {
       if (state.calls.length > callsMax) throw new Error(`${state.calls.length} calls wait`);
       if (state.request !== undefined && state.calls.length === 0) {

@@ -10,7 +10,7 @@
 // group's hands over to a member with the group's version. The last such member must stop to get
 // the new code. The group then upgrades without it, or there would be no service until it returns.
 
-import type { AgentStatus } from "../../../core/contract/agent.ts";
+import type { Findings } from "../../../core/host/findings.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { convertedEvent } from "../../../core/host/records/upgrade_end.ts";
@@ -389,7 +389,7 @@ function leadingByVersion(step: Step): Omit<GroupMessage<"leading">, "type"> {
  * What `ovid status` shows of versions; empty while everything has version 1. Only a leader knows
  * which members an upgrade is waiting for.
  */
-export function versionStatus(step: Step): AgentStatus {
+export function versionStatus(step: Step): Findings {
   const { state: { versions: { codes } }, ctx, machine, consensus } = step;
   const own = codeVersion(machine);
   const group = groupVersion(step);

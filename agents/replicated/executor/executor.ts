@@ -4,7 +4,7 @@
 
 import type { CompactionPass } from "../../../core/contract/compaction.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
-import { type AgentStatus, awaitsField } from "../../../core/contract/agent.ts";
+import { type AgentReport, reporting } from "../../../core/host/findings.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import { leaderOrdersOf } from "../../../core/grid/leader_order.ts";
@@ -142,14 +142,12 @@ export function executorOf(
         followHandover(stepOf(state, ctx));
       },
     } as object,
-    status(state: Executor, ctx) {
+    status: reporting((state: Executor, ctx) => {
       const store = state.phase.status === "arriving" && inner.keyedBy !== undefined &&
         storeOf(stepOf(state, ctx as ExecutorContext));
-      return {
-        ...statusOfAgent(state, ctx.now),
-        ...store && { entities: store.data.entities.size },
-      };
-    },
+      const { own, findings } = reportOfAgent(state, ctx.now);
+      return { own, findings: { ...findings, ...store && { entities: store.data.entities.size } } };
+    }),
   });
 }
 
@@ -221,11 +219,12 @@ function onCompact(step: ExecutorStep, pass: CompactionPass): void {
   holdUntilCommitted(step, state.phase.host.compact(ctx.now, pass));
 }
 
-/** Returns the agent's own status if this executor runs it, or else what its start waits for. */
-function statusOfAgent({ phase, waitsUntil }: Executor, now: number): AgentStatus {
+/** Returns the agent's report if this executor runs it, or else what its start waits for. */
+function reportOfAgent({ phase, waitsUntil }: Executor, now: number): AgentReport {
   const isWaiting = phase.status === "idle" && now < waitsUntil;
-  const awaits = isWaiting ? "another box to finish taking over" : awaitedIn[phase.status];
-  if (awaits !== undefined) return { [awaitsField]: awaits };
-  const [own] = phase.status === "acting" ? phase.host.statuses(now) : [];
-  return own?.life === "stopped" ? { stopped: true } : own?.says ?? {};
+  const needs = isWaiting ? "another box to finish taking over" : awaitedIn[phase.status];
+  if (needs !== undefined) return { own: {}, findings: { needs } };
+  const [report] = phase.status === "acting" ? phase.host.reports(now) : [];
+  if (report?.life === "stopped") return { own: {}, findings: { stopped: true } };
+  return report ?? { own: {}, findings: {} };
 }

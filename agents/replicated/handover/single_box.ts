@@ -8,7 +8,8 @@
 //   them in the next stage.
 
 import { z } from "zod";
-import { awaitsField, type ContextOf } from "../../../core/contract/agent.ts";
+import type { ContextOf } from "../../../core/contract/agent.ts";
+import { reporting } from "../../../core/host/findings.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
@@ -169,7 +170,8 @@ export function importerFor(
         report(state, ctx);
       },
     } as object,
-    status: ({ hasReported }) =>
-      hasReported ? {} : { [awaitsField]: "the data from its old place" },
+    status: reporting(({ hasReported }) => (
+      { own: {}, findings: hasReported ? {} : { needs: "the data from its old place" } }
+    )),
   });
 }

@@ -89,7 +89,7 @@ function findStateless(host: Host): AgentId[] {
 }
 
 export function describeReplicas(host: Host, now: number): Description["replicas"] {
-  return host.statuses(now).flatMap(({ agent: id, says: { members, epoch = 0, leader } }) => {
+  return host.reports(now).flatMap(({ agent: id, findings: { members, epoch = 0, leader } }) => {
     const instance = host.instanceOf(id);
     if (instance?.definition.replica === undefined || !Array.isArray(members)) return [];
     const { base = 0, checkpoint } = fieldsOf(fieldsOf(instance.state).durable);

@@ -1,11 +1,10 @@
 // All metrics of a box, for Prometheus and for OpenTelemetry. Their labels come from the grid and the code, and never from
 // what callers send. A test compares this list with docs/reference/metrics.md.
 
-import type { AgentStatus } from "../../../core/contract/agent.ts";
 import { runStatuses, sumRuns } from "../../../core/contract/run_statuses.ts";
-import { fieldsOf } from "../../../core/data/record.ts";
 import { agentOfGroup } from "../../../core/grid/parts.ts";
-import { pendingField, runsField } from "../../../core/host/status.ts";
+import type { Findings } from "../../../core/host/findings.ts";
+import type { ReportedAgent } from "../../status_report.ts";
 import type { BoxStatus } from "../../operator/status.ts";
 import type { Sample } from "../telemetry.ts";
 import type { Histogram } from "./histogram.ts";
@@ -86,20 +85,27 @@ function ofRequests(kind: "duration" | "wait"): Samples<Histogram> {
       .map((counts) => [{ agent: counts.agent }, counts[kind]]);
 }
 
-/** For each agent, a figure from the statuses of its shards and parts on this box. */
-function ofAgents(read: (statuses: BoxStatus["statuses"]) => Figure): Samples<Figure> {
+/** For each agent, a figure from the reports of its shards and parts on this box. */
+function ofAgents(read: (reports: readonly ReportedAgent[]) => Figure): Samples<Figure> {
   return ({ status, meter }) => {
-    const byAgent = Map.groupBy(status.statuses, ({ agent }) => meter.nameOf(agent));
+    const byAgent = Map.groupBy(status.report?.agents ?? [], ({ agent }) => meter.nameOf(agent));
     return Array.from(meter.agents.keys(), (agent) => [{ agent }, read(byAgent.get(agent) ?? [])]);
   };
 }
 
-function sumOfAgents(read: (says: AgentStatus) => unknown): Samples<Figure> {
-  return ofAgents((all) => all.reduce((sum, { says }) => sum + (Number(read(says)) || 0), 0));
+function sumOfAgents(read: (findings: Findings) => number | undefined): Samples<Figure> {
+  return ofAgents((all) => all.reduce((sum, { findings }) => sum + (read(findings) ?? 0), 0));
 }
 
-function ofWork(field: string): Samples<Figure> {
-  return sumOfAgents((says) => fieldsOf(says[pendingField])[field]);
+const pendingKinds = [["alarm", "alarms"], ["activity", "activities"], [
+  "question",
+  "questions",
+]] as const;
+
+function ofWork(
+  field: typeof pendingKinds[number][1] | "failing" | "unhandled" | "held" | "stuck",
+): Samples<Figure> {
+  return sumOfAgents(({ pending }) => pending?.[field]);
 }
 
 export const requestHistograms: { readonly [kind in "duration" | "wait"]: Metric } = {
@@ -143,7 +149,7 @@ const agentMetrics: readonly Metric[] = [
     "agent.overloaded",
     "{agent}",
     "1 while an agent cannot keep up",
-    ofAgents((all) => all.some(({ says }) => says.overloaded === true)),
+    ofAgents((all) => all.some(({ findings }) => findings.overloaded === true)),
   ),
   gauge(
     "agent.failed",
@@ -151,16 +157,15 @@ const agentMetrics: readonly Metric[] = [
     "1 if an agent has failed, and waits for a restart of its box",
     ofAgents((all) => all.some(({ life }) => life === "failed")),
   ),
-  gauge("entities", "{entity}", "Entities", sumOfAgents((says) => says.entities)),
+  gauge("entities", "{entity}", "Entities", sumOfAgents(({ entities }) => entities)),
   gauge(
     "work.pending",
     "{item}",
     "Pending alarms, activities and durable questions",
     (reading) =>
-      Object.entries({ alarm: "alarms", activity: "activities", question: "questions" })
-        .flatMap(([kind, field]) =>
-          ofWork(field)(reading).map(([labels, count]) => [{ ...labels, kind }, count] as const)
-        ),
+      pendingKinds.flatMap(([kind, field]) =>
+        ofWork(field)(reading).map(([labels, count]) => [{ ...labels, kind }, count] as const)
+      ),
   ),
   gauge("work.failing", "{item}", "Pending work that has an error", ofWork("failing")),
   gauge("work.unhandled", "{item}", "Failed activities that no handler got", ofWork("unhandled")),
@@ -172,7 +177,7 @@ const agentMetrics: readonly Metric[] = [
     "Stored runs of a workflow",
     (reading) =>
       runStatuses.flatMap((status) =>
-        ofAgents((all) => sumRuns(all.map(({ says }) => says[runsField]))?.[status])(reading)
+        ofAgents((all) => sumRuns(all.map(({ findings }) => findings.runs))?.[status])(reading)
           .map(([labels, count]) => [{ ...labels, status }, count] as const)
       ),
   ),

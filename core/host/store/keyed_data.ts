@@ -37,7 +37,17 @@ import type { StoreLimits, StoreRules } from "./rules.ts";
 import { type LedgerSummary, StoredLedger } from "../rows/stored_ledger.ts";
 import { EntityIndex } from "../index/entity_index.ts";
 
-type SweepProgress = { readonly status: Readonly<Record<string, number>>; recheck(): void };
+type SweepProgress = { readonly status: SweepFindings; recheck(): void };
+
+/** The findings of the background pass that upgrades and indexes stored entities. */
+export type SweepFindings = {
+  /** During an upgrade: how many entities are converted, remain, and remain because they fail. */
+  readonly upgraded?: number;
+  readonly toUpgrade?: number;
+  readonly outdated?: number;
+  /** For how many entities the index function throws. */
+  readonly unindexed?: number;
+};
 
 export interface KeyedDataOptions {
   readonly cacheMb: number;

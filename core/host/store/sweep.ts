@@ -19,7 +19,7 @@ import {
 } from "../records/entity_row.ts";
 import { hasOwnUpgrade, upgradedEvents } from "../records/upgrade_end.ts";
 import { recheckEntities, sweepIndex } from "./index_sweep.ts";
-import type { KeyedData } from "./keyed_data.ts";
+import type { KeyedData, SweepFindings } from "./keyed_data.ts";
 import { sweptAtOnce } from "./rules.ts";
 
 /** How many entities that cannot be upgraded are named in the log. */
@@ -94,7 +94,7 @@ export class Sweep {
     return this.#entityCursor !== undefined || this.#lastFlush !== undefined;
   }
 
-  get status(): Readonly<Record<string, number>> {
+  get status(): SweepFindings {
     const { damage, index, entities } = this.#data;
     // Do not count in a damaged store. The agent's status reports the damage separately.
     const keys = damage === undefined ? unlessDamaged(() => index.firstUnindexed) : [];
@@ -108,7 +108,7 @@ export class Sweep {
    * Until an upgrade has ended: how many entities are converted, how many remain, and how many of
    * those have failed.
    */
-  get #upgradeStatus(): Readonly<Record<string, number>> {
+  get #upgradeStatus(): SweepFindings {
     const { versions: { oldest, newest }, entities: { size } } = this.#data;
     if (oldest === newest && !this.isUpgrading) return {};
     const outdated = this.#failures;

@@ -1,7 +1,6 @@
 // Summarizes an agent's pending work for its status.
 
 import { isWorkflow } from "../../contract/is_workflow.ts";
-import type { Json } from "../../data/data.ts";
 import type { BlockedWork } from "../../messages/inspection.ts";
 import { firstIn } from "./agenda.ts";
 import { isQueued, rateName, type Work } from "../records/ledger.ts";
@@ -35,6 +34,22 @@ const listedMax = 10;
 /** How many alarms of a workflow are searched for the first that a run waits for. */
 const searchedMax = 256;
 
+/** An activity, durable question, alarm or abandoned request, as a status lists it. */
+export type PendingItem = {
+  readonly kind: string;
+  readonly name: string;
+  /** The agent that a question goes to. */
+  readonly to?: string;
+  /** The entity that it belongs to. */
+  readonly key?: string;
+  readonly ageMs: number;
+  readonly attempt?: number;
+  readonly queue?: string;
+  /** Whether it waits behind other work in its `queue`. */
+  readonly isQueued?: boolean;
+  readonly error?: string;
+};
+
 /** What an agent has pending, as its status shows it. */
 export type PendingStatus = {
   /** Without the alarms that delete the ended runs of a workflow. */
@@ -59,11 +74,11 @@ export type PendingStatus = {
   readonly givenUp?: number;
   /** How many `givenUp` failures reached no handler, counted up to `unhandledCountMax`. */
   readonly unhandled?: number;
-  readonly oldestUnhandled?: readonly Json[];
+  readonly oldestUnhandled?: readonly PendingItem[];
   /** The wall-clock time of the earliest alarm. It may be missing for a workflow. */
   readonly nextAlarmAt?: number;
   /** The oldest activities and questions, and alarms whose handlers have thrown. */
-  readonly oldest: readonly Json[];
+  readonly oldest: readonly PendingItem[];
 };
 
 /** Summarizes an agent's pending work; undefined if it has none. */
@@ -132,7 +147,7 @@ function firstWaitAlarm({ rows, ledger }: AgentData): Work[] {
     .slice(0, 1).flatMap((id) => ledger.findWork(id) ?? []);
 }
 
-function statusOfRequest({ type, key, since }: Report, now: number): Json {
+function statusOfRequest({ type, key, since }: Report, now: number): PendingItem {
   const ageMs = Math.max(0, Math.round(now - since));
   return {
     kind: "request",
@@ -150,7 +165,7 @@ function statusOfUnhandled(step: Pick<Step, "instance" | "wallNow">): Partial<Pe
   return ids.length === 0 ? {} : { unhandled: ids.length, oldestUnhandled };
 }
 
-function statusOfWork(work: Work, now: number): Json {
+function statusOfWork(work: Work, now: number): PendingItem {
   const { kind, since, origin: { entity }, failures = 0, error } = work;
   return {
     kind,

@@ -1,7 +1,7 @@
 // Recognizes a box that is too old for the action `release`. Such a box refuses the action as
 // invalid, in words that do not tell an operator what to do.
 
-import { OperationError } from "../../core/messages/operation_error.ts";
+import { OperationError } from "../../../core/messages/operation_error.ts";
 
 /** Why a box has refused `release`; undefined for any other error. */
 export function explainUnknownRelease(error: unknown): string | undefined {
