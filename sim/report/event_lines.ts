@@ -2,7 +2,7 @@
 
 import { clipped } from "../../core/text/difference.ts";
 import { describeEvent, formatEvent, formatMs, isLink, type WorldEvent } from "../world/event.ts";
-import { strokeAt } from "./diagram/layout.ts";
+import { linkChangeAt } from "./diagram/layout.ts";
 import { linksText, shorten } from "./diagram/mermaid.ts";
 
 /** The longest line of a story: a message may carry a whole store. */
@@ -30,7 +30,7 @@ export function lastLines(events: readonly WorldEvent[], linesMax: number): stri
 
 /** Describes the links that change together with this event; undefined unless it is the first. */
 export function describeLinks(events: readonly WorldEvent[], index: number): string | undefined {
-  const stroke = strokeAt(events, index);
+  const stroke = linkChangeAt(events, index);
   if (stroke.length < 2) return stroke.map(describeEvent)[0];
   return `links ${shorten(linksText(stroke), linksColumnsMax)}`;
 }

@@ -57,6 +57,6 @@ export function repeatCommand(name: string, seed: string, changes: Changes, from
  * The command that says more about a failure than `command` does. A run that is not deterministic
  * cannot be shrunk.
  */
-export function closerLook(command: string, verdict: Verdict): string {
+export function diagnosisCommand(command: string, verdict: Verdict): string {
   return `${command} ${verdict === "determinism" ? "--check-determinism" : "--shrink"}`;
 }

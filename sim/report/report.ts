@@ -5,7 +5,7 @@ import { type Changes, makePlan } from "../search/plan.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { applyNote, enteredNote } from "../world/service_words.ts";
 import { formatDate } from "../world/start_date.ts";
-import { closerLook, type Origin, repeatCommand } from "./repeat_command.ts";
+import { diagnosisCommand, type Origin, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -104,7 +104,7 @@ export function formatHeadline(
 }
 
 /** A hint that lists the run's faults, and says how to leave one out. */
-function sparing({ counters }: Result): string[] {
+function faultHint({ counters }: Result): string[] {
   const marks = Object.keys(counters);
   const struck = faultNames.filter((kind) =>
     marks.some((mark) =>
@@ -177,7 +177,7 @@ export function formatFailure(
     "",
     "Again with:",
     `  ${command}`,
-    ...isShrunk || call !== undefined ? [] : [`  ${closerLook(command, result.verdict)}`],
+    ...isShrunk || call !== undefined ? [] : [`  ${diagnosisCommand(command, result.verdict)}`],
   ].join("\n");
 }
 
@@ -210,7 +210,7 @@ export function tellFailure(
     "",
     ...what,
     ...mismatchLines(result, statesMax, service),
-    ...verdict === "liveness" && name.endsWith(".json") ? sparing(result) : [],
+    ...verdict === "liveness" && name.endsWith(".json") ? faultHint(result) : [],
   ];
   if (protocol) return { head: head.map(protocol.nameBoxes), story: protocol.lines };
   const story = service?.tell(serviceReport.lines) ?? tellEvents(result, own);

@@ -70,7 +70,7 @@ export function serviceStoryOf(
   });
   const isVague = isOfInvariant && focus.length === 0 && result.verdict === "liveness";
   const lapse = isVague ? lapseOf(scenario, result, changes) : undefined;
-  if (lapse !== undefined) addHeld(entries, lapse.heldAtUs);
+  if (lapse !== undefined) addLastHeldRemark(entries, lapse.heldAtUs);
   const isSudden = result.verdict !== "liveness";
   const waits = [...runEnds].flatMap(([entity, { entry }]) =>
     entry && (!isSudden || (entry.isUnusual && focus.includes(entity))) ? [entry] : []
@@ -118,7 +118,7 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   let clash: readonly Call[] = [];
   const reads: InvariantReads = { entities: [], looksEarly: false };
   const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
-  const again = runScenario(traced(noting(scenario, reads), definitions, tracer), seed, {
+  const again = runScenario(traced(recordingReads(scenario, reads), definitions, tracer), seed, {
     changes,
     world(world) {
       recorder = new Recorder(new Log(world, whole), agents, scenario.standIns ?? {});
@@ -138,14 +138,17 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
 /** Runs the seed a third time, to find when the invariant's `eventually` became false. */
 function lapseOf(scenario: Scenario, { seed, hash }: Result, changes: Changes): Lapse | undefined {
   const reads: InvariantReads = { entities: [], looksEarly: true };
-  const again = runScenario(noting(scenario, reads), BigInt(seed), { changes, brief: true });
+  const again = runScenario(recordingReads(scenario, reads), BigInt(seed), {
+    changes,
+    brief: true,
+  });
   return again.hash === hash ? reads.lapse : undefined;
 }
 
 /**
  * A scenario whose invariants record in `reads` what they read; see sim/checks/invariant_reads.ts.
  */
-function noting(scenario: Scenario, reads: InvariantReads): Scenario {
+function recordingReads(scenario: Scenario, reads: InvariantReads): Scenario {
   return { ...scenario, play: (stage) => scenario.play(Object.assign(stage, { reads })) };
 }
 
@@ -198,7 +201,7 @@ function stepsOf(entries: readonly Entry[], calls: readonly Call[], result: Resu
   });
 }
 
-function addHeld(entries: Entry[], atUs: number): void {
+function addLastHeldRemark(entries: Entry[], atUs: number): void {
   const index = entries.findLastIndex((entry) => entry.atUs < atUs);
   const { skippedMs } = entries[index] ?? {};
   if (skippedMs === undefined) return;

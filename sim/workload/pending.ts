@@ -22,7 +22,7 @@ import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
 import { isRetention, runningAt } from "../world/workflow_runs.ts";
 
 /** How often `PendingWatch` checks whether time can be skipped. */
-const lookMs = 50;
+const pollMs = 50;
 
 /**
  * Work or a timer that is due sooner than this is waited for, not skipped to. The limit is longer
@@ -150,9 +150,9 @@ export class PendingWatch {
       if (committed !== play.committed() || !this.maySkip) this.#movedAt = world.now;
       committed = play.committed();
       if (this.maySkip) this.#skipIfIdle(play.done());
-      world.at(world.now + lookMs, look);
+      world.at(world.now + pollMs, look);
     };
-    world.at(world.now + lookMs, look);
+    world.at(world.now + pollMs, look);
   }
 
   /**

@@ -166,7 +166,7 @@ export class GroupJudge<S extends JudgedState> {
 
   #requireSame(agents: readonly string[], sharedBy: (agent: string) => unknown): void {
     const states = agents.map(sharedBy);
-    const odd = indexOfOdd(states);
+    const odd = indexOfDifferent(states);
     if (odd < 0) return;
     const found = differenceOf(states[0], states[odd]);
     const where = found &&
@@ -177,7 +177,7 @@ export class GroupJudge<S extends JudgedState> {
 
   /** Whether these replicas have the same replicated state. */
   areEqual(agents: readonly string[]): boolean {
-    return indexOfOdd(agents.map((agent) => this.#sharedBy(agent))) < 0;
+    return indexOfDifferent(agents.map((agent) => this.#sharedBy(agent))) < 0;
   }
 
   /**
@@ -212,7 +212,7 @@ export class GroupJudge<S extends JudgedState> {
 }
 
 /** The index of a state that differs from the first; -1 if all are equal. */
-const indexOfOdd = (states: readonly unknown[]): number =>
+const indexOfDifferent = (states: readonly unknown[]): number =>
   states.map((state) => digestOf(state)).findIndex((digest, _, all) => digest !== all[0]);
 
 /** Reads the state of a `vr_replica` for `GroupJudge`. */

@@ -70,7 +70,7 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
    * Counts the calls of unknown outcome. After each, the client takes a new name in the history,
    * where a client may have only one open call.
    */
-  lives = 0;
+  unknownCalls = 0;
   /** How many copies of the latest request the client has sent. */
   copies = 0;
   /** The request that awaits its reply; undefined if the client can send another. */
@@ -95,7 +95,7 @@ export class RequestSender<Sent extends Outgoing = Outgoing> {
   /** Adds a call to the history, and returns its number. */
   invoke(operation: Json): number {
     const { history, world } = this.stage;
-    return history.invoke(`${this.box}.${this.lives}`, operation, world.nowUs);
+    return history.invoke(`${this.box}.${this.unknownCalls}`, operation, world.nowUs);
   }
 
   send(sent: Sent): void {
@@ -148,7 +148,7 @@ export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): vo
 
   function nextTarget(copies: number): string | undefined {
     if (drawn.persists(copies) && isPresent(agent, asker, world)) return agent;
-    sender.lives++;
+    sender.unknownCalls++;
     open.add({ ...sent, targets: [agent] });
     sender.free();
   }
@@ -160,7 +160,7 @@ export function sendDrawn(sender: RequestSender, drawn: Drawn, run: Sending): vo
     else if (reply.code === "taken" && !reply.isLater) {
       history.fail(call);
       requests.retract(message);
-    } else sender.lives++;
+    } else sender.unknownCalls++;
     // A refusal for a unique field is an ordinary outcome.
     if (isFailure && reply.field === undefined) judgeFailure(drawn, reply, run);
     else count(`answered.${message.type}`);

@@ -26,7 +26,7 @@ export interface SleepersOptions {
 }
 
 /** How often `Sleepers` checks whether the agents are idle. */
-const lookMs = 20;
+const pollMs = 20;
 
 /** How long `Sleepers` waits, once the faults are over, for agents or clients that stay busy. */
 const waitLimitMs = 1500;
@@ -48,7 +48,7 @@ export class Sleepers {
   readonly #world: World;
   readonly #options: SleepersOptions;
   readonly #all = new Set<Sleeper>();
-  #isLooking = false;
+  #isPolling = false;
   #healedAt = Infinity;
   #wokeAt = 0;
   #movedAt = 0;
@@ -62,20 +62,20 @@ export class Sleepers {
   add(sleeper: Sleeper): void {
     if (this.#all.size === 0) this.#wokeAt = this.#movedAt = this.#world.now;
     this.#all.add(sleeper);
-    this.#planLook();
+    this.#schedulePoll();
   }
 
   heal(): void {
     this.#healedAt = this.#world.now;
   }
 
-  #planLook(): void {
-    if (this.#isLooking || this.#all.size === 0) return;
-    this.#isLooking = true;
-    this.#world.at(this.#world.now + lookMs, () => {
-      this.#isLooking = false;
+  #schedulePoll(): void {
+    if (this.#isPolling || this.#all.size === 0) return;
+    this.#isPolling = true;
+    this.#world.at(this.#world.now + pollMs, () => {
+      this.#isPolling = false;
       if (!this.#wake(({ endsEarly }) => endsEarly?.() === true)) this.#advance();
-      this.#planLook();
+      this.#schedulePoll();
     });
   }
 

@@ -194,7 +194,7 @@ export class Caller implements Client {
    * Counts the calls of unknown outcome. Such a call may take effect concurrently with later ones,
    * so the caller then takes a new name in the history.
    */
-  #lives = 0;
+  #unknownCalls = 0;
   #text = "";
   #call: number | undefined;
   /** The last line that was printed during the open call, unless it answers that call. */
@@ -215,7 +215,7 @@ export class Caller implements Client {
       awaits: () => this.#call !== undefined,
       answered: (text) => this.#answered(text),
       lost: () => {
-        this.#lives++;
+        this.#unknownCalls++;
         options.count("answers lost");
       },
     });
@@ -270,7 +270,7 @@ export class Caller implements Client {
     this.#stray = undefined;
     this.#call = operation === undefined
       ? undefined
-      : history.invoke(`${name}.${this.#lives}`, operation, world.nowUs);
+      : history.invoke(`${name}.${this.#unknownCalls}`, operation, world.nowUs);
     if (operation === undefined) this.#commit();
     return text;
   }
@@ -288,7 +288,7 @@ export class Caller implements Client {
       history.answer(this.#call, answer.result, world.nowUs);
       this.#commit();
     } else {
-      this.#lives++;
+      this.#unknownCalls++;
       if (answer.certain) history.fail(this.#call);
       count(answer.certain ? "calls failed" : "calls of unknown outcome");
     }

@@ -48,7 +48,7 @@ export function muted<T>(act: () => T): T {
  * because installing them takes longer than a hundred steps.
  */
 export function inHandlers<T>(act: () => T): T {
-  if (holders === 0) void Promise.resolve().then(guardHandlers());
+  if (guardUsers === 0) void Promise.resolve().then(guardHandlers());
   return asHandler(act);
 }
 
@@ -99,10 +99,10 @@ const localized: readonly (readonly [owner: string, names: Names, index: number]
 ];
 
 // deno-lint-ignore ovid/virtual -- what is replaced here is what the rule forbids
-const surroundings: object = globalThis;
+const globalObject: object = globalThis;
 
 /** How many callers of `guardHandlers` still need the guards. */
-let holders = 0;
+let guardUsers = 0;
 /** For each installed guard, the function that removes it. */
 const restorers: (() => void)[] = [];
 /**
@@ -116,14 +116,14 @@ const originals = new WeakMap<AnyFunction, AnyFunction>();
  * before plugins are loaded: a function that a module saved earlier is not guarded.
  */
 export function guardHandlers(): () => void {
-  if (holders++ === 0) putUpGuards();
+  if (guardUsers++ === 0) installGuards();
   return () => {
-    if (--holders > 0) return;
+    if (--guardUsers > 0) return;
     for (const restore of restorers.splice(0).reverse()) restore();
   };
 }
 
-function putUpGuards(): void {
+function installGuards(): void {
   for (const [path, names, instead] of forbidden) {
     replaceAll(path, names, (name) => refusing(`${path && `${path}.`}${name}()`, instead));
   }
@@ -137,7 +137,7 @@ function putUpGuards(): void {
   // A date made from a given time is deterministic.
   const isGiven = (args: readonly unknown[], isNew: boolean) => isNew && args.length > 0;
   const trap = refusing("Date()", timeOfDay, { isFine: isGiven });
-  replace(surroundings, "Date", trap);
+  replace(globalObject, "Date", trap);
   replaceVariables();
   // Node's console, and that of a test runner, use timers and clocks.
   const outside: Trap = {
@@ -162,7 +162,7 @@ function restOf(owner: object, path: string): string[] {
 
 /** Replaces functions of the global object at `path`, if this runtime has it. */
 function replaceAll(path: string, names: Names, trapOf: (name: string) => Trap): void {
-  let owner = fieldsOf(surroundings);
+  let owner = fieldsOf(globalObject);
   for (const part of path.split(".")) if (part !== "") owner = fieldsOf(owner[part]);
   const all = names === "rest" ? restOf(owner, path) : names;
   for (const name of all) replace(owner, name, trapOf(name));
@@ -232,7 +232,7 @@ function refusing(what: string, instead: Advice, { isFine, substitute }: Excepti
  * no function that could be guarded, so it needs a proxy of its own.
  */
 function replaceVariables(): void {
-  const process = fieldsOf(fieldsOf(surroundings).process);
+  const process = fieldsOf(fieldsOf(globalObject).process);
   const { env } = process;
   if (typeof env !== "object" || env === null) return;
   const readingsFor = (trap: AnyFunction, call: string) => {

@@ -121,7 +121,7 @@ export class Link {
   /** Until when earlier messages occupy the link. */
   takenUntilUs = 0;
   /** How many of the next messages of each type will be lost. */
-  readonly doomed = new Map<string, number>();
+  readonly dropCounts = new Map<string, number>();
 
   constructor(from: BoxId, to: BoxId, addressee: Addressee, seed: bigint) {
     this.from = from;
@@ -181,15 +181,15 @@ export class Network {
       // Like bytes on a wire, the copy shares nothing with the original.
       this.#post(nowUs, link, { ...envelope, message: copyJson(envelope.message) }, false);
     }
-    this.#post(nowUs, link, envelope, happens(link.random, loss) || isDoomed(link, envelope));
+    this.#post(nowUs, link, envelope, happens(link.random, loss) || takeDrop(link, envelope));
   }
 
   /** Decides whether a packet that is due reaches its box, which is `up` or not. */
   arrive(nowUs: number, packet: Packet, up: boolean): boolean {
-    // `takeBack` dropped the packet when its sender crashed.
+    // `dropUnsent` dropped the packet when its sender crashed.
     if (packet.fate !== "flying") return false;
     const fate = packet.link.cut ? "cut" : up ? "delivered" : "down";
-    this.#meet(nowUs, packet, fate);
+    this.#recordFate(nowUs, packet, fate);
     return fate === "delivered";
   }
 
@@ -197,13 +197,13 @@ export class Network {
    * Drops the messages that were still in the send buffers of `box` when it crashed: on each of its
    * links, a random number of the last packets in `pending`.
    */
-  takeBack(nowUs: number, box: BoxId, pending: Iterable<Packet>): void {
+  dropUnsent(nowUs: number, box: BoxId, pending: Iterable<Packet>): void {
     const isFlying = ({ from, fate }: Packet) => from === box && fate === "flying";
     const flying = Map.groupBy([...pending].filter(isFlying), ({ link }) => link);
     for (const [link, packets] of flying) {
       packets.sort((a, b) => a.number - b.number);
       const kept = randomInteger(link.random, 0, packets.length);
-      for (const packet of packets.slice(kept)) this.#meet(nowUs, packet, "unsent");
+      for (const packet of packets.slice(kept)) this.#recordFate(nowUs, packet, "unsent");
     }
   }
 
@@ -237,8 +237,8 @@ export class Network {
 
   /** Drops the next `count` messages of a type from one box to another. */
   drop(from: BoxId, to: BoxId, type: string, count: number): void {
-    const { doomed } = this.#linkOf(from, to);
-    doomed.set(type, (doomed.get(type) ?? 0) + count);
+    const { dropCounts } = this.#linkOf(from, to);
+    dropCounts.set(type, (dropCounts.get(type) ?? 0) + count);
   }
 
   /** From now on messages pass one by one, `intervalUs` apart; 0 for no limit. */
@@ -267,16 +267,16 @@ export class Network {
       link,
       number,
     };
-    if (link.cut) return this.#meet(nowUs, packet, "cut");
+    if (link.cut) return this.#recordFate(nowUs, packet, "cut");
     const clogged = (link.takenUntilUs - nowUs) > cloggedMax * link.intervalUs;
-    if (lost || (clogged && link.intervalUs > 0)) return this.#meet(nowUs, packet, "lost");
+    if (lost || (clogged && link.intervalUs > 0)) return this.#recordFate(nowUs, packet, "lost");
     for (const intercept of this.#interceptors) {
       const isTaken = intercept(packet, () => this.#release(packet));
-      if (isTaken === "cut") this.#meet(nowUs, packet, "cut");
+      if (isTaken === "cut") this.#recordFate(nowUs, packet, "cut");
       if (isTaken) return;
     }
     const leftUs = this.load === undefined ? nowUs : transmit(nowUs, link, envelope, this.load);
-    if (leftUs === undefined) return this.#meet(nowUs, packet, "lost");
+    if (leftUs === undefined) return this.#recordFate(nowUs, packet, "lost");
     packet.atUs = this.#arrival(leftUs, link, envelope.message.type);
     this.#world.timeline.schedule(packet.atUs, packet);
   }
@@ -301,7 +301,7 @@ export class Network {
     return overtakes ? arrivalUs : arrivalUs + drawDelay(random, late);
   }
 
-  #meet(nowUs: number, packet: Packet, fate: Exclude<Fate, "flying">): void {
+  #recordFate(nowUs: number, packet: Packet, fate: Exclude<Fate, "flying">): void {
     packet.atUs = nowUs;
     packet.fate = fate;
     this.counters[fate]++;
@@ -322,9 +322,9 @@ function transmit(nowUs: number, link: Link, envelope: Envelope, load: Load): nu
 }
 
 /** Whether `Network.drop` has asked to drop this message. If so, decrements the count to drop. */
-function isDoomed({ doomed }: Link, { message }: Envelope): boolean {
-  if (doomed.size === 0) return false;
-  const count = doomed.get(message.type) ?? 0;
-  if (count > 0) doomed.set(message.type, count - 1);
+function takeDrop({ dropCounts }: Link, { message }: Envelope): boolean {
+  if (dropCounts.size === 0) return false;
+  const count = dropCounts.get(message.type) ?? 0;
+  if (count > 0) dropCounts.set(message.type, count - 1);
   return count > 0;
 }

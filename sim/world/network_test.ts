@@ -152,13 +152,13 @@ Deno.test("Network.arrive(): mail for a box that is down is lost", () => {
   assertEquals(bench.network.counters.down, 1);
 });
 
-Deno.test("Network.takeBack(): a crash takes the last few messages of each link, or none, or all", () => {
+Deno.test("Network.dropUnsent(): a crash drops some, none or all last messages of a link", () => {
   const seen = new Set<number>();
   for (let seed = 0n; seed < 100n; seed++) {
     const bench = new Bench({}, seed);
     for (let i = 0; i < 4; i++) bench.send(i, i);
     bench.send(0, 9, b3, b2);
-    bench.network.takeBack(5, b1, bench.timeline.pending());
+    bench.network.dropUnsent(5, b1, bench.timeline.pending());
     const arrivals = bench.arrive();
     const taken = arrivals.filter(({ fate }) => fate === "unsent").map(({ number }) =>
       Number(number)

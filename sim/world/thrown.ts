@@ -19,7 +19,7 @@ const guards = [
 // The paths whose stack frames are skipped, because a handler or an invariant calls into them: its
 // context or view, and the guards of this folder. Packages are skipped too. In the executable the
 // whole program lies in one folder.
-const called = pathOf(import.meta.url).endsWith(".ts")
+const skippedPaths = pathOf(import.meta.url).endsWith(".ts")
   ? ["../../core/", "../checks/purity/", "../workload/scripted_code.ts", ...guards, ...views]
     .map(pathTo)
   : [pathTo(".")];
@@ -42,7 +42,7 @@ export function placeOfThrow(error: unknown, stack = fieldsOf(error).stack): str
     const path = pathOf(url);
     // The frame of step_checks.ts and all frames below it are callers of the handler.
     if (path === checks) return undefined;
-    if (called.some((own) => path.startsWith(own)) || packages.test(path)) continue;
+    if (skippedPaths.some((own) => path.startsWith(own)) || packages.test(path)) continue;
     return path + position;
   }
 }

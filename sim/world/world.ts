@@ -179,7 +179,7 @@ export class World {
         : (agent, attempt) => this.#activities.onOverdue(box, agent, attempt),
       transcript: this.transcript,
       fault: (fault) => this.failures.push({ atMs: this.now, box, fault }),
-      crashed: () => this.#network.takeBack(this.nowUs, box, this.#packets()),
+      crashed: () => this.#network.dropUnsent(this.nowUs, box, this.#packets()),
       peers: peerStateOf(box, () => this.#boxes, this.#network, options.waitsOnOpenLinks),
     });
   }
@@ -576,9 +576,9 @@ export class World {
         const text = `Time stands still: ${eventsAtOnceMax} events at once`;
         throw this.#error("liveness", { kind: "standstill", text });
       }
-      const meant = this.#happen(due);
+      const hadEffect = this.#runOrDefer(due);
       this.#requireNoFailure();
-      if (meant) return true;
+      if (hadEffect) return true;
     }
     return false;
   }
@@ -586,19 +586,19 @@ export class World {
   /**
    * Runs or defers an event. Returns whether it had any effect; a timer that was replaced has none.
    */
-  #happen(due: Due): boolean {
+  #runOrDefer(due: Due): boolean {
     if (due.kind === "action") {
       due.act();
       return true;
     }
     const { inbox } = due.kind === "mail" ? due.link.addressee : due.box;
-    if (!inbox.waits || due.kind === "ready") return inHandlers(() => this.#reach(due));
-    inbox.defer(() => this.#reach(due));
+    if (!inbox.waits || due.kind === "ready") return inHandlers(() => this.#deliver(due));
+    inbox.defer(() => this.#deliver(due));
     return due.kind === "input";
   }
 
   /** Delivers a due event to a box that is not busy. Returns whether the event had any effect. */
-  #reach(due: Exclude<Due, Action>): boolean {
+  #deliver(due: Exclude<Due, Action>): boolean {
     if (due.kind === "mail") {
       const { link: { addressee }, fate } = due;
       const isOpen = addressee.up && this.staging?.admits(due) !== false;

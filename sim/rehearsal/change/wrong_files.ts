@@ -39,7 +39,7 @@ export interface WrongFilesOptions {
 }
 
 /** A running box that a starting box can ask about the current version of the grid. */
-interface Witness {
+interface Peer {
   readonly box: BoxId;
   readonly progress: Progress | undefined;
   /** The version that this box runs, or is changing to. */
@@ -55,7 +55,7 @@ interface Start {
   readonly progress: Progress | undefined;
   /** The version that the box last ran on this disk. */
   readonly last: Grid | undefined;
-  readonly heard: readonly Witness[];
+  readonly heard: readonly Peer[];
 }
 
 export class WrongFiles {
@@ -116,7 +116,7 @@ export class WrongFiles {
     if (!world.isUp(box) || !this.#staging.hasRoom(box)) return undefined;
     const file = this.#fileFor(act);
     if (file === undefined) return undefined;
-    const heard = this.#witnessesOf(box, file);
+    const heard = this.#peersOf(box, file);
     const isInformed = heard.some(({ version }) => version === (change.agreed?.to ?? plans.first));
     if (isWithoutDisk(act)) {
       // A box with an empty disk that reaches no informed box can only trust its file.
@@ -151,7 +151,7 @@ export class WrongFiles {
   /**
    * The boxes that a starting box hears from: those in its file, and those whose grid has the box.
    */
-  #witnessesOf(self: BoxId, file: Grid): Witness[] {
+  #peersOf(self: BoxId, file: Grid): Peer[] {
     const { stage: { world }, plans, change } = this.#options;
     return plans.boxes.flatMap((box) => {
       if (box === self || !world.isUp(box) || world.isPaused(box)) return [];

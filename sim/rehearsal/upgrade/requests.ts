@@ -74,7 +74,7 @@ function pathsOnlyIn(kept: unknown, other: unknown, sent: unknown, path: Path = 
  * one understands. To the client they look lost. Messages of other agents get through, since an
  * upgrade has to cope with those.
  */
-export function deafToNovelties(
+export function withholdingNewRequests(
   old: AgentDefinition,
   next: AgentDefinition,
   isClient: (agent: string) => boolean,

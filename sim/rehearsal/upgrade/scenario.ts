@@ -32,7 +32,12 @@ import { groupsIn, upgradeTest } from "./groups.ts";
 import type { Program } from "../../world/definitions.ts";
 import { findMismatches } from "./mismatch.ts";
 import { rehearsed, upgradeCallsRange } from "./play.ts";
-import { deafToNovelties, mailTransition, type Release, terminalTransition } from "./requests.ts";
+import {
+  mailTransition,
+  type Release,
+  terminalTransition,
+  withholdingNewRequests,
+} from "./requests.ts";
 import { completeWhole } from "../../../core/schema/updates/updates.ts";
 import { answerBodyFor } from "../../../core/schema/fields/message.ts";
 
@@ -186,7 +191,7 @@ function workloadFor(
 /**
  * Each definition in the old grid, with the one that replaces it. A part counts as its whole agent.
  */
-function successions(next: Program, old: Program) {
+function replacements(next: Program, old: Program) {
   return [...old.grid.agents.values()].flatMap(({ id, type: part }) => {
     const type = wholeType(part);
     const before = old.definitions.get(type);
@@ -202,8 +207,8 @@ function oldDefinitions(next: Program, old: Program): Program["definitions"] {
   const isClient = (id: string) =>
     !agents.has(agentId(id)) && !boxes.some((box) => agents.has(proxyOn(box, agentId(id))));
   const types = new Map<string, AgentDefinition>();
-  for (const { type, before, after } of successions(next, old)) {
-    types.set(type, before === after ? before : deafToNovelties(before, after, isClient));
+  for (const { type, before, after } of replacements(next, old)) {
+    types.set(type, before === after ? before : withholdingNewRequests(before, after, isClient));
   }
   return withParts(types, old.grid);
 }
@@ -218,7 +223,7 @@ function withOpenProxies(
   other: Program,
 ): Map<string, AgentDefinition> {
   const all = new Map(definitions);
-  for (const { type, after } of successions(other, own)) {
+  for (const { type, after } of replacements(other, own)) {
     const proxy = definitions.get(partType(type, "proxy"));
     if (proxy === undefined) continue;
     const either = mapValues(after.protocol, (second, name): Schema<unknown> => {
@@ -239,7 +244,7 @@ function withOpenProxies(
  * Invariants are written for the new code, so they see an old state as its `upgrade` would make it.
  */
 function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["shown"]> {
-  const all = successions(next, old);
+  const all = replacements(next, old);
   return ({ type, version, "~updates": updates }, state) => {
     const after = all.find(({ before }) => before.type === type && before.version === version)
       ?.after;

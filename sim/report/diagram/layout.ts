@@ -49,9 +49,9 @@ export function excerptOf(all: readonly WorldEvent[], options: DiagramOptions): 
     throw new RangeError(`Cannot draw ${eventsMax} events, expected at least 1`);
   }
   const events = all.map(withinBox);
-  const worthy = events.flatMap((event, index) => isWorthy(event) ? [index] : []);
+  const worthy = events.flatMap((event, index) => needsRow(event) ? [index] : []);
   const first = worthy[Math.max(0, worthy.length - eventsMax)] ?? events.length;
-  const shown = events.slice(first).filter(isWorthy);
+  const shown = events.slice(first).filter(needsRow);
   const involved = new Set(shown.flatMap(boxesOf));
   const inOrder = [...new Set(events.flatMap(boxesOf))].filter((box) => involved.has(box));
   const boxes = [...new Set([...options.boxes ?? [], ...inOrder])];
@@ -75,7 +75,7 @@ function withinBox(event: WorldEvent): WorldEvent {
   return { kind: "note", atUs: event.atUs, box: event.to, note };
 }
 
-function isWorthy(event: WorldEvent): boolean {
+function needsRow(event: WorldEvent): boolean {
   if (event.kind === "output") return event.output.output.output.type !== "prompt";
   return event.kind !== "wake";
 }
@@ -108,7 +108,7 @@ export function copiesIn(events: readonly WorldEvent[]): ReadonlySet<Mail> {
 }
 
 /** Whether two events are drawn as one: the same thing happened to two links at the same time. */
-export function isSameStroke(a: WorldEvent | undefined, b: WorldEvent): boolean {
+export function isSameLinkChange(a: WorldEvent | undefined, b: WorldEvent): boolean {
   if (a === undefined || a.atUs !== b.atUs || !isLink(a) || !isLink(b)) return false;
   if (a.kind === "clog" && b.kind === "clog") return a.intervalUs === b.intervalUs;
   return a.kind === b.kind;
@@ -117,12 +117,14 @@ export function isSameStroke(a: WorldEvent | undefined, b: WorldEvent): boolean 
 /**
  * The link events that are drawn as one, if the event at `index` is the first of them; else none.
  */
-export function strokeAt(events: readonly WorldEvent[], index: number): LinkEvent[] {
+export function linkChangeAt(events: readonly WorldEvent[], index: number): LinkEvent[] {
   const first = events[index];
-  if (first === undefined || !isLink(first) || isSameStroke(events[index - 1], first)) return [];
+  if (first === undefined || !isLink(first) || isSameLinkChange(events[index - 1], first)) {
+    return [];
+  }
   const stroke: LinkEvent[] = [];
   for (const next of events.slice(index)) {
-    if (!isLink(next) || !isSameStroke(first, next)) break;
+    if (!isLink(next) || !isSameLinkChange(first, next)) break;
     stroke.push(next);
   }
   return stroke;
@@ -175,7 +177,7 @@ export function layOut({ shown, boxes }: Excerpt): Layout {
       rowOf.set(event, placer.place(event.atUs, end, gap, sent + 1));
     } else if (isLink(event)) {
       // A row of links is always the last one so far.
-      const isSame = isSameStroke(shown[index - 1], event);
+      const isSame = isSameLinkChange(shown[index - 1], event);
       rowOf.set(event, isSame ? placer.rows.length - 1 : placer.placeAlone(event.atUs));
     } else {
       rowOf.set(event, placer.place(event.atUs, column(event.box), column(event.box)));

@@ -4,7 +4,7 @@ import { describeRecord, describeServiceNote } from "../../world/service_words.t
 import type { Json } from "../../../core/data/data.ts";
 import { count } from "../../../core/text/wording.ts";
 import { messageOf } from "../../../core/error.ts";
-import { copiesIn, type DiagramOptions, excerptOf, strokeAt } from "./layout.ts";
+import { copiesIn, type DiagramOptions, excerptOf, linkChangeAt } from "./layout.ts";
 import {
   type BoxEvent,
   formatMs,
@@ -54,7 +54,7 @@ export function mermaidText(events: readonly WorldEvent[], options: DiagramOptio
       } to ${at})`;
       lines.push(`  ${name(event.from)}${arrow}${name(event.to)}: ${escapeText(text)}`);
     } else if (isLink(event)) {
-      const stroke = strokeAt(shown, index);
+      const stroke = linkChangeAt(shown, index);
       if (stroke.length > 0) lines.push(noteOverAll(`${at} ${linksText(stroke)}`));
     } else {
       const { text, tone } = captionOf(event);

@@ -11,8 +11,8 @@ import {
   gapOf,
   type Layout,
   layOut,
+  linkChangeAt,
   spansOf,
-  strokeAt,
 } from "./layout.ts";
 import {
   agentLines,
@@ -349,7 +349,7 @@ class Drawing {
     const { shown } = this.#excerpt;
     return shown.map((event, index) => {
       if (event.kind === "mail") return "";
-      return isLink(event) ? this.#banner(strokeAt(shown, index)) : this.#incident(event);
+      return isLink(event) ? this.#banner(linkChangeAt(shown, index)) : this.#incident(event);
     }).filter((line) => line !== "");
   }
 

@@ -1,7 +1,7 @@
 // The entries for links that are cut or clogged, and for boxes that are paused or slow.
 
 import { describeEvent, isLink, type LinkEvent } from "../../world/event.ts";
-import { isSameStroke } from "../diagram/layout.ts";
+import { isSameLinkChange } from "../diagram/layout.ts";
 import { linksText } from "../diagram/mermaid.ts";
 import type { Entry } from "./entry.ts";
 import type { Log } from "./log.ts";
@@ -12,7 +12,7 @@ export function recordOutages(log: Log): void {
   log.world.observe((event) => {
     if (["pause", "resume", "slow"].includes(event.kind)) log.add("outage", describeEvent(event));
     if (!isLink(event)) return;
-    if (latest === undefined || !isSameStroke(latest.links[0], event)) {
+    if (latest === undefined || !isSameLinkChange(latest.links[0], event)) {
       latest = { entry: log.add("outage", ""), links: [] };
     }
     latest.links.push(event);

@@ -39,7 +39,7 @@ export const likenessMin = 0.5;
 const amountMax = 100_000_000;
 
 export function wantOf(field: Field, offer: Offer, keyFields: ReadonlySet<string>): Want {
-  const kind = field.isOfMessage && field.name === offer.keyedBy ? "key" : kindOf(field, keyFields);
+  const kind = field.isTopLevel && field.name === offer.keyedBy ? "key" : kindOf(field, keyFields);
   const subjects = offer.fields.map(({ name }) => subjectOf(name));
   return { field, subject: subjectOf(field.name), kind, subjects };
 }
@@ -72,11 +72,11 @@ export function affinityOf(want: Want, candidate: Candidate, habits: Habits): nu
     case "key":
       return likeness > likenessMin ? likeness : 0;
     case "other":
-      return toOther(candidate, likeness, habits);
+      return affinityToOther(candidate, likeness, habits);
     case "reference":
       return origin !== undefined && isToken(value)
-        ? ofMade(want, origin, isPart ? undefined : likeness)
-        : toReference(want, candidate, likeness, habits);
+        ? affinityOfGenerated(want, origin, isPart ? undefined : likeness)
+        : affinityToReference(want, candidate, likeness, habits);
   }
 }
 
@@ -84,7 +84,11 @@ export function affinityOf(want: Want, candidate: Candidate, habits: Habits): nu
  * The affinity to a field of kind `other`. An amount is often compared with one that its entity
  * holds, such as a balance. A plain text may name a person.
  */
-function toOther({ value, origin, isFar }: Candidate, likeness: number, habits: Habits): number {
+function affinityToOther(
+  { value, origin, isFar }: Candidate,
+  likeness: number,
+  habits: Habits,
+): number {
   if (typeof value === "string") {
     return Math.max(likeness, isToken(value) && origin === undefined ? 0.1 : 0) / (isFar ? 4 : 1);
   }
@@ -99,7 +103,11 @@ function toOther({ value, origin, isFar }: Candidate, likeness: number, habits: 
  * @param likeness The likeness of the id's latest field name to the wanted one; undefined if the id
  * was cut out of a longer text.
  */
-function ofMade(want: Want, origin: readonly string[], likeness: number | undefined): number {
+function affinityOfGenerated(
+  want: Want,
+  origin: readonly string[],
+  likeness: number | undefined,
+): number {
   if (likeness !== undefined) {
     const first = likenessOf(want.subject, origin);
     if (first > likenessMin) return 2 * first;
@@ -108,7 +116,12 @@ function ofMade(want: Want, origin: readonly string[], likeness: number | undefi
   return isCredential(want.field.name) ? 0.5 : Math.max(0.03, (likeness ?? 0) / 4);
 }
 
-function toReference(want: Want, candidate: Candidate, likeness: number, habits: Habits): number {
+function affinityToReference(
+  want: Want,
+  candidate: Candidate,
+  likeness: number,
+  habits: Habits,
+): number {
   const { value, origin, isFar, isUsed } = candidate;
   if (likeness > likenessMin) return likeness;
   if (typeof value === "number") return isFar ? likeness : Math.max(likeness, origin ? 0.05 : 0.02);

@@ -79,8 +79,8 @@ export class Composer {
         return recall.wantsUnused ? ++this.#unused : randomInteger(random, 1, Math.max(2, keys));
       },
       recall: (field) => {
-        isKey = field.name === keyedBy && field.isOfMessage === true;
-        if (Object.hasOwn(fixed, field.name) && field.isOfMessage) return undefined;
+        isKey = field.name === keyedBy && field.isTopLevel === true;
+        if (Object.hasOwn(fixed, field.name) && field.isTopLevel) return undefined;
         if (!isKey) return recall.valueFor(field);
         const key = this.#recallKey(outline, field, recall);
         isNumbered = key === undefined;

@@ -82,7 +82,7 @@ const acts: ReadonlyMap<string, number | undefined> = new Map([
 ]);
 
 /** Matches the workflow records that only log a request, and do not change the run. */
-const idleRecord = /^\[\["(noticed|waits|answered|kept)"/;
+const requestLogRecord = /^\[\["(noticed|waits|answered|kept)"/;
 
 export class Knowledge {
   /** By agent, the entities that have changed, the latest last. */
@@ -211,7 +211,7 @@ export class Knowledge {
 }
 
 function isRecord({ method, text }: Use, isOfWorkflow: boolean): boolean {
-  if (method === "append") return !(isOfWorkflow && idleRecord.test(text));
+  if (method === "append") return !(isOfWorkflow && requestLogRecord.test(text));
   return method === "update" || method === "delete";
 }
 

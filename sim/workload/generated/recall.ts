@@ -29,7 +29,7 @@ type Place = keyof typeof places;
 /**
  * The weights of a newly drawn value: one of a few common keys, or one that no request has used.
  */
-const novelties = {
+const newValueWeights = {
   reference: { few: 0.25, unused: 0.15 },
   other: { few: 5, unused: 2 },
 };
@@ -98,7 +98,7 @@ export class Recall {
     // Known values must not crowd out new ones, such as the next member of a team.
     const guessable = known.filter(({ found }) => found && !knowledge.originOf(found.value))
       .reduce((sum, { weight }) => sum + Math.min(weight, places.anchor), 0);
-    const novel = Object.entries(novelties[isReferring ? "reference" : "other"])
+    const novel = Object.entries(newValueWeights[isReferring ? "reference" : "other"])
       .map(([source, least]): Option => ({
         source,
         weight: Math.max(least, guessable * novelShare) * this.#meritOf(field, source),

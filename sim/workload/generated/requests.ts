@@ -88,7 +88,7 @@ export class GeneratedRequests {
       : undefined;
     if (request === undefined) {
       const all = aim ? this.#choicesAt(offers, aim) : this.#choices(offers);
-      const choices = aim?.isAtDeadline ? all : all.map((each) => this.#deepened(each));
+      const choices = aim?.isAtDeadline ? all : all.map((each) => this.#weighedForDepth(each));
       request = this.#choose(choices, wallNow, aim?.key);
     }
     if (request === undefined) return undefined;
@@ -203,7 +203,7 @@ export class GeneratedRequests {
   }
 
   /** Lowers the weight of a choice that a deep run avoids. */
-  #deepened(choice: Choice): Choice {
+  #weighedForDepth(choice: Choice): Choice {
     const { offer, entity, weight } = choice;
     const isAvoided = entity ? this.#depth?.spares(entity, offer) : this.#isSurplus(choice);
     return isAvoided ? { ...choice, weight: weight * avoided } : choice;

@@ -136,7 +136,7 @@ function draw(rule: Rule, outer: Place): Json {
 
 function drawScalar(type: Field["type"], rule: Remedy, place: Place): Json {
   const { supply, drawn, path, options: { remedies, leaves } } = place;
-  const field = { name: place.field, type, rule, isOfMessage: place.objects === 1 };
+  const field = { name: place.field, type, rule, isTopLevel: place.objects === 1 };
   const remedy = remedies?.get(placeOf({ field, path }));
   if (remedy !== undefined) return draw(remedy, { ...place, options: {} });
   const recalled = supply.recall?.(field);

@@ -32,7 +32,7 @@ export interface Field {
   readonly type: "string" | "integer" | "number";
   readonly rule: ScalarRule;
   /** Set for a top-level field of the value, as opposed to a field of a nested object. */
-  readonly isOfMessage?: boolean;
+  readonly isTopLevel?: boolean;
 }
 
 /** The randomness, probabilities and known values from which values are drawn. */

@@ -11,7 +11,7 @@ import type { Disk } from "../disk/disk.ts";
 import type { BoxEvent } from "../event.ts";
 
 /** A `BoxEvent` without its time and its box. */
-export type Happening = BoxEvent extends infer E
+export type UnstampedEvent = BoxEvent extends infer E
   ? E extends BoxEvent ? Omit<E, "atUs" | "box"> : never
   : never;
 
@@ -31,7 +31,7 @@ export interface DriverOptions
   at(atUs: number, act: () => boolean | void): void;
   /** Steps the host for its timers. */
   wake(): void;
-  tell(event: Happening): void;
+  tell(event: UnstampedEvent): void;
   /** Called when the disk is full. The box's unwritten state must then not become visible. */
   full(): void;
 }

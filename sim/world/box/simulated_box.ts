@@ -28,7 +28,7 @@ import type { Program } from "../definitions.ts";
 import { Capacity } from "../disk/capacity.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "../clock.ts";
 import { compactBytesDefault, Disk } from "../disk/disk.ts";
-import { drive, type Happening } from "./driver.ts";
+import { drive, type UnstampedEvent } from "./driver.ts";
 import type { Handlers } from "../handlers.ts";
 import { Inbox } from "./inbox.ts";
 import { operatorName } from "../inspections.ts";
@@ -78,7 +78,7 @@ export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code
   readonly peers: PeerState;
 }
 
-type StoppingActivities = Pick<SimulatedActivities, "admitOnly" | "runOn">;
+type StoppingActivities = Pick<SimulatedActivities, "admitOnly" | "hasAttemptsOn">;
 
 /** What a box has from a start until it goes down. */
 interface Life {
@@ -94,7 +94,7 @@ interface Life {
 const placesMax = 3;
 
 /** How long a busy box waits before it tries again to enter a stage of a grid change. */
-const busyUs = 500;
+const stageRetryUs = 500;
 
 /** The wait before a time budget is renewed: how long a real box takes to poll its sockets. */
 const renewalUs = 1000;
@@ -138,7 +138,7 @@ export class SimulatedBox {
   /**
    * Schedules a renewal of the host's time budget if needed; undefined if handlers have no cost.
    */
-  #keepBudget: (() => void) | undefined;
+  #scheduleRenewal: (() => void) | undefined;
   readonly #options: SimulatedBoxOptions;
   readonly #time: SimulatedTime;
   #life: Life | undefined;
@@ -245,7 +245,7 @@ export class SimulatedBox {
       this.#driftPpm,
       this.#clock.wallNow(atUs),
     );
-    this.#keepBudget = this.#limit(host);
+    this.#scheduleRenewal = this.#setBudget(host);
     let batch: Batch;
     try {
       batch = this.#boot(host, byPresentNames(images, grid, box));
@@ -263,7 +263,7 @@ export class SimulatedBox {
     this.hasClosedLinks = false;
     if (setting !== undefined) staging?.runs(box, setting, atUs, true);
     this.#emitEvent({ kind: "start", records, tornBytes });
-    this.#keepBudget?.();
+    this.#scheduleRenewal?.();
     commit.take(batch);
     this.disk.delay.started(this.inbox.takesBatches);
     if (setting !== undefined) this.#discard(setting.discarded.filter((id) => images.has(id)));
@@ -272,7 +272,7 @@ export class SimulatedBox {
   /**
    * Gives a host a budget of time, if its handlers have a cost. Call the result after each step.
    */
-  #limit(host: Host): (() => void) | undefined {
+  #setBudget(host: Host): (() => void) | undefined {
     if (!this.inbox.takesBatches && this.load?.spentUs === undefined) return undefined;
     const budget = new Budget({
       now: () => this.#now + (this.inbox.spentUs + (this.load?.spentUs?.() ?? 0)) / 1000,
@@ -330,15 +330,16 @@ export class SimulatedBox {
       // Agents that restart get a copy of their state. Wait until each state matches what was
       // written, and no snapshot is capturing it.
       if (commit.isCompacting || host.agents.some((id) => host.inspect(id)?.tainted)) {
-        return this.enter(settingOf, entered, busyUs);
+        return this.enter(settingOf, entered, stageRetryUs);
       }
       const images = this.disk.images();
       const setting = settingOf(images);
       const { order = 0 } = life.setting ?? {};
       if (setting.order > 0 && setting.order < order) return;
       if (setting.order !== order || order === 0) this.#regrid(life, setting, images);
-      if (setting.discarded.some((id) => images.has(id))) this.enter(settingOf, entered, busyUs);
-      else entered();
+      if (setting.discarded.some((id) => images.has(id))) {
+        this.enter(settingOf, entered, stageRetryUs);
+      } else entered();
     });
   }
 
@@ -390,7 +391,7 @@ export class SimulatedBox {
     activities.admitOnly(this.id, []);
     const waits = drain(this.#life.host, {
       now: () => this.#time.nowUs / 1000,
-      hasAttempts: () => activities.runOn(this.id),
+      hasAttempts: () => activities.hasAttemptsOn(this.id),
     });
     this.#waitFor(waits, () => this.#saveIndexes(() => this.#handOver(activities)));
   }
@@ -542,7 +543,7 @@ export class SimulatedBox {
     this.inbox.hasBacklog = this.inbox.takesBatches && (this.#life?.host.queued ?? 0) > 0;
     this.inbox.beginStep(batch.appends);
     if (this.load !== undefined) this.inbox.prolong(this.load.stepUs(this.id, taken, batch));
-    this.#keepBudget?.();
+    this.#scheduleRenewal?.();
     this.#life?.commit.take(batch);
   }
 
@@ -596,9 +597,9 @@ export class SimulatedBox {
     });
   }
 
-  #emitEvent(event: Happening): void {
+  #emitEvent(event: UnstampedEvent): void {
     // Add the fields in place: spreading objects of so many shapes is slow.
-    const told: Happening & { atUs?: number; box?: BoxId } = event;
+    const told: UnstampedEvent & { atUs?: number; box?: BoxId } = event;
     told.atUs = this.#time.nowUs;
     told.box = this.id;
     this.#options.transcript.record(told as BoxEvent);

@@ -212,7 +212,7 @@ export class SimulatedActivities {
   }
 
   /** Whether a box waits for the end of any attempt. @internal */
-  runOn(box: BoxId): boolean {
+  hasAttemptsOn(box: BoxId): boolean {
     return [...this.#running].some((attempt) => attempt.box === box);
   }
 
@@ -311,7 +311,9 @@ export class SimulatedActivities {
     const isLate = has("lateAnswer");
     const actsLate = isLate && this.#random() < 0.5;
     const trouble = this.troubleOf?.(attempt, failsBefore || failsAfter || runsTwice);
-    if (trouble !== undefined) return this.#after(usual, () => this.#suffer(attempt, trouble));
+    if (trouble !== undefined) {
+      return this.#after(usual, () => this.#applyTrouble(attempt, trouble));
+    }
     const fail = (kind: ActivityFault, error: string) => {
       this.#note(attempt, `fault.${kind}`);
       return failed(attempt.start, error);
@@ -333,7 +335,7 @@ export class SimulatedActivities {
     });
   }
 
-  #suffer(attempt: Attempt, { acts, error, isFinal, isInterrupted, hold }: Trouble): void {
+  #applyTrouble(attempt: Attempt, { acts, error, isFinal, isInterrupted, hold }: Trouble): void {
     const end = acts ? this.#act(attempt) : undefined;
     const answer = (event: ActivityEvent) => this.#after(usual, () => this.#answer(attempt, event));
     if (error !== undefined) answer(failed(attempt.start, error, isFinal));

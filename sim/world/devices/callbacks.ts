@@ -87,11 +87,11 @@ export class Callbacks {
     const dueAt = world.wallNow + callback.afterMs;
     const delivery = { ...callback, ...origin, madeAtUs: world.nowUs, dueAt };
     this.#waiting.push(delivery);
-    if (this.#strikes("duplicate")) this.#waiting.push({ ...delivery });
+    if (this.#drawsFault("duplicate")) this.#waiting.push({ ...delivery });
     this.#plan();
   }
 
-  #strikes(kind: FaultKind): boolean {
+  #drawsFault(kind: FaultKind): boolean {
     return this.#random() < faultShare && this.faults.includes(kind);
   }
 
@@ -116,7 +116,7 @@ export class Callbacks {
     const later = this.#waiting.find(({ cause, message }) =>
       cause === delivery.cause && message !== delivery.message
     );
-    if (!later || !this.#strikes("reorder") || !this.faults.includes("delay")) return false;
+    if (!later || !this.#drawsFault("reorder") || !this.faults.includes("delay")) return false;
     delivery.dueAt = later.dueAt + lagMsMax.reorder;
     return true;
   }
@@ -125,7 +125,7 @@ export class Callbacks {
     const world = this.#world;
     this.#waiting.splice(this.#waiting.indexOf(delivery), 1);
     this.#underWay.add(delivery);
-    const kind = (["delay", "reorder"] as const).find((each) => this.#strikes(each)) ?? "usual";
+    const kind = (["delay", "reorder"] as const).find((each) => this.#drawsFault(each)) ?? "usual";
     // The lag counts from when it was due, so that the lags in a long queue do not add up.
     const lagMs = delivery.dueAt + randomInteger(this.#random, 0, lagMsMax[kind]) - world.wallNow;
     world.at(world.nowUs / 1000 + Math.max(0, lagMs), () =>

@@ -90,10 +90,10 @@ export class Disk {
   /** The stores of the box's agents that have `keyedBy`. */
   stores: MapStores = this.#newStores();
   /** The stores that the current snapshot refers to, and those that the next snapshot refers to. */
-  #named: ReadonlySet<string> = new Set();
-  #naming: ReadonlySet<string> = new Set();
+  #snapshotStores: ReadonlySet<string> = new Set();
+  #nextSnapshotStores: ReadonlySet<string> = new Set();
   /** Whether the stores have reached the checkpoints of the snapshot that is being written. */
-  #isReached = false;
+  #hasCheckpoints = false;
   /** The transactions that are being written. A crash keeps each, or loses it. */
   readonly #transactions = new Set<() => void>();
   readonly #options: Required<DiskOptions>;
@@ -195,7 +195,7 @@ export class Disk {
    * Begins to replace the current journal by a snapshot, in chunks of about `length` characters.
    */
   startSnapshot(agents: Snapshot, length: number, named: ReadonlySet<string> = new Set()): void {
-    [this.#naming, this.#isReached] = [named, named.size === 0];
+    [this.#nextSnapshotStores, this.#hasCheckpoints] = [named, named.size === 0];
     assert(this.#waiting.length === 0, "all that was appended is in the journal");
     if (this.#syncing) this.#cut = true;
     else this.#startNext();
@@ -213,20 +213,20 @@ export class Disk {
     const { done, value } = this.#chunksLeft?.next() ?? {};
     if (value !== undefined) this.#written.push(value);
     // The previous journal may not be complete yet.
-    if (done !== true || this.#cut || !this.#isReached) return false;
-    if (this.#isComplete) return this.#nameSnapshot();
+    if (done !== true || this.#cut || !this.#hasCheckpoints) return false;
+    if (this.#isComplete) return this.#installSnapshot();
     this.#isComplete = true;
     return false;
   }
 
   /** Records that the stores have reached the checkpoints of the snapshot that is being written. */
   reachCheckpoints(): void {
-    this.#isReached = true;
+    this.#hasCheckpoints = true;
   }
 
   /** Deletes the stores that are not in use and that the snapshot does not refer to. */
   prune(inUse: ReadonlySet<string>): void {
-    this.stores.keepOnly(this.#named.union(inUse));
+    this.stores.keepOnly(this.#snapshotStores.union(inUse));
   }
 
   /**
@@ -268,7 +268,9 @@ export class Disk {
     this.#syncing = false;
     // The rename of a snapshot is atomic: a crash leaves it either done, though unreported, or
     // undone.
-    if (this.#isComplete && this.#options.tornTails && this.#random() < 0.5) this.#nameSnapshot();
+    if (this.#isComplete && this.#options.tornTails && this.#random() < 0.5) {
+      this.#installSnapshot();
+    }
     for (const commit of this.#transactions) if (this.#random() < 0.5) commit();
     this.#transactions.clear();
     this.#isComplete = this.#cut = false;
@@ -286,7 +288,7 @@ export class Disk {
     this.#waiting = [];
     this.#syncing = false;
     this.#snapshot = undefined;
-    [this.stores, this.#named] = [this.#newStores(), new Set()];
+    [this.stores, this.#snapshotStores] = [this.#newStores(), new Set()];
     this.#earlier = [];
     this.#generation = 1;
     this.#sequence = 1;
@@ -351,9 +353,9 @@ export class Disk {
     }
   }
 
-  #nameSnapshot(): true {
+  #installSnapshot(): true {
     this.#snapshot = concat(this.#written);
-    this.#named = this.#naming;
+    this.#snapshotStores = this.#nextSnapshotStores;
     this.#isComplete = false;
     this.#chunksLeft = undefined;
     this.#earlier = [];
