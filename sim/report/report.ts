@@ -162,7 +162,7 @@ export interface FailureOptions {
   readonly call?: string | undefined;
 }
 
-/** A failure with its story, which may repeat the run, and the command that reproduces it. */
+/** Formats a failure, its story and the command that reproduces it. This may repeat the run. */
 export function formatFailure(
   named: Named,
   result: Result,

@@ -44,7 +44,7 @@ export function isPresent(name: string, asker: string, world: World): boolean {
 export class OpenRequests {
   readonly #stage: Stage<never>;
   readonly #mayWait: readonly string[];
-  /** By asker and number. */
+  /** The unanswered requests, by asker and number. */
   readonly #open = new Map<string, OpenRequest>();
   /**
    * The requests withheld from old code, by asker and type. The host has recorded each, but no

@@ -353,7 +353,7 @@ export class PendingWatch {
       if (ledgerOf(state) !== undefined) this.#services.add(name);
     }
     for (const name of this.#services) {
-      // It has ended, or is left without a quorum.
+      // Stop waiting for a service that has ended, or is left without a quorum.
       if (this.#core && !runners.has(name) && !this.#canRun(name)) {
         this.#services.delete(name);
       }

@@ -64,7 +64,7 @@ export interface Outgoing {
 export class RequestSender<Sent extends Outgoing = Outgoing> {
   /** How many requests the client has sent. */
   asked = 0;
-  /** How many of its requests have had a reply. */
+  /** How many of the client's requests have had a reply. */
   committed = 0;
   /**
    * Counts the calls of unknown outcome. After each, the client takes a new name in the history,

@@ -91,7 +91,7 @@ export function validateWorkload(value: unknown): string | undefined {
 
 /** A client that makes one request after the other. */
 export interface Client {
-  /** How many of its requests were answered. */
+  /** How many of the client's requests were answered. */
   readonly committed: number;
   /** Whether the client waits for nothing, and will make no more requests. */
   readonly done: boolean;

@@ -32,7 +32,7 @@ interface Run {
 /** One direction of a connection. */
 interface Link {
   readonly to: Run;
-  /** When its last line arrives. Later lines cannot overtake it. */
+  /** When the link's last line arrives. Later lines cannot overtake it. */
   lastUs: number;
 }
 

@@ -87,7 +87,7 @@ export class Clock {
     return this.#sinceUs + Math.round(1000 * monotonicMs - this.#shownUs);
   }
 
-  /** Whether its machine is suspended. */
+  /** Whether the clock's machine is suspended. */
   get standsStill(): boolean {
     return this.#driftPpm === standstillPpm;
   }

@@ -21,9 +21,9 @@ export type PlainRoutes = {
 
 /** An agent of a {@linkcode plainGrid}. */
 export interface PlainAgent {
-  /** The name of its type, as the definitions have it. */
+  /** The name of the agent's type, as the definitions have it. */
   readonly type: string;
-  /** The name of its box, any text: `b1`. */
+  /** The name of the agent's box, any text: `b1`. */
   readonly box: string;
   /** As in a grid file. Default: none, so that the schema's defaults apply. */
   readonly attrs?: { readonly [name: string]: Json };

@@ -218,7 +218,7 @@ export class Keys {
     return key === this.#lastStep && this.#last !== undefined ? this.#last : this.#find(key);
   }
 
-  /** The same sequence, to go on with the value of its last key rather than with another key. */
+  /** The child node from which the last key's value follows, and not another key. */
   get valued(): Keys {
     return this.#valued ??= new Keys(scramble(this.word ^ 1), this.#budget);
   }

@@ -19,7 +19,7 @@ import { RunFailure } from "./failure.ts";
 
 /** The grids and definitions that a box runs. */
 export interface Code {
-  /** The grid for its first start. */
+  /** The grid for the box's first start. */
   readonly grid: Grid;
   /** The grid for every start but the first. */
   readonly laterGrid: Grid;

@@ -68,7 +68,7 @@ export interface Planned {
   /** The fingerprints of the versions before `from`. */
   readonly earlier: readonly string[];
   readonly plan: Plan;
-  /** The `Setting.order` of its first stage. */
+  /** The `Setting.order` of the change's first stage. */
   readonly order: number;
 }
 

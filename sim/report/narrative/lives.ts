@@ -26,7 +26,7 @@ export interface Life {
   readonly stage: number;
   /** What the agent would lose in a crash now, under arbitrary unique keys. */
   readonly volatile: Map<string, Loss>;
-  /** The steps that have changed its stored data, with {@linkcode versionOf} before and after. */
+  /** The steps that changed the stored data, with {@linkcode versionOf} before and after. */
   readonly steps: { readonly step: Entry; readonly before: number; readonly after: number }[];
   end?: Entry;
 }

@@ -297,7 +297,7 @@ function format(
   });
 }
 
-/** The head of an entry, its effects, and its error, unless that is why its run is stuck. */
+/** An entry's head, effects and error. An error that `stuck` already has is not repeated. */
 export function partsOf({ head, effects, thrown, stuck }: Entry): [head: string, ...string[]] {
   return [head, ...effects, ...thrown && !stuck?.includes(thrown) ? [`THROWS ${thrown}`] : []];
 }

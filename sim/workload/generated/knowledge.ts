@@ -33,9 +33,9 @@ export interface Entity extends Aim {
   /** The entity's key, as a fact with the subject of the key field. */
   readonly identity: Fact;
   phase: string;
-  /** The facts of its state. */
+  /** The facts in the entity's state. */
   state: readonly Fact[];
-  /** The facts of its latest messages, activities and events, oldest first. */
+  /** The facts in the entity's latest messages, activities and events, oldest first. */
   readonly seen: Fact[];
 }
 

@@ -23,7 +23,7 @@ export class Probe {
     this.#agent = agent;
   }
 
-  /** Undefined if the agent has ended, or its box is down. */
+  /** The agent's state; undefined if the agent has ended, or its box is down. */
   get state(): object | undefined {
     return this.box.agents?.stateOf(this.#agent);
   }

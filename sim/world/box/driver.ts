@@ -21,7 +21,7 @@ export interface DriverOptions
   readonly host: Host;
   readonly clock: Clock;
   readonly disk: Disk;
-  /** Undefined for a disk without a limit. */
+  /** Tracks the free space; undefined for a disk without a limit. */
   readonly capacity: Capacity | undefined;
   readonly time: { readonly nowUs: number };
   /**

@@ -170,7 +170,7 @@ export class SimulatedBox {
     return this.#life !== undefined;
   }
 
-  /** The clock that its agents see, for checkers, which know the true time. */
+  /** The clock that the box's agents see. Checkers compare it with the true time. */
   get clock(): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
     return this.#clock;
   }

@@ -50,7 +50,7 @@ export class Callbacks {
   };
   readonly #world: CallbackWorld;
   readonly #random: Random;
-  /** In the order in which they are due. */
+  /** The deliveries that are not sent yet, in the order in which they are due. */
   readonly #waiting: Delivery[] = [];
   readonly #underWay = new Set<Delivery>();
   /** Counts the calls of `#plan`. Only the send that the latest call scheduled takes effect. */
@@ -126,7 +126,7 @@ export class Callbacks {
     this.#waiting.splice(this.#waiting.indexOf(delivery), 1);
     this.#underWay.add(delivery);
     const kind = (["delay", "reorder"] as const).find((each) => this.#drawsFault(each)) ?? "usual";
-    // The lag counts from when it was due, so that the lags in a long queue do not add up.
+    // The lag counts from the due time, so that the lags in a long queue do not add up.
     const lagMs = delivery.dueAt + randomInteger(this.#random, 0, lagMsMax[kind]) - world.wallNow;
     world.at(world.nowUs / 1000 + Math.max(0, lagMs), () =>
       this.send(delivery, () => {
