@@ -12,7 +12,7 @@ import type { World } from "../world/world.ts";
 /** The number of a request, at the end of a line. */
 const numberPattern = / #(\d+)$/;
 
-/** The request number at the end of a request's or a reply's line; undefined if there is none. */
+/** The request number at the end of a request's or a reply's line, if the line has one. */
 export function numberIn(line: string): number | undefined {
   const [, number] = numberPattern.exec(line) ?? [];
   return number === undefined ? undefined : Number(number);

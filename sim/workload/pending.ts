@@ -267,7 +267,7 @@ export class PendingWatch {
     );
   }
 
-  /** Describes the work that must end and has not, and why; undefined if there is none. */
+  /** Describes the work that must end and has not, and why; undefined if all has ended. */
   waitsFor(): string | undefined {
     const all = this.#awaitedOf(this.runners()).filter(({ work }) => mustEnd(work));
     if (all[0] === undefined) {

@@ -28,7 +28,7 @@ export function snapshotOf(value: unknown, depth = 0): Snapshot {
 }
 
 /**
- * Describes the differences, as `charges.a = 5`; undefined if there are none. The state must not
+ * Describes the differences, as `charges.a = 5`; undefined if nothing differs. The state must not
  * have changed since `after` was taken.
  */
 export function describeChange(
