@@ -54,7 +54,7 @@ export function failure(
 export const actsOf = ({ exchanges }: Trial) => exchanges.filter(({ hasActed }) => hasActed);
 
 /** The wording of a refusal may vary, and so may the fields that `output` drops. */
-function gistOf({ agent, name }: Run, result: AttemptOutcome): string {
+function comparedPartOf({ agent, name }: Run, result: AttemptOutcome): string {
   if (result.type === "failed") return "refused";
   if (result.unstorable) return "unstorable";
   const schema = agent && declarationOf(agent, name)?.output;
@@ -63,7 +63,7 @@ function gistOf({ agent, name }: Run, result: AttemptOutcome): string {
 }
 
 const hasResult = ({ run, results }: Trial, result: AttemptOutcome): boolean =>
-  results.some((each) => gistOf(run, each) === gistOf(run, result));
+  results.some((each) => comparedPartOf(run, each) === comparedPartOf(run, result));
 
 /** @throws {Error} unless the trial has ended with the expected effects, and only true results. */
 export function requireSound(trial: Trial, { initial, trials }: Expected, options: Options): void {

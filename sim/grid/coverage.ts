@@ -22,7 +22,7 @@ interface Simulated extends Program {
   readonly simulation: Simulation;
 }
 
-const groups = ["on", "onAnswer", "onResult", "onTimer"] as const;
+const handlerGroups = ["on", "onAnswer", "onResult", "onTimer"] as const;
 
 const markOf = (handler: string) => `handler.${handler}`;
 const stepMark = (workflow: string, step: string) => `workflow.${workflow}.${step}`;
@@ -82,7 +82,7 @@ export class Coverage {
         this.#reached.add(mark);
       });
     }
-    const counted = groups.filter((group) => definition[group]).map((group) => {
+    const counted = handlerGroups.filter((group) => definition[group]).map((group) => {
       const handlers = Object.entries(definition[group] ?? {}).map(([name, handler]) => {
         if (group === "onTimer" && /^(ask|ovid)\./.test(name)) return [name, handler];
         const isAnswer = group === "on" && Object.values(asks).includes(name);

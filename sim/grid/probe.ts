@@ -21,10 +21,10 @@ import type { TimedAgents } from "./timer_marks.ts";
 const clientsMs = 1000;
 
 /** The boxes are cut off after so many events, or after this time. */
-const whole = { events: 400, ms: 30 * 60_000 };
+const cutAfter = { events: 400, ms: 30 * 60_000 };
 
 /** The probe ends after so many events, or after this time. */
-const end = { events: 2000, ms: 60 * 60_000 };
+const endAfter = { events: 2000, ms: 60 * 60_000 };
 
 /** How many lengths of a timer count. Later ones may come from a backoff without end. */
 const octavesMax = 2;
@@ -61,9 +61,9 @@ export function probeProtocol(
       for (const a of grid.boxes) for (const b of grid.boxes) if (a < b) world.cut(a, b);
     };
     world.handlers.observeTimers({ set: noteTimer });
-    world.at(whole.ms, cutAll);
+    world.at(cutAfter.ms, cutAll);
     world.observe((event) => {
-      if (world.transcript.events === whole.events) world.at(world.now, cutAll);
+      if (world.transcript.events === cutAfter.events) world.at(world.now, cutAll);
       if (event.kind !== "mail" || event.from === event.to) return;
       const [from, to] = [event.envelope.from, event.envelope.to].map((id) => grid.agents.get(id));
       crossesBoxes ||= from !== undefined && to !== undefined;
@@ -76,13 +76,13 @@ export function probeProtocol(
   const { protocol: _, ...plain } = scenario;
   const probe: Scenario = {
     ...plain,
-    safetyMs: [end.ms, end.ms],
+    safetyMs: [endAfter.ms, endAfter.ms],
     livenessMs: 1,
     play: (stage) => workload.play({ ...stage, safetyMs: clientsMs }),
   };
   const changes = { without: faultNames, sizes: mapValues(scenario.sizes, ([, most]) => most) };
   muted(() =>
-    runScenario(probe, 0n, { changes, world: watch, eventsMax: end.events, brief: true })
+    runScenario(probe, 0n, { changes, world: watch, eventsMax: endAfter.events, brief: true })
   );
   return {
     // If no message passes between the grid's boxes, no timer can be waiting for one.

@@ -22,7 +22,7 @@ interface Armed {
   readonly crashes: Crashes;
   readonly awaits: AimedAct["awaits"];
   /** The work that it has let pass, and the sorts of that work. */
-  readonly passed: Set<string>;
+  readonly declined: Set<string>;
 }
 
 /** How likely a fault strikes the first work of its sort. Later work has a third of that, so that rare sorts get their turn. */
@@ -31,7 +31,7 @@ function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
   return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
 }
 
-const sortOf = ({ kind, name, runner }: Wait) => `${kind} ${name} in ${runner.agent}`;
+const categoryOf = ({ kind, name, runner }: Wait) => `${kind} ${name} in ${runner.agent}`;
 
 export interface WorkAimsOptions {
   /** For each agent whose work is aimed at, its `asks`. */
@@ -52,34 +52,38 @@ export class WorkAims implements Aiming {
   /** The agents that have run a handler since the last look. */
   readonly #actingAgents = new Set<string>();
   /** Undefined until a fault is armed. */
-  #whole: WholeAgents | undefined;
+  #wholeAgents: WholeAgents | undefined;
   /** The crashes that wait for a commit. Each returns whether its wait is over. */
-  #cues: (() => boolean)[] = [];
+  #waitingCrashes: (() => boolean)[] = [];
   #healedAt = Infinity;
   /** True for a moment after a late crash, so that the time for liveness counts from there. */
   #hasJustCrashed = false;
   /** The types of questions, and of their answers. */
-  readonly #asked: ReadonlySet<string>;
+  readonly #questionTypes: ReadonlySet<string>;
 
   constructor(stage: Stage<string>, pending: PendingWatch, options: WorkAimsOptions) {
     const { asks } = this.#options = options;
     this.#stage = stage;
     this.#pending = pending;
-    this.#asked = new Set([...asks.values()].flatMap((each) => Object.entries(each).flat()));
+    this.#questionTypes = new Set(
+      [...asks.values()].flatMap((each) => Object.entries(each).flat()),
+    );
   }
 
   arm({ kind, seed, awaits }: AimedAct, crashes: Crashes): void {
     const { world } = this.#stage;
     const random = seededRandom(deriveSeed(BigInt(seed), kind));
     if (kind === "longIdle") return this.#options.armIdle(random);
-    this.#armed.add({ kind, random, crashes, awaits, passed: new Set() });
-    if (this.#whole !== undefined) return;
-    this.#whole = new WholeAgents(world.grid.agents.values());
+    this.#armed.add({ kind, random, crashes, awaits, declined: new Set() });
+    if (this.#wholeAgents !== undefined) return;
+    this.#wholeAgents = new WholeAgents(world.grid.agents.values());
     world.handlers.observe({
       ended: (_, agent) => this.#options.asks.has(agent) && this.#actingAgents.add(agent),
     });
     world.activities.troubleOf = (attempt, hasFault) => this.#onAttempt(attempt, hasFault);
-    if (this.#asked.size > 0) world.intercept((mail, release) => this.#onMail(mail, release));
+    if (this.#questionTypes.size > 0) {
+      world.intercept((mail, release) => this.#onMail(mail, release));
+    }
   }
 
   get isStriking(): boolean {
@@ -88,7 +92,7 @@ export class WorkAims implements Aiming {
 
   heal(): void {
     this.#healedAt = this.#stage.world.now;
-    if (this.#options.survivesLateCrashes || this.#asked.size > 0) return;
+    if (this.#options.survivesLateCrashes || this.#questionTypes.size > 0) return;
     for (const armed of this.#armed) if (armed.kind === "busyCrash") this.#armed.delete(armed);
   }
 
@@ -98,9 +102,11 @@ export class WorkAims implements Aiming {
 
   /** Call it after every event. */
   look(): void {
-    if (this.#cues.length > 0) this.#cues = this.#cues.filter((isOver) => !isOver());
+    if (this.#waitingCrashes.length > 0) {
+      this.#waitingCrashes = this.#waitingCrashes.filter((trySchedule) => !trySchedule());
+    }
     if (this.#actingAgents.size === 0) return;
-    const waits = this.#has("busyCrash")
+    const waits = this.#isArmed("busyCrash")
       ? this.#waits((agent) => this.#actingAgents.has(agent))
       : [];
     this.#actingAgents.clear();
@@ -126,7 +132,7 @@ export class WorkAims implements Aiming {
     remark(this.#stage.world, box, { agent, key, words });
   }
 
-  #has(kind: AimedFault): boolean {
+  #isArmed(kind: AimedFault): boolean {
     for (const armed of this.#armed) if (armed.kind === kind) return true;
     return false;
   }
@@ -134,12 +140,12 @@ export class WorkAims implements Aiming {
   /** The fault of a kind that wants to strike this work. Each is asked once. */
   #choose(kind: AimedFault, wait: Wait): Armed | undefined {
     const key = keyOf(wait);
-    const sort = sortOf(wait);
+    const category = categoryOf(wait);
     for (const armed of this.#armed) {
-      const { passed, random } = armed;
-      if (armed.kind !== kind || passed.has(key)) continue;
-      const chance = chanceOf(kind, wait) / (passed.has(sort) ? 3 : 1);
-      passed.add(key).add(sort);
+      const { declined, random } = armed;
+      if (armed.kind !== kind || declined.has(key)) continue;
+      const chance = chanceOf(kind, wait) / (declined.has(category) ? 3 : 1);
+      declined.add(key).add(category);
       if (armed.awaits === "late work" && this.#healedAt === Infinity) continue;
       if (armed.awaits === "activity" && wait.kind !== "activity") continue;
       if (random() < chance) return armed;
@@ -160,8 +166,8 @@ export class WorkAims implements Aiming {
       this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
       count(`fault.busyCrash.${wait.kind}`);
       // The other crashes are better spent on other work.
-      for (const { kind, passed } of this.#armed) {
-        if (kind === "busyCrash") passed.add(keyOf(wait)).add(sortOf(wait));
+      for (const { kind, declined } of this.#armed) {
+        if (kind === "busyCrash") declined.add(keyOf(wait)).add(categoryOf(wait));
       }
       crashes.kill(box);
       if (this.#healedAt === Infinity) return;
@@ -172,19 +178,20 @@ export class WorkAims implements Aiming {
     // A question may be answered within a millisecond.
     const delayUs = wait.kind === "question" ? 0 : randomInteger(random, 0, 5000);
     // Before the commit, a crash would take back the whole step, and no work would be pending.
-    const isOver = () => {
+    const trySchedule = () => {
       const runner = this.#pending.runners().find(({ name }) => name === wait.runner.name);
       if (runner?.box === box && !runner.isCommitted) return false;
       world.at((world.nowUs + delayUs) / 1000, kill);
       return true;
     };
-    if (!isOver()) this.#cues.push(isOver);
+    if (!trySchedule()) this.#waitingCrashes.push(trySchedule);
   }
 
   #onAttempt(attempt: Attempt, hasFault: boolean): Trouble | undefined {
     // A run has few attempts, and the other faults must get their share.
     if (
-      !hasFault && this.#running === undefined && (this.#has("outage") || this.#has("alarmRace"))
+      !hasFault && this.#running === undefined &&
+      (this.#isArmed("outage") || this.#isArmed("alarmRace"))
     ) {
       const waits = this.#waits();
       const wait = waits.find(({ id }) => id === attempt.start.id);
@@ -199,11 +206,12 @@ export class WorkAims implements Aiming {
   }
 
   #onMail({ envelope }: Mail, release: () => void): boolean {
-    if (this.#running ? !this.#running.holds : !this.#has("slowReceiver")) return false;
+    if (this.#running ? !this.#running.holds : !this.#isArmed("slowReceiver")) return false;
     const { type, message: inner } = envelope.message;
     const isWrapped = type === "ovid.mail" || type === "ovid.hand";
     const message = isWrapped ? inner as AnyMessage : envelope.message;
-    const own = this.#asked.has(message.type) && this.#whole?.ownMail(envelope, "crossings");
+    const own = this.#questionTypes.has(message.type) &&
+      this.#wholeAgents?.ownMail(envelope, "crossings");
     if (!own) return false;
     const id = String(requestTagOf(message)?.[0] ?? answeredNumberOf(message));
     const letter: Letter = { from: own.from, to: own.to, type: message.type, id };
@@ -231,12 +239,12 @@ export class WorkAims implements Aiming {
     });
     const script = scriptOf(delay);
     this.#running = delay;
-    const goOn = () => {
+    const resume = () => {
       const { done, value: ms } = script.next();
       this.#pending.maySkip = done === true;
       if (done) this.#running = undefined;
-      else world.at(world.now + ms, goOn);
+      else world.at(world.now + ms, resume);
     };
-    goOn();
+    resume();
   }
 }

@@ -36,7 +36,7 @@ export interface DelayOptions {
   remark(words: string): void;
 }
 
-const lookMs = 12;
+const pollMs = 12;
 
 /** Once the other faults are over, a fault ends if it cannot skip time for this long. */
 const stalledMs = 1000;
@@ -45,7 +45,7 @@ const stalledMs = 1000;
 const attemptsMax = 1000;
 
 /** How many of them it plays one by one. Each costs a commit and a skip of time, and all fail alike. */
-const playedMax = 12;
+const simulatedAttemptsMax = 12;
 
 /** How often a fault stops at other alarms and timers. Frequent ones fire late after that. */
 const stopsMax = 20;
@@ -93,15 +93,15 @@ export class WorkDelay {
       }
       if (!isSlow) return { acts, error };
       // An attempt that was given up does not act hours later, behind the back of its agent.
-      return { acts, hold: (goOn, isAwaited) => this.#hold(() => isAwaited() && goOn()) };
+      return { acts, hold: (resume, isAwaited) => this.#hold(() => isAwaited() && resume()) };
     };
     yield 0;
     const when = `${hasActed ? "after" : "before"} ${describeWait(this.#target)} acts`;
     remark(`${system} ${isSlow ? "stops answering" : "goes down"} just ${when}`);
     if (isSlow) yield* this.#letClientsAsk();
-    if (attempts > attemptsMax) yield* this.#pass(this.#drawSpan());
+    if (attempts > attemptsMax) yield* this.#skipFor(this.#drawSpan());
     else {
-      const isShortened = () => latest >= playedMax && latest < attempts - 2;
+      const isShortened = () => latest >= simulatedAttemptsMax && latest < attempts - 2;
       const nextAttemptMs = (waits: readonly Wait[]) => this.#nextAttemptMs(waits);
       yield* this.#skipWhile(
         (waits) => isShortened() ? undefined : nextAttemptMs(waits),
@@ -109,7 +109,7 @@ export class WorkDelay {
       );
       if (isShortened()) {
         remark(`the rest of its ${attempts} attempts fail alike, and the run omits most of them`);
-        yield* this.#pass(this.#attemptsMs(latest, attempts, isSlow));
+        yield* this.#skipFor(this.#attemptsMs(latest, attempts, isSlow));
         // An attempt that fails for good gives the agent the same result as the last of all.
         isFinal = true;
         yield* this.#skipWhile(nextAttemptMs, 4);
@@ -123,15 +123,15 @@ export class WorkDelay {
   *slowReceiver(question: Letter): FaultScript {
     const { random, remark, waits } = this.#options;
     const { runner, name, entity, inMs } = this.#target;
-    const isTaken = random() < 0.7;
-    const late = isTaken
+    const isAnswerLate = random() < 0.7;
+    const late = isAnswerLate
       ? { from: question.to, to: question.from, type: runner.definition?.asks?.[name] }
       : question;
     this.holds = ({ from, to, type, id }, release) =>
       id === question.id && from === late.from && to === late.to && type === late.type &&
       this.#held.push(release) > 0;
     yield 0;
-    const what = `${isTaken ? "the answer to " : ""}${describeWait(this.#target)}`;
+    const what = `${isAnswerLate ? "the answer to " : ""}${describeWait(this.#target)}`;
     remark(`${question.to} is slow, and ${what} is held up`);
     if (random() < 0.25) yield* this.#letClientsAsk();
     // An agent may also keep the time by itself.
@@ -140,8 +140,8 @@ export class WorkDelay {
       : waits().find((each) =>
         isTimed(each) && each.runner.name === runner.name && each.entity === entity
       );
-    yield* timeout === undefined ? this.#pass(this.#drawSpan()) : this.#reach(timeout);
-    yield lookMs;
+    yield* timeout === undefined ? this.#skipFor(this.#drawSpan()) : this.#skipUntilDue(timeout);
+    yield pollMs;
     remark(`${what} goes on, after ${this.#span}`);
     this.#release();
   }
@@ -151,17 +151,17 @@ export class WorkDelay {
     const { random, remark } = this.#options;
     const isDuring = random() < 0.5;
     const acts = random() < 0.5;
-    const hold: Trouble["hold"] = (goOn) => this.#hold(goOn);
+    const hold: Trouble["hold"] = (resume) => this.#hold(resume);
     if (isDuring) {
       this.troubleOf = ({ start }) => start.id === this.#target.id ? { acts, hold } : undefined;
     }
-    yield lookMs;
+    yield pollMs;
     const activity = describeWait(this.#target);
     const due = `${describeWait(alarm)} is due`;
     remark(
       isDuring ? `${activity} takes until ${due}` : `after ${activity}, time passes until ${due}`,
     );
-    yield* this.#reach(alarm);
+    yield* this.#skipUntilDue(alarm);
     this.#release();
   }
 
@@ -175,14 +175,14 @@ export class WorkDelay {
   }
 
   /** An attempt may arrive after the end of the fault. */
-  #hold(goOn: () => void): void {
-    if (this.#isOver) goOn();
-    else this.#held.push(goOn);
+  #hold(resume: () => void): void {
+    if (this.#isOver) resume();
+    else this.#held.push(resume);
   }
 
   #release(): void {
     this.#isOver = true;
-    for (const goOn of this.#held.splice(0)) goOn();
+    for (const resume of this.#held.splice(0)) resume();
   }
 
   /** No client asks in time that is skipped. */
@@ -212,31 +212,34 @@ export class WorkDelay {
     return ms;
   }
 
-  #pass(ms: number): FaultScript {
+  #skipFor(ms: number): FaultScript {
     const { world } = this.#options;
     const end = world.wallNow + ms;
     return this.#skipWhile(() => world.wallNow < end ? end - world.wallNow : undefined, 1);
   }
 
   /** Skips time until something is due, and waits for its handler. */
-  #reach(wait: Wait): FaultScript {
+  #skipUntilDue(wait: Wait): FaultScript {
     return this.#skipWhile((waits) => waits.find((each) => keyOf(each) === keyOf(wait))?.inMs, 1);
   }
 
-  /** @param aimOf How far to skip next; undefined if the fault is over. It is reached at most `aims` times. */
-  *#skipWhile(aimOf: (waits: readonly Wait[]) => number | undefined, aims: number): FaultScript {
+  /** @param nextSkipMs How far to skip next; undefined if the fault is over. It is reached at most `skipsLeft` times. */
+  *#skipWhile(
+    nextSkipMs: (waits: readonly Wait[]) => number | undefined,
+    skipsLeft: number,
+  ): FaultScript {
     const { world, isWhole, healedAt } = this.#options;
     for (let movedAt = world.now; world.now - Math.max(movedAt, healedAt()) < stalledMs;) {
-      yield lookMs + Math.min(100, Math.floor((world.now - movedAt) / 4));
+      yield pollMs + Math.min(100, Math.floor((world.now - movedAt) / 4));
       if (world.activities.isBusy || !isWhole()) continue;
       const waits = this.#options.waits();
-      const aimMs = aimOf(waits);
-      if (aimMs === undefined || (aims === 0 && aimMs > 0)) return;
+      const wantedMs = nextSkipMs(waits);
+      if (wantedMs === undefined || (skipsLeft === 0 && wantedMs > 0)) return;
       const stops = this.#stops < stopsMax ? waits.filter(isStop) : [];
-      const ms = stops.reduce((least, { inMs }) => Math.min(least, inMs), aimMs);
-      if (ms <= 0 || aims === 0) continue;
-      if (ms < aimMs) this.#stops++;
-      else aims--;
+      const ms = stops.reduce((least, { inMs }) => Math.min(least, inMs), wantedMs);
+      if (ms <= 0 || skipsLeft === 0) continue;
+      if (ms < wantedMs) this.#stops++;
+      else skipsLeft--;
       world.skip(Math.ceil(ms));
       movedAt = world.now;
     }

@@ -19,7 +19,7 @@ const actions = {
 } as const;
 
 /** How often it looks for held work once the faults are over. */
-const lookMs = 100;
+const pollMs = 100;
 
 interface Target {
   readonly runner: Runner;
@@ -101,7 +101,7 @@ export class WorkFaults {
   #releaseAll(): void {
     const { world } = this.#stage;
     for (const target of this.#targets()) if (target.work.isHeld) this.#release(target);
-    world.at(world.now + lookMs, () => this.#releaseAll());
+    world.at(world.now + pollMs, () => this.#releaseAll());
   }
 
   #release(target: Target): void {

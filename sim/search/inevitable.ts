@@ -7,7 +7,7 @@ import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** How many other futures are tried from a moment on. */
-const futures = 12;
+const replaysPerMoment = 12;
 
 /** At how many more moments they are tried, to find out where the odds changed most. */
 const probesMax = 12;
@@ -49,7 +49,7 @@ export async function findInevitable(
   async function shareAt(index: number): Promise<number> {
     const atUs = moments[index] ?? 0;
     let failed = 0;
-    for (let future = 1; future <= futures; future++) {
+    for (let future = 1; future <= replaysPerMoment; future++) {
       const fork = { atUs, seed: deriveSeed(seed, `future ${future}`) };
       const { verdict } = runScenario(scenario, seed, {
         changes: { ...changes, fork },
@@ -59,7 +59,7 @@ export async function findInevitable(
       if (verdict !== "fine") failed++;
       else if (atUs >= (spared?.atUs ?? 0)) spared = fork;
     }
-    const share = failed / futures;
+    const share = failed / replaysPerMoment;
     shares.set(index, share);
     return share;
   }

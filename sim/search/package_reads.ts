@@ -77,7 +77,7 @@ function runFirst(scenario: Scenario, run: () => Result): Result {
 
 function noteRead(scenario: Scenario, read: PackageRead): void {
   firstReads.getOrInsertComputed(scenario, () => new Map())
-    .getOrInsertComputed(read.frame, () => placed(scenario, read));
+    .getOrInsertComputed(read.frame, () => withPlace(scenario, read));
 }
 
 /** Calls `act`, and notes the first reads. */
@@ -89,8 +89,8 @@ function onMachine<T>(scenario: Scenario, choose: (read: PackageRead) => Machine
 }
 
 /** Call it while the read is on the stack. */
-function placed({ definitions, stackOf }: Scenario, read: PackageRead): PlacedRead {
-  const error = Object.assign(new Error(), { stack: stackBelow(placed, framesMax) });
+function withPlace({ definitions, stackOf }: Scenario, read: PackageRead): PlacedRead {
+  const error = Object.assign(new Error(), { stack: stackBelow(withPlace, framesMax) });
   // Only the type that the code belongs to can map the frames of its bundle.
   const types = definitions instanceof Map ? [...definitions.keys()] : [];
   const stacks = types.map((type) => stackOf?.(type, error));
@@ -98,7 +98,10 @@ function placed({ definitions, stackOf }: Scenario, read: PackageRead): PlacedRe
   return { ...read, place: placeOfThrow(error, stack) };
 }
 
-const enough = new RunFailure("unknown", { kind: "tooLong", text: "The run has enough events" });
+const eventLimitReached = new RunFailure("unknown", {
+  kind: "tooLong",
+  text: "The run has enough events",
+});
 
 interface Variation {
   readonly timeZone?: string;
@@ -121,7 +124,7 @@ export function eventsOf(
       changes,
       brief: true,
       observer(event) {
-        if (events.length === eventsMax) throw enough;
+        if (events.length === eventsMax) throw eventLimitReached;
         if (event.kind !== "note") add(event);
       },
     });
@@ -171,12 +174,12 @@ function findCulprits(
   const reads = new Map<string, PlacedRead>();
   const note = (read: PackageRead, at: number) => {
     if (at >= usual.length) return usualMachine;
-    const each = placed(scenario, read);
+    const each = withPlace(scenario, read);
     reads.delete(keyOf(each));
     reads.set(keyOf(each), each);
     return usualMachine;
   };
-  const isOfZone = differs({ timeZone: other.timeZone, choose: note, onLocalTime: note });
+  const dependsOnZone = differs({ timeZone: other.timeZone, choose: note, onLocalTime: note });
   const latest = [...reads.values()].reverse();
   const { zoned = [], others = [] } = Object.groupBy(
     latest,
@@ -184,11 +187,11 @@ function findCulprits(
   );
   const culprit = others.slice(0, limits.varied).find((suspect) => {
     const isSuspect = (read: PackageRead) =>
-      read.frame === suspect.frame && keyOf(placed(scenario, read)) === keyOf(suspect);
+      read.frame === suspect.frame && keyOf(withPlace(scenario, read)) === keyOf(suspect);
     return differs({ choose: (read) => isSuspect(read) ? other : usualMachine });
   });
   if (culprit !== undefined) return [culprit];
-  if (!isOfZone) return others.length > 0 ? others : firstReadsOf(scenario);
+  if (!dependsOnZone) return others.length > 0 ? others : firstReadsOf(scenario);
   // A format that is made without a time zone has that of the machine.
   const formats = others.filter(({ call }) => /DateTimeFormat|toLocale/.test(call));
   return [...zoned, ...formats, ...others].slice(0, 1).map((read) => ({

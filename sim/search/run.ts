@@ -104,7 +104,7 @@ export interface Result {
 }
 
 /** How many events are kept for each line of a story: many links may change at once. */
-const eventsOfLine = 8;
+const eventsPerLine = 8;
 
 /** How many messages are shown that were on their way when a run failed: the latest. */
 const flyingMax = 10;
@@ -163,8 +163,8 @@ export function runScenario(scenario: Scenario, seed: bigint, options: RunOption
   const isWatched = Object.values(options).some((each) => typeof each === "function");
   if (tried.failure === undefined && !isWatched) return tried;
   if (tried.finding?.kind === "tooLong") return tried;
-  const counts = tried.finding === undefined || tried.finding.kind === "host";
-  const result = runPlan(scenario, counts ? plan : { ...plan, schedule }, options);
+  const keepsFault = tried.finding === undefined || tried.finding.kind === "host";
+  const result = runPlan(scenario, keepsFault ? plan : { ...plan, schedule }, options);
   if (tried.failure === undefined || result.failure !== undefined) return result;
   // No clock explains a failure that does not repeat. A variable of a module may show only once.
   return runPlan(scenario, plan, trial).failure === tried.failure ? result : tried;
@@ -252,7 +252,7 @@ class Run {
       sendBeforeSync: scenario.sendBeforeSync ?? false,
       ...scenario.stackOf === undefined ? {} : { stackOf: scenario.stackOf },
       monitor: this.#steps.monitor,
-      transcriptLines: eventsOfLine * storyLines,
+      transcriptLines: eventsPerLine * storyLines,
     });
     this.world.activities.faults = plan.profile.activities ?? {};
     this.world.activities.callbacks.faults = plan.profile.faults;
@@ -278,10 +278,10 @@ class Run {
     }
     const { world } = this;
     if (this.calls.length === 0) this.calls = this.history.calls();
-    this.#countDisks();
+    this.#countDiskAndNetworkFaults();
     const story = () => {
       if (finding?.kind === "tooLong") return [];
-      const events = world.transcript.latest(eventsOfLine * this.storyLines);
+      const events = world.transcript.latest(eventsPerLine * this.storyLines);
       const last = lastLines(events, this.storyLines);
       const earlier = this.#upgrades.map(storyLine).filter((line) => !last.includes(line));
       return [...earlier, ...last, ...this.flying.map(storyLine)];
@@ -382,7 +382,7 @@ class Run {
     if (upgrades.length === 0) this.#startCold(play, exposure, core, injector);
     if (this.#scenario.writesByItself !== true) this.#awaitQuiet(core);
     play.conclude?.();
-    if (play.model !== undefined) this.#explain(play.model);
+    if (play.model !== undefined) this.#checkHistory(play.model);
     this.#steps.conclude();
     if (unjudged !== undefined) throw new OvidError("sim.unknown", unjudged);
   }
@@ -445,7 +445,7 @@ class Run {
     this.#awaitAnswers(play);
   }
 
-  #explain(model: Model<unknown>): void {
+  #checkHistory(model: Model<unknown>): void {
     this.calls = this.history.calls();
     const limits = this.#isBrief ? { ...checkLimits, shrinkStepsMax: 0 } : checkLimits;
     const verdict = checkLinearizable(this.calls, model, limits);
@@ -463,7 +463,7 @@ class Run {
 
   #awaitAnswers(play: Play): void {
     const { livenessMs: withinMs } = this.#plan;
-    const over = (what: string) => {
+    const timeoutFor = (what: string) => {
       const open = play.waitsFor?.();
       const why = [open, play.pending?.()].filter((each) => each !== undefined).join("; ");
       return timedOut(withinMs, `${what} after the last fault`, why);
@@ -476,7 +476,7 @@ class Run {
     const { endsWithChurn, sizes } = this.#plan;
     const isAfterChurn = endsWithChurn && this.#scenario.exposure?.(sizes).quorum !== undefined;
     const isDone = unlessLivelocked(this.world, play, isAfterChurn ? "afterChurn" : "otherwise");
-    this.#await(play, isDone, { withinMs, explain: () => over("all answers") });
+    this.#await(play, isDone, { withinMs, explain: () => timeoutFor("all answers") });
     if (play.committed() === 0) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });
     }
@@ -493,11 +493,11 @@ class Run {
           return timedOut(withinMs, "pending work after the last fault", work);
         }
         // The work that a request was waiting for has ended without an answer.
-        if (!play.done()) return over("all answers");
+        if (!play.done()) return timeoutFor("all answers");
         const subject = play.awaitedSubject ? play.awaitedSubject() : subjectOfUsersPlay(play);
-        if (subject === undefined) return over("all boxes to agree");
+        if (subject === undefined) return timeoutFor("all boxes to agree");
         // More time would not have helped an invariant, so its failure is no timeout.
-        return play.broken?.() ?? { ...over("an invariant"), subject };
+        return play.broken?.() ?? { ...timeoutFor("an invariant"), subject };
       },
     });
     this.#mismatch = () => undefined;
@@ -556,11 +556,11 @@ class Run {
   #countNote({ event, agent, detail }: Note): void {
     const isFault = activityFaults.some((kind) => event === `fault.${kind}`);
     this.#count(isFault ? event : `note.${event}`);
-    if (event === "replicas.differ") failRun(differ(agent, detail, this.#plan));
+    if (event === "replicas.differ") failRun(replicasDiffer(agent, detail, this.#plan));
     if (agent !== undefined && standingByNotes.includes(event)) this.#standingBy.add(agent);
   }
 
-  #countDisks(): void {
+  #countDiskAndNetworkFaults(): void {
     const { duplicated, reordered } = this.world.mail;
     if (duplicated > 0) this.#count("fault.duplicate", duplicated);
     if (reordered > 0) this.#count("fault.reorder", reordered);
@@ -576,7 +576,7 @@ const upgradeAdvice =
   "The new code raises `version`, so it needs upgrade(durable, fromVersion), which converts the old state";
 
 /** The failure for the note `replicas.differ`. */
-function differ(agent: string | undefined, detail: unknown, { upgrades }: Plan): Finding {
+function replicasDiffer(agent: string | undefined, detail: unknown, { upgrades }: Plan): Finding {
   const cause = upgrades.length === 0
     ? "`apply` must depend on nothing but the state and the record"
     : sameVersionAdvice;

@@ -58,7 +58,7 @@ const gridsMax = 1000;
 
 /** The same scenario, which builds each grid once. A run asks for it several times, and a short run does little else. */
 export function keepingGrids(scenario: Scenario): Scenario {
-  const keeping = (build: Scenario["grid"]): Scenario["grid"] => {
+  const cached = (build: Scenario["grid"]): Scenario["grid"] => {
     const grids = new Map<string, Grid>();
     return (sizes) => {
       if (grids.size === gridsMax) grids.clear();
@@ -66,7 +66,7 @@ export function keepingGrids(scenario: Scenario): Scenario {
     };
   };
   const { grid, laterGrid } = scenario;
-  return { ...scenario, grid: keeping(grid), ...laterGrid && { laterGrid: keeping(laterGrid) } };
+  return { ...scenario, grid: cached(grid), ...laterGrid && { laterGrid: cached(laterGrid) } };
 }
 
 /** Whether a candidate is worth a look. */
@@ -106,10 +106,10 @@ const boxWeight = 20;
 const churnStepWeight = 5;
 
 /** Most steps of churn can be left out, so a run may be this much longer and still end shorter. */
-const churnShrinkage = 8;
+const churnEventsFactor = 8;
 
 class Shrinker {
-  now: Failing;
+  current: Failing;
   runs = 0;
   readonly #scenario: Scenario;
   readonly #options: ShrinkOptions;
@@ -127,22 +127,23 @@ class Shrinker {
     if (result.verdict === "fine") {
       throw new RangeError(`Cannot shrink seed ${seed} of ${scenario.name}: it does not fail`);
     }
-    this.now = { seed, changes, result, weight: result.events + this.#weigh(seed, changes) };
+    this.current = { seed, changes, result, weight: result.events + this.#weigh(seed, changes) };
   }
 
   /** The lightest run that fails in the same way, of this seed and the ones after it. */
   async lightest(): Promise<Shrunk> {
-    await this.#leaveOut();
+    await this.#minimize();
     // With churn each candidate runs longer, and the first seed already shrinks well.
     const seeds = this.#plan.churn === undefined ? 1000 : 50;
     // A script is made for its seed.
-    const { seedsMax = this.now.changes.script === undefined ? seeds : 0, found } = this.#options;
+    const { seedsMax = this.current.changes.script === undefined ? seeds : 0, found } =
+      this.#options;
     do found?.(this.#shrunk); while (await this.#findLighter(seedsMax));
     return this.#shrunk;
   }
 
   get #shrunk(): Shrunk {
-    const { seed, changes, result } = this.now;
+    const { seed, changes, result } = this.current;
     // Steps of kinds that were removed later no longer exist.
     const steps = this.#plan.schedule.map(({ id }) => id);
     return { seed, changes: { ...changes, steps }, result, runs: this.runs };
@@ -150,12 +151,12 @@ class Shrinker {
 
   /** Tries the next seeds in order, until one of them gives a lighter run. */
   async #findLighter(seedsMax: number): Promise<boolean> {
-    const best = this.now;
+    const best = this.current;
     const { sizes, churn } = this.#plan;
     const { screen } = this.#options;
     // The weight of a candidate still includes faults that it does not need, so compare events only.
     const bug = bugOf(best.result);
-    const eventsMax = (churn === undefined ? 1 : churnShrinkage) * best.result.events - 1;
+    const eventsMax = (churn === undefined ? 1 : churnEventsFactor) * best.result.events - 1;
     for (let index = 0; index < seedsMax && this.#mayRun;) {
       const drawAts: number[] = [];
       const length = Math.min(screen?.width ?? 1, seedsMax - index);
@@ -166,24 +167,24 @@ class Shrinker {
         drawAts.push(this.#drawAt);
         return { seed: String(seed), changes, bug, eventsMax };
       });
-      const isWorth = await screen?.screen(candidates);
+      const isPromising = await screen?.screen(candidates);
       for (const [at, { seed, changes }] of candidates.entries()) {
-        const failing = await this.#runFailing(BigInt(seed), changes, eventsMax, isWorth?.[at]);
+        const failing = await this.#runFailing(BigInt(seed), changes, eventsMax, isPromising?.[at]);
         if (failing === undefined) continue;
-        this.now = failing;
-        await this.#leaveOut();
-        if (this.now.weight < best.weight) {
+        this.current = failing;
+        await this.#minimize();
+        if (this.current.weight < best.weight) {
           this.#drawAt = drawAts[at] ?? 0;
           return true;
         }
-        this.now = best;
+        this.current = best;
       }
     }
     return false;
   }
 
   /** Removes one thing at a time, until nothing more can be removed. */
-  async #leaveOut(): Promise<void> {
+  async #minimize(): Promise<void> {
     // The largest first, which leaves less to try later: whole kinds, then steps, then sizes.
     while (
       await this.#leaveOutFaults() || await this.#leaveOutSteps() || await this.#lowerSizes()
@@ -207,58 +208,60 @@ class Shrinker {
   }
 
   get #plan(): Plan {
-    return makePlan(this.#scenario, this.now.seed, this.now.changes);
+    return makePlan(this.#scenario, this.current.seed, this.current.changes);
   }
 
   async #leaveOutFaults(): Promise<boolean> {
-    let some = false;
+    let hasShrunk = false;
     for (const kind of this.#plan.profile.faults) {
-      const { changes } = this.now;
-      some = await this.#change({ ...changes, without: [...changes.without ?? [], kind] }) || some;
+      const { changes } = this.current;
+      hasShrunk =
+        await this.#tryChanges({ ...changes, without: [...changes.without ?? [], kind] }) ||
+        hasShrunk;
     }
-    return some;
+    return hasShrunk;
   }
 
   /** Removes halves first, then quarters, down to single steps. */
   async #leaveOutSteps(): Promise<boolean> {
-    let some = false;
+    let hasShrunk = false;
     let steps = this.#plan.schedule.map(({ id }) => id);
     for (let count = steps.length; count >= 1; count = Math.floor(count / 2)) {
       for (let start = 0; start < steps.length;) {
         const rest = steps.toSpliced(start, count);
-        if (await this.#change({ ...this.now.changes, steps: rest })) {
+        if (await this.#tryChanges({ ...this.current.changes, steps: rest })) {
           steps = rest;
-          some = true;
+          hasShrunk = true;
         } else start += count;
       }
     }
-    return some;
+    return hasShrunk;
   }
 
   async #lowerSizes(): Promise<boolean> {
-    let some = false;
+    let hasShrunk = false;
     for (const name of Object.keys(this.#scenario.sizes)) {
       let low = this.#least(name);
       const sizeNow = () => this.#plan.sizes[name] ?? low;
       // Failing is not monotonic in a size, so this search may miss the smallest, but it always ends.
       while (low < sizeNow()) {
         const middle = Math.floor((low + sizeNow()) / 2);
-        const { changes } = this.now;
+        const { changes } = this.current;
         const sizes = { ...changes.sizes, [name]: middle };
-        if (await this.#change({ ...changes, sizes }, true)) some = true;
+        if (await this.#tryChanges({ ...changes, sizes }, true)) hasShrunk = true;
         else low = middle + 1;
       }
     }
-    return some;
+    return hasShrunk;
   }
 
   /** Keeps this run if it fails in the same way and weighs less, or, with `orEqual`, no more. */
-  async #change(changes: Changes, orEqual = false): Promise<boolean> {
-    const { seed, weight } = this.now;
+  async #tryChanges(changes: Changes, orEqual = false): Promise<boolean> {
+    const { seed, weight } = this.current;
     const eventsMax = weight - this.#weigh(seed, changes) - (orEqual ? 0 : 1);
     const failing = await this.#runFailing(seed, changes, eventsMax);
     if (failing === undefined) return false;
-    this.now = failing;
+    this.current = failing;
     return true;
   }
 
@@ -267,18 +270,18 @@ class Shrinker {
     return this.runs < runsMax && signal?.aborted !== true;
   }
 
-  /** @param isWorth False if the run is already known to be of no use. It counts all the same. */
+  /** @param isPromising False if the run is already known to be of no use. It counts all the same. */
   async #runFailing(
     seed: bigint,
     changes: Changes,
     eventsMax: number,
-    isWorth = true,
+    isPromising = true,
   ): Promise<Failing | undefined> {
     await this.#options.tried?.(this.runs + 1);
     if (!this.#mayRun) return undefined;
-    if (!isWorth) return void this.runs++;
+    if (!isPromising) return void this.runs++;
     const result = this.#run(seed, changes, eventsMax);
-    if (result.events > eventsMax || bugOf(result) !== bugOf(this.now.result)) return undefined;
+    if (result.events > eventsMax || bugOf(result) !== bugOf(this.current.result)) return undefined;
     return { seed, changes, result, weight: result.events + this.#weigh(seed, changes) };
   }
 
