@@ -1,10 +1,12 @@
-// `checkActivities`. Every invariant imports `ovid/sim`, also in a browser, so the rest is only loaded by a call.
+// The entry point of `checkActivities`. Every invariant imports `ovid/sim`, even in a browser, so
+// the implementation is loaded only when it is called.
 
 import type { ActivitiesSummary, ActivityFunctions, CheckActivitiesOptions } from "./options.ts";
 
 /**
- * Runs real activities against a stand-in for their HTTP server, with each fault at each of their calls to `fetch`.
- * Repeated attempts must leave the server as one does, two runs must not be taken for one, and a final result must be true.
+ * Runs real activities against a stand-in for their HTTP server, and injects each fault at each of
+ * their calls to `fetch`. Repeated attempts must leave the server in the same state as one attempt,
+ * the server must not mistake two runs for one, and a final result must be true.
  *
  * @example
  * ```ts ignore
@@ -22,7 +24,8 @@ import type { ActivitiesSummary, ActivityFunctions, CheckActivitiesOptions } fro
  * });
  * ```
  *
- * @throws {Error} with the calls that went wrong, and the likely cause; also if an activity never calls `fetch`.
+ * @throws {Error} with the calls that went wrong, and the likely cause; also if an activity never
+ *   calls `fetch`.
  * @throws {TypeError} for an unknown option, or a value that cannot be used.
  */
 export async function checkActivities<A extends ActivityFunctions, S>(

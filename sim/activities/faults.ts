@@ -1,17 +1,23 @@
-// What can happen to an HTTP call, and the enumeration of all sequences of such choices.
+// The faults that can hit an HTTP call, and the enumeration of all sequences of them.
 
-/** `isServed`: whether the server has handled the request by then. */
+/**
+ * A fault of one HTTP call. `isServed` says whether the server handles the request before the fault
+ * hits.
+ */
 export type Fault =
   | { readonly kind: "lost" | "late"; readonly isServed: boolean }
   | { readonly kind: "status"; readonly isServed: boolean; readonly status: number }
   | { readonly kind: "cut"; readonly isServed: true }
-  /** Another attempt goes on while this call is on its way. */
+  /** Another attempt runs while this call is in flight. */
   | { readonly kind: "overlap"; readonly isServed: false };
 
 const statuses = (isServed: boolean, ...all: number[]): Fault[] =>
   all.map((status) => ({ kind: "status", isServed, status }));
 
-/** Those that are also tried together. A fault after the server has acted shows the harm best, so it comes first. */
+/**
+ * The faults that are also tried in combination. A fault after the server has acted shows the harm
+ * best, so those come first.
+ */
 export const mainFaults: readonly Fault[] = [
   { kind: "lost", isServed: true },
   ...statuses(true, 504),
@@ -30,7 +36,10 @@ export const allFaults: readonly Fault[] = [
   ...mainFaults.filter(({ isServed }) => !isServed),
 ];
 
-/** A proxy sends a page, and an API sends JSON, which careless code reads as a result. */
+/**
+ * The response for an error status: HTML as from a proxy, or JSON as from an API, which careless
+ * code mistakes for a result.
+ */
 export function errorResponse(status: number): Response {
   return status === 502 || status === 504
     ? new Response(`<h1>${status}</h1>`, { status, headers: { "Content-Type": "text/html" } })
@@ -45,10 +54,13 @@ export function cutOff(body: Uint8Array): ReadableStream<Uint8Array> {
   });
 }
 
-/** Picks one of `others`, or nothing for the usual course. */
+/** Picks one of the alternatives `others`, or undefined for the default behaviour. */
 export type Choose = <T>(others: readonly T[]) => T | undefined;
 
-/** Each way to pick at most `picksMax` times, depth first. Use one up before you take the next. */
+/**
+ * Enumerates, depth first, all ways to pick an alternative at most `picksMax` times. Finish the
+ * trial that uses one `Choose` before taking the next.
+ */
 export function* choices(picksMax: number): Generator<Choose, void> {
   let path: number[] = [];
   while (true) {

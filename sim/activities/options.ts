@@ -5,21 +5,34 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 
 /** The default export of any module of activities. */
 export type ActivityFunctions = {
-  // As a method, since that may declare the context of its own agent.
+  // The type is that of a method, whose parameters are bivariant, so that an activity may declare
+  // its own agent's context.
   readonly [name: string]: { run(input: never, context: ActivityContext): unknown }["run"];
 };
 
 /** The server and the inputs for {@linkcode checkActivities}. */
 export interface CheckActivitiesOptions<A extends ActivityFunctions, S> {
-  /** Makes the server's state, anew for each trial. */
+  /** Creates the server's state. It is called for each trial. */
   state(): S;
-  /** Answers a request as the real server does when nothing fails, and changes `state`. It gets the calls to all hosts. */
+  /**
+   * Answers a request as the real server does when nothing fails, and changes `state`. It gets the
+   * calls to all hosts.
+   */
   serve(state: S, request: Request): Response | Promise<Response>;
-  /** The activities to check, each with its inputs. Give two that the server accepts, and one that it refuses. */
+  /**
+   * The activities to check, each with its inputs. Give two that the server accepts, and one that
+   * it refuses.
+   */
   readonly inputs: { readonly [K in keyof A]?: readonly Parameters<A[K]>[0][] };
-  /** The part of the state to compare, as plain data; default: all. The order within arrays does not count. */
+  /**
+   * The part of the state to compare, as plain data; default: all. The order within arrays does not
+   * count.
+   */
   effects?(state: S): unknown;
-  /** Judges a value that differs from the one without faults; by default each such value is wrong. */
+  /**
+   * Returns whether a result is right, though it differs from the result without faults. By
+   * default, every such result is wrong.
+   */
   isTrue?(
     value: unknown,
     state: S,
@@ -39,7 +52,7 @@ export interface CheckActivitiesOptions<A extends ActivityFunctions, S> {
 
 /** What {@linkcode checkActivities} has tried. */
 export interface ActivitiesSummary {
-  /** How many sequences of faults. */
+  /** How many sequences of faults were tried. */
   readonly trials: number;
   /** False if an input had over 2,000 sequences of several faults, and the rest were skipped. */
   readonly isComplete: boolean;

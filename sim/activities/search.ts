@@ -1,4 +1,5 @@
-// The trials of `checkActivities`, those with the fewest faults first, so that a failure has a short story.
+// Runs the trials of `checkActivities`. Those with the fewest faults come first, so that a failure
+// has a short story.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { allFaults, choices, mainFaults } from "./faults.ts";
@@ -48,7 +49,10 @@ export async function search(
 const play = (run: Run, options: Options, plan?: Plan) =>
   new Trial(run, new Server(options), plan).play();
 
-/** These first runs also fill the caches of the module, as for a token. */
+/**
+ * Checks that the activity calls `fetch`, and ends if nothing fails. These first runs also fill the
+ * module's caches, such as that of a token.
+ */
 async function requireCalls(runs: readonly Run[], options: Options): Promise<void> {
   let hasCalled = false;
   for (const run of runs) {
@@ -79,7 +83,8 @@ async function expectedOf(run: Run, options: Options): Promise<Expected> {
 
 async function tryFaults(run: Run, options: Options): Promise<ActivitiesSummary> {
   const expected = await expectedOf(run, options);
-  // With a random key no two trials are alike. A repetition shows why that matters.
+  // Try a crash and a repeated attempt first. An activity with a random idempotency key differs in
+  // every trial, and this one shows the real harm.
   let crashes = 0;
   const repeated = await play(run, options, { crashes: () => crashes++ === 0 });
   if (actsOf(repeated).length > actsOf(expected.trials[0]).length) {
@@ -103,7 +108,7 @@ async function trySecondRuns(run: Run, all: readonly Run[], options: Options): P
   const ofEntity = options.oncePerEntity?.includes(run.name) ? [] : all;
   for (const other of [...ofEntity, { ...run, key: `${run.key}2` }]) {
     const next = { ...other, idempotencyKey: "run-2" };
-    // The stand-in need not know the entity that is made up here.
+    // The server may throw for the invented second entity, which is no mistake of the activity.
     const alone = await play(next, options).catch((error) => {
       if (next.key === run.key) throw error;
     });

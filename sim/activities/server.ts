@@ -1,4 +1,5 @@
-// The stand-in for an HTTP server in one trial, with the story of that trial.
+// The stand-in for an HTTP server in one trial. It also keeps the trial's story: the lines that a
+// failure prints.
 
 import { messageOf } from "../../core/error.ts";
 import type { ActivityFunctions, CheckActivitiesOptions } from "./options.ts";
@@ -9,9 +10,9 @@ export type Options = CheckActivitiesOptions<ActivityFunctions, unknown>;
 /** A request that the server has handled. */
 export interface Exchange {
   readonly method: string;
-  /** Its method and path. */
+  /** The request's method and path, such as `POST /charges`. */
   readonly target: string;
-  /** Its URL, headers and body. */
+  /** The request's URL, headers and body. */
   readonly text: string;
   /** The header or field that looks like an idempotency key, with its value. */
   readonly key: string | undefined;
@@ -25,7 +26,7 @@ const keyPattern =
 
 export const targetOf = ({ method, url }: Request): string => `${method} ${new URL(url).pathname}`;
 
-/** Equal data have equal texts. */
+/** Formats a value canonically, so that equal data give equal texts. */
 export function textOf(
   value: unknown,
   arrays: "ordered" | "unordered",
@@ -51,7 +52,7 @@ export function textOf(
 export class Server {
   readonly state: unknown;
   readonly story: string[] = [];
-  /** The text of the effects so far. */
+  /** The server's effects so far, as canonical text: see `CheckActivitiesOptions.effects`. */
   effects: string;
   readonly #options: Options;
 
@@ -61,7 +62,12 @@ export class Server {
     this.effects = this.#readEffects();
   }
 
-  /** @throws {Error} if the stand-in fails. The activity must not take that for a fault. */
+  /**
+   * Passes a request to the user's `serve`, and records whether it changed the effects.
+   *
+   * @throws {Error} if `serve` fails. That error must not reach the activity, which would take it
+   *   for a fault.
+   */
   async serve(request: Request): Promise<Exchange> {
     const before = this.effects;
     const target = targetOf(request);
@@ -82,7 +88,7 @@ export class Server {
     } catch (cause) {
       const whole = `Cannot check activities: serve() has failed at ${target}: ${messageOf(cause)}`;
       const message = redact(whole);
-      // A test runner prints the cause too.
+      // Omit the cause if it holds a secret, since a test runner prints it too.
       throw new Error(message, message === whole ? { cause } : {});
     }
   }

@@ -1,4 +1,5 @@
-// What real activities need of the runtime. Async context tells their calls to `fetch` from those of other tests.
+// Diverts the `fetch` calls of real activities, and waits for their async code. Async context tells
+// their calls apart from those of other tests.
 // deno-lint-ignore-file ovid/virtual -- this code runs real async functions
 
 import { AsyncLocalStorage } from "node:async_hooks";
@@ -13,7 +14,10 @@ let holders = 0;
 /** How long an attempt may take between two calls, in real time. */
 export const silenceMsMax = 30_000;
 
-/** Replaces `fetch` until the last result is disposed. */
+/**
+ * Replaces the global `fetch`, until every `Disposable` that this function has returned is
+ * disposed.
+ */
 export function divertFetch(): Disposable {
   holders++;
   const before = globalThis.fetch;
@@ -33,12 +37,15 @@ function restoreFetch(): void {
   if (--holders === 0) globalThis.fetch = replaced.get(globalThis.fetch) ?? globalThis.fetch;
 }
 
-/** Runs `code`, whose calls go to `own`. */
+/** Runs `code`, and sends its calls of `fetch` to `own`. */
 export function withFetch<T>(own: Fetch, code: () => T): T {
   return (context ??= new AsyncLocalStorage()).run(own, code);
 }
 
-/** Resolves when all promises have settled that can. Not by a timer, which never fires in a test that has faked them. */
+/**
+ * Resolves after all pending microtasks have run. It uses no timer, since that would never fire in
+ * a test that fakes timers.
+ */
 export function turnOfEventLoop(): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   return new Promise((resolve) => {

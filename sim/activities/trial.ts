@@ -1,5 +1,6 @@
-// One `ctx.run` of a real activity: its attempts, repeated as a box repeats them. Each call waits here until it is its turn,
-// so the plan alone decides the order of calls, and their faults.
+// A trial is one `ctx.run` of a real activity, whose attempts are retried as a box would retry
+// them. Each call of `fetch` waits here for its turn, so the plan alone decides the order of the
+// calls, and their faults.
 
 import { activityDefaults } from "../../core/contract/activity.ts";
 import {
@@ -28,19 +29,22 @@ export interface Run {
   readonly durable: unknown;
 }
 
-/** By default nothing fails, and calls arrive in their order. */
+/**
+ * The choices of one trial. By default nothing fails, and calls arrive in the order in which they
+ * were made.
+ */
 export interface Plan {
   readonly fault?: () => Fault | undefined;
   /** Whether a final result is lost, so that its attempt is repeated. */
   readonly crashes?: () => boolean;
-  /** Picks a call that overtakes the first one. */
+  /** Picks a waiting call to deliver before the oldest one. */
   readonly overtake?: Choose;
 }
 
 interface Call {
   readonly request: Request;
   readonly answer: PromiseWithResolvers<Response>;
-  /** Set if only its answer is still on its way. */
+  /** Set once the server has handled the call, so that only its response is still in flight. */
   served?: Exchange;
   isLate?: true;
 }
@@ -59,10 +63,13 @@ export class Trial {
   readonly faults: Fault[] = [];
   /** Each result that a box could hand to `onResult`. */
   readonly results: AttemptOutcome[] = [];
-  /** Why it was given up, if an attempt did not end. */
+  /** Why the trial was abandoned, if an attempt did not end. */
   stuck: string | undefined;
   hasCrashed = false;
-  /** The last one goes on, and the others wait. */
+  /**
+   * The attempts that have not been retired. Only the calls of the last one are delivered, and the
+   * others wait.
+   */
   readonly #attempts: Attempt[] = [];
   #number = 0;
   #wake = () => {};
@@ -94,7 +101,8 @@ export class Trial {
   #retire(attempt: Attempt): void {
     this.#attempts.pop();
     if (this.results.length === 0) {
-      // Code that goes past `fetch` may reach a real server, so it is not repeated.
+      // Do not retry code that has not called `fetch`, since it may reach a real server in another
+      // way.
       const hasCalled = this.exchanges.length + this.faults.length > 0;
       if (hasCalled && this.#number < activityDefaults.attempts + this.faults.length) {
         this.#start(++this.#number);
@@ -122,7 +130,7 @@ export class Trial {
     const judge = (result: unknown) => checkedOutcome(result, agent, name);
     const fail = (error: unknown) => outcomeOfThrow(error, undefined, {}, redact);
     void this.#within(attempt, act).then(judge, fail).then((outcome) => {
-      // An attempt that has timed out may still bring a value, but no failure.
+      // A success counts even from an attempt that has timed out, but a failure does not.
       const isFinal = outcome.type === "done" || (outcome.isFinal && !signal.aborted);
       if (isFinal) this.results.push(outcome);
       if (isFinal || !signal.aborted) this.#tell(attempt, describeOutcome(outcome));

@@ -1,4 +1,4 @@
-// Judges trials by those without faults, and names the likely cause of a difference.
+// Compares trials with those that have no faults, and names the likely cause of a difference.
 
 import type { AttemptOutcome } from "../../core/activities/attempt_outcome.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -11,9 +11,9 @@ import { withoutSecrets } from "../../transport/redaction.ts";
 
 /** What a run does when nothing fails. */
 export interface Expected {
-  /** The effects before it. */
+  /** The server's effects before the run. */
   readonly initial: string;
-  /** One for each order of its concurrent calls. */
+  /** The trials without faults: one for each order of the run's concurrent calls. */
   readonly trials: readonly [Trial, ...Trial[]];
 }
 
@@ -53,7 +53,10 @@ export function failure(
 
 export const actsOf = ({ exchanges }: Trial) => exchanges.filter(({ hasActed }) => hasActed);
 
-/** The wording of a refusal may vary, and so may the fields that `output` drops. */
+/**
+ * The part of a result that trials must agree on. It omits the wording of a refusal, and the fields
+ * that `output` drops.
+ */
 function comparedPartOf({ agent, name }: Run, result: AttemptOutcome): string {
   if (result.type === "failed") return "refused";
   if (result.unstorable) return "unstorable";
@@ -141,7 +144,10 @@ function causeOfResult({ faults, hasCrashed, exchanges }: Trial, result: Attempt
     "whether the server has acted, so throw an ordinary Error, and the attempt is repeated";
 }
 
-/** @throws {Error} if the server has answered a call as a repetition of another call of the same attempt. */
+/**
+ * @throws {Error} if the server has answered a call as a repetition of another call of the same
+ *   attempt.
+ */
 export function requireOwnKeys(trial: Trial): void {
   for (const { key, text, body } of actsOf(trial)) {
     if (key === undefined || body.length === 0) continue;
@@ -157,11 +163,12 @@ export function requireOwnKeys(trial: Trial): void {
 }
 
 /**
- * A second run may rightly change nothing, as when it sets the same value. So it must also have the key of the first one,
- * or claim a success whose effects are missing.
+ * Checks that the server does not mistake a second run for a repetition of the first. A second run
+ * may rightly change nothing, as when it sets the same value. So it fails only if it also reuses
+ * the first run's key, or claims a success whose effects are missing.
  *
- * @param second Has followed `first` on its server.
- * @param alone The same run on a new server.
+ * @param second The trial that has followed `first` on the same server.
+ * @param alone The second run on a new server.
  */
 export function requireDistinct(first: Trial, second: Trial, alone: Trial): void {
   const keys = actsOf(first).map(({ key }) => key).filter((key) => key !== undefined);

@@ -1,5 +1,5 @@
-// Checks the "simulation" of a grid file with its schema, and against the agents of the grid. It does not check the
-// modules named there; that happens when they are loaded.
+// Checks the "simulation" of a grid file against its schema, and against the agents of the grid.
+// The modules that it names are checked when they are loaded.
 
 import { failureType } from "../../core/messages/failure.ts";
 import { fieldsOf, ownValue } from "../../core/data/record.ts";
@@ -56,7 +56,7 @@ export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): C
 interface Checking {
   readonly draft: Draft;
   readonly lookUp: LookUp;
-  /** The path begins at the simulation. */
+  /** Reports a problem. Its path is relative to the key "simulation". */
   readonly report: Report;
 }
 
@@ -74,21 +74,29 @@ function checkWorkload(simulation: Simulation, checking: Checking): void {
   checkTemplates(simulation, workload, checking);
 }
 
-/** Undefined if the agent does not exist, or its type has an error already. */
+/**
+ * The shape of an agent's type; undefined if the agent does not exist, or its type already has an
+ * error.
+ */
 export function shapeOf(id: string, { draft, lookUp }: Omit<Checking, "report">) {
   const { type } = draft.agents.get(agentId(id)) ?? {};
   const shape = type === undefined ? undefined : lookUp(type);
   return shape === undefined || "error" in shape ? undefined : shape;
 }
 
-/** The shape of the agent named at `path`, which must exist. */
+/**
+ * Returns the shape of the agent `id`. Reports a problem at `path` if the grid has no such agent.
+ */
 function checkAgent(id: string, path: Path, checking: Checking): AgentShape | undefined {
   const ids = [...checking.draft.agents.keys()];
   if (ids.includes(agentId(id))) return shapeOf(id, checking);
   checking.report(path, { found: `is ${quote(id)}`, wanted: oneOf(ids), hint: perhaps(id, ids) });
 }
 
-/** Gives each message without `answers` the one that its agent declares. */
+/**
+ * Fills in the missing `answers` of a workload's messages, from the requests and queries that the
+ * agent declares.
+ */
 function withDeclaredAnswers(simulation: Simulation, checking: Checking): Simulation {
   const { workload } = simulation;
   if (typeof workload === "string" || workload.type !== "mail") return simulation;
@@ -215,8 +223,8 @@ function checkMail({ to, messages }: MailSettings, checking: Checking): void {
 }
 
 /**
- * Checks the expected answers against the messages of the grid's agents. Any agent may answer, since a request may be
- * forwarded. So if any type is unknown, nothing is checked.
+ * Checks the expected answers against the messages of the grid's agents. Any agent may answer,
+ * since a request may be forwarded. So if any type is unknown, nothing is checked.
  */
 function checkAnswers({ messages }: MailSettings, { draft, lookUp, report }: Checking): void {
   const protocols = [...draft.agents.keys()].map((id) => shapeOf(id, { draft, lookUp })?.protocol);

@@ -1,4 +1,4 @@
-// What the runs of a generated workload have not tested, and what the user can write to change that.
+// Finds what the runs of a generated workload have not tested, and advises the user what to add.
 
 import { withParts } from "../../agents/replicated/definitions.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
@@ -29,7 +29,7 @@ const stepMark = (workflow: string, step: string) => `workflow.${workflow}.${ste
 
 /** Counts the calls of the user's handlers, and the seeds that reach each step of a workflow. */
 export class Coverage {
-  /** The definitions to run. */
+  /** The grid's definitions, with the user's handlers wrapped so that their calls are counted. */
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   /** Counts a mark in the current run. */
   #count: (mark: string) => void = () => {};
@@ -42,20 +42,24 @@ export class Coverage {
     const all = new Map(definitions);
     for (const [type, definition] of definitions) {
       const isUsers = definition.requests ?? definition.queries ?? /\.[jt]s$/.test(type);
-      // An executor has the definition of its agent within it, and is made again.
+      // An executor embeds its agent's definition, so `withParts` must rebuild it from the wrapped
+      // one.
       if (roleOf(type) === "executor") all.delete(type);
       else if (used.has(type) && isUsers) all.set(type, this.#counted(definition));
     }
     this.definitions = withParts(all, grid);
   }
 
-  /** Call it before each run. */
+  /** Starts counting for a new run, with that run's `count`. */
   begin(count: (mark: string) => void): void {
     this.#count = count;
     this.#reached.clear();
   }
 
-  /** A line for the handlers, and one for each workflow, unless all was reached. */
+  /**
+   * The lines of a summary that list the handlers, and the steps of each workflow, that no run has
+   * reached.
+   */
   unreached(isReached: (mark: string) => boolean): string[] {
     return [
       ...wrappedList(
@@ -89,7 +93,8 @@ export class Coverage {
         if (!isAnswer) this.#handlers.add(`${type}.${group}.${name}`);
         const mark = markOf(`${type}.${group}.${name}`);
         return [name, (state: object, second: AnyMessage, ...rest: unknown[]) => {
-          // The answer to a plain question reaches `onAnswer` from here, and not through the definition.
+          // The handler in `on` passes the answer to a plain question straight to the original
+          // `onAnswer`, so its wrapper would not count the call.
           const asked = isAnswer && typeOfOpenQuestion(state, answeredNumberOf(second) ?? NaN);
           if (asked) this.#count(markOf(`${type}.onAnswer.${asked}`));
           else if (!isAnswer) this.#count(mark);
@@ -102,12 +107,16 @@ export class Coverage {
   }
 }
 
-/** The steps that a workflow declares, and its return. Its handlers are Ovid's, and would tell its author nothing. */
+/**
+ * The steps that a workflow declares, and its return. These are counted instead of its handlers,
+ * which are Ovid's own and would tell its author nothing.
+ */
 function declaredSteps(
   { activities = {}, requests = {}, asks = {}, routes = [] }: AgentDefinition,
 ): string[] {
   const questions = Object.keys(asks).filter((type) => asks[type] !== childTypes.answer);
-  // Beside questions, the routes do not say which of them lead to children.
+  // If the workflow also asks questions, its routes do not say which of them lead to child
+  // workflows.
   const children = questions.length === 0 && childTypes.start in asks ? routes : [];
   const isSignal = (type: string) => requests[type] === "run" && !ownRequests.includes(type);
   return [
@@ -119,7 +128,10 @@ function declaredSteps(
   ];
 }
 
-/** A copy that calls `reach` for each step in its records, also when those are replayed. */
+/**
+ * Returns a copy of a workflow's definition that calls `reach` for each step in the records that it
+ * applies, also in a replay.
+ */
 function reportingSteps(
   definition: AgentDefinition,
   reach: (step: string) => void,
@@ -135,7 +147,10 @@ function reportingSteps(
   });
 }
 
-/** A signal counts once it is taken. A run that restarts need never return. */
+/**
+ * The names of the steps that a record reaches. A signal counts only once it is received. A restart
+ * is reported too, since a run that restarts need never return.
+ */
 function reachedBy(record: RunRecord, { steps, since }: Run): string[] {
   if (record[0] === "ended") return [record[2].status === "done" ? "return" : record[2].status];
   if (record[0] === "began") return record[1] === since ? [] : ["restart"];
@@ -147,7 +162,10 @@ function reachedBy(record: RunRecord, { steps, since }: Run): string[] {
   ].map(nameOfStep);
 }
 
-/** The mark of each request that should have an effect, by `AGENT.TYPE`; undefined unless the workload is generated. */
+/**
+ * For each request that should change a state, by `AGENT.TYPE`, the mark that counts its effects;
+ * undefined unless the workload is generated.
+ */
 export function effectMarks(parts: Simulated): Map<string, string> | undefined {
   const { workload } = parts.simulation;
   if (typeof workload === "string" || workload.type !== "generated") return undefined;
@@ -171,7 +189,9 @@ export function unsentRequests(parts: Simulated, isReached: (mark: string) => bo
     .flatMap(({ agent, type }) => isReached(sentMark(agent, type)) ? [] : `${agent}.${type}`);
 }
 
-/** The last lines of a summary. */
+/**
+ * The last lines of a summary for a generated workload: what was not tested, and what to add next.
+ */
 export function adviceFor(
   parts: Simulated,
   settings: GeneratedSettings,

@@ -1,5 +1,6 @@
-// Adds to the play of a grid's clients all that its runs check: invariants, replicas and pending work. It also gets an
-// operator, who acts on that work and lists entities, and the faults that are aimed at the work.
+// Wraps the play of a grid's clients with the checks of invariants, replicas and pending work. It
+// also adds a simulated operator, who acts on pending work and lists entities, and the faults that
+// are aimed at that work.
 
 import type { Simulation } from "../../core/config/simulation.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
@@ -32,7 +33,7 @@ type OwnAgents = readonly (readonly [name: string, definition: AgentDefinition])
 
 export interface OperatedOptions {
   readonly agents: OwnAgents;
-  /** Without the clients. */
+  /** The grid of the file, without the simulated clients. */
   readonly grid: Grid;
   readonly simulation: Simulation;
   readonly invariants: readonly NamedInvariant[];
@@ -42,13 +43,16 @@ export interface OperatedOptions {
   readonly model: Play["model"];
   readonly groups: Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">;
   /**
-   * Whether the clients are Ovid's own, which repeat their requests and ask whenever they are called. The workload of a
-   * user may rely on the end of the faults.
+   * Whether the clients are Ovid's own, which retry their requests and send one on each
+   * `Play.call`. A user's workload may instead rely on there being no faults after `healed`.
    */
   readonly hasOwnClients?: boolean;
 }
 
-/** `done` is called after every event, so the checks are made there. */
+/**
+ * Returns `play` with the checks and the operator. The checks run in `done`, which is called after
+ * every event.
+ */
 export function operated(play: SkippingPlay, stage: Stage<string>, options: OperatedOptions): Play {
   const { agents, grid, groups, standIns = {}, hasOwnClients = false } = options;
   const model = options.model ?? play.model;
@@ -59,7 +63,8 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
   enableBatches(stage.world, agents);
   const runners = () => pending.runners();
   const faults = new WorkFaults(stage, runners, standIns);
-  // The clients and replicas of groups have timers too.
+  // Only the user's agents are targets. The clients and replicas of groups have timers too, and are
+  // skipped.
   const whole = new WholeAgents(stage.world.grid.agents.values());
   const own = agents.filter(([name, { replica, requests, activities, asks, durable }]) =>
     !whole.isPart(name) && replica === undefined &&
@@ -166,8 +171,9 @@ function watchInvariants(stage: Stage<string>, options: OperatedOptions, runners
 }
 
 /**
- * Gives batches to all boxes of a service, and to any other box whose agents can send each other mail. A protocol with one
- * agent on each box gains little by them, and its stories are easier to read without.
+ * Lets boxes handle messages in batches: all boxes of a service, and any other box with several
+ * agents. A protocol with one agent on each box gains little from batches, and its stories are
+ * easier to read without them.
  */
 export function enableBatches(world: World, agents: OwnAgents): void {
   const isService = agents.some(([, { requests, queries, activities }]) =>

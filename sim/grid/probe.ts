@@ -17,19 +17,24 @@ import type { Workload } from "../workload/workload.ts";
 import { peersIn } from "./quorum_advice.ts";
 import type { TimedAgents } from "./timer_marks.ts";
 
-/** Clients spread their requests over this time. */
+/** The probe's clients spread their requests over this time. */
 const clientsMs = 1000;
 
-/** The boxes are cut off after so many events, or after this time. */
+/** The probe partitions all boxes after this many events, or after this time. */
 const cutAfter = { events: 400, ms: 30 * 60_000 };
 
-/** The probe ends after so many events, or after this time. */
+/** The probe ends after this many events, or after this time. */
 const endAfter = { events: 2000, ms: 60 * 60_000 };
 
-/** How many lengths of a timer count. Later ones may come from a backoff without end. */
+/**
+ * How many different octaves of one timer's durations are recorded. Later ones may come from an
+ * unbounded backoff.
+ */
 const octavesMax = 2;
 
 /**
+ * Runs the probe, and returns the timers and peers that it has seen.
+ *
  * @param grid The agents of the file, without the clients.
  */
 export function probeProtocol(
@@ -93,7 +98,10 @@ export function probeProtocol(
   };
 }
 
-/** The largest set of peers that have talked votes. Churn also strikes the other boxes that may fail. */
+/**
+ * The cluster for churn. Its voters are the largest set of peers that have talked, and its servers
+ * also include the other boxes that may fail.
+ */
 function clusterOf(
   grid: Grid,
   talking: ReadonlySet<string>,

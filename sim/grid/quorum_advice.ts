@@ -1,5 +1,6 @@
 // Suggests `faults.quorum` for agents of one type that talk to each other. They probably run a
-// protocol, and without a quorum all of its boxes return in the end.
+// protocol. Without that setting all boxes are healed when the faults end, so no run tests that a
+// majority suffices.
 
 import type { Grid } from "../../core/grid/grid.ts";
 import { majorityOf } from "../../core/grid/majority.ts";
@@ -8,7 +9,7 @@ import type { Stage } from "../search/scenario.ts";
 
 const markOf = (type: string): string => `mail.peers.${type}`;
 
-/** The agents that share their type with one on another box, by that type. */
+/** For each type that has agents on several boxes, the ids of those agents. */
 export function peersIn({ agents }: Grid): Map<string, string[]> {
   const peers = new Map<string, string[]>();
   for (const [type, alike] of Map.groupBy(agents.values(), ({ type }) => type)) {

@@ -47,11 +47,11 @@ import type { Workload } from "../workload/workload.ts";
 
 /** A grid with the "simulation" of its file, and the modules that it names. */
 export interface GridSimulation {
-  /** What the scenario is called: a token, such as the name of the file. */
+  /** The scenario's name, without white space, such as the name of the file. */
   readonly name: string;
   /** The grid that each run simulates. */
   readonly grid: Grid;
-  /** The definitions by the names that the grid has for them. */
+  /** The definitions, keyed by the type names that the grid uses. */
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   /** What `checkSimulation` read from the grid file. */
   readonly simulation: Simulation;
@@ -71,11 +71,12 @@ export interface GridSimulation {
   readonly shown?: Shown;
 }
 
-/** The scenario of a grid. */
+/** Builds the scenario that simulates a grid file. */
 export function gridScenario(given: GridSimulation): Scenario {
   const { name, grid, simulation, simulation: { workload: settings }, stackOf } = given;
   const isGenerated = typeof settings !== "string" && settings.type === "generated";
-  // A rehearsal brings its own workload, and runs other definitions too.
+  // Coverage is not counted in a rehearsal, which brings its own workload and also runs other
+  // definitions.
   const coverage = isGenerated && given.workload === undefined ? new Coverage(given) : undefined;
   const { definitions } = coverage ?? given;
   const agents = [...ownAgentsOf(grid, definitions)];
@@ -92,7 +93,7 @@ export function gridScenario(given: GridSimulation): Scenario {
   const peers = hasQuorum ? new Map<string, string[]>() : peersIn(grid);
   const firstGrid = asNew(grid, definitions);
   const whole = new WholeAgents(grid.agents.values());
-  // The replicas of groups have timers too.
+  // Only the timers of the user's agents count, and not those of the replicas of groups.
   const timed = new Map(
     agents.filter(([name, { timers = [], replica }]) =>
       timers.length > 0 && !replica && !whole.isPart(name)
@@ -103,7 +104,8 @@ export function gridScenario(given: GridSimulation): Scenario {
     name,
     doc: simulation.doc ?? `The grid ${name}`,
     sizes: workload.sizes,
-    // The first start is that of `ovid box --new`, later ones are not: an empty disk then means that it was lost.
+    // A box first starts as with `ovid box --new`. Later starts use `laterGrid`, so an empty disk
+    // then counts as lost.
     grid: (sizes) => withAskers(firstGrid, workload, sizes),
     laterGrid: (sizes) => withAskers(grid, workload, sizes),
     definitions: types,
@@ -126,7 +128,7 @@ export function gridScenario(given: GridSimulation): Scenario {
       ...isGenerated ? adviceFor(parts, settings, isReached, coverage?.unreached(isReached)) : [],
     ],
     ...coverage && { unsent: (isReached) => unsentRequests(parts, isReached) },
-    // We cannot know what the agents of a grid file do on their own.
+    // The agents of a grid file may write on their own timers, so growing journals are no failure.
     writesByItself: true,
     ...stackOf === undefined ? {} : { stackOf },
     play(stage) {
@@ -144,7 +146,11 @@ export function gridScenario(given: GridSimulation): Scenario {
   return scenario;
 }
 
-/** A protocol has several boxes and no groups. If it declares requests, as a service does, it also has peers that talk. */
+/**
+ * Probes a grid that runs a protocol; undefined for any other. A protocol has several boxes and no
+ * groups. A grid that declares requests, as a service does, counts only if it has peers that talk
+ * to each other.
+ */
 function protocolOf(
   scenario: Scenario,
   { grid, definitions, simulation }: GridSimulation,
@@ -161,15 +167,22 @@ function protocolOf(
   return { ...found, timersMs, hasOwnLiveness: simulation.livenessMs !== undefined };
 }
 
-/** A rehearsal brings a workload in the place of that of its file. What is typed at a terminal is lost in a crash. */
+/**
+ * Whether the clients are Ovid's own, and retry their requests. Those of a rehearsal or a user's
+ * module are not, and a terminal loses what is typed during a crash.
+ */
 function hasOwnClients({ simulation: { workload }, workload: given }: GridSimulation): boolean {
   return given === undefined && typeof workload !== "string" && workload.type !== "terminal";
 }
 
-/** A protocol of the user's own gets most churn. In a service, most bugs need the other faults. */
+/**
+ * Gives a grid without groups more churn, since it may run the user's own protocol. In a service,
+ * most bugs need the other faults.
+ */
 function churnOf(parts: GridSimulation): Pick<Scenario, "churnShare" | "churnMs"> {
   if (groupsIn(parts.grid) !== undefined) return {};
-  // Other clients spread their pauses over the time of the faults, and would end too late.
+  // Only the mail workload gets a long phase of churn. Other clients spread their pauses over the
+  // fault phase, and would end too late.
   const isMail = hasOwnClients(parts) && fieldsOf(parts.simulation.workload).type === "mail";
   return { churnShare: 2 / 3, ...isMail && { churnMs: 15_000 } };
 }
@@ -198,7 +211,10 @@ function faultsOf(
   };
 }
 
-/** An alarm is a record, and has the name of a timer. */
+/**
+ * Whether an agent can set alarms. It needs a declared timer to name one, and a durable state to
+ * store it.
+ */
 function maySetAlarms({ timers = [], durable, replica }: AgentDefinition): boolean {
   return timers.length > 0 && durable !== undefined && replica === undefined;
 }
@@ -212,7 +228,11 @@ function hasLeases({ grid, definitions }: GridSimulation): boolean {
   });
 }
 
-/** @param versions All grids of a change. Clients ask an agent only while it is there. */
+/**
+ * The workload that a grid's "simulation" describes, with the sender of callbacks.
+ *
+ * @param versions All grids of a change. Clients ask an agent only while it exists.
+ */
 export function workloadOf(parts: GridSimulation, versions = [parts]): Workload {
   return withCallbacks(clientsOf(parts, versions), { ...parts, versions });
 }
@@ -235,14 +255,18 @@ export function modelOf(
   return simulation.model === "counter" ? counterModel : undefined;
 }
 
-/** The grid and the agents that make requests, on boxes of their own. */
+/** The grid, plus the workload's client agents on boxes of their own. */
 export function withAskers(grid: Grid, { agents }: Workload, sizes: Sizes<string>): Grid {
   if (agents === undefined) return grid;
   const askers = plainGrid(agents(sizes));
   return withClients(grid, askers, proxiesOf(grid.agents, askers.boxes));
 }
 
-/** @throws {RangeError} if a client has the name of an agent. */
+/**
+ * Merges the clients and their proxies into the grid.
+ *
+ * @throws {RangeError} if a client has the name of an agent.
+ */
 export function withClients(grid: Grid, clients: Grid, proxies: [AgentId, AgentEntry][]): Grid {
   const twin = clients.agents.keys().find((id) => grid.agents.has(id));
   if (twin) throw new RangeError(`Cannot put agent "${twin}" into the grid: it has one`);
@@ -250,7 +274,10 @@ export function withClients(grid: Grid, clients: Grid, proxies: [AgentId, AgentE
   return { ...grid, agents: new Map([...grid.agents, ...clients.agents, ...proxies]), boxes };
 }
 
-/** Which boxes faults hit: only the grid's own boxes fail on their own; clients keep running. */
+/**
+ * Which boxes faults may hit. Only the grid's own boxes crash or pause, and those of the clients
+ * keep running.
+ */
 export function exposureOf(
   { grid, definitions, simulation: { faults } }: GridSimulation,
 ): Exposure {
@@ -274,7 +301,7 @@ export function exposureOf(
   };
 }
 
-/** The boxes of an agent, or of a composite. */
+/** The box of an agent, or for an agent with several parts, the boxes of all but its proxies. */
 function homesOf(name: string, { agents }: Grid): BoxId[] {
   const own = agents.get(agentId(name));
   if (own !== undefined) return [own.box];

@@ -1,4 +1,5 @@
-// The workloads of grid files, in whole runs: agents that are right pass, and each mistake is told apart.
+// The workloads of grid files, in whole runs: agents that are right pass, and each mistake is told
+// apart.
 
 import { assert, assertEquals, assertMatch, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";

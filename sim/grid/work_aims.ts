@@ -1,5 +1,6 @@
-// Faults that are aimed at the work of a service. Most work is over within milliseconds, so a fault at a random time
-// would seldom meet it. Each of these waits for some work to begin. work_delays.ts has what most of them do then.
+// Faults that are aimed at the pending work of a service. Most work is over within milliseconds, so
+// a fault at a random time would seldom hit it. Each of these faults is armed first, and triggers
+// when some work begins. work_delays.ts carries out those that delay work.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AimedFault } from "../../core/config/fault_kinds.ts";
@@ -15,17 +16,20 @@ import type { PendingWatch } from "../workload/pending.ts";
 import { type FaultScript, type Letter, WorkDelay } from "./work_delays.ts";
 import { describeWait, keyOf, remark, type Wait, waitsOf } from "../checks/work_waits.ts";
 
-/** A step of the schedule that has not struck yet. */
+/** A fault that is armed, and has not triggered yet. */
 interface Armed {
   readonly kind: AimedFault;
   readonly random: Random;
   readonly crashes: Crashes;
   readonly awaits: AimedAct["awaits"];
-  /** The work that it has let pass, and the sorts of that work. */
+  /** The keys of the work that this fault has declined to hit, and the categories of that work. */
   readonly declined: Set<string>;
 }
 
-/** How likely a fault strikes the first work of its sort. Later work has a third of that, so that rare sorts get their turn. */
+/**
+ * The probability that a fault hits the first work of a category. Later work of that category has a
+ * third of it, so that rare categories are hit too.
+ */
 function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
   if (fault === "busyCrash") return kind === "activity" || !isDurable ? 0.75 : 0.25;
   return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
@@ -34,9 +38,9 @@ function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
 const categoryOf = ({ kind, name, runner }: Wait) => `${kind} ${name} in ${runner.agent}`;
 
 export interface WorkAimsOptions {
-  /** For each agent whose work is aimed at, its `asks`. */
+  /** The `asks` of each agent whose work the faults may hit. */
   readonly asks: ReadonlyMap<string, { readonly [question: string]: string }>;
-  /** Whether the clients go on after a crash that comes once the other faults are over. */
+  /** Whether the clients can cope with a crash after the other faults have ended. */
   readonly survivesLateCrashes: boolean;
   /** Arms `longIdle`, which waits for the end of all work. */
   armIdle(random: Random): void;
@@ -47,16 +51,25 @@ export class WorkAims implements Aiming {
   readonly #pending: PendingWatch;
   readonly #options: WorkAimsOptions;
   readonly #armed = new Set<Armed>();
-  /** One at a time, since each decides how time passes. */
+  /**
+   * The fault that is delaying work now. Only one runs at a time, since each controls how time is
+   * skipped.
+   */
   #running: WorkDelay | undefined;
-  /** The agents that have run a handler since the last look. */
+  /** The agents that have run a handler since the last call of `look`. */
   readonly #actingAgents = new Set<string>();
-  /** Undefined until a fault is armed. */
+  /** Maps the parts of replicated agents to those agents; undefined until a fault is armed. */
   #wholeAgents: WholeAgents | undefined;
-  /** The crashes that wait for a commit. Each returns whether its wait is over. */
+  /**
+   * The crashes that wait for a commit. Each function is polled until it has scheduled its crash,
+   * and then returns true.
+   */
   #waitingCrashes: (() => boolean)[] = [];
   #healedAt = Infinity;
-  /** True for a moment after a late crash, so that the time for liveness counts from there. */
+  /**
+   * True for an instant after a crash that follows the other faults, so that the time limit for
+   * liveness starts again.
+   */
   #hasJustCrashed = false;
   /** The types of questions, and of their answers. */
   readonly #questionTypes: ReadonlySet<string>;
@@ -100,7 +113,10 @@ export class WorkAims implements Aiming {
     this.#armed.clear();
   }
 
-  /** Call it after every event. */
+  /**
+   * Triggers an armed `busyCrash` if an agent has new pending work. It must be called after every
+   * event.
+   */
   look(): void {
     if (this.#waitingCrashes.length > 0) {
       this.#waitingCrashes = this.#waitingCrashes.filter((trySchedule) => !trySchedule());
@@ -117,7 +133,10 @@ export class WorkAims implements Aiming {
     }
   }
 
-  /** Deep states are mostly reached once the faults are over, and a plain question may be asked only there. */
+  /**
+   * Whether a crash may hit this work now. One during a plain question is allowed even after the
+   * faults, since an agent may reach the state that asks it only then.
+   */
   #mayCrash({ kind, isDurable }: Wait): boolean {
     return this.#healedAt === Infinity || this.#options.survivesLateCrashes ||
       (kind === "question" && !isDurable);
@@ -137,7 +156,10 @@ export class WorkAims implements Aiming {
     return false;
   }
 
-  /** The fault of a kind that wants to strike this work. Each is asked once. */
+  /**
+   * Returns an armed fault of this kind that decides to hit this work. Each fault decides only once
+   * for each piece of work.
+   */
   #choose(kind: AimedFault, wait: Wait): Armed | undefined {
     const key = keyOf(wait);
     const category = categoryOf(wait);
@@ -165,7 +187,7 @@ export class WorkAims implements Aiming {
       }
       this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
       count(`fault.busyCrash.${wait.kind}`);
-      // The other crashes are better spent on other work.
+      // Make the other armed crashes prefer other work.
       for (const { kind, declined } of this.#armed) {
         if (kind === "busyCrash") declined.add(keyOf(wait)).add(categoryOf(wait));
       }
@@ -175,9 +197,9 @@ export class WorkAims implements Aiming {
       this.#hasJustCrashed = true;
       world.at(world.now, () => this.#hasJustCrashed = false);
     };
-    // A question may be answered within a millisecond.
+    // Crash at once during a question, since it may be answered within a millisecond.
     const delayUs = wait.kind === "question" ? 0 : randomInteger(random, 0, 5000);
-    // Before the commit, a crash would take back the whole step, and no work would be pending.
+    // Wait for the commit. An earlier crash would undo the whole step, and leave no work pending.
     const trySchedule = () => {
       const runner = this.#pending.runners().find(({ name }) => name === wait.runner.name);
       if (runner?.box === box && !runner.isCommitted) return false;
@@ -188,7 +210,8 @@ export class WorkAims implements Aiming {
   }
 
   #onAttempt(attempt: Attempt, hasFault: boolean): Trouble | undefined {
-    // A run has few attempts, and the other faults must get their share.
+    // Skip an attempt that already has a fault, since a run has few attempts, and the other faults
+    // must get their share.
     if (
       !hasFault && this.#running === undefined &&
       (this.#isArmed("outage") || this.#isArmed("alarmRace"))

@@ -1,5 +1,5 @@
-// Faults that hold up some work for minutes or hours. That time is skipped, from one thing that is due to the next, so
-// that alarms still fire on time and in order.
+// Faults that delay pending work for minutes or hours. The simulator skips that time in jumps from
+// one due alarm or timer to the next, so that alarms still fire on time and in order.
 
 import { optionOf } from "../../core/contract/activity.ts";
 import { timeoutOf } from "../../core/activities/attempt_outcome.ts";
@@ -12,10 +12,13 @@ import type { World } from "../world/world.ts";
 import { rateTimerOf } from "../checks/work_checks.ts";
 import { describeWait, keyOf, type Wait } from "../checks/work_waits.ts";
 
-/** A fault from its beginning to its end. It yields how many milliseconds to wait, first from inside the step of a box. */
+/**
+ * A coroutine that carries out one fault. It yields the milliseconds to sleep. Its code up to the
+ * first `yield` runs inside a step of a box.
+ */
 export type FaultScript = Generator<number, void>;
 
-/** A question or an answer on its way, with the number of the question. */
+/** A question or an answer in flight. `id` is the number of the question. */
 export interface Letter {
   readonly from: string;
   readonly to: string;
@@ -26,13 +29,13 @@ export interface Letter {
 export interface DelayOptions {
   readonly world: World;
   readonly random: Random;
-  /** All that the agents which run now wait for. */
+  /** Everything that the running agents wait for: activities, questions, alarms and timers. */
   waits(): Wait[];
-  /** Whether each service runs, and has committed its steps. */
+  /** Whether every agent of the service is running, and has committed its steps. */
   isWhole(): boolean;
-  /** When the other faults have ended; Infinity until then. */
+  /** When the other faults ended; Infinity until they have. */
   healedAt(): number;
-  /** Tells the story something. */
+  /** Adds a line to the story of the run. */
   remark(words: string): void;
 }
 
@@ -41,22 +44,34 @@ const pollMs = 12;
 /** Once the other faults are over, a fault ends if it cannot skip time for this long. */
 const stalledMs = 1000;
 
-/** An outage outlasts up to so many attempts. */
+/** An outage lasts until the attempts run out, unless the activity allows more than this many. */
 const attemptsMax = 1000;
 
-/** How many of them it plays one by one. Each costs a commit and a skip of time, and all fail alike. */
+/**
+ * How many attempts an outage simulates one by one. Each costs a commit and a skip of time, and all
+ * fail alike.
+ */
 const simulatedAttemptsMax = 12;
 
-/** How often a fault stops at other alarms and timers. Frequent ones fire late after that. */
+/**
+ * How many times one fault's skips stop at other alarms and timers. After that, frequent ones fire
+ * late.
+ */
 const stopsMax = 20;
 
-/** No skip stops at a timer that is due sooner: agents poll and retry by those. */
+/**
+ * A skip does not stop at timers that are due sooner than this, since agents use those to poll and
+ * retry.
+ */
 const timerMsMin = 10_000;
 
 export class WorkDelay {
-  /** What becomes of an attempt that begins now. */
+  /**
+   * Returns how an attempt that begins now fails or hangs; undefined if this fault does not affect
+   * it.
+   */
   troubleOf: ((attempt: Attempt) => Trouble | undefined) | undefined;
-  /** Whether it keeps a message, to release it later. */
+  /** Returns whether this fault delays a message. If so, it calls `release` later. */
   holds: ((letter: Letter, release: () => void) => boolean) | undefined;
   readonly #target: Wait;
   readonly #options: DelayOptions;
@@ -71,7 +86,10 @@ export class WorkDelay {
     this.#since = options.world.wallNow;
   }
 
-  /** A stand-in fails or hangs, until the activity has no attempts left. Mostly the first attempt has acted. */
+  /**
+   * The fault `outage`: a stand-in fails or hangs until the activity has no attempts left. In most
+   * outages, the first attempt has its effect before that.
+   */
   *outage(first: Attempt): FaultScript {
     const { random, remark } = this.#options;
     const { runner: { definition = {} }, name } = this.#target;
@@ -92,7 +110,8 @@ export class WorkDelay {
         if (isFinal) return { acts, error, isFinal };
       }
       if (!isSlow) return { acts, error };
-      // An attempt that was given up does not act hours later, behind the back of its agent.
+      // Drop a held attempt that has timed out, so that it does not act hours later without its
+      // agent knowing.
       return { acts, hold: (resume, isAwaited) => this.#hold(() => isAwaited() && resume()) };
     };
     yield 0;
@@ -110,7 +129,8 @@ export class WorkDelay {
       if (isShortened()) {
         remark(`the rest of its ${attempts} attempts fail alike, and the run omits most of them`);
         yield* this.#skipFor(this.#attemptsMs(latest, attempts, isSlow));
-        // An attempt that fails for good gives the agent the same result as the last of all.
+        // Make the next attempt fail for good. That gives the agent the same result as running out
+        // of attempts.
         isFinal = true;
         yield* this.#skipWhile(nextAttemptMs, 4);
       }
@@ -119,7 +139,7 @@ export class WorkDelay {
     this.#release();
   }
 
-  /** A question, or else its answer, arrives only after the asker's timeout. */
+  /** The fault `slowReceiver`: a question or its answer arrives only after the asker's timeout. */
   *slowReceiver(question: Letter): FaultScript {
     const { random, remark, waits } = this.#options;
     const { runner, name, entity, inMs } = this.#target;
@@ -134,7 +154,7 @@ export class WorkDelay {
     const what = `${isAnswerLate ? "the answer to " : ""}${describeWait(this.#target)}`;
     remark(`${question.to} is slow, and ${what} is held up`);
     if (random() < 0.25) yield* this.#letClientsAsk();
-    // An agent may also keep the time by itself.
+    // If the question has no timeout, the agent may time it with an alarm or a timer of its own.
     const timeout = inMs < Infinity
       ? this.#target
       : waits().find((each) =>
@@ -146,7 +166,7 @@ export class WorkDelay {
     this.#release();
   }
 
-  /** An alarm comes due while an activity runs, or just after its result. */
+  /** The fault `alarmRace`: an alarm comes due while an activity runs, or just after its result. */
   *alarmRace(alarm: Wait): FaultScript {
     const { random, remark } = this.#options;
     const isDuring = random() < 0.5;
@@ -169,12 +189,12 @@ export class WorkDelay {
     return formatSpan(this.#options.world.wallNow - this.#since);
   }
 
-  /** From a minute to four hours. */
+  /** Draws the length of a delay, from a minute to about four hours. */
   #drawSpan(): number {
     return 60_000 * 2 ** randomInteger(this.#options.random, 0, 8);
   }
 
-  /** An attempt may arrive after the end of the fault. */
+  /** Delays an attempt until the fault ends. One that arrives after the end continues at once. */
   #hold(resume: () => void): void {
     if (this.#isOver) resume();
     else this.#held.push(resume);
@@ -185,12 +205,17 @@ export class WorkDelay {
     for (const resume of this.#held.splice(0)) resume();
   }
 
-  /** No client asks in time that is skipped. */
+  /**
+   * Lets some time pass without skipping it, since clients send no requests during skipped time.
+   */
   *#letClientsAsk(): FaultScript {
     yield randomInteger(this.#options.random, 100, 3000);
   }
 
-  /** How soon the attempt of the activity times out, or the next one starts; undefined if it has ended. */
+  /**
+   * The time until the activity's running attempt times out, or its next one starts; undefined if
+   * the activity has ended.
+   */
   #nextAttemptMs(waits: readonly Wait[]): number | undefined {
     const { world } = this.#options;
     const wait = waits.find((each) => keyOf(each) === keyOf(this.#target));
@@ -202,7 +227,10 @@ export class WorkDelay {
     return Math.max(inMs, (rateTimerOf(runner, wait.name)?.at ?? -Infinity) - now);
   }
 
-  /** The least time from the start of one attempt to that of a later one, if all between fail or time out. */
+  /**
+   * The least time from the start of attempt `from` to that of attempt `to`, if all in between fail
+   * or time out.
+   */
   #attemptsMs(from: number, to: number, timeOut: boolean): number {
     const { runner: { definition = {} }, name } = this.#target;
     let ms = timeOut ? (to - from) * optionOf(definition, name, "timeoutMs") : 0;
@@ -218,12 +246,18 @@ export class WorkDelay {
     return this.#skipWhile(() => world.wallNow < end ? end - world.wallNow : undefined, 1);
   }
 
-  /** Skips time until something is due, and waits for its handler. */
+  /** Skips time until `wait` is due, and waits for its handler to run. */
   #skipUntilDue(wait: Wait): FaultScript {
     return this.#skipWhile((waits) => waits.find((each) => keyOf(each) === keyOf(wait))?.inMs, 1);
   }
 
-  /** @param nextSkipMs How far to skip next; undefined if the fault is over. It is reached at most `skipsLeft` times. */
+  /**
+   * Skips time repeatedly, whenever the service is running and has committed its steps.
+   *
+   * @param nextSkipMs How far to skip next; undefined ends the skipping.
+   * @param skipsLeft How many such skips to make at most. One that stops early at an alarm or a
+   *   timer does not count.
+   */
   *#skipWhile(
     nextSkipMs: (waits: readonly Wait[]) => number | undefined,
     skipsLeft: number,

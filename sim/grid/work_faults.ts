@@ -1,5 +1,6 @@
-// An operator's actions on pending work, as faults of a run. The operator finds the work in the states of the agents,
-// and then sends a request as `ovid work` does, which meets all other faults on its way.
+// An operator's actions on pending work, as faults of a run. The simulated operator finds the work
+// in the agents' states. It then sends the request that `ovid work` would, which is subject to all
+// other faults.
 
 import { type ActivityStart, optionOf } from "../../core/contract/activity.ts";
 import type { WorkFault } from "../../core/config/fault_kinds.ts";
@@ -18,7 +19,7 @@ const actions = {
   resolveWork: "resolve",
 } as const;
 
-/** How often it looks for held work once the faults are over. */
+/** The interval at which the operator looks for held work once the faults are over. */
 const pollMs = 100;
 
 interface Target {
@@ -28,7 +29,7 @@ interface Target {
 }
 
 function isTarget(kind: WorkFault, { runner: { definition }, work }: Target): boolean {
-  // An agent may rely on the order of its alarms.
+  // Alarms are left alone, since an agent may rely on their order.
   if (work.kind === "alarm") return false;
   if (work.kind === "question") return kind === "retryWork" || kind === "holdWork";
   if (kind !== "retryWork" || definition === undefined) return true;
@@ -41,9 +42,12 @@ export class WorkFaults {
   readonly #runners: () => readonly Runner[];
   readonly #standIns: StandIns;
   readonly #random: Random;
-  /** The faults that have found no work yet. Most work is over within milliseconds. */
+  /**
+   * The faults that wait for pending work to act on. Most work is over within milliseconds, so they
+   * often find none at first.
+   */
   #waiting: (readonly [kind: WorkFault, forMs: number])[] = [];
-  /** The work whose release is under way. */
+  /** The keys of held work for which a retry request is in flight. */
   readonly #releasing = new Set<string>();
   /** The latest attempt of each activity. */
   readonly #starts = new Map<string, ActivityStart>();
@@ -68,7 +72,10 @@ export class WorkFaults {
     });
   }
 
-  /** Acts on some work, as soon as there is any. Work that it holds is retried after `forMs`. */
+  /**
+   * Acts on a random piece of pending work, as soon as there is one. `holdWork` retries that work
+   * after `forMs`.
+   */
   strike(kind: WorkFault, forMs: number): void {
     if (this.#isHealed) return;
     const { world, count } = this.#stage;
@@ -85,7 +92,10 @@ export class WorkFaults {
     });
   }
 
-  /** From now on all held work is retried, also that which a host has held after many crashes. */
+  /**
+   * Ends these faults. From then on all held work is retried, including work that a host has held
+   * after repeated crashes.
+   */
   heal(): void {
     this.#isHealed = true;
     this.#waiting = [];
@@ -134,7 +144,10 @@ export class WorkFaults {
     this.#stage.world.operator.ask(runner.agent, question, ({ work }) => then(work !== undefined));
   }
 
-  /** The operator calls the other system, with the same idempotency key. Undefined if that fails. */
+  /**
+   * Gets an activity's result as an operator would: by calling the stand-in with the same
+   * idempotency key. Returns undefined if that fails.
+   */
   #resultByHand({ runner, id, work }: Target): { value?: Json } | undefined {
     const standIn = this.#standIns[runner.agent];
     const start = this.#starts.get(id);

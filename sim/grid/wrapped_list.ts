@@ -1,6 +1,6 @@
-// A list in the advice of a summary.
+// Wraps a list of names for the advice at the end of a summary.
 
-/** With the indentation of a summary, a line fits on its screen. */
+/** A summary indents each line by two columns, which makes 100. */
 const columnsMax = 98;
 
 /** A title and its items, on as many lines as they need; no line if there are no items. */

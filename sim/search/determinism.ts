@@ -1,5 +1,5 @@
-// Runs a seed twice and finds the first event that differs. The agent that it names depends on something outside its
-// state, most often on a module variable that an earlier run has changed.
+// Runs a seed twice, and finds the first event that differs. The agent of that event depends on
+// something outside its state, most often on a module variable that an earlier run has changed.
 
 import { checkPackageReads } from "./package_reads.ts";
 import {
@@ -13,12 +13,18 @@ import { type Result, type RunOptions, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 
-/** Runs a scenario once, and again on another simulated machine if a package has read the clock or the like. */
+/**
+ * Runs a scenario once, and again on another simulated machine if a package has read the clock or
+ * the like.
+ */
 export function judgeSeed(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
   return checkPackageReads(scenario, seed, options, () => runScenario(scenario, seed, options));
 }
 
-/** Runs a scenario twice. Returns the first result, or one with verdict `determinism` if the second run differed. */
+/**
+ * Runs a scenario twice. Returns the first result, or one with verdict `determinism` if the second
+ * run differed.
+ */
 export function checkDeterminism(
   scenario: Scenario,
   seed: bigint,
@@ -54,7 +60,8 @@ function record(scenario: Scenario, seed: bigint, options: RunOptions) {
 }
 
 /**
- * What to report for a failure after its seed has run again: the failure, or that the second run differed.
+ * Returns the failure if a second run of its seed has reproduced it, and otherwise a failure of
+ * determinism.
  *
  * @param again The result of {@linkcode checkDeterminism} in a process that had run nothing before.
  */

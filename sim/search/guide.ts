@@ -1,6 +1,7 @@
-// Coverage-guided search, as in fuzzers. New seeds soon reach only what earlier ones have reached. So the search repeats
-// a run up to a moment that few runs had, and adds a fault right there. That may lead to a rarer moment, which a later
-// run aims at. Each run is still a seed with a script, which one command repeats.
+// Coverage-guided search, as in fuzzers. New seeds soon reach only the situations that earlier ones
+// have reached. So the search replays a run up to a moment that few runs had, and adds a fault
+// there. That may lead to a rarer moment, which a later run aims at. Each run is still a seed with
+// a script, so one command repeats it.
 
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { drawLength, type FaultAct } from "../faults/schedule.ts";
@@ -8,7 +9,7 @@ import { calmMsDefault, type Changes, climateOf, exposureOf, makePlan } from "./
 import type { Scenario } from "./scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 
-/** A run to make. */
+/** The seed and the changes that define one run. */
 export interface Trial {
   readonly seed: bigint;
   readonly changes: Changes;
@@ -16,7 +17,10 @@ export interface Trial {
 
 /** Something that happened on a box: a start, a note, a record or a message. */
 export interface Moment {
-  /** What it was, after the two latest changes on that box. Runs have the same moment if its name is the same. */
+  /**
+   * The event's label, preceded by those of the box's two latest notes or starts. Moments of
+   * different runs count as the same if their names are equal.
+   */
   readonly name: string;
   readonly atUs: number;
   readonly box: string;
@@ -24,7 +28,9 @@ export interface Moment {
   readonly peer: string;
 }
 
-/** The latest two changes on a box, which differ, and whom it has heard from. */
+/**
+ * The labels of a box's two latest distinct notes or starts, and the sender of its latest message.
+ */
 interface Past {
   earlier: string;
   later: string;
@@ -69,19 +75,22 @@ function labelOf(event: WorldEvent): string | undefined {
 /** A moment that runs have reached. */
 interface Target {
   runs: number;
-  /** One of these runs in which a fault may strike at that moment. */
+  /** One run that has reached the moment at a time when a fault may be injected. */
   example?: { readonly trial: Trial; readonly moment: Moment };
 }
 
 /** Bounds the memory if an agent puts data into the names of its notes. */
 const targetsMax = 100_000;
-/** The longest script of a run that is aimed at again. */
+/** The most faults that the search adds to one seed. */
 const stepsMax = 12;
-/** How long after its moment a fault strikes, at most. */
+/** The longest delay between a moment and the fault that is aimed at it. */
 const delayUsMax = 3000;
-/** Over about how many runs the yield of new seeds, and that of aimed faults, is averaged. */
+/** About how many runs the moving averages in `Guide.#yields` cover. */
 const yieldRuns = 50;
-/** The least share of the runs that each of the two gets, so that its yield stays known. */
+/**
+ * New seeds and aimed faults each get at least this share of the runs, so that the yields of both
+ * stay known.
+ */
 const shareMin = 0.1;
 
 /** Chooses the runs of a search by what earlier ones have reached. */
@@ -91,7 +100,9 @@ export class Guide {
   /** How many steps the user's own script has. */
   readonly #ownSteps: number;
   readonly #targets = new Map<string, Target>();
-  /** How many new moments a run has lately found. */
+  /**
+   * The moving average of new moments for each run: of fresh seeds, and of runs with aimed faults.
+   */
   readonly #yields = { fresh: 1, aimed: 1 };
 
   /** @param first The first run of the search. Its seed decides the guide's choices. */
@@ -106,7 +117,10 @@ export class Guide {
     return this.#targets.size;
   }
 
-  /** Takes in a run that was fine. To aim at one that has failed would only find that failure again. */
+  /**
+   * Records the moments of a run that passed. Aiming at a failed run would only find its failure
+   * again.
+   */
   learn(trial: Trial, moments: readonly Moment[]): void {
     const { safetyMs } = makePlan(this.#scenario, trial.seed, trial.changes);
     const { calmMs = calmMsDefault } = this.#scenario;
@@ -126,11 +140,14 @@ export class Guide {
     this.#yields[kind] += (this.reached - before - this.#yields[kind]) / yieldRuns;
   }
 
-  /** The next run; undefined if a new seed is due. The kind of run that has lately found more gets most turns. */
+  /**
+   * Returns the next run with an aimed fault, or undefined if a new seed should run. The kind of
+   * run that has lately found more moments is chosen more often.
+   */
   next(): Trial | undefined {
     const random = this.#random;
     const { fresh, aimed } = this.#yields;
-    // Once neither finds anything, they take turns.
+    // The small constants give both kinds an equal share once neither finds anything.
     const share = (aimed * aimed + 1e-6) / (aimed * aimed + fresh * fresh + 2e-6);
     if (random() >= Math.min(1 - shareMin, Math.max(shareMin, share))) return undefined;
     const example = this.#drawExample();
@@ -149,7 +166,10 @@ export class Guide {
     return { seed, changes: { ...changes, script: [...changes.script ?? [], step] } };
   }
 
-  /** Prefers rare moments by far. A run that aims at one reaches it again, and so makes it less rare. */
+  /**
+   * Draws a moment to aim at, with a strong bias towards rare ones. A run that aims at a moment
+   * reaches it again, and so makes it less rare.
+   */
   #drawExample(): Target["example"] {
     let drawn: Target["example"];
     let total = 0;
@@ -163,7 +183,7 @@ export class Guide {
   }
 }
 
-/** The faults that may hit the box of a moment, or the one that it has heard from. */
+/** The faults that may hit the box of a moment, or the sender of its latest message. */
 function actsAt({ box, peer }: Moment): FaultAct[] {
   const own: FaultAct[] = [
     { kind: "kill", box },

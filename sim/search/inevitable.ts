@@ -1,39 +1,40 @@
-// When a failure became inevitable: the moment after which a run fails, whatever else chance does. What happened there is
-// often closer to the mistake than the answer that shows it.
+// Finds when a failure became inevitable: the moment after which the run fails whatever random
+// choices follow. The events there are often closer to the bug than the answer that reveals it.
 
 import { deriveSeed } from "../../core/random.ts";
 import type { Changes, Fork } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** How many other futures are tried from a moment on. */
+/** How many times a run is replayed from one moment, each time with a new seed. */
 const replaysPerMoment = 12;
 
-/** At how many more moments they are tried, to find out where the odds changed most. */
+/** How many further moments are tried, to find where the failure rate rises most. */
 const probesMax = 12;
 
-/** How many of the runs fail that are the same until just before a moment, after which chance decides anew. */
+/** The failure rate when a run is replayed with new seeds from just before a moment. */
 export interface Odds {
   /** In virtual microseconds. */
   readonly atUs: number;
-  /** From 0, none, to 1, all. */
+  /** The share of the replays that fail, from 0 to 1. */
   readonly share: number;
 }
 
 export interface Inevitable {
   /** In virtual microseconds. */
   readonly atUs: number;
-  /** How the same run went well, although it was the same until just before that moment; undefined if it never did. */
+  /** The latest fork with which a replay passed; undefined if every replay failed. */
   readonly spared: Fork | undefined;
-  /** By moment, from the beginning to the failure. */
+  /** The failure rates at the moments that were tried, from the start of the run to the failure. */
   readonly odds: readonly Odds[];
 }
 
 /**
- * The first of these moments after whose events a failing run always fails, and how the odds of failing grew. The faults
- * stay as they are. It is found by halving, in up to some hundred runs.
+ * Finds the first of `moments` after whose events the run always fails, and how its failure rate
+ * grew. Replays keep the schedule of faults. The binary search takes up to a few hundred runs.
  *
- * @param moments When something happened, in virtual microseconds, ascending; the run has failed by the last one.
+ * @param moments When something happened, in virtual microseconds, ascending; the run has failed by
+ *   the last one.
  * @param tried Called after each run, and awaited.
  */
 export async function findInevitable(
@@ -82,6 +83,7 @@ export async function findInevitable(
   }
   const odds = [...shares].sort(([a], [b]) => a - b)
     .map(([index, share]) => ({ atUs: moments[index] ?? 0, share }));
-  // Before the events of the moment before this one, it could still be avoided.
+  // A fork precedes the events of its moment. Replays from `high` all fail, so the events of the
+  // moment before it have decided the failure.
   return { atUs: moments[Math.max(0, high - 1)] ?? 0, spared, odds };
 }

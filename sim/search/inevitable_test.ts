@@ -66,7 +66,8 @@ slow.test("findInevitable() finds the moment at which chance has decided", async
     });
     const { atUs, spared, odds } = await findInevitable(scenario, seed, changes, moments);
     assertEquals([atUs, spared?.atUs], [50_000, 50_000]);
-    // The coin falls on this side in some of twelve futures. Once it has fallen, nothing changes the outcome.
+    // The coin falls on this side in some of twelve futures. Once it has fallen, nothing changes
+    // the outcome.
     for (const { atUs, share } of odds) assertEquals(share === 1, atUs > 50_000, `${atUs}`);
     assertEquals([odds[0]?.atUs, odds.at(-1)?.atUs], [moments[0], moments.at(-1)]);
     assert(spared !== undefined);

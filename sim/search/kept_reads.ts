@@ -1,5 +1,5 @@
-// Compares a run with one in a process whose packages have only seen another machine. That finds the values that a
-// package has read once and kept.
+// Finds values that a package reads once and caches, such as the locale. It compares a run with the
+// same run in a second process, whose packages have only ever seen another simulated machine.
 
 import type { Trial } from "./guide.ts";
 import type { Result } from "./run.ts";
@@ -14,10 +14,13 @@ import {
   type PlacedRead,
 } from "./package_reads.ts";
 
-/** What the other process answers. */
+/** The result of a run in the second process. */
 export interface OtherRun {
   readonly events: readonly RecordedEvent[];
-  /** The reads of earlier runs that this one has not made again. */
+  /**
+   * The reads that earlier runs made and this one did not, so that their values are probably
+   * cached.
+   */
   readonly kept: readonly PlacedRead[];
 }
 
@@ -32,9 +35,9 @@ export function runOnOtherMachine(scenario: Scenario, trial: Trial, eventsMax: n
 }
 
 /**
- * The result of a run, or a failure if the other process runs it differently.
+ * Returns `result`, or a failure if the run has other events in the second process.
  *
- * @param runThere Asks that process; undefined if it was stopped.
+ * @param runThere Runs the trial in the second process; gives undefined if that was stopped.
  */
 export async function withKeptReads(
   scenario: Scenario,
@@ -47,7 +50,8 @@ export async function withKeptReads(
   const here = eventsOf(scenario, trial, result.events, { choose: () => usualMachine });
   const difference = differenceIn(here, there.events);
   if (difference === undefined) return result;
-  // Only a second run shows which reads are kept. A format of dates also keeps its time zone.
+  // Only a second run shows which reads are cached. A cached `DateTimeFormat` also holds its time
+  // zone.
   const kept =
     (await runThere())?.kept.flatMap((read): PlacedRead[] =>
       read.call.includes("DateTimeFormat") ? [read, { ...read, of: "time zone" }] : [read]

@@ -1,5 +1,5 @@
-// What a run that has waited in vain can say of it: which calls got no answer and since when, and which replicas
-// stand by.
+// Detects livelocks, and explains a failure of liveness: which calls got no answer and since when,
+// and which replicas wait to rejoin their group.
 
 import { plural } from "../../core/text/wording.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
@@ -11,8 +11,8 @@ import type { Play } from "./scenario.ts";
 
 /**
  * How many messages may be sent after the faults while no client gets an answer: a fixed number,
- * and a multiple of what the run has sent in as much time before. Outside a quorum's churn, the
- * number is higher, since a right program may compute its answer by that many messages.
+ * plus `timesUsual` times the run's earlier rate. The fixed number is lower after churn in a
+ * quorum. Otherwise a correct program may need that many messages to compute an answer.
  */
 const unanswered = { afterChurn: 100_000, otherwise: 2_000_000, timesUsual: 3 };
 
@@ -40,8 +40,9 @@ export function unlessLivelocked(
 }
 
 /**
- * The oldest call since which a client has had no answer; undefined if the last call of each has one. A client that
- * gives up asks something else, so its latest call says little.
+ * Finds the client that has gone longest without an answer, and its first unanswered call;
+ * undefined if each client's last call was answered. A client that gives up sends another request,
+ * so its latest call says little.
  */
 export function unansweredIn(calls: readonly Call[]): { call: Call; seen: string } | undefined {
   // A client gets a new number after the dot whenever it gives up.
@@ -65,7 +66,10 @@ export function unansweredIn(calls: readonly Call[]): { call: Call; seen: string
 
 const isAnswered = ({ returnUs }: Call) => returnUs !== undefined;
 
-/** A line that names the boxes that were not healed, if there are any. It begins with its line break. */
+/**
+ * A line that names the boxes that were not healed, if there are any. It begins with its line
+ * break.
+ */
 export function describeLeftOut({ grid }: Pick<World, "grid">, boxes: readonly string[]): string {
   if (boxes.length === 0) return "";
   const whole = new WholeAgents(grid.agents.values());
@@ -79,7 +83,10 @@ export function describeLeftOut({ grid }: Pick<World, "grid">, boxes: readonly s
   return `\nLeft out when the faults ended, and cut off for good: ${named.join(", ")}`;
 }
 
-/** A line for each of these replicas that has not been taken in since. Each begins with its line break. */
+/**
+ * A line for each of these replicas that still waits to be admitted to its group. Each line begins
+ * with its line break.
+ */
 export function describeStandingBy(world: World, replicas: Iterable<string>): string {
   const whole = new WholeAgents(world.grid.agents.values());
   return [...replicas].filter((id) => world.statusOf(id)?.member === false).map((id) => {

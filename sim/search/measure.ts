@@ -7,14 +7,14 @@ import type { Changes } from "./plan.ts";
 import { runScenario, type Verdict } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
-/** Half of the answers came within the median, and 99 % within `slowMs`. */
+/** The latencies of answers: `medianMs` is the median, and `slowMs` the 99th percentile. */
 export interface Waits {
   readonly answered: number;
   readonly medianMs: number;
   readonly slowMs: number;
 }
 
-/** The sums over some runs. */
+/** The totals over the measured runs. */
 export interface Measured {
   /** The verdict of the first run that failed; `fine` if none did. */
   readonly verdict: Verdict;
@@ -22,13 +22,19 @@ export interface Measured {
   readonly failed: readonly string[];
   readonly answered: number;
   readonly unanswered: number;
-  /** Messages sent between boxes, including lost ones and those of clients; and how many there were of each type. */
+  /**
+   * How many messages were sent between boxes, including lost ones and those of clients. `types`
+   * counts them by type.
+   */
   readonly messages: number;
   readonly types: { readonly [type: string]: number };
   /** How long clients waited for their answers, all together and by the kind of the operation. */
   readonly waits: Waits;
   readonly kinds: { readonly [kind: string]: Waits };
-  /** The longest time that a client waited with none answered, and the sum of all such times above 100 ms. */
+  /**
+   * The longest outage: a time in which a client waited and no client was answered. `withoutMs` is
+   * the sum of all outages above 100 ms.
+   */
   readonly longestMs: number;
   readonly withoutMs: number;
 }
@@ -86,13 +92,19 @@ function waitsOf(waits: readonly { readonly ms: number }[]): Waits {
   return { answered: sorted.length, medianMs: waitOf(0.5), slowMs: waitOf(0.99) };
 }
 
-/** The name of an operation: its `kind` as in the built-in models, or the type of the message that it is. */
+/**
+ * The name of an operation: its `kind` as in the built-in models, or the type of the message that
+ * it is.
+ */
 function kindOf(operation: Json): string {
   const { kind, type, f } = fieldsOf(operation);
   return String(kind ?? type ?? f ?? "other");
 }
 
-/** All times in which a client waited and none was answered, one for each answer. */
+/**
+ * For each answer, the length of the outage before it: the time in which a client waited and no
+ * client was answered.
+ */
 export function timesWithoutService(calls: readonly Call[]): number[] {
   const answered = calls.flatMap(({ invokeUs, returnUs }) =>
     returnUs === undefined ? [] : [{ invokeUs, returnUs }]
@@ -100,7 +112,7 @@ export function timesWithoutService(calls: readonly Call[]): number[] {
   const times: number[] = [];
   let askedUs = Infinity;
   for (const [index, { invokeUs, returnUs }] of answered.entries()) {
-    // Which of the calls answered now or later has waited longest?
+    // `askedUs` is the earliest start of any call that is answered now or later.
     askedUs = Math.min(askedUs, invokeUs);
     const before = answered[index + 1]?.returnUs ?? 0;
     times.push(Math.max(0, returnUs - Math.max(before, askedUs)) / 1000);

@@ -1,6 +1,6 @@
-// A package may read the clock, random numbers, the environment and the locale, unless that changes what an agent
-// stores or sends. So a run with such reads is repeated on another simulated machine. If the two differ, further runs
-// vary one read at a time, to find the one that matters.
+// A package may read the clock, random numbers, the environment and the locale, unless that changes
+// what an agent stores or sends. So a run with such reads is repeated on another simulated machine.
+// If the two differ, further runs vary one read at a time, to find the one that matters.
 
 import { type Result, type RunOptions, runScenario } from "./run.ts";
 import {
@@ -32,18 +32,21 @@ export interface PlacedRead extends PackageRead {
   readonly place: string | undefined;
 }
 
-/** How many reads are varied on their own, and how many a failure lists. */
+/** How many reads are varied one at a time to find the culprit, and how many a failure lists. */
 const limits = { varied: 20, listed: 3 };
 
 const framesMax = 100;
 
 /**
- * The first read of each line of a package, by scenario. A package may keep what it has read, so all later runs are
- * repeated too.
+ * For each scenario, the first read by each line of a package. A package may cache what it has
+ * read, so once a scenario has an entry, all its later runs are repeated too.
  */
 const firstReads = new WeakMap<Scenario, Map<string, PlacedRead>>();
 
-/** The result of `run`, which runs this seed, or a failure if that depends on what packages read. */
+/**
+ * Calls `run`, which runs this seed. Returns its result, or a failure if the result depends on what
+ * packages read from the machine.
+ */
 export function checkPackageReads(
   scenario: Scenario,
   seed: bigint,
@@ -61,7 +64,8 @@ export function checkPackageReads(
   if (isSame && result.verdict !== "determinism") return result;
   const blamed = isSame ? undefined : blame(scenario, trial, result);
   if (blamed !== undefined) return blamed;
-  // The repeated steps of a service also notice a value in its volatile state.
+  // A service's handlers are also run twice, which catches a value that only reaches volatile
+  // state. A package may be the cause of such a failure too.
   if (result.finding?.culprit === undefined) return result;
   return { ...result, failure: [result.failure, ...otherCauses(scenario)].join("\n") };
 }
@@ -69,7 +73,8 @@ export function checkPackageReads(
 function runFirst(scenario: Scenario, run: () => Result): Result {
   const usual = () => onMachine(scenario, () => usualMachine, run);
   if (readingPackages.size === 0 || firstReads.has(scenario)) return usual();
-  // A package that has kept its reads from another scenario may now ask only for local time.
+  // A package may have cached its reads in another scenario, and read only the local time in this
+  // one.
   return watchingLocalTime((read) => {
     if (readingPackages.has(read.package)) noteRead(scenario, read);
   }, usual);
@@ -80,7 +85,10 @@ function noteRead(scenario: Scenario, read: PackageRead): void {
     .getOrInsertComputed(read.frame, () => withPlace(scenario, read));
 }
 
-/** Calls `act`, and notes the first reads. */
+/**
+ * Calls `act` with `choose` picking the machine for each read, and records the reads in
+ * `firstReads`.
+ */
 function onMachine<T>(scenario: Scenario, choose: (read: PackageRead) => Machine, act: () => T): T {
   return withChooser((read) => {
     noteRead(scenario, read);
@@ -88,10 +96,13 @@ function onMachine<T>(scenario: Scenario, choose: (read: PackageRead) => Machine
   }, act);
 }
 
-/** Call it while the read is on the stack. */
+/**
+ * Adds the place in the user's code to a read. It must be called while the read is on the stack.
+ */
 function withPlace({ definitions, stackOf }: Scenario, read: PackageRead): PlacedRead {
   const error = Object.assign(new Error(), { stack: stackBelow(withPlace, framesMax) });
-  // Only the type that the code belongs to can map the frames of its bundle.
+  // Only the agent type that the code belongs to has the source map for its frames, so try each
+  // type.
   const types = definitions instanceof Map ? [...definitions.keys()] : [];
   const stacks = types.map((type) => stackOf?.(type, error));
   const stack = stacks.find((each) => each !== undefined && each !== error.stack);
@@ -105,13 +116,16 @@ const eventLimitReached = new RunFailure("unknown", {
 
 interface Variation {
   readonly timeZone?: string;
-  /** Gets each read, and the number of events before it. */
+  /** Picks the machine that answers a read. `at` is the number of events before the read. */
   choose(read: PackageRead, at: number): Machine;
-  /** Gets each read of local time, and the number of events before it. */
+  /** Called for each read of the local time. `at` is the number of events before the read. */
   onLocalTime?(read: PackageRead, at: number): void;
 }
 
-/** The first events of a run. Notes are left out, since they change nothing. */
+/**
+ * Runs a trial, and returns its first `eventsMax` events. Notes are omitted, since they change
+ * nothing.
+ */
 export function eventsOf(
   scenario: Scenario,
   { seed, changes }: Trial,
@@ -135,7 +149,10 @@ export function eventsOf(
   return events;
 }
 
-/** A run that only ends sooner has done nothing else: an invariant may have minded its time zone. */
+/**
+ * Like `firstDifference`, but a run that merely ends sooner does not differ, since an invariant may
+ * have failed only because of the time zone.
+ */
 export function differenceIn(
   first: readonly RecordedEvent[],
   second: readonly RecordedEvent[],
@@ -144,7 +161,10 @@ export function differenceIn(
   return difference?.first && difference.second && difference;
 }
 
-/** The failure for a run that may differ on the other machine; undefined if only its notes do. */
+/**
+ * Returns the failure for a run whose hash differs on the other machine; undefined if only its
+ * notes differ.
+ */
 function blame(scenario: Scenario, trial: Trial, result: Result): Result | undefined {
   const other = otherMachineOf(trial.seed);
   const run = (variation: Variation) => eventsOf(scenario, trial, result.events, variation);
@@ -154,14 +174,17 @@ function blame(scenario: Scenario, trial: Trial, result: Result): Result | undef
   const again = differenceIn(usual, run({ choose: () => usualMachine }));
   if (again !== undefined) {
     const lines = [`Two runs differ, by ${again.who}`, moduleCause, ...otherCauses(scenario)];
-    // What the repeated steps have found says more.
+    // If running a handler twice has already found the culprit, keep that more precise failure.
     return result.finding?.culprit ? undefined : withDifference(result, lines.join("\n"), again);
   }
   const culprits = findCulprits(scenario, trial, usual.slice(0, difference.at + 1));
   return withDifference(result, describeCulprits(difference.who, culprits), difference);
 }
 
-/** The read that changes these events on its own, or else the last reads before their end. */
+/**
+ * Returns the read that changes the events `usual` when it alone is varied. If there is none,
+ * returns the suspects, the latest first.
+ */
 function findCulprits(
   scenario: Scenario,
   trial: Trial,
@@ -192,7 +215,7 @@ function findCulprits(
   });
   if (culprit !== undefined) return [culprit];
   if (!dependsOnZone) return others.length > 0 ? others : firstReadsOf(scenario);
-  // A format that is made without a time zone has that of the machine.
+  // A date format that is created without a time zone uses that of the machine.
   const formats = others.filter(({ call }) => /DateTimeFormat|toLocale/.test(call));
   return [...zoned, ...formats, ...others].slice(0, 1).map((read) => ({
     ...read,
@@ -214,7 +237,10 @@ function describeRead({ package: name, call, place }: PlacedRead): string {
   return `${who} ${verb} ${call}${place === undefined ? "" : `, reached from ${place}`}`;
 }
 
-/** The text of a failure. */
+/**
+ * The text of the failure that says which reads an agent depends on, with advice for each kind of
+ * read.
+ */
 export function describeCulprits(who: string, culprits: readonly PlacedRead[]): string {
   const listed = culprits.slice(0, limits.listed);
   const kinds = [...new Set(listed.map(({ of }) => of))];

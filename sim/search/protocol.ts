@@ -1,5 +1,5 @@
-// How the runs of a user's protocol differ from those of a service: their time follows the
-// protocol's timers, and some of them have requests that race.
+// Adapts runs to a user's protocol, as opposed to a service. Some runs are lengthened so that the
+// protocol's slow timers fire, and in some the clients' requests race.
 
 import { deriveSeed, seededRandom } from "../../core/random.ts";
 import type { Cluster } from "../faults/churn_steps.ts";
@@ -10,13 +10,16 @@ import type { Cluster } from "../faults/churn_steps.ts";
  * @internal
  */
 export interface Protocol {
-  /** The lengths of its timers, in any order. */
+  /** The durations of the protocol's timers, in any order. */
   readonly timersMs: readonly number[];
-  /** How many events it has in a virtual millisecond, without faults. */
+  /** How many events a run without faults has in a virtual millisecond. */
   readonly eventsPerMs: number;
-  /** Agents of one type that talk to each other, if it has any. */
+  /**
+   * The boxes of the peers, which are agents of one type that talk to each other; undefined if
+   * there are none.
+   */
   readonly peers: Cluster | undefined;
-  /** The types of the messages that such agents send each other. */
+  /** The types of the messages that the peers send each other. */
   readonly peerTypes: readonly string[];
   /** Whether its grid sets `livenessMs`. */
   readonly hasOwnLiveness: boolean;
@@ -25,20 +28,29 @@ export interface Protocol {
 /** The faults of a usual run last for up to 3 s, and so often outlast a timer of this length. */
 const usualTimerMs = 500;
 
-/** The longest faults of a run, as a multiple of the timer that they follow. */
+/**
+ * The longest fault phase of a lengthened run, as a multiple of the timer that it is lengthened
+ * for.
+ */
 const faultsPerTimer = 6;
 
-/** The most events during those faults, and the number that costs little. */
+/** The most events in a lengthened fault phase. One with up to `cheapEvents` counts as cheap. */
 export const faultEventsMax = 50_000;
 const cheapEvents = 750;
 
-/** The share of seeds that follow a timer, if that is cheap, and if it is not. */
+/**
+ * The share of seeds that are lengthened for a timer: `most` if such a run is cheap, down to
+ * `least` if it is not.
+ */
 const shares = { most: 1 / 2, least: 1 / 16 };
 
 /** By default, a run waits at least this many times its longest timer for liveness. */
 const livenessPerTimer = 20;
 
-/** The timers that runs follow, the longest first. A timer that would take too many events is left out. */
+/**
+ * The timers that runs are lengthened for, the longest first. A timer that would take too many
+ * events is omitted.
+ */
 function followedTimers({ timersMs, eventsPerMs }: Protocol): number[] {
   const isFollowed = (ms: number) =>
     ms > usualTimerMs && ms * faultsPerTimer * eventsPerMs <= faultEventsMax;
@@ -47,10 +59,13 @@ function followedTimers({ timersMs, eventsPerMs }: Protocol): number[] {
   return [...Map.groupBy(longestFirst, octaveOf).values()].map(([longest = 0]) => longest);
 }
 
-/** Lengths in one octave differ by less than a factor of two. */
+/**
+ * The number of bits of a duration. Durations with the same octave differ by less than a factor of
+ * two.
+ */
 export const octaveOf = (ms: number): number => 32 - Math.clz32(ms);
 
-/** How many times as long as usual the faults and the waits of a seed are; at least 1. */
+/** Draws the factor by which a seed's fault phase and timeouts are lengthened; at least 1. */
 export function drawTimeScale(protocol: Protocol | undefined, seed: bigint): number {
   if (protocol === undefined) return 1;
   const random = seededRandom(deriveSeed(seed, "time scale"));
@@ -70,7 +85,10 @@ export function livenessMsMin(protocol: Protocol | undefined): number {
 /** The share of seeds with churn, for peers whose grid names no quorum. */
 export const peerChurnShare = 1 / 3;
 
-/** Whether all clients of a seed ask for one key at once. That is so in a quarter of the seeds of peers. */
+/**
+ * Whether all clients of a seed ask for one key at once. A quarter of the seeds do, if the protocol
+ * has peers.
+ */
 export function hasRaces(protocol: Protocol | undefined, seed: bigint): boolean {
   return protocol?.peers !== undefined && seededRandom(deriveSeed(seed, "races"))() < 1 / 4;
 }

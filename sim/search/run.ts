@@ -1,4 +1,5 @@
-// One run of a scenario: faults, then healing, then the remaining answers, then the verdict.
+// Runs a scenario once: injects the faults, heals the grid, waits for the remaining answers, and
+// gives a verdict.
 
 import { standingByNotes } from "../../agents/new_group.ts";
 import { drainMsMax } from "../../core/host/drain.ts";
@@ -54,12 +55,13 @@ import { StepChecks } from "../checks/purity/step_checks.ts";
 import { failRun, type Finding, RunFailure, timedOut } from "../world/failure.ts";
 
 /**
- * How a run ended. `safety`: something happened that must not. `liveness`: something did not happen that must.
- * `determinism`: a second run differed, or no seed decides the run. `unknown`: its history is too hard to judge.
+ * How a run ended. `safety`: something that must never happen did. `liveness`: something that must
+ * happen did not. `determinism`: a second run differed, or the run depends on more than its seed.
+ * `unknown`: its history is too hard to judge.
  */
 export type Verdict = "fine" | RunFailure["verdict"];
 
-/** Limits for judging the history of one run: it takes much less than a second. */
+/** Limits for the linearizability check, which keep it well below a second for each run. */
 const checkLimits: CheckLimits = {
   stepsMax: 5_000_000,
   configurationsMax: 200_000,
@@ -70,17 +72,21 @@ const checkLimits: CheckLimits = {
 export interface Result {
   readonly scenario: string;
   readonly seed: string;
-  /** Only in a guided search, if it has added faults to the seed: the value for `--script` that repeats the run. */
+  /**
+   * The value for `--script` that repeats the run. It is set only if a guided search has added
+   * faults to the seed.
+   */
   readonly script?: string;
   readonly verdict: Verdict;
   readonly events: number;
   readonly virtualMs: number;
-  /** Only if the scenario has a `date`: the times of day at which the run began and ended. */
+  /** The wall-clock times at which the run began and ended, if the scenario has a `date`. */
   readonly dates?: readonly [began: number, ended: number];
   /** Hash of all events: equal runs have equal hashes. */
   readonly hash: string;
   /**
-   * How often each mark was counted: `note.<name>`, `fault.<kind>`, `mail.<fate>.<type>`, and those of the scenario.
+   * How often each mark was counted: `note.<name>`, `fault.<kind>`, `mail.<fate>.<type>`, and those
+   * of the scenario.
    */
   readonly counters: { readonly [mark: string]: number };
   /** What was wrong, in a line or a few; undefined if the run was fine. */
@@ -88,25 +94,31 @@ export interface Result {
   /** The failure as data; undefined if the run was fine, or if two runs differ. */
   readonly finding?: Finding | undefined;
   /**
-   * For a wrong answer, an invariant, and whatever never finished: what should have happened, in words that complete
-   * "expected", such as `total to be at least 6`.
+   * What should have happened, in words that complete "expected", such as `total to be at least 6`.
+   * It is set for a wrong answer, a broken invariant, and anything that never finished.
    */
   readonly expected?: string;
   /** What happened instead, such as `4`. */
   readonly seen?: string;
   /** The call that got a wrong answer, or none. */
   readonly call?: Call;
-  /** For an invariant, and for liveness: the states of the grid's agents and entities at the end, shortened. */
+  /**
+   * The final states of the grid's agents and entities, shortened. They are set for a broken
+   * invariant, and for a failure of liveness.
+   */
   readonly states?: { readonly [name: string]: Json };
   readonly storyTitle?: string;
   /** The events that led to a failure: the last ones, or those behind contradictory answers. */
   readonly story?: readonly string[];
 }
 
-/** How many events are kept for each line of a story: many links may change at once. */
+/**
+ * How many events are kept for each line of a story, since one line may stand for changes of many
+ * links.
+ */
 const eventsPerLine = 8;
 
-/** How many messages are shown that were on their way when a run failed: the latest. */
+/** The most messages in flight that a failure shows. It shows the latest. */
 const flyingMax = 10;
 
 export interface RunOptions {
@@ -115,33 +127,50 @@ export interface RunOptions {
   /** Called with the world before anything happens. */
   readonly world?: (world: World) => void;
   /**
-   * Called with the history when the run is over, with those of its calls that contradict each other, and with the
-   * others that the failure names.
+   * Called at the end of the run with its history, the calls that contradict each other, and the
+   * other calls that the failure names.
    */
   readonly history?: (
     calls: readonly Call[],
     clash: readonly Call[],
     others: readonly Call[],
   ) => void;
-  /** Called for each message that was on its way when the run failed, and may have come too late. */
+  /**
+   * Called for each message that was in flight when the run failed, and so may have come too late.
+   */
   readonly flying?: (mail: Mail) => void;
-  /** Called with the events behind answers that contradict each other, if the run has more than `storyLines`. */
+  /**
+   * Called with the events that led to contradictory answers, if the run has more than `storyLines`
+   * events.
+   */
   readonly story?: (events: readonly WorldEvent[]) => void;
   /** How many events the story of a failure has; default 40. */
   readonly storyLines?: number;
-  /** Whether to skip shrinking a history that cannot be explained: faster when only the number of failures matters. */
+  /**
+   * Whether to skip shrinking a history that is not linearizable. That is faster if only the number
+   * of failures matters.
+   */
   readonly brief?: boolean;
-  /** Gives up a run as soon as it has more events. Its verdict is `unknown` then, and it has no story. */
+  /**
+   * Abandons the run once it has more events than this. Its verdict is then `unknown`, and it has
+   * no story.
+   */
   readonly eventsMax?: number;
 }
 
-/** Ends a run that has more events than it may. Made once, since a search ends thousands of runs by it. */
+/**
+ * Thrown when a run exceeds `eventsMax`. It is created once, since a search throws it thousands of
+ * times.
+ */
 const tooLong = new RunFailure("unknown", { kind: "tooLong", text: "The run has too many events" });
 
-/** How often a wait begins anew for work that `perSecond` slows down. Such work may also be endless. */
+/**
+ * How often a time limit is renewed for work that `perSecond` slows down. Such work may also be
+ * endless.
+ */
 const renewalsMax = 100;
 
-/** How long no journal may grow at the end of a run. */
+/** A run ends only after no journal has grown for this long. */
 const quietMs = 1000;
 
 const verdicts: ReadonlyMap<string, RunFailure["verdict"]> = new Map([
@@ -150,14 +179,17 @@ const verdicts: ReadonlyMap<string, RunFailure["verdict"]> = new Map([
   ["sim.unknown", "unknown"],
 ]);
 
-/** Runs a scenario once. The same scenario, seed and changes give the same result, on every machine. */
+/**
+ * Runs a scenario once. The same scenario, seed and changes give the same result, on every machine.
+ */
 export function runScenario(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
   const plan = makePlan(scenario, seed, options.changes);
   const schedule = plan.schedule.filter(({ act }) => act.kind !== "wrongClock");
   if (scenario.wrongClocks !== "host" || schedule.length === plan.schedule.length) {
     return runPlan(scenario, plan, options);
   }
-  // An agent may rightly rely on the time of day. Callbacks hear only of the run that counts.
+  // A correct agent may rely on the wall clock, so a failure under `wrongClock` counts only if it
+  // is the host's. A first run finds that out, without the caller's callbacks.
   const trial = { brief: true, eventsMax: options.eventsMax ?? Infinity };
   const tried = runPlan(scenario, plan, trial);
   const isWatched = Object.values(options).some((each) => typeof each === "function");
@@ -166,7 +198,8 @@ export function runScenario(scenario: Scenario, seed: bigint, options: RunOption
   const keepsFault = tried.finding === undefined || tried.finding.kind === "host";
   const result = runPlan(scenario, keepsFault ? plan : { ...plan, schedule }, options);
   if (tried.failure === undefined || result.failure !== undefined) return result;
-  // No clock explains a failure that does not repeat. A variable of a module may show only once.
+  // The failure vanished without `wrongClock`. If it does not repeat with that fault either, its
+  // cause is something else, such as a module variable, so report it.
   return runPlan(scenario, plan, trial).failure === tried.failure ? result : tried;
 }
 
@@ -206,25 +239,31 @@ class Run {
   readonly world: World;
   readonly history = new History();
   readonly storyLines: number;
-  /** The history once it is judged, and those of its answers that contradict each other. */
+  /**
+   * The calls of the history, and those whose answers contradict each other. Both are set when the
+   * history is checked.
+   */
   calls: readonly Call[] = [];
   clash: readonly Call[] = [];
   /** The other calls that the failure names. */
   others: readonly Call[] = [];
-  /** What was on its way when the run failed, unless its answers were judged at the end. */
+  /**
+   * The messages in flight when the run failed; empty if it failed only in the final check of its
+   * history.
+   */
   flying: readonly Mail[] = [];
   readonly #scenario: Scenario;
   readonly #plan: Plan;
   readonly #random: Random;
   readonly #counters = new Map<string, number>();
-  /** The replicas that have stood by at some time. */
+  /** The replicas that have at some time waited to be admitted to their group. */
   readonly #standingBy = new Set<string>();
   readonly #isBrief: boolean;
   readonly #steps = new StepChecks();
   #play: Play | undefined;
   /** The boxes that the end of the faults has not healed. */
   #leftOut: readonly string[] = [];
-  /** What to say if the run fails now. */
+  /** Returns what was expected and what was seen, for a failure in the current phase of the run. */
   #mismatch: () => Pick<Result, keyof Mismatch | "call"> | undefined = () => undefined;
   /** The upgrades of boxes. Every story shows them, however long ago they were. */
   readonly #upgrades: WorldEvent[] = [];
@@ -237,7 +276,8 @@ class Run {
     const { seed, sizes, profile: { network, disk } } = plan;
     this.#random = seededRandom(deriveSeed(seed, "run"));
     this.world = new World({
-      // Most faults are shorter than that wait. In the other runs they count as longer ones would.
+      // A real group waits a second for a silent leader whose link is open. Most faults are shorter
+      // than that, so two thirds of the seeds skip the wait, as if their faults were longer.
       waitsOnOpenLinks: deriveSeed(seed, "open links") % 3n === 0n,
       ...programOf(scenario, sizes),
       ...scenario.laterGrid === undefined ? {} : { laterGrid: scenario.laterGrid(sizes) },
@@ -345,14 +385,15 @@ class Run {
     const isUpgraded = () => upgrades.length === 0 || world.oldBoxes.length === 0;
     const isChanged = () => isUpgraded() && (change?.isOver() ?? true);
     const { timeScale } = this.#plan;
-    // Faults may cause far more events than the probe of a protocol has seen.
+    // Cut a lengthened fault phase short if it has too many events. Faults may cause far more than
+    // the probe of the protocol has seen.
     const isTooLong = () =>
       timeScale > 1 && world.transcript.events > faultEventsMax &&
       world.now >= safetyMs / timeScale;
     const areFaultsOver = () =>
       world.now >= safetyMs || (endsWithChurn && injector.isChurnOver) || isTooLong();
     world.runUntil(() => (play.done() && isChanged()) || areFaultsOver(), { withinMs: safetyMs });
-    // An upgrade is over only when it has reached every box.
+    // An upgrade must reach every box, so its rehearsal heals all boxes.
     const core = change?.core ??
       (this.#plan.isCalm || upgrades.length > 0
         ? boxes
@@ -364,7 +405,8 @@ class Run {
       endCrashes?.();
       play.healed?.(core);
     } else if (upgrades.length > 0) {
-      // First, so that each client has an answer from the new code.
+      // Finish the upgrade before the clients learn that the faults are over, so that each gets an
+      // answer from the new code.
       injector.heal(core);
       world.runUntil(() => (play.done(), isUpgraded()), {
         withinMs: safetyMs + upgrades.length * (drainMsMax + 2 * stopMsMax),
@@ -388,8 +430,8 @@ class Run {
   }
 
   /**
-   * Like `World.runUntil`. An aimed fault may still strike, and the time then counts from its end. It also counts anew
-   * if work with a rate limit still advances after half the time.
+   * Like `World.runUntil`, but the time limit starts again after a fault that delays pending work.
+   * It also starts again if rate-limited work still advances after half the time.
    */
   #await(
     play: Play,
@@ -415,7 +457,10 @@ class Run {
     });
   }
 
-  /** Cuts one link for good, as long as there is a way around it. */
+  /**
+   * In half of the runs, cuts one link for good, between two boxes that the play says can do
+   * without it.
+   */
   #cutLink(play: Play): void {
     const random = seededRandom(deriveSeed(this.#plan.seed, "broken link"));
     const boxes = random() < 0.5 ? play.bridged?.() ?? [] : [];
@@ -428,12 +473,15 @@ class Run {
     this.#count("broken link");
   }
 
-  /** Restarts the groups once their logs are as long as they get, and nothing else can explain an election. */
+  /**
+   * Injects the fault `coldStart`. It comes last, when the logs are longest and no other fault can
+   * cause an election.
+   */
   #startCold(play: Play, exposure: Exposure, core: readonly string[], injector: Injector): void {
     const { groups, victims = core } = exposure;
     if (groups === undefined || !this.#plan.profile.faults.includes("coldStart")) return;
     if (!groups.boxes.every((box) => victims.includes(box))) return;
-    // A link may have been cut for good.
+    // Heal the link that `#cutLink` may have cut.
     injector.heal(core);
     const start = new ColdStart(this.world, groups, core, this.#count);
     for (const box of core) play.call?.(box);
@@ -504,8 +552,8 @@ class Run {
   }
 
   /**
-   * Once all is answered and healed, nothing should be written to disk any more. An agent that goes on writing keeps
-   * repeating a request, at the expense of all others.
+   * Waits until the journals stop growing, as they should once all is answered and healed. An agent
+   * that keeps writing is repeating a request for ever, at the expense of all others.
    */
   #awaitQuiet(core: readonly string[]): void {
     const { world } = this;
@@ -543,7 +591,8 @@ class Run {
     else if (event.kind === "mail" && event.fate !== "delivered") {
       const { type, message } = event.envelope.message;
       this.#count(`mail.${event.fate}.${type}`);
-      // Between the parts of an agent on several boxes a message travels inside another.
+      // The parts of a replicated agent wrap the user's message in one of Ovid's, so count the
+      // inner type too.
       const inner = fieldsOf(message).type;
       if (type.startsWith("ovid.") && typeof inner === "string") {
         this.#count(`mail.${event.fate}.${inner}`);
@@ -572,8 +621,8 @@ class Run {
   }
 }
 
-const upgradeAdvice =
-  "The new code raises `version`, so it needs upgrade(durable, fromVersion), which converts the old state";
+const upgradeAdvice = "The new code raises `version`, so it needs upgrade(durable, fromVersion), " +
+  "which converts the old state";
 
 /** The failure for the note `replicas.differ`. */
 function replicasDiffer(agent: string | undefined, detail: unknown, { upgrades }: Plan): Finding {

@@ -8,7 +8,7 @@ import type { Result } from "./run.ts";
 export interface RecordedEvent {
   readonly hash: string;
   readonly line: string;
-  /** Who caused it. */
+  /** The agent, box or link that caused the event, in words. */
   readonly who: string;
 }
 
@@ -25,10 +25,10 @@ export function eventRecorder(): { events: RecordedEvent[]; add(event: WorldEven
 }
 
 export interface Difference {
-  /** The index of the event. */
+  /** The index of the first event that differs. */
   readonly at: number;
   readonly who: string;
-  /** Undefined for the end of a run. */
+  /** The event of each run at that index; undefined if that run has already ended. */
   readonly first: RecordedEvent | undefined;
   readonly second: RecordedEvent | undefined;
 }

@@ -1,5 +1,5 @@
-// A scenario: a grid of some size, a workload for it, and what must be true of the answers. It does not choose the
-// faults; it only says which ones it does not promise to survive.
+// A scenario is a grid of variable size, a workload for it, and the checks of the answers. It does
+// not choose the faults. It only lists those that it does not promise to survive.
 
 import type { AimedFault, FaultKind, WorkFault } from "../../core/config/fault_kinds.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -27,41 +27,48 @@ import type { Finding } from "../world/failure.ts";
 /** The numbers that set the size of a run, by name. */
 export type Sizes<S extends string> = { readonly [K in S]: number };
 
-/** Where faults may strike. */
+/** Which boxes faults may hit, and at which moments. */
 export interface Exposure {
-  /** The boxes that are not those of clients, and so compare their clocks; default: the victims. */
+  /** All boxes except those of clients. These boxes compare their clocks. Default: the victims. */
   readonly ownBoxes?: readonly string[];
   /** Boxes that may crash, pause and so on; default: all. */
   readonly victims?: readonly string[];
   /** Boxes whose disks may be lost, and how many in one run; default: none. */
   readonly disks?: { readonly boxes: readonly string[]; readonly max: number };
-  /** The quorum that is needed: after the safety phase a random set of boxes with one is healed. Default: all. */
+  /**
+   * The quorum that the grid needs. When the faults end, a random set of boxes that includes a
+   * quorum is healed. Default: all boxes are healed.
+   */
   readonly quorum?: Quorum;
   /**
-   * Moments for a crash: `append`, `sync`, names of notes, and `sync after NOTE`, when what belongs to the note is on
-   * the disk; default: `append` and `sync`. At an `Isolation` the box does not crash, but is cut off.
+   * The events that may trigger a crash: `append`, `sync`, the name of a note, or
+   * `sync after NOTE`, when the note's records are on disk. An `Isolation` partitions the box off
+   * instead of crashing it. Default: `append` and `sync`.
    */
   readonly ambushes?: readonly (string | Isolation)[];
   /**
-   * The moments of a change at which boxes crash, by kind: see {@linkcode Play.change}.
+   * The moments of a grid change at which boxes may crash, grouped by kind: see
+   * {@linkcode Play.change}.
    *
    * @internal
    */
   readonly aims?: readonly (readonly Aim[])[];
-  /** The leaders that some runs cut off, one after the other; default: none. */
+  /** Lets some runs partition each new leader from its peers; default: no run does. */
   readonly chase?: Chase;
-  /** The replicated groups, for the faults that only they have; default: none. */
+  /** The replicated groups, which `coldStart` and the faults of stores need; default: none. */
   readonly groups?: Groups;
   /**
-   * Whether each pause suspends a machine, so that its monotonic clock stands still and its wall clock goes on; default
-   * false.
+   * Whether a pause suspends the machine, so that its monotonic clock stops while its wall clock
+   * advances; default false.
    */
   readonly suspends?: boolean;
-  /** Faults that a grid of these sizes does not promise to survive, besides those of the scenario. */
+  /**
+   * Faults that a grid of these sizes does not promise to survive, besides those of the scenario.
+   */
   readonly spares?: readonly FaultKind[];
 }
 
-/** What a play has to work with. */
+/** What `Scenario.play` receives for one run: the world, the sizes, and ways to report. */
 export interface Stage<S extends string> {
   /** The world of this run: send requests to it, and watch it. */
   readonly world: World;
@@ -76,64 +83,70 @@ export interface Stage<S extends string> {
    */
   readonly hasChurn?: boolean;
   /**
-   * How many times as long as usual the faults and the waits of this run are; default 1.
+   * The factor by which this run's fault phase and timeouts exceed the usual ones; default 1.
    *
    * @internal
    */
   readonly timeScale?: number;
   /**
-   * Whether clients should ask at the same moments, and without pauses.
+   * Whether all clients should send their requests at the same moments, and without pauses.
    *
    * @internal
    */
   readonly hasRaces?: boolean;
-  /** Randomness for the play alone. */
+  /** A seeded random generator that only the play uses. */
   readonly random: Random;
   /** Where the play records what the clients saw. */
   readonly history: History;
-  /** Counts something that the run has reached, or a fault that had an effect. */
+  /**
+   * Increments a named counter, such as for a situation that the run has reached, or for a fault
+   * that had an effect.
+   */
   readonly count: Count;
   /**
-   * Ends the run: something happened that must never happen. May be called at any time, also by an observer.
+   * Fails the run with a safety violation. It may be called at any time, also by an observer.
    *
    * @throws {Error} always.
    */
   violated(what: string): never;
-  /** Says that something was too hard to judge. The run goes on, and is `unknown` unless another check fails. */
+  /**
+   * Reports that a check could not reach a verdict. The run continues, and its verdict is `unknown`
+   * unless another check fails.
+   */
   readonly unjudged?: (what: string) => void;
   /** @internal */
   readonly observeSteps?: (observer: StepObserver) => void;
 }
 
 /**
- * The change of the grid in a run.
+ * The progress of the grid change that a run rehearses.
  *
  * @internal
  */
 export interface ChangePlay {
-  /** The boxes that are not lost for good. */
+  /** The boxes to heal when the faults end: all that are not lost for good. */
   readonly core: readonly string[];
-  /** Whether all of them run the last grid. */
+  /** Whether all boxes of `core` run the final grid. */
   isOver(): boolean;
-  /** Where they are instead. */
+  /** Describes how far the boxes have come, for the error if the change does not finish. */
   waitsFor(): string | undefined;
-  /** Which of `Exposure.aims` an event is. */
+  /** The names of the moments in `Exposure.aims` that this event marks. */
   momentsOf(event: WorldEvent): readonly string[];
   /** Restarts a box from a wrong grid file. Returns false if that has to wait. */
   restartFrom(act: WrongFile): boolean;
 }
 
 /**
- * Further rounds of requests and of waiting, after the faults. Each has the full time for liveness.
+ * Further rounds of requests and idle time after the faults. Each round gets the full `livenessMs`.
  *
  * @internal
  */
 export interface Rounds {
-  /** Whether the next one wants to begin before the work of this one has ended. */
+  /** Whether the next round should begin before the pending work of the current one has ended. */
   readonly isDue: boolean;
-  /** The faults are over, and this run may have rounds. */
+  /** Enables the rounds. It is called when the faults end, unless the run is a rehearsal. */
   allow(): void;
-  /** Returns false after the last round. */
+  /** Begins the next round. Returns false if there is none. */
   beginNext(): boolean;
 }
 
@@ -149,7 +162,7 @@ export interface Play {
   committed(): number;
   /** Whether all requests are answered; called after every event. */
   done(): boolean;
-  /** The answers that are still missing, for the error when they do not come in time. */
+  /** Describes the answers that are still missing, for the error if they do not come in time. */
   waitsFor?(): string | undefined;
   /**
    * The `Finding.subject` of what `waitsFor` describes; undefined if nothing is missing. Only plays
@@ -158,9 +171,17 @@ export interface Play {
    * @internal
    */
   awaitedSubject?(): string | undefined;
-  /** The activities and durable questions that have not ended, for the same error; undefined if all have. */
+  /**
+   * Describes the activities and durable questions that are still pending, for the error if they do
+   * not end in time; undefined if there are none.
+   */
   pending?(): string | undefined;
-  /** When an activity with `perSecond` last had its result. The run gets more time while such work advances. @internal */
+  /**
+   * When an activity with `perSecond` last got a result. The run's time limit is extended while
+   * such work advances.
+   *
+   * @internal
+   */
   pacedAt?(): number;
   /**
    * The invariant that is broken, or that the run still waits for.
@@ -169,25 +190,37 @@ export interface Play {
    */
   broken?(): Finding | undefined;
   /**
-   * The states to show with a failure, which has seen this.
+   * The states to show with a failure. `seen` is the failure's text of what was observed.
    *
    * @internal
    */
   states?(seen: string): { readonly [name: string]: Json };
-  /** Called when the faults are over for `core`. For other boxes they never end: stop waiting for those. */
+  /**
+   * Called when the boxes of `core` are healed. The other boxes stay cut off for good, so stop
+   * waiting for them.
+   */
   healed?(core: readonly string[]): void;
-  /** Whether a box may lose its disk now without losing data that the grid promises to keep; default: always. */
+  /**
+   * Whether a box may lose its disk now without losing data that the grid promises to keep;
+   * default: always.
+   */
   mayLose?(box: string): boolean;
   /**
-   * Makes the client on this box ask something now, unless it is down or awaits an answer. The
-   * fault `churn` also names the boxes of the servers to ask.
+   * Makes the client on this box send a request now, unless it is down or awaits an answer. The
+   * fault `churn` also passes the boxes of the servers to ask.
    */
   call?(box: string, servers?: readonly string[]): void;
-  /** Makes the clients ask an entity before, at and after its alarm; undefined if those of this run do not. */
+  /**
+   * Makes the clients send requests to an entity before, at and after its alarm; undefined if the
+   * clients of this run cannot.
+   */
   readonly visit?: ((entity: Entity, inMs: number) => void) | undefined;
   /** Asks the replica on this box to lead its group. The fault `churn` does so often. */
   lead?(box: string): void;
-  /** For the fault `idle`: skips to this long before the next alarm, and returns whether there was one. */
+  /**
+   * For the fault `idle`: skips time until `beforeMs` before the next alarm. Returns whether there
+   * was an alarm.
+   */
   skipToAlarm?(beforeMs: number): boolean;
   /**
    * Lets an operator act on some pending work.
@@ -195,18 +228,27 @@ export interface Play {
    * @internal
    */
   actOnWork?(kind: WorkFault, forMs: number): void;
-  /** Which boxes to heal; default: any that hold a quorum. */
+  /**
+   * Chooses the core: the boxes to heal when the faults end. Default: a random set with a quorum.
+   */
   core?(random: Random): readonly string[];
   /**
-   * Called in half of all runs, once the core is healed: boxes of the core of which any two may stay cut off from each
-   * other for good. The play must request nothing more that would not survive it. Default: none.
+   * Returns boxes of the core, any two of which can still work together if their direct link is
+   * cut. Half of all runs call it once the core is healed, and cut one such link for good. The play
+   * must then request nothing that needs the link. Default: none.
    */
   bridged?(): readonly string[];
-  /** Whether all of the core has caught up and agrees; called after every event once all is answered. */
+  /**
+   * Whether all boxes of the core have caught up and agree. It is called after every event, once
+   * all requests are answered.
+   */
   converged?(): boolean;
-  /** The model that must explain the history; without it the history is not checked. */
+  /**
+   * The model against which the history must be linearizable. Without one, the history is not
+   * checked.
+   */
   readonly model?: Model<unknown>;
-  /** Judges the whole run, by throwing or by `violated`. */
+  /** Makes the final checks of the run. It fails the run by throwing, or by calling `violated`. */
   conclude?(): void;
 }
 
@@ -218,13 +260,16 @@ export function subjectOfUsersPlay(play: Play): string | undefined {
 /** Types of agents, by name or as a list. */
 export type Definitions = readonly AgentDefinition[] | ReadonlyMap<string, AgentDefinition>;
 
-/** What a run is about. Give it to {@linkcode defineScenario}. */
+/** A grid, a workload and checks for the simulator. Pass it to {@linkcode defineScenario}. */
 export interface Scenario<S extends string = string> extends Climate {
   /** A name without white space, for reports and `ovid sim`. */
   readonly name: string;
-  /** What it shows, a sentence or two. */
+  /** What the scenario tests, in a sentence or two. */
   readonly doc: string;
-  /** The minimum and maximum of each size; a seed draws from this range, and shrinking goes towards the minimum. */
+  /**
+   * The minimum and maximum of each size. A seed draws from this range, and shrinking goes towards
+   * the minimum.
+   */
   readonly sizes: { readonly [K in S]: readonly [least: number, most: number] };
   /** The grid for a run of these sizes. */
   grid(sizes: Sizes<S>): Grid;
@@ -234,11 +279,13 @@ export interface Scenario<S extends string = string> extends Climate {
   readonly definitions: Definitions;
   /** Replaces `definitions` where the agents depend on the sizes. */
   definitionsFor?(sizes: Sizes<S>): Definitions;
-  /** What plays the activities of each agent that has any. */
+  /** The stand-ins that run in place of each agent's real activities. */
   readonly standIns?: StandIns;
-  /** When its runs begin, as `date` in the "simulation" of a grid. */
+  /** The date at which runs begin, like `date` in the "simulation" of a grid. */
   readonly date?: string;
-  /** Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`. */
+  /**
+   * Whether its agents may set alarms, so that runs have the fault `idle`: see `Play.skipToAlarm`.
+   */
   readonly hasAlarms?: boolean;
   /**
    * The faults that `Play.actOnWork` and `Play.aiming` are called for; default: none.
@@ -247,8 +294,8 @@ export interface Scenario<S extends string = string> extends Climate {
    */
   readonly workFaults?: readonly (WorkFault | AimedFault)[];
   /**
-   * Gives runs the fault `wrongClock`, and says which checks must hold under it. With "host", a run that fails any other
-   * is repeated without the fault.
+   * Enables the fault `wrongClock`, and says which checks must hold under it. With "host", only
+   * Ovid's own must: a run that fails another check is repeated without the fault.
    */
   readonly wrongClocks?: "host" | "all";
   /**
@@ -257,7 +304,10 @@ export interface Scenario<S extends string = string> extends Climate {
    * @internal
    */
   readonly allowFaults?: boolean;
-  /** Makes each run the rehearsal of an upgrade: its boxes begin with this code, and get the new one in turn. */
+  /**
+   * Makes each run rehearse an upgrade: the boxes begin with this code, and get the new code one
+   * after the other.
+   */
   old?(sizes: Sizes<S>): OldCode;
   /**
    * See `WorldOptions.stages`.
@@ -265,9 +315,9 @@ export interface Scenario<S extends string = string> extends Climate {
    * @internal
    */
   stages?(sizes: Sizes<S>): GridStages;
-  /** Faults that it does not promise to survive. */
+  /** The faults that the scenario does not promise to survive, so that no run has them. */
   readonly spares?: readonly FaultKind[];
-  /** Where faults may strike a grid of these sizes; default: everywhere. */
+  /** Which boxes faults may hit in a grid of these sizes; default: all. */
   exposure?(sizes: Sizes<S>): Exposure;
   /** How long the run stays free of faults at first, in virtual milliseconds; default 20. */
   readonly calmMs?: number;
@@ -279,11 +329,14 @@ export interface Scenario<S extends string = string> extends Climate {
    * @internal
    */
   readonly churnMs?: number;
-  /** How long everything may take after the faults; default 60,000. */
+  /**
+   * The time limit for all answers and pending work after the faults, in virtual milliseconds;
+   * default 60,000.
+   */
   readonly livenessMs?: number;
   /**
-   * What its runs must know of the user's protocol; undefined for a service. It is called for each
-   * run, and rehearsals do without.
+   * The timers and peers of the user's protocol; undefined for a service. It is called for each
+   * run, except in rehearsals.
    *
    * @internal
    */
@@ -291,8 +344,8 @@ export interface Scenario<S extends string = string> extends Climate {
   /** Begins the workload of one run. The world has started, and no time has passed. */
   play(stage: Stage<S>): Play;
   /**
-   * Whether agents write to their journals without a request, by a timer for example. Otherwise a run fails if the
-   * journals go on growing after all is answered and the faults are over.
+   * Whether agents write to their journals without a request, by a timer for example. Otherwise a
+   * run fails if the journals go on growing after all is answered and the faults are over.
    */
   readonly writesByItself?: boolean;
   /** Lets boxes send before they sync, which is wrong: for tests that must detect it. */
@@ -306,18 +359,20 @@ export interface Scenario<S extends string = string> extends Climate {
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
   /**
-   * Marks that must be counted at least once over a batch of runs: those of `count`, `note.` and `fault.`. A mark that
-   * fewer than one in eight seeds reach comes with its share, and is required only of batches that are large enough.
+   * The counters (marks) that a batch of runs must increment at least once: those of `count`,
+   * `note.` and `fault.`. Give a mark that fewer than one in eight seeds reach with its share, so
+   * that only large enough batches require it.
    */
   readonly sometimes?: readonly (string | Seldom)[];
   /**
-   * The last lines of a summary: what runs with these marks have not tested.
+   * The last lines of a summary, which say what a batch has not tested. `isReached` tells whether
+   * any run has counted a mark.
    *
    * @internal
    */
   advice?(isReached: (mark: string) => boolean): readonly string[];
   /**
-   * The requests that clients may send, and that runs with these marks have never sent.
+   * The requests that clients may send, but that no run of a batch has sent.
    *
    * @internal
    */
@@ -328,7 +383,7 @@ export interface Scenario<S extends string = string> extends Climate {
 export interface Seldom {
   /** The name under which it is counted, such as `fault.tornTail`. */
   readonly mark: string;
-  /** At least this share of all seeds, above 0 and below 1. */
+  /** The least share of seeds that reach the mark, above 0 and below 1. */
   readonly share: number;
 }
 

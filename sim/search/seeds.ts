@@ -9,16 +9,18 @@ export interface Seeds {
   readonly first: bigint;
   readonly changes?: Changes;
   readonly runsMax: number;
-  /** No seed but the first starts after this time, in milliseconds of real time; default: no limit. */
+  /**
+   * No seed but the first starts after this time, in milliseconds of real time; default: no limit.
+   */
   readonly msMax?: number;
-  /** Chooses runs besides the new seeds; default: there are only those. */
+  /** Adds runs with aimed faults between the new seeds; default: only new seeds run. */
   readonly guide?: Guide | undefined;
 }
 
 interface Search<Answer> extends Seeds {
-  /** They run side by side. One that has been stopped answers undefined. */
+  /** The functions that run trials, in parallel. One that has been stopped gives undefined. */
   readonly runners: readonly ((trial: Trial) => Promise<Answer | undefined>)[];
-  /** How many unanswered runs each is given; default 1. */
+  /** How many runs each runner has in flight at once; default 1. */
   readonly inFlight?: number;
   /** Whether to start no more runs after this answer. */
   isWanted(answer: Answer): boolean;
@@ -29,7 +31,10 @@ interface Search<Answer> extends Seeds {
 // deno-lint-ignore ovid/virtual -- This times the search, and no run.
 export const realNow = (): number => performance.now();
 
-/** Returns the first answer that is wanted, if there is one. */
+/**
+ * Runs seeds until `isWanted` accepts an answer, and returns that; undefined if a limit is reached
+ * first.
+ */
 export async function searchSeeds<Answer>(search: Search<Answer>): Promise<Answer | undefined> {
   const { first, changes = {}, runsMax, msMax = Infinity, guide, inFlight = 1 } = search;
   const endAt = realNow() + msMax;

@@ -1,7 +1,7 @@
-// Shortens the story of a failure: removes kinds of faults, steps of the schedule, clients, requests and boxes, as long
-// as the run still fails in the same way. A smaller grid draws everything else anew, so one seed alone soon has no
-// smaller run that fails; then other seeds are tried, too. Most of these runs are of no use, so each ends as soon
-// as it has more events than the best one.
+// Shrinks a failing run: removes kinds of faults, steps of the schedule, clients, requests and
+// boxes, as long as the run still fails in the same way. A smaller grid changes all other random
+// choices, so one seed soon has no smaller failing run, and other seeds are then tried too. Most of
+// these runs are useless, so each is abandoned once it has more events than the best one.
 
 import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -22,7 +22,10 @@ export interface Shrunk extends Trial {
 export interface ShrinkOptions {
   /** Default 4000. */
   readonly runsMax?: number;
-  /** How many other seeds to try in a row without finding a better one; default 1000, or 50 with churn. */
+  /**
+   * How many other seeds to try in a row without finding a better one; default 1000, or 50 with
+   * churn.
+   */
   readonly seedsMax?: number;
   /** Called before each run, and awaited. */
   readonly tried?: (runs: number) => Promise<void> | void;
@@ -30,11 +33,14 @@ export interface ShrinkOptions {
   readonly signal?: AbortSignal;
   /** Called with each run that is the smallest so far, once nothing more can be removed from it. */
   readonly found?: (shrunk: Shrunk) => void;
-  /** Tries other seeds ahead of the search, to the same result; default: the search tries them one by one. */
+  /**
+   * Tries candidates in parallel, which does not change the result; default: they are tried one by
+   * one.
+   */
   readonly screen?: Screen;
 }
 
-/** A run of another seed. It is worth a look if it shows the same bug within `eventsMax` events. */
+/** A run of another seed. It is promising if it shows the same bug within `eventsMax` events. */
 export interface Candidate {
   readonly seed: string;
   readonly changes: Pick<Changes, "sizes" | "without">;
@@ -42,21 +48,27 @@ export interface Candidate {
   readonly eventsMax: number;
 }
 
-/** Something that runs many candidates at once. */
+/** Runs many candidates at once, so that the search can skip the useless ones. */
 export interface Screen {
-  /** How many it wants next. */
+  /** How many candidates the next call of `screen` should get. */
   readonly width: number;
-  /** For each candidate, false if {@linkcode screenOne} gives false. */
+  /**
+   * Returns whether each candidate may be promising. It gives false only if {@linkcode screenOne}
+   * does.
+   */
   screen(candidates: readonly Candidate[]): Promise<boolean[]>;
 }
 
 /** How many events are shown of a shrunk run. */
 export const shrunkStoryLines = 200;
 
-/** How many grids of different sizes are kept. */
+/** How many grids of different sizes are cached. */
 const gridsMax = 1000;
 
-/** The same scenario, which builds each grid once. A run asks for it several times, and a short run does little else. */
+/**
+ * Returns the scenario with a cache for its grids. A run asks for its grid several times, which is
+ * most of the cost of a short run.
+ */
 export function keepingGrids(scenario: Scenario): Scenario {
   const cached = (build: Scenario["grid"]): Scenario["grid"] => {
     const grids = new Map<string, Grid>();
@@ -69,7 +81,7 @@ export function keepingGrids(scenario: Scenario): Scenario {
   return { ...scenario, grid: cached(grid), ...laterGrid && { laterGrid: cached(laterGrid) } };
 }
 
-/** Whether a candidate is worth a look. */
+/** Runs a candidate, and returns whether it shows the same bug within its `eventsMax`. */
 export function screenOne(
   scenario: Scenario,
   { seed, changes, bug, eventsMax }: Candidate,
@@ -94,18 +106,24 @@ export async function shrink(
 }
 
 interface Failing extends Omit<Shrunk, "runs"> {
-  /** How much there is to understand, in events. */
+  /**
+   * The measure that shrinking minimizes: the run's events, plus weights for its faults and boxes.
+   */
   readonly weight: number;
 }
 
-// What each kind of fault, step and box adds to the weight, in events: a reader has to keep it in mind.
+// Each kind of fault, each step and each box weighs as much as this many events, since the reader
+// of a failure has to keep it in mind.
 const faultWeight = 50;
 const boxWeight = 20;
 
 /** A step of churn weighs little, since its events tell what it does. */
 const churnStepWeight = 5;
 
-/** Most steps of churn can be left out, so a run may be this much longer and still end shorter. */
+/**
+ * A candidate with churn may have this many times the events of the best run, since most of its
+ * steps can be removed afterwards.
+ */
 const churnEventsFactor = 8;
 
 class Shrinker {
@@ -114,7 +132,11 @@ class Shrinker {
   readonly #scenario: Scenario;
   readonly #options: ShrinkOptions;
   readonly #source: Random;
-  /** Every number drawn so far, and which is next: the search takes back what it drew for candidates that it drops. */
+  /**
+   * Every random number drawn so far; `#drawAt` is the index of the next. The search rewinds past
+   * the draws of candidates that it never tries, so that its result does not depend on
+   * `Screen.width`.
+   */
   readonly #drawn: number[] = [];
   #drawAt = 0;
   readonly #random: Random = () => this.#drawn[this.#drawAt++] ??= this.#source();
@@ -135,7 +157,7 @@ class Shrinker {
     await this.#minimize();
     // With churn each candidate runs longer, and the first seed already shrinks well.
     const seeds = this.#plan.churn === undefined ? 1000 : 50;
-    // A script is made for its seed.
+    // A script fits only the seed that it was written for, so other seeds are not tried with one.
     const { seedsMax = this.current.changes.script === undefined ? seeds : 0, found } =
       this.#options;
     do found?.(this.#shrunk); while (await this.#findLighter(seedsMax));
@@ -154,7 +176,8 @@ class Shrinker {
     const best = this.current;
     const { sizes, churn } = this.#plan;
     const { screen } = this.#options;
-    // The weight of a candidate still includes faults that it does not need, so compare events only.
+    // The weight of a candidate still includes faults that it does not need, so compare events
+    // only.
     const bug = bugOf(best.result);
     const eventsMax = (churn === undefined ? 1 : churnEventsFactor) * best.result.events - 1;
     for (let index = 0; index < seedsMax && this.#mayRun;) {
@@ -185,13 +208,17 @@ class Shrinker {
 
   /** Removes one thing at a time, until nothing more can be removed. */
   async #minimize(): Promise<void> {
-    // The largest first, which leaves less to try later: whole kinds, then steps, then sizes.
+    // Remove the largest things first, which leaves less to try later: kinds of faults, then steps,
+    // then sizes.
     while (
       await this.#leaveOutFaults() || await this.#leaveOutSteps() || await this.#lowerSizes()
     );
   }
 
-  /** Draws each size up to its present value, or takes the new seed's: short waits do not make short stories. */
+  /**
+   * Draws a candidate's sizes. Each is either at most its present value, or the new seed's own,
+   * since a smaller size, such as a shorter wait, does not always shorten a run.
+   */
   #drawSizes(seed: bigint, present: Plan["sizes"]): { [name: string]: number } {
     const drawn = drawSizes(this.#scenario, seed);
     return mapValues(present, (size, name) => {
@@ -243,7 +270,8 @@ class Shrinker {
     for (const name of Object.keys(this.#scenario.sizes)) {
       let low = this.#least(name);
       const sizeNow = () => this.#plan.sizes[name] ?? low;
-      // Failing is not monotonic in a size, so this search may miss the smallest, but it always ends.
+      // Failing is not monotonic in a size, so this search may miss the smallest, but it always
+      // ends.
       while (low < sizeNow()) {
         const middle = Math.floor((low + sizeNow()) / 2);
         const { changes } = this.current;
@@ -255,7 +283,10 @@ class Shrinker {
     return hasShrunk;
   }
 
-  /** Keeps this run if it fails in the same way and weighs less, or, with `orEqual`, no more. */
+  /**
+   * Tries `changes`, and keeps them if the run fails in the same way and weighs less, or with
+   * `orEqual` no more.
+   */
   async #tryChanges(changes: Changes, orEqual = false): Promise<boolean> {
     const { seed, weight } = this.current;
     const eventsMax = weight - this.#weigh(seed, changes) - (orEqual ? 0 : 1);
@@ -270,7 +301,11 @@ class Shrinker {
     return this.runs < runsMax && signal?.aborted !== true;
   }
 
-  /** @param isPromising False if the run is already known to be of no use. It counts all the same. */
+  /**
+   * Runs a seed, and returns it if it shows the same bug within `eventsMax` events.
+   *
+   * @param isPromising False skips a run that is known to be useless. It still counts in `runs`.
+   */
   async #runFailing(
     seed: bigint,
     changes: Changes,
@@ -301,8 +336,8 @@ class Shrinker {
 }
 
 /**
- * Which bug a failure shows. A smaller run that breaks another invariant, or throws at another
- * place, would hide a rare bug behind a frequent one.
+ * Identifies the bug that a failure shows. Shrinking must keep it: a smaller run that breaks
+ * another invariant, or throws at another place, would hide a rare bug behind a frequent one.
  */
 function bugOf({ verdict, finding }: Result): string {
   return `${verdict} ${finding?.kind} ${finding?.subject ?? finding?.place}`;

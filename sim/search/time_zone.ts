@@ -1,5 +1,6 @@
-// Changes the time zone of the process for a repeated run, and finds who reads it. Too many functions depend on the
-// zone to give each a substitute, as the clock has.
+// Changes the time zone of the process for a repeated run, and finds the code that reads it. The
+// simulator replaces the functions that read the clock, but too many depend on the zone to replace
+// them all.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { isInHandlers } from "../../core/in_handlers.ts";
@@ -9,7 +10,9 @@ import type { PackageRead } from "../world/simulated_machine.ts";
 // deno-lint-ignore ovid/virtual -- The real time zone is what must change.
 const surroundings = globalThis;
 
-/** Calls `act` in a time zone. A worker thread of Node keeps the one that it has. */
+/**
+ * Calls `act` with the process set to a time zone. That has no effect in a worker thread of Node.
+ */
 export function inTimeZone<T>(zone: string, act: () => T): T {
   const variables: Record<string, unknown> = fieldsOf(fieldsOf(surroundings.process).env);
   const before = variables.TZ;
@@ -25,7 +28,10 @@ export function inTimeZone<T>(zone: string, act: () => T): T {
 const localMethods =
   /^(?:[gs]et(?:FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset)|to(?:Date|Time)?String)$/;
 
-/** Calls `act`, and tells `onRead` whenever a handler asks a date for its local time. Own code has "" as its package. */
+/**
+ * Calls `act`, and calls `onRead` whenever a handler reads the local time of a date. For the user's
+ * own code, `package` is "".
+ */
 export function watchingLocalTime<T>(onRead: (read: PackageRead) => void, act: () => T): T {
   const dates = surroundings.Date.prototype;
   const methods = Object.getOwnPropertyNames(dates).filter((name) => localMethods.test(name))
