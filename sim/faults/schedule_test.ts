@@ -34,7 +34,12 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
     for (const { atUs, forUs, act } of steps) {
       assert(atUs >= (isAimed(act) ? 0 : scene.fromUs) && atUs <= scene.untilUs && forUs >= 1000);
     }
-    const byTime = steps.toSorted((a, b) => a.atUs - b.atUs);
+    // The kinds of 0.5.0 keep their order, and the steps of any later kind follow theirs.
+    const released = faultNames.slice(0, faultNames.indexOf("olderFileNoDisk") + 1);
+    const byTime = steps.filter(({ act }) => released.some((kind) => kind === act.kind)).toSorted((
+      a,
+      b,
+    ) => a.atUs - b.atUs);
     const {
       early = [],
       last = [],
@@ -55,7 +60,7 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
           : "early",
     );
     const aimed = byTime.filter(({ act }) => isAimed(act));
-    assertEquals(steps, [
+    assertEquals(steps.slice(0, byTime.length), [
       ...early,
       ...last,
       ...idle,

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
 import { checkSimulation } from "./check.ts";
+import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import type { AgentShape, LookUp } from "../../core/config/shape.ts";
@@ -110,7 +111,9 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
       'sometimes; perhaps "invariants"',
       '.model is "kvv", expected kv or counter or the path of a .ts or .js file',
       '.faults.spares[0] is "los", expected one of loss, duplicate, reorder, delay, heavyTail, clog, ' +
-      'partition, oneWay, pause, slow, slowDisk, kill, stop, powerCut, tornTail, ambush, fullDisk, lostDisk, damagedStore, hungDisk, drift, jump, snapshot, churn and 21 others; perhaps "loss" or "lostDisk"',
+      "partition, oneWay, pause, slow, slowDisk, kill, stop, powerCut, tornTail, ambush, " +
+      "fullDisk, lostDisk, damagedStore, hungDisk, drift, jump, snapshot, churn " +
+      `and ${faultNames.length - 24} others; perhaps "loss" or "lostDisk"`,
       ".faults.victim is not known to a simulation, expected one of spares, adds, survivesWrongClocks, victims, disks, quorum; " +
       'perhaps "victims"',
       '.invariants[0] is "./x.json", expected the path of a .ts or .js file',
