@@ -1,18 +1,26 @@
-// Splits a server's output into answers. Most servers end an answer with a line feed. Since 2018 the chatroom's course
-// has them put its length in bytes in front instead: `7-alive 0`. A server may do either.
+// Splits a server's output into answers. Most servers end an answer with a line feed. Since 2018,
+// the chatroom's course has asked for a length prefix in bytes instead: `7-alive 0`. A server may
+// do either.
 
 const lineFeed = 10;
 const minus = 45;
-// Blanks may precede a length: a server that prints its answers by lines ends each with a line feed.
+// Matches what may be the start of a length prefix. White space may precede it, since a server may
+// end the previous answer with a line feed.
 const lengthBegun = /^[ \t\n\v\f\r]*\d{0,9}$/;
 const headMax = 100;
 
 /** Splits a stream of bytes into answers, without their lengths and line feeds. */
 export class Answers {
   readonly #text: RawLines;
-  /** The start of an answer while it may be a length, and then the length itself until the answer is complete. */
+  /**
+   * The first characters of an answer while they may be a length prefix, and then that prefix until
+   * the answer is complete.
+   */
   #head = "";
-  /** How many bytes of an answer with a length are missing; undefined for an answer that ends with its line. */
+  /**
+   * How many bytes of a length-prefixed answer are missing; undefined for an answer that ends with
+   * a line feed.
+   */
   #bytesLeft: number | undefined;
   #inLine = false;
 
@@ -21,7 +29,8 @@ export class Answers {
   }
 
   /**
-   * Takes `bytes`, and returns the answers that they complete. They may be overwritten afterwards.
+   * Consumes `bytes`, and returns the answers that they complete. The caller may reuse the buffer
+   * afterwards.
    *
    * @throws {RangeError} if an answer is too long.
    */
@@ -76,7 +85,8 @@ export class Answers {
   #takeCounted(bytes: Uint8Array, bytesLeft: number, answers: string[]): Uint8Array {
     const counted = bytes.subarray(0, bytesLeft);
     const end = counted.indexOf(lineFeed) + 1;
-    // Answers have no line feed inside, so the number was not a length but the start of a line, such as a date.
+    // Answers have no line feed inside, so the number was not a length but the start of a line,
+    // such as a date.
     if (end > 0 && end < bytesLeft) {
       this.#bytesLeft = undefined;
       this.#inLine = true;
@@ -107,9 +117,10 @@ export class RawLines {
   }
 
   /**
-   * Takes `bytes`, and returns the lines that they complete, without line feeds. They may be overwritten afterwards.
+   * Consumes `bytes`, and returns the lines that they complete, without line feeds. The caller may
+   * reuse the buffer afterwards.
    *
-   * @throws {RangeError} if they leave a line that is too long.
+   * @throws {RangeError} if the unfinished line is too long.
    */
   push(bytes: Uint8Array): string[] {
     const [first = "", ...others] = this.#utf8.decode(bytes, { stream: true }).split("\n");

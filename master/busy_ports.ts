@@ -1,6 +1,7 @@
-// Finds the ports that servers of an earlier run have left in TIME_WAIT. A server without SO_REUSEADDR cannot listen there
-// for a minute. Linux refuses a listener with that option, such as ours, only if the earlier server lacked it, so other
-// servers wait at most once, for the ports that the previous submission may have left.
+// Finds the ports that servers of an earlier run have left in TIME_WAIT. A server without
+// SO_REUSEADDR cannot listen there for a minute. Linux refuses a listener with that option, such as
+// our probe, only if the earlier server lacked it. So servers that set it wait at most once, for
+// the ports that the previous submission may have left.
 
 import { accepts } from "./conversation.ts";
 import { readProc } from "./threads.ts";
@@ -9,26 +10,37 @@ import { until } from "./wait.ts";
 /** How long TIME_WAIT lasts on Linux. */
 export const timeWaitMs = 60_000;
 
-/** The timers of TIME_WAIT are coarse. */
+/** The longest wait for a port. It has a margin, since the kernel's TIME_WAIT timers are coarse. */
 export const busyMsMax = timeWaitMs + 15_000;
 
 const poll = { firstMs: 250, factor: 1, mostMs: 250 };
 
-// The handout allows links a range of ports, and suggests 20000 + ID.
+// The course's handout allows a range of ports for links, and suggests 20000 + ID.
 const isAllowed = (port: number) => port >= 20_000 && port < 30_000;
 const isSuggested = (port: number) => port >= 20_000 && port < 20_010;
 
 /** What is known about the ports of the servers' links, which no script names. */
 export interface LinkClues {
-  /** The result of {@linkcode closingPorts} before the grading: these ports belong to other programs. */
+  /**
+   * The result of {@linkcode closingPorts} before the grading: these ports belong to other
+   * programs.
+   */
   readonly before: readonly number[];
-  /** Whether a server has said that its port is in use. Any program may have left it, such as the last submission. */
+  /**
+   * Whether a server has reported that its port is in use. Any program may have left that port in
+   * TIME_WAIT, such as the last submission.
+   */
   readonly wasRefused: boolean;
-  /** Whether the ports in `before` may still be closing, and so fail a server that says nothing. */
+  /**
+   * Whether the ports in `before` may still be in TIME_WAIT, and so make a server fail silently.
+   */
   readonly isEarly?: boolean;
 }
 
-/** The ports without a listener on which a server may fail to listen: of those that a script names, and of links. */
+/**
+ * The ports that have no listener but may still refuse a server. It checks the ports that a script
+ * names, and those of links.
+ */
 export async function busyPorts(named: readonly number[], clues: LinkClues): Promise<number[]> {
   const mayBlock = (port: number) =>
     clues.before.includes(port)
@@ -40,7 +52,10 @@ export async function busyPorts(named: readonly number[], clues: LinkClues): Pro
   return [...busy];
 }
 
-/** Waits until servers can listen on these ports. Returns those where they still cannot after {@linkcode busyMsMax}. */
+/**
+ * Waits until servers can listen on these ports. Returns those where they still cannot after
+ * {@linkcode busyMsMax}.
+ */
 export async function untilFree(ports: readonly number[], signal?: AbortSignal): Promise<number[]> {
   const areFree = () =>
     !closingPorts().some((port) => ports.includes(port)) && !ports.some(isTaken);
@@ -57,13 +72,13 @@ export function isTaken(port: number): boolean {
   }
 }
 
-/** The ports that programs chose themselves, and that have only connections which no process owns any more. */
+/** The ports outside the ephemeral range that have only orphaned connections, as in TIME_WAIT. */
 export function closingPorts(): number[] {
   const [chosenFrom = 0, chosenTo = 0] = readProc("sys/net/ipv4/ip_local_port_range").split(/\s+/)
     .map(Number);
   const closing = new Set<number>();
   const owned = new Set<number>();
-  // The thread may have a network of its own; see jail.ts.
+  // Read the thread's own tables, since it may have its own network namespace; see jail.ts.
   const tables = readProc("thread-self/net/tcp") + readProc("thread-self/net/tcp6");
   for (const row of tables.split("\n")) {
     const [, local = "", , , , , , , , inode] = row.trim().split(/\s+/);

@@ -1,5 +1,6 @@
-// A master's conversation with one server over its master port. Scripts and readiness checks share the connection,
-// since an original server serves only one master. Answers are matched to their commands by order and by verb.
+// A master's conversation with one server over its master port. Scripts and readiness checks share
+// the connection, since the course's servers accept only one master. Answers are matched to their
+// commands by order and by verb.
 
 import { quote } from "../core/text/wording.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
@@ -15,7 +16,7 @@ export type Verb = "get" | "alive";
 export interface ConversationEvents {
   /** A line for the script: an answer, or other output. */
   readonly line: (line: string, isAnswer: boolean) => void;
-  /** Something unusual that is not for the script. */
+  /** Reports something unusual, which is not part of the script's output. */
   readonly note: (text: string) => void;
 }
 
@@ -29,7 +30,8 @@ interface Request {
 
 const host = "127.0.0.1";
 const dialMsMax = 1000;
-// How many lines are kept before the first answer; more would not help to identify the server.
+// How many other lines are kept while an answer is awaited. More would not help to identify the
+// server.
 const heldMax = 1000;
 const answerVerbs: Readonly<Record<string, Verb>> = { messages: "get", alive: "alive" };
 
@@ -42,7 +44,8 @@ export async function dialMaster(
   clock: Clock = systemClock,
 ): Promise<Connection | undefined> {
   const giveUp = new AbortController();
-  // A server that does not accept fills its backlog, and then a connection would take minutes to fail.
+  // Limit the wait: a server that does not accept fills its backlog, and then a connection would
+  // take minutes to fail.
   const timer = clock.startTimer(dialMsMax, () => giveUp.abort());
   const connection = await tcp.dial(`${hostname}:${port}`, giveUp.signal).catch(() => undefined);
   timer.stop();
@@ -92,14 +95,18 @@ export class Conversation {
     return this.#writing = written.catch(() => this.#end());
   }
 
-  /** Sends a command; its answer goes to the script. Resolves to the answer, or undefined if the conversation ends. */
+  /**
+   * Sends a command; its answer goes to the script. Resolves to the answer, or undefined if the
+   * conversation ends.
+   */
   ask(verb: Verb, text: string): Promise<string | undefined> {
     return this.#request(verb, text, true);
   }
 
   /**
-   * Asks who is alive, without involving the script. Undefined if there was no answer before `deadline`, if another
-   * line came instead, or if the conversation ended. A late answer is not mistaken for one to the script.
+   * A readiness check: asks who is alive, without involving the script. Undefined if there was no
+   * answer before `deadline`, if another line came instead, or if the conversation ended. A late
+   * answer is not mistaken for one to the script.
    */
   async check(deadline: number, signal: AbortSignal): Promise<string | undefined> {
     // One at a time: a server that has not answered one check gets no second one.
@@ -110,7 +117,10 @@ export class Conversation {
     return await within(answer, deadline - clock.now(), { signal, clock });
   }
 
-  /** The incomplete answer that the server has sent so far. Call this only when no more output is awaited. */
+  /**
+   * The incomplete answer that the server has sent so far. Call this only when no more output is
+   * awaited.
+   */
   takeIncomplete(): string {
     return this.#answers.rest();
   }
@@ -158,7 +168,8 @@ export class Conversation {
 
   #receiveAnswer(verb: Verb, line: string): void {
     this.hasAnswered = true;
-    // An answer with another verb also counts: the original did not check which command it answers.
+    // An answer with the wrong verb counts too, since the original master did not check which
+    // command it answers.
     const asked = this.#owed.find((request) => request.verb === verb) ??
       this.#owed.find(({ forScript }) => forScript);
     if (asked === undefined) return this.#events.line(line, true);
@@ -167,7 +178,7 @@ export class Conversation {
     this.#owed = this.#owed.filter((each, index) =>
       index > before || (index < before && each.forScript)
     );
-    // Lines before a check's answer were not answers to it, so the script would have seen them anyway.
+    // Lines held before the real answer were ordinary output, so pass them on to the script.
     for (const other of asked.held) this.#events.line(other, false);
     if (asked.forScript) this.#events.line(line, true);
     asked.settle(line);
@@ -182,7 +193,8 @@ export class Conversation {
     check.settle(undefined);
   }
 
-  // The first line was meant as the answer to the check, so the script must not see it.
+  // Drops a readiness check that got other lines in place of an answer. The first of them was meant
+  // as its answer, so the script must not see that one.
   #dropCheck(): void {
     const check = this.#owed.find(({ forScript, held }) => !forScript && held.length > 0);
     if (check === undefined) return;

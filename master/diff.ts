@@ -10,8 +10,9 @@ export interface DiffLine {
   readonly text: string;
 }
 
-// The platform's diff (Myers) takes time and memory in the square of the lines of both texts together: about 40 MB for
-// so many. Beyond that, all lines between the common ends are shown as replaced.
+// The platform's diff (Myers) takes time and memory quadratic in the total number of lines: about
+// 40 MB at this limit. Beyond it, all lines between the common prefix and suffix are shown as
+// replaced.
 const comparedLinesMax = 2000;
 
 /**
@@ -66,7 +67,8 @@ function diffMiddle(left: readonly string[], right: readonly string[]): DiffLine
 
 /** A longest common subsequence; empty if there are too many lines to compare. */
 function commonLines(left: readonly string[], right: readonly string[]): string[] {
-  // A line that only one text has cannot be common. Without those, even a flood of stray output is cheap.
+  // A line that only one text has cannot be common. Without those, even a flood of stray output is
+  // cheap.
   const shared = new Set(left).intersection(new Set(right));
   const [one = [], other = []] = [left, right].map((lines) =>
     lines.filter((line) => shared.has(line))
@@ -76,14 +78,15 @@ function commonLines(left: readonly string[], right: readonly string[]): string[
   return editScript(one, other).filter(([change]) => change === 0).map(([, text]) => text);
 }
 
-/** What the next `count` lines must be: equal, and each as `accepts` says. */
+/** A condition on the next `count` lines: they must all be equal, and pass `accepts`. */
 interface Condition {
   readonly count: number;
   readonly accepts: (line: string) => boolean;
 }
 
 /**
- * The lines of both texts, as `diffLines` has them. With conditions, output after the last condition does not count.
+ * Compares outputs like `diffLines`, but expected lines may be conditions. If any is, output after
+ * the last expected line is ignored.
  *
  * @throws {Error} if a condition cannot be read.
  */
@@ -103,7 +106,10 @@ export function compareOutputs(expected: string, actual: string): DiffLine[] {
   return diff;
 }
 
-/** What in a line looks like a condition, but would be ignored or taken for text; undefined if nothing would. */
+/**
+ * Describes what is wrong with a line that looks like a condition but would be ignored or read as
+ * text; undefined if nothing is.
+ */
 export function conditionFlaw(line: string): string | undefined {
   const body = bodyOf(line);
   if (body === undefined) {
@@ -139,7 +145,7 @@ function readCondition(line: string): Condition | undefined {
     const wanted = entriesOf(log);
     return { count: Number(count), accepts: (line) => entriesOf(line) === wanted };
   }
-  // A message is one word, so blanks around it mean nothing.
+  // A message is one word, so white space around it is ignored.
   const setOf = (key: string) => new Set((fields.get(key) ?? "").split(",").map(strip));
   const mandatory = setOf("mandatory");
   const allowed = mandatory.union(setOf("optional"));
@@ -150,7 +156,10 @@ function readCondition(line: string): Condition | undefined {
   return { count: Number(count), accepts };
 }
 
-/** The entries of a log in a fixed order. How servers name themselves in CREATE and RETIRE is up to them. */
+/**
+ * The entries of a log in a fixed order, without the names in CREATE and RETIRE, which servers may
+ * choose freely.
+ */
 function entriesOf(log: string): string {
   const entries = log.match(/\w+:\([^)]*\):\w+/g) ?? [];
   return entries.map((entry) => entry.replace(/^(CREATE|RETIRE):\([^)]*\)/, "$1")).sort().join();

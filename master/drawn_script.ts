@@ -1,12 +1,15 @@
-// Scripts of the chatroom that are drawn from a seed, with the output that they must give. With a
-// secret seed, all submissions meet the same events, so that a bug costs every student the same.
-// Only the messages differ, so an answer that was written down for one is wrong for another.
+// Chatroom scripts that are generated from a seed, with the output that they must give. With a
+// secret seed, all submissions get the same events, so that a bug costs every student the same.
+// Only the messages differ, so output that is hard-coded for one submission is wrong for another.
 
 import { join } from "@std/path";
 import { createHmac } from "node:crypto";
 import { pick, randomInteger, seededRandom } from "../core/random.ts";
 
-/** A seed that everybody may know, or one that depends on the submission and a file beside the scripts. */
+/**
+ * A public seed, or "secret" for one derived from the submission and a secret file beside the
+ * scripts.
+ */
 export type ScriptSeed = number | "secret";
 
 /** What a secret seed depends on. */
@@ -41,7 +44,7 @@ const words = [
 ];
 
 /**
- * The script that a seed stands for.
+ * Generates the script for a seed.
  *
  * @throws {Error} if it needs a secret that is missing.
  */
@@ -69,7 +72,8 @@ function drawSecretScript(seed: bigint, tag: string): DrawnScript {
     room.broadcast(sender, `${pick(random, words)} ${tag}`);
     for (const id of room.running) room.ask({ alive: id, get: id });
   };
-  // Many servers dial only the lower ids, or only the higher ones, so both ends must return.
+  // Many servers dial only lower ids, or only higher ones, so both the lowest and the highest
+  // server must restart.
   for (const id of random() < 0.5 ? [0, 2] : [2, 0]) {
     room.crash(id);
     chat(2 - id);

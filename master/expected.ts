@@ -1,5 +1,6 @@
-// Reads expected output as a person wrote it, and compares it with what servers printed. Editors add and remove blanks,
-// so the file counts both as it is and as it was meant. Pure.
+// Reads expected output as a person wrote it, and compares it with what servers printed. Editors
+// add and remove blanks, so both the literal file and a cleaned-up reading of it are accepted. No
+// side effects.
 
 import { quote } from "../core/text/wording.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
@@ -9,21 +10,27 @@ import { type Flaw, isComment, unknownServer } from "./saved_script.ts";
 import { strip, wordsOf } from "./script.ts";
 
 export interface Expected {
-  /** In the form of {@linkcode comparable}. */
+  /** The file as written, normalized by {@linkcode comparable}. */
   readonly written: string;
   /** The expected output without comments, blank lines and stray blanks. */
   readonly meant: string;
   readonly flaws: readonly Flaw[];
 }
 
-/** Normalizes an output as the original did: removes surrounding white space, and carriage returns at the ends of lines. */
+/**
+ * Normalizes an output as the original master did: removes surrounding white space, and carriage
+ * returns at the ends of lines.
+ */
 export function comparable(output: string): string {
   return strip(output.replace(/\r*\n|\r/g, "\n"));
 }
 
 const masterLine = /^(Invalid (command|pid|port|Response): |Timeout!$)/;
 
-/** @param script The script without comments. In labs, its words come back as answers, whatever they look like. */
+/**
+ * @param script The script without comments. In labs its words come back in answers, so an expected
+ * line that begins with one is no comment.
+ */
 export function readExpected(
   text: string,
   lab: Lab | undefined,
@@ -53,14 +60,18 @@ export function readExpected(
   return { written: comparable(text), meant: comparable(meant.join("\n")), flaws };
 }
 
-/** What a script broadcasts, divided at commas as answers are; undefined if it asks for answers of another form. */
+/**
+ * The texts that a script broadcasts, split at commas as answers are; undefined if the script asks
+ * for answers of another form.
+ */
 function messagesOf(script: string): ReadonlySet<string> | undefined {
   if (/^\S+ get ./m.test(script)) return undefined;
   const texts = Array.from(script.matchAll(/^\S+ broadcast ([^\n]*)/gm), ([, text = ""]) => text);
   return new Set(["", ...texts.flatMap((text) => text.split(",").map(strip))]);
 }
 
-// Two texts may look the same and differ, in a no-break space or in how an accent is stored.
+// Finds an expected message that the script never broadcasts. Two texts may look the same and still
+// differ, in a no-break space or in how an accent is encoded.
 function unsentFlaw(answer: string, sent: ReadonlySet<string>): Omit<Flaw, "line"> | undefined {
   const [, texts = ""] = /^messages (.*)$/s.exec(answer) ?? [];
   const unsent = texts.split(",").map(strip).find((text) => !sent.has(text));
@@ -74,16 +85,17 @@ function unsentFlaw(answer: string, sent: ReadonlySet<string>): Omit<Flaw, "line
   return { why: `${why}, ${hint}`, weight: "doubtful" };
 }
 
-/** A line as a correct server prints it; undefined if none does. */
+/** A line as a correct server prints it; undefined if no server would print it. */
 function chatroomAnswer(line: string): string | undefined {
   if (line === unknownServer || masterLine.test(line)) return line;
   const [, verb, rest = ""] = /^(alive|messages)(?:\s+(.*))?$/is.exec(line) ?? [];
-  // An empty list has a blank before it, which many editors remove.
+  // Restore the space before an empty list, which many editors remove.
   return verb && `${verb.toLowerCase()} ${rest}`;
 }
 
 /**
- * The differences from that reading of the expected output which is closer to the actual one.
+ * Compares the actual output with the expected one, both as written and as meant, and returns the
+ * smaller diff.
  *
  * @throws {Error} if a condition cannot be read.
  */

@@ -6,8 +6,8 @@ import { type Clock, type ClockTimer, systemClock } from "../transport/clock.ts"
 import { countCompetitors, ProcessFamily, type ThreadTimes } from "./threads.ts";
 
 /**
- * What other programs did to a run. `slowed`: the servers ran more slowly. `starved`: for a while
- * they hardly ran, so their own timeouts, which are in real time, may have expired.
+ * How much other programs hindered a run. `slowed`: the servers ran more slowly. `starved`: for a
+ * while they hardly ran, so their own timeouts, which are in real time, may have expired.
  */
 export type Contention = "none" | "slowed" | "starved";
 
@@ -18,13 +18,21 @@ export interface FairClockOptions {
 }
 
 const sampleMs = 200;
-/** Threads wait for up to this share of the time on a quiet machine, too. */
+/** Waits up to this share of the time are ignored, since they also occur on a quiet machine. */
 const noiseShare = 0.2;
-/** Servers are starved while they wait for more than `waited` of the time, and run below `ran`. */
+/**
+ * Servers count as starved while they wait for more than the share `waited` of the time, and run
+ * for less than `ran`.
+ */
 const starvedShares = { waited: 0.8, ran: 0.05 };
-/** A shorter loss harms no server: the course allows twice as long to notice a crash. */
+/**
+ * Less lost time than this harms no server, since the course allows twice as long to notice a
+ * crash.
+ */
 const harmlessMs = 500;
-/** A run is given up if its servers starve for `starvedMs` before they have run for `ranMs` more. */
+/**
+ * A run is given up if its servers starve for `starvedMs` before they have run for `ranMs` more.
+ */
 const progressMin = { ranMs: 300, starvedMs: 30_000 };
 /** With more runnable processes than this for each processor, a machine is busy. */
 const competitorsMax = 2;
@@ -32,7 +40,10 @@ const capacityAgeMsMax = 1000;
 
 const newThread: ThreadTimes = { ranMs: 0, waitedMs: 0, isRunnable: false };
 
-/** Makes a meter for the share of its jobs that a grader should run: 1 on a quiet machine. */
+/**
+ * Returns a function that tells what share of its jobs a grader should run now: 1 on a quiet
+ * machine.
+ */
 export function capacityMeter(): () => number {
   let capacity = 1;
   let measuredAt = -Infinity;
@@ -45,7 +56,7 @@ export function capacityMeter(): () => number {
   };
 }
 
-/** The clock of one run. It is real time until it watches a process. */
+/** The clock of one run. It follows real time until `watch` is called. */
 export class FairClock implements Clock, Disposable {
   readonly #real: Clock;
   readonly #family: Pick<ProcessFamily, "add" | "threads">;
@@ -82,7 +93,8 @@ export class FairClock implements Clock, Disposable {
   }
 
   now(): number {
-    // After a pause of this process, a deadline's timer may go off before the sampler's.
+    // Sample now if the sampler is overdue: after this process was paused, a deadline's timer may
+    // fire before the sampler's.
     if (this.#real.now() > this.#sampledAt + sampleMs) this.#sample();
     return this.#now = Math.max(this.#now, this.#real.now() - this.#lostMs);
   }
@@ -127,7 +139,8 @@ export class FairClock implements Clock, Disposable {
     }
     this.#threads = threads;
     this.#scheduleSample();
-    // Servers that fill the processors themselves wait only for each other.
+    // Do not count the time that servers wait for each other, when they fill the processors
+    // themselves.
     const lostMs = Math.min(waitedMs, elapsedMs - ranMs / this.#processors);
     if (lostMs > noiseShare * elapsedMs) this.#lostMs += lostMs;
     if (lostMs > starvedShares.waited * elapsedMs && ranMs < starvedShares.ran * elapsedMs) {

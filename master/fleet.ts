@@ -1,5 +1,5 @@
-// The servers that a master has started: checks which can be started, knows which are running, and makes sure that none
-// is left behind.
+// The servers that a master has started: checks which can be started, knows which are running, and
+// makes sure that none is left behind.
 
 import { readBox } from "../core/config/address.ts";
 import { oneOf, quote } from "../core/text/wording.ts";
@@ -18,12 +18,12 @@ export interface FleetOptions extends RunOptions {
   readonly boxes?: readonly string[] | undefined;
   /** The folder for the data of this run; undefined if each server uses its own. */
   readonly dataDir?: string;
-  /** Added to the ports that the script names. */
+  /** An offset that is added to the ports that the script names. */
   readonly portOffset?: number;
   readonly debug?: boolean;
 }
 
-/** Receives a server's line for the script, and whether it is an answer. */
+/** Receives each line that a server sends to the script, and whether it is an answer. */
 export type LineListener = (server: string, line: string, isAnswer: boolean) => void;
 
 const unsafeInFileNames = /[^\w.-]/g;
@@ -34,7 +34,7 @@ export class Fleet {
   readonly #options: FleetOptions;
   readonly #run: ScriptRun;
   readonly #onLine: LineListener;
-  // Keyed by the names as the script spells them, as in the original.
+  // Keyed by the names as the script spells them, as in the original master.
   readonly #servers = new Map<string, Server>();
   /** Every server in the order of the starts, including those that a restart has replaced. */
   readonly #started: Server[] = [];
@@ -50,7 +50,9 @@ export class Fleet {
     return this.#servers.get(name);
   }
 
-  /** All servers that were started, in the order of their first start; a restarted one counts once. */
+  /**
+   * All servers that were started, in the order of their first start; a restarted one counts once.
+   */
   get all(): Server[] {
     return [...this.#servers.values()];
   }
@@ -60,7 +62,7 @@ export class Fleet {
     return `${this.#options.dialect === "numeric" ? "Server" : "Box"} ${name}`;
   }
 
-  /** Why no server has this name. */
+  /** The error message for a name that no server has. */
   unknown(name: string): string {
     const canonical = this.#canonical(name);
     const other = this.all.find((each) => each.canonical === canonical);
@@ -68,7 +70,10 @@ export class Fleet {
       (other === undefined ? "" : ` under this name, but as ${other.name}`);
   }
 
-  /** Starts the process of a server, which may take some time to listen. If it cannot start, the run gets a fault. */
+  /**
+   * Starts the process of a server, which may take some time to listen. If it cannot start, the run
+   * gets a fault.
+   */
   async start(command: StartCommand): Promise<Server | undefined> {
     return await this.#start(command).catch((error) => void this.#run.fault(messageOf(error)));
   }
@@ -82,19 +87,20 @@ export class Fleet {
       ? this.#run.platform.freePort()
       : command.port + (this.#options.portOffset ?? 0);
     const never = this.#whyNever(canonical, port);
-    // A lab's server may fail to crash. The original master started another one all the same.
+    // A lab's server may ignore its crash command. The original master started another one anyway.
     const isLab = command.lab !== undefined;
     const why = never ?? await this.#whyNotNow(isLab ? undefined : canonical, port);
     if (why !== undefined) {
-      // Once a server has run, it may be in the way itself.
+      // Blame the machine only if no server has run yet, or the start can never work. Otherwise an
+      // earlier server may be the obstacle.
       this.#run.hindered ||= never !== undefined || this.#servers.size === 0;
       throw new Error(`Cannot start ${title}: ${why}`);
     }
     const before = this.#servers.get(name);
     if (!isLab) await before?.kill();
     const launch = this.#options.launcher.launch(this.#launchOf(command, canonical, port));
-    // Foreign servers may take this long to notice a crash. Some that have dropped a server from their lists still
-    // crash when it returns.
+    // Wait until the crash is `crashMsMax` old, since foreign servers may take that long to notice
+    // it. Some fail if a server returns sooner, even after dropping it from their lists.
     if (!launch.supervised && before?.crashedAt !== undefined) {
       await this.#run.pause(before.crashedAt + crashMsMax - this.#run.clock.now());
     }
@@ -116,8 +122,8 @@ export class Fleet {
   }
 
   /**
-   * Waits until all running servers list each other as alive, and no server that has crashed or never started: at first
-   * a server may assume that all are alive.
+   * Waits until all running servers list each other as alive, and list none that has crashed or
+   * never started. A new server may at first assume that all are alive.
    */
   async untilLinked(): Promise<void> {
     const wanted = this.#running().map(({ canonical }) => canonical);
@@ -173,7 +179,7 @@ export class Fleet {
     }
   }
 
-  /** Writes a note only once, since a server may cause it again and again. */
+  /** Writes a note only once, since a server may trigger it repeatedly. */
   #noteOnce(text: string): void {
     if (this.#noted.has(text) || this.#noted.size >= notesMax) return;
     this.#noted.add(text);
@@ -193,7 +199,10 @@ export class Fleet {
     return /^\d+$/.test(name) ? String(Number(name)) : name;
   }
 
-  /** Waits until each running server lists the right ones as alive. Notes the `lapse` of those that miss the deadline. */
+  /**
+   * Waits until each running server's list of live servers is right. For those that miss the
+   * deadline, it writes `lapse` as a note.
+   */
   async #untilListed(
     isRight: (alive: ReadonlySet<string>) => boolean,
     deadline: number,
@@ -222,7 +231,9 @@ export class Fleet {
     return port > portMax ? `its port would be ${port}, expected at most ${portMax}` : undefined;
   }
 
-  /** @param canonical Undefined if the server may run already. */
+  /**
+   * @param canonical The server's name; undefined if it may be started while it is still running.
+   */
   async #whyNotNow(canonical: string | undefined, port: number): Promise<string | undefined> {
     const { dial } = this.#run.platform;
     for (const other of this.#uncrashed()) {

@@ -1,6 +1,7 @@
-// Starts foreign servers, in any language, through the original's contract: `./process <id> <n> <port>` or `./process
-// <config> <box> <port>` starts one, and `./stopall` in the same folder, if present, cleans up after all of them. Labs
-// have arguments of their own, and perhaps other programs in that folder.
+// Starts foreign servers, in any language, through the original master's contract:
+// `./process <id> <n> <port>` or `./process <config> <box> <port>` starts one, and `./stopall` in
+// the same folder, if present, cleans up after all of them. Labs have arguments of their own, and
+// perhaps other programs in that folder.
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { quote } from "../core/text/wording.ts";
@@ -16,7 +17,8 @@ import {
 } from "./process.ts";
 import { within } from "./wait.ts";
 
-// A server may leave its process group, but it usually keeps its environment.
+// The environment variable that marks a run's servers. A server may leave its process group, but it
+// usually keeps its environment.
 const runVariable = "OVID_MASTER_RUN";
 const stopAllMsMax = 5000;
 const sweepsMax = 10;
@@ -73,7 +75,10 @@ export function foreignLauncher(processFile: string, jail?: Jail): Launcher {
   };
 }
 
-/** Commands are in UTF-8. Under another locale, such as that of most containers, some languages misread them. */
+/**
+ * Gives servers a UTF-8 locale if they lack one. Commands are in UTF-8, and some languages misread
+ * them under another locale, such as that of most containers.
+ */
 function localeOfServers(): Readonly<Record<string, string>> {
   const names = ["LC_ALL", "LC_CTYPE", "LANG"];
   const own = names.map((name) => Deno.env.get(name)).find((value) => value);
@@ -85,9 +90,10 @@ export async function isFile(path: string): Promise<boolean> {
 }
 
 /**
- * Why the system cannot run a script, where the shell's own message would be misleading; undefined otherwise.
+ * Why the system cannot run a script, where the shell's own message would be misleading; undefined
+ * otherwise.
  *
- * @param isShellAssumed Whether a script that names no interpreter is one for the shell.
+ * @param isShellAssumed Whether a script without a shebang is run by the shell.
  */
 export function whyNotRunnable(file: string, isShellAssumed = true): string | undefined {
   let interpreter: string | undefined;
@@ -119,9 +125,9 @@ function startOf(file: string): string {
 }
 
 /**
- * Kills the processes that have `entry` in their environment: servers that escaped from their groups. This works only
- * on systems that show environments as files, such as Linux. It repeats the search, since a server may have started
- * children meanwhile.
+ * Kills the processes that have `entry` in their environment: servers that escaped from their
+ * groups. This works only on systems that show environments as files, such as Linux. It repeats the
+ * search, since a server may have started children meanwhile.
  */
 async function killMarked(entry: string): Promise<void> {
   const isMarked = (environment: string) => environment.split("\0").includes(entry);
@@ -132,9 +138,9 @@ async function killMarked(entry: string): Promise<void> {
   }
 }
 
-// Most stopall scripts kill by name, such as `pkill -f ./process`, which would also kill the grader with its `--process
-// ./process`, and other users' programs. All servers have ended by then, so ./build and ./stopall need not see any process:
-// only files remain to be cleaned up.
+// Options for running ./build and ./stopall, which are kept from seeing other processes. Most
+// stopall scripts kill by name, as with `pkill -f ./process`, which would also kill the grader and
+// other users' programs. All servers have ended by then, so only files remain to be cleaned up.
 
 export interface ContractScriptOptions {
   readonly folder: string;
@@ -144,7 +150,8 @@ export interface ContractScriptOptions {
   readonly jail?: Jail | undefined;
 }
 
-// Commands that show or kill processes by name or port. Stubs shadow the real ones and find nothing.
+// Commands that show or kill processes by name or port. Stubs shadow the real ones and find
+// nothing.
 const hidden = [
   "fuser",
   "kill",
@@ -161,8 +168,9 @@ const hidden = [
   "top",
 ];
 const findsNothing = "#!/bin/sh\nexit 1\n";
-// If the system allows it, a script gets its own process namespace and cannot even name other processes. Root needs no
-// user namespace for that, and would lose its access to other users' files in one.
+// The command that runs a script in its own PID namespace, where the system allows that, so that it
+// cannot even name other processes. Root needs no user namespace for this, and in one would lose
+// its access to other users' files.
 const apart = [
   "unshare",
   "--pid",
@@ -178,7 +186,8 @@ export async function runBuild(options: ContractScriptOptions): Promise<string |
 }
 
 /**
- * Runs ./stopall. Returns why it could not run or end. Its exit code is ignored, since `pkill` returns 1 for no match.
+ * Runs ./stopall. Returns why it could not run or end. Its exit code is ignored, since `pkill`
+ * returns 1 for no match.
  */
 async function runStopAll(options: ContractScriptOptions): Promise<string | undefined> {
   const isApart = await new Deno.Command("sh", { args: ["-c", '"$@"', "sh", ...apart, "true"] })
@@ -206,7 +215,7 @@ async function runContractScript(
     cwd: folder,
     env: { ...localeOfServers(), PATH: `${commands.path}:${Deno.env.get("PATH") ?? ""}` },
     supervised: false,
-    // Compilers print errors on either output.
+    // Capture standard output too, since compilers print errors on either stream.
   }, { onLine: () => {} });
   using clock = new FairClock();
   clock.watch(script.pid, false);

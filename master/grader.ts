@@ -1,5 +1,5 @@
-// Grades a folder of scripts. A master runs each script, and the output is compared with the expected one. All servers
-// of a script are gone before another one gets their ports.
+// Grades a folder of scripts. A master runs each script, and the output is compared with the
+// expected one. All servers of a script are gone before another one gets their ports.
 
 import { join } from "@std/path";
 import { quote } from "../core/text/wording.ts";
@@ -36,20 +36,23 @@ import { either } from "./wait.ts";
 
 export interface GradeOptions extends ScheduleOptions, ReadOptions {
   readonly launcher: Launcher;
-  /** Whose servers are graded: scripts with a secret seed depend on it. */
+  /** Identifies the submission. Scripts with a secret seed depend on it. */
   readonly submission?: string;
-  /** Makes the machine for a test. Default: this one. */
+  /** Creates the platform on which a test runs. Default: this machine. */
   readonly platform?: (dialect: Dialect, lab?: Lab) => Platform;
-  /** For each answer; for foreign servers 10 s by default, and 30 s in labs; no limit for Ovid's own. */
+  /**
+   * The time limit for each answer. The default is 10 s for foreign servers, 30 s for those of
+   * labs, and none for Ovid's own.
+   */
   readonly answerMsMax?: number | undefined;
   readonly portOffset?: number;
   /** Includes the servers' output in the notes. */
   readonly debug?: boolean;
-  /** Is told why a test has to wait. */
+  /** Called with the reason whenever a test has to wait. */
   readonly onWait?: (why: string) => void;
 }
 
-/** What was there before the first test. */
+/** The state of files and ports before the first test. */
 interface Original {
   readonly files: ChangeTimes;
   /** The ports that were in TIME_WAIT. */
@@ -60,13 +63,14 @@ interface Original {
 
 type Test = FoundTest & ReadTest;
 
-// A server that has not answered by then never will. In a first run it may just be slow, but a failure there does not
-// count.
+// The time limits for an answer, in a first run and in the run that counts. A server that misses
+// the second will never answer. One that misses the first may just be slow, so that failure does
+// not count.
 const answerMs = [3000, 10_000] as const;
 // In labs, an answer may have to wait for several elections.
 const labAnswerMs = [10_000, 30_000] as const;
-// How much a script may print beyond twice the expected output: a server that never stops printing must not fill the
-// memory.
+// How much a script may print beyond twice the expected output: a server that never stops printing
+// must not fill the memory.
 const excessLengthMax = 1024 * 1024;
 const notesMax = 10_000;
 const namedMax = 5;
@@ -128,7 +132,7 @@ export async function gradeFolder(folder: string, options: GradeOptions): Promis
   }).run();
 }
 
-/** Adds what is wrong with a test's files. A failure that they may have caused does not count. */
+/** Adds the warnings about a test's files. A failure that they may have caused becomes ungraded. */
 function withWarnings(
   run: TestRun,
   { warnings, isDoubtful, isUnmeetable }: ReadTest,
@@ -149,7 +153,8 @@ async function gradeInBlock(
   block: PortBlock,
 ): Promise<TestRun | undefined> {
   using clock = new FairClock();
-  // On a quiet machine servers wait only for those of other jobs, which must not extend each pause.
+  // Use real time on a quiet machine: servers there wait only for those of other jobs, which must
+  // not extend each pause.
   const machine = (options.capacity?.() ?? 1) < 1 ? fairMachine(clock) : thisMachine;
   const { launcher, platform, refused } = block.move(options.launcher, machine);
   const signal = either(clock.signal, either(refused, options.signal));
@@ -158,7 +163,7 @@ async function gradeInBlock(
   return refused.aborted ? undefined : run;
 }
 
-/** The tests of a folder, each kind by name, and what they are worth. */
+/** The tests of a folder, each kind sorted by name, and what they are worth. */
 export async function readTests(
   folder: string,
   submission = "",
@@ -182,9 +187,9 @@ export async function reportFailedBuild(folder: string, why: string): Promise<Re
 }
 
 /**
- * Runs a test without the original's pauses. A correct foreign server may fail it then: the course gives servers three
- * seconds to become ready, and no question to a server can prove that it is. So a failure only counts if it also
- * happens with the pauses.
+ * Runs a test, first without the original master's pauses. A correct foreign server may fail that
+ * run: the course gives servers three seconds to become ready, and no query can prove that a server
+ * is ready. So a failure counts only if it also happens with the pauses.
  */
 async function gradeTest(
   test: Test,
@@ -216,7 +221,7 @@ async function gradeTest(
   const result = { ...second, runs: 1 + second.runs, ms: first.ms + second.ms, notes, firstRun };
   if (second.verdict === "correct") return result;
   const after = await changeTimes(launcher);
-  // The files that this run has found, and that servers have written, in this run or since the first.
+  // The files that existed before this run, and that servers have written since grading began.
   const kept = [...before.keys()].filter((path) =>
     after.has(path) && after.get(path) !== original.files.get(path)
   );
@@ -228,7 +233,7 @@ function isFinal({ verdict, actual }: TestRun, signal: AbortSignal | undefined):
   return verdict === "correct" || actual === undefined || signal?.aborted === true;
 }
 
-/** Runs a test while no other one runs, and measures what other programs do to it. */
+/** Runs a test while no other one runs, and measures the contention from other programs. */
 async function runAlone(test: Test, options: GradeOptions, mode: Mode): Promise<Attempt> {
   using clock = new FairClock();
   const { platform = () => fairMachine(clock) } = options;
@@ -237,7 +242,10 @@ async function runAlone(test: Test, options: GradeOptions, mode: Mode): Promise<
   return { run, contention: clock.contention };
 }
 
-/** Ovid's own servers follow the rules of a lab's first year. A script that fails with them may be of a later one. */
+/**
+ * Retries a failed script under the rules of a lab's later years, since Ovid's own servers follow
+ * those of its first year by default.
+ */
 async function passOfLaterYears(test: Test, options: GradeOptions): Promise<TestRun | undefined> {
   const later = test.lab?.later;
   if (later === undefined || !later.differs.test(test.script)) return undefined;
@@ -251,7 +259,10 @@ async function passOfLaterYears(test: Test, options: GradeOptions): Promise<Test
   return run.verdict === "correct" ? { ...run, notes: [note, ...run.notes] } : undefined;
 }
 
-/** Waits for the ports that earlier runs have left in TIME_WAIT. Returns those of the script that stay in use. */
+/**
+ * Waits for the ports that earlier runs have left in TIME_WAIT. Returns those of the script that
+ * stay in use.
+ */
 async function waitForPorts(
   { name, script }: Test,
   { faults }: TestRun,
@@ -280,7 +291,10 @@ function describeKept(files: readonly string[]): string {
     "If they read them, ./stopall must remove them";
 }
 
-/** How a script is run: beside others, or alone; and then without the original's pauses, or with them. */
+/**
+ * How a script is run: in parallel with others, alone without the original master's pauses, or
+ * alone with them.
+ */
 type Mode = "beside" | "quick" | "pauses";
 
 async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<TestRun> {
@@ -309,10 +323,12 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
     const actual = comparable(output.lines.join("\n"));
     const diff = compare(test.expected, actual, lab);
     const isRight = diff.every(({ side }) => side === "both");
-    // Servers that do nothing also print nothing. Beside others, a script that was cut short might have printed more.
+    // Matching output alone proves a pass only in a lab, and not if it is empty, since idle servers
+    // also print nothing. Nor does it in a parallel run, where a script that was cut short might
+    // have printed more.
     const isConclusive = lab !== undefined && meant !== "" && mode !== "beside";
     const verdict = verdictOf(outcome, isRight, isConclusive);
-    // The user has no file with a script that was drawn.
+    // Show a generated script, since the user has no file with it.
     const drawn = test.drawn === undefined ? [] : [`The script:\n${script.trimEnd()}`];
     const clues = verdict === "correct" ? [] : [...outcome.errorOutputs, ...drawn];
     const result = {
@@ -324,13 +340,14 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
     };
     return isRight ? result : { ...result, diff: output.withQuestions(diff) };
   } catch (error) {
-    // Everything that can be thrown is the fault of the tests or of this machine.
+    // Anything thrown here is the fault of the tests or of this machine, not of the submission.
     return failure("ungraded", messageOf(error));
   }
 }
 
-// The output may be right by chance although a server hung or survived its crash; the chatroom's original master would
-// have failed there. Those of the labs took the right output for a proof, even after their time limit.
+// The output may be right by chance although a server hung or survived its crash; the chatroom's
+// original master would have failed there. The masters of the labs accepted the right output, even
+// after their time limit.
 function verdictOf(
   { ended, hindered, faults }: ScriptResult,
   same: boolean,
@@ -346,7 +363,7 @@ function verdictOf(
 /** What a script prints, up to a limit. */
 class ScriptOutput {
   readonly lines: string[] = [];
-  /** Aborts when the limit is passed. */
+  /** Aborts when the output exceeds the limit. */
   readonly flood = new AbortController();
   readonly #questions: (Question | undefined)[] = [];
   #length = 0;
@@ -360,7 +377,7 @@ class ScriptOutput {
     this.#questions.push(question);
   };
 
-  /** The differences; each actual line says what it answers. */
+  /** Adds to each actual line of a diff the command that it answers. */
   withQuestions(diff: readonly DiffLine[]): ComparedLine[] {
     const next = this.#questions.values();
     return diff.map((line) => line.side === "expected" ? line : { ...line, ...next.next().value });
@@ -407,10 +424,10 @@ function answerLimit(
 type ChangeTimes = ReadonlyMap<string, number>;
 
 const filesMax = 1000;
-// Not written by servers, but by the tools around them.
+// Folders that tools write, and servers do not.
 const skipped = /^(\..*|node_modules|__pycache__)$/;
 
-/** The files below the folder of foreign servers, the first thousand of them. */
+/** The modification times of the first `filesMax` files below the folder of foreign servers. */
 async function changeTimes({ folder }: Launcher): Promise<ChangeTimes> {
   const times = new Map<string, number>();
   if (folder === undefined) return times;
@@ -425,7 +442,7 @@ async function changeTimes({ folder }: Launcher): Promise<ChangeTimes> {
         } else if (!skipped.test(name)) folders.push(path);
       }
     } catch {
-      // It was removed meanwhile, or cannot be read.
+      // The folder was removed meanwhile, or cannot be read.
     }
   }
   return times;

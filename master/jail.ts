@@ -1,16 +1,17 @@
-// A jail for a submission that is not trusted. Its programs run in a copy of its folder, as a user who owns nothing else.
-// So they cannot read the grader's files, write a report, or signal other processes. This needs root, but no
-// namespaces, which containers such as Gradescope's do not allow.
+// A jail for a submission that is not trusted. Its programs run in a copy of its folder, as a user
+// who owns nothing else. So they cannot read the grader's files, write a report, or signal other
+// processes. This needs root, but no namespaces, which containers such as Gradescope's do not
+// allow.
 
 import { basename, join } from "@std/path";
 import { pause } from "../transport/pause.ts";
 import { findProcesses, killProcess } from "./process.ts";
 
-/** The limits of a jail. The processes are all those of the submission, and a thread counts as one. */
+/** The resource limits of a jail. `nproc` counts all processes and threads of the submission. */
 const limits = { nproc: 500, data: 1024 ** 3, fsize: 100 * 1024 ** 2, core: 0 };
 
-// If the machine runs out of memory, the system ends these processes first. The environment may have the grader's
-// secrets, so only the path is kept.
+// The script that enters the jail. It makes these processes the first that the kernel kills when
+// memory runs out. It keeps only PATH, since the environment may have the grader's secrets.
 const enter = `echo 1000 >/proc/self/oom_score_adj
 exec prlimit ${Object.entries(limits).map(([name, most]) => `--${name}=${most}`).join(" ")} \\
   setpriv --reuid="$0" --regid="$0" --clear-groups --no-new-privs \\
@@ -24,7 +25,7 @@ const sweepMs = 10;
 export class Jail implements AsyncDisposable {
   /** The copy of the submission's folder. */
   readonly folder: string;
-  /** The words that run the command after them in this jail. */
+  /** The command prefix that runs a command inside this jail. */
   readonly prefix: readonly string[];
   readonly #home: string;
   readonly #user: number;
@@ -39,7 +40,7 @@ export class Jail implements AsyncDisposable {
   /**
    * Copies a submission into a new jail.
    *
-   * @throws {Error} if this machine cannot have one.
+   * @throws {Error} if this machine cannot provide a jail.
    */
   static async open(submission: string): Promise<Jail> {
     if (Deno.build.os !== "linux" || Deno.uid() !== 0) {
@@ -79,15 +80,16 @@ export class Jail implements AsyncDisposable {
     return copy;
   }
 
-  /** Ends all processes of the submission, wherever they have gone. */
+  /** Kills all processes of the submission, even those that have left their process group. */
   async sweep(): Promise<void> {
-    // A zombie has ended, and waits for its parent.
+    // Skip zombies, which have already ended.
     const isOwn = (status: string) =>
       /^State:\t[^ZX]/m.test(status) && status.includes(`\nUid:\t${this.#user}\t`);
     for (let sweep = 0; sweep < sweepsMax; sweep++) {
       const pids = await findProcesses("status", isOwn);
       if (pids.length === 0) return;
-      // This one signal reaches all at once, even if they fork. But they might kill its sender first.
+      // `kill -1` as the jail's user reaches all processes at once, even if they fork. They might
+      // kill the sender first, so each is also killed by its id.
       await new Deno.Command("sh", {
         args: ["-c", "kill -9 -1"],
         cwd: "/",
@@ -107,15 +109,16 @@ export class Jail implements AsyncDisposable {
     await this.sweep();
     const own = ["-user", String(this.#user), "-prune", "-exec", "rm", "-rf", "--", "{}", "+"];
     const args = [...shared, ...own, "-o", "-type", "d", "!", "-perm", "-2", "-prune"];
-    // It fails for folders that this system does not have.
+    // The exit code is ignored, since `find` fails for folders that this system lacks.
     await new Deno.Command("find", { args, stdout: "null", stderr: "null" }).output();
-    // Deno.remove needs so much stack for 60,000 nested folders that it would end the grader.
+    // Use rm, since Deno.remove would overflow the grader's stack on 60,000 nested folders.
     await outputOf("rm", "-rf", "--", this.#home);
   }
 }
 
-// Draws a user that this system does not have, and no other grader uses. Systems leave the numbers above 1879048192
-// unused (systemd, "Users, Groups, UIDs and GIDs"), but a container may have only the first 65,536.
+// Picks a random user id that this system does not have, and no other grader uses. Systems leave
+// the numbers above 1879048192 unused (systemd, "Users, Groups, UIDs and GIDs"), but a container
+// may have only the first 65,536.
 async function drawUser(): Promise<number> {
   const [random = 0] = crypto.getRandomValues(new Uint32Array(1));
   const ranges = (await Deno.readTextFile("/proc/self/uid_map")).trim().split("\n");
@@ -148,13 +151,15 @@ const symbols = {
 } as const;
 
 /**
- * Leaves this process and its children no network but loopback. Returns whether it succeeded: this needs root on Linux,
- * and most containers do not allow it. Must be called before anything listens or connects.
+ * Restricts this process and its children to the loopback network. Returns whether it succeeded:
+ * this needs root on Linux, and most containers do not allow it. Must be called before anything
+ * listens or connects.
  */
 export function keepLoopbackOnly(): boolean {
   const { open, unshare, setns, socket, ioctl, close } = Deno.dlopen("libc.so.6", symbols).symbols;
   const before = open(new TextEncoder().encode("/proc/thread-self/ns/net\0"), 0);
-  // This moves only the present thread, but that is the one that opens sockets and starts processes.
+  // `unshare` moves only the current thread, which is the one that opens sockets and starts
+  // processes.
   if (unshare(network) !== 0) return false;
   const request = new Uint8Array(40);
   request.set(new TextEncoder().encode("lo"));

@@ -1,5 +1,5 @@
-// Runs a script of a lab as the original masters did, with their pauses: servers cannot be asked whether they are ready.
-// What the lab's commands and answers mean is data; see labs.ts.
+// Runs a script of a lab as the original masters did, with their pauses: servers cannot be asked
+// whether they are ready. What the lab's commands and answers mean is data; see labs.ts.
 
 import { quote } from "../core/text/wording.ts";
 import { ownValue } from "../core/data/record.ts";
@@ -10,16 +10,22 @@ import { strip, wordsOf } from "./script.ts";
 import { type Question, type ScriptResult, ScriptRun, timeoutMsDefault } from "./script_run.ts";
 import { until } from "./wait.ts";
 
-/** When a message that is not acknowledged is sent again. */
+/** How long to wait before resending a message that has not been acknowledged. */
 const repeatMs = 2000;
 
 /** How long a script's output still counts after its last answer. */
 const lateOutputMs = 2000;
 
-/** How much more time than the original's pause a server gets to start, since this machine may be a slow one. */
+/**
+ * How much longer than the original master's pause a server may take to start, since this machine
+ * may be slow.
+ */
 const startGraceMs = 10_000;
 
-/** A server that accepts connections later than this after the original's pause has not had all of it, and gets more. */
+/**
+ * A server that starts listening more than this after the original master's pause counts as late,
+ * and gets an extra pause.
+ */
 const lateMs = 50;
 const morePauseMs = 1500;
 
@@ -35,9 +41,11 @@ export class LabMaster {
   readonly #options: LabMasterOptions;
   readonly #run: ScriptRun;
   readonly #fleet: Fleet;
-  /** The servers that run, as far as the script says. */
+  /** The servers that are running, according to the script. */
   readonly #live = new Set<string>();
-  /** The servers that end at the next change. */
+  /**
+   * The servers that have a crash point set, and will crash at the next command that changes data.
+   */
   #doomed: string[] = [];
   #coordinator: string | undefined;
   /** The last command that was sent, and whether its answer is awaited. */
@@ -46,9 +54,12 @@ export class LabMaster {
   /** The text of each numbered message. */
   readonly #messages = new Map<string, string>();
   readonly #acknowledged = new Set<string>();
-  /** The messages whose acknowledgement is awaited, and the server that gets them again. */
+  /** Each message whose acknowledgement is awaited, with the server to resend it to. */
   readonly #awaited = new Map<string, string>();
-  /** The routed messages that are held back, as `PUTID SERVER`, and the text of those that have come. */
+  /**
+   * The routed messages that the script has blocked, keyed by `PUTID SERVER`. The value is the
+   * message's text, once it has arrived.
+   */
   readonly #blocked = new Map<string, string | undefined>();
 
   constructor(options: LabMasterOptions) {
@@ -107,7 +118,7 @@ export class LabMaster {
     }
     switch (command.does) {
       case "start":
-        // The original master ended here, too.
+        // A failed start ends the script, as in the original master.
         if (!await this.#start(id, command, words)) this.#run.end("script");
         break;
       case "awaitAcknowledgement":
@@ -157,7 +168,7 @@ export class LabMaster {
       if (!run.signal.aborted) run.fault(output === "" ? problem : `${problem}: ${output}`);
       return false;
     }
-    // Its timers are as late as its port.
+    // A server that opened its port late has also started its timers late, so give it more time.
     if (run.clock.now() > readyAt + lateMs) await run.pause(morePauseMs);
     this.#live.add(id);
     this.#coordinator ??= id;
@@ -242,7 +253,7 @@ export class LabMaster {
     else void this.#tellServer(to, text.join(" "));
   }
 
-  /** Waits until all awaited messages are acknowledged, and repeats them once. */
+  /** Waits until all awaited messages are acknowledged, and resends them once. */
   async #untilAcknowledged(): Promise<void> {
     if (this.#awaited.size === 0) return;
     const repeatAt = this.#run.clock.now() + repeatMs;

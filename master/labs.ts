@@ -1,10 +1,11 @@
-// The labs whose scripts Ovid can grade, each as data: how its scripts start and command servers, and what the servers'
-// answers mean. lab_master.ts carries it out, as the original masters of these labs did.
+// The labs whose scripts Ovid can grade, each as data: how its scripts start and command servers,
+// and what the servers' answers mean. lab_master.ts runs them, as the original masters of these
+// labs did.
 
 import { quote } from "../core/text/wording.ts";
 import { strip } from "./script.ts";
 
-/** The pauses of a lab's masters over the years: the shortest, and the longest. */
+/** The shortest and the longest pause that a lab's masters have used over the years. */
 export type Pace = readonly [quickMs: number, slowMs: number];
 
 export interface Lab {
@@ -14,65 +15,86 @@ export interface Lab {
   readonly title: string;
   /** Matches lines that only scripts of this lab have. */
   readonly sign: RegExp;
-  /** Whether a line begins with the number of a server. If not, servers are numbered in the order of their starts. */
+  /**
+   * Whether a line begins with the number of a server. If not, servers are numbered in the order of
+   * their starts.
+   */
   readonly isAddressed: boolean;
   /**
-   * The commands of scripts by their verbs. Other verbs that begin with `crash` are like `crash`, but name a crash point,
-   * which the server reaches later. `form` has the words after the verb: IDS stands for any number of servers, and a word
-   * in quotes for itself.
+   * The commands of scripts by their verbs. Other verbs that begin with `crash` are like `crash`,
+   * but name a crash point, which the server reaches later. `form` lists the words after the verb:
+   * IDS stands for any number of servers, and a quoted word is a literal.
    */
   readonly commands: Readonly<Record<string, LabCommand & { readonly form: string }>>;
-  /** The lab of later years, whose scripts look the same, and the lines for which its servers may answer otherwise. */
+  /**
+   * A later year's version of this lab, whose scripts look the same, and a pattern for the lines
+   * that its servers may answer differently.
+   */
   readonly later?: { readonly lab: Lab; readonly differs: RegExp };
-  /** What servers say, by the first word; `*` for all others. */
+  /** The meaning of a server's answer, keyed by its first word; `*` matches any other. */
   readonly answers: Readonly<Record<string, LabAnswer>>;
-  /** Shorter answers are ignored. */
+  /** The fewest words that an answer must have. Shorter ones are ignored. */
   readonly answerWordsMin: number;
   readonly pauses: {
-    /** Between the start of a server and the connection to it. */
+    /** The pause between starting a server and connecting to it. */
     readonly start: Pace;
-    /** Before a server is started again. */
+    /** The pause before a server is restarted. */
     readonly restartMs?: number;
-    /** After each line of the script. */
+    /** The pause after each line of the script. */
     readonly line: Pace;
   };
 }
 
 /** What a command of a script does. */
 export type LabCommand =
-  /** Runs `program` in the servers' folder, by default `process`: PROGRAM FIRST... ID WORDS... PORT. */
+  /**
+   * Runs `program` in the servers' folder, by default `process`: PROGRAM FIRST... ID WORDS... PORT.
+   */
   | { readonly does: "start"; readonly program?: string; readonly first?: readonly string[] }
   | SentCommand
-  /** All later lines except for starts wait until the message is acknowledged. After 2 s it is sent again, to ID. */
+  /**
+   * All later lines except for starts wait until the message is acknowledged. After 2 s it is sent
+   * again, to ID.
+   */
   | { readonly does: "awaitAcknowledgement" }
-  /** Holds a routed message back, or lets it go: PUTID SERVER. */
+  /** Holds back a routed message, or releases it. The arguments are PUTID SERVER. */
   | { readonly does: "block" | "unblock" }
-  /** Waits; in seconds. */
+  /** Sleeps for a number of seconds. */
   | { readonly does: "sleep" };
 
 /** A command that is sent to a server. */
 export interface SentCommand {
-  /** `ask`: later commands wait for the answer. */
+  /** After an `ask`, later commands wait for the answer. */
   readonly does: "tell" | "ask" | "crash";
-  /** Whether servers reach their crash points then. */
+  /** Whether the command changes data, which makes servers reach their crash points. */
   readonly isChange?: true;
-  /** Chooses the server from the live ones, in ascending order. Default: the one that the line names. */
+  /**
+   * Chooses the server from the live ones, in ascending order. Default: the one that the line
+   * names.
+   */
   readonly to?: (live: readonly string[], words: readonly string[]) => string | undefined;
-  /** The pause before it, unless an answer is awaited. */
+  /** The pause before this command, unless an answer is still awaited. */
   readonly beforeMs?: number;
 }
 
 export interface LabAnswer {
   /**
-   * `answer`: the script goes on. `coordinator`: likewise, and the server that it names gets what is sent to -1.
-   * `acknowledgement`: of the message that it names. `route`: carries FROM TO PUTID TEXT to another server.
+   * What the master does with the line. `answer` lets the script continue. `coordinator` does too,
+   * and names the server that gets commands addressed to -1. `acknowledgement` confirms the message
+   * that it names. `route` forwards FROM TO PUTID TEXT to another server.
    */
   readonly means: "answer" | "coordinator" | "acknowledgement" | "route";
-  /** What of it is printed: its second word, everything after the first, or all. Default: nothing. */
+  /**
+   * Which part of the line is printed: its second word, everything after the first word, or all of
+   * it. Default: nothing.
+   */
   readonly prints?: "word" | "rest" | "line";
 }
 
-/** Bayou (CS 5414, 2016): servers that are connected only now and then, and clients with session guarantees. */
+/**
+ * Bayou (CS 5414, 2016): servers that are connected only now and then, and clients with session
+ * guarantees.
+ */
 const bayou: Lab = {
   name: "bayou",
   title: "Bayou",
@@ -94,7 +116,10 @@ const bayou: Lab = {
   pauses: { start: [1000, 1000], line: [500, 500] },
 };
 
-/** COPS (CS 5414, 2018): clusters with copies of a key-value store, which reach each other through the master. */
+/**
+ * COPS (CS 5414, 2018): clusters with copies of a key-value store, which reach each other through
+ * the master.
+ */
 const cops: Lab = {
   name: "cops",
   title: "COPS",
@@ -134,7 +159,8 @@ const chain: Lab = {
     delete: { form: "SONG", does: "tell", isChange: true, to: toHead },
     get: { form: "SONG", does: "tell", to: toTail },
     snapshot: { form: "", does: "tell", isChange: true, to: toHead },
-    // `crash K` at once, `crashAfterReceiving K` and `crashAfterSending K` at the next change. K counts from the head.
+    // `crash K` crashes a server at once; `crashAfterReceiving K` and `crashAfterSending K` do so
+    // at the next change. K counts from the head.
     crash: { form: "K", does: "crash", to: toKth },
     crashAfterReceiving: { form: "K", does: "crash", to: toKth },
     crashAfterSending: { form: "K", does: "crash", to: toKth },
@@ -149,8 +175,8 @@ const chain: Lab = {
 };
 
 /**
- * Three labs with one language: the Paxos chat of CS 5414 (2016 to 2018), and the Raft and peer-to-peer chats of
- * CS 5450. Their servers replicate a chat log.
+ * Three labs that share one script language: the Paxos chat of CS 5414 (2016 to 2018), and the Raft
+ * and peer-to-peer chats of CS 5450. Their servers replicate a chat log.
  */
 const chat: Lab = {
   name: "chat",
@@ -162,8 +188,8 @@ const chat: Lab = {
     msg: { form: "NUMBER WORD", does: "tell" },
     waitForAck: { form: "NUMBER", does: "awaitAcknowledgement" },
     get: { form: "'chatLog'", does: "ask", beforeMs: 1000 },
-    // At once, or after the next message of a type: crashAfterP1b, crashAfterP2b, crashP1a IDS, crashP2a IDS,
-    // crashDecision IDS. Only the servers IDS get that message.
+    // `crash` takes effect at once, and the other crash commands after the next message of their
+    // type. With IDS, only those servers get that message.
     crash: { form: "", does: "crash" },
     crashAfterP1b: { form: "", does: "crash" },
     crashAfterP2b: { form: "", does: "crash" },
@@ -179,7 +205,10 @@ const chat: Lab = {
   pauses: { start: [1000, 3000], restartMs: 2000, line: [0, 0] },
 };
 
-/** Three-phase commit, a playlist (CS 5414, 2016 to 2018): replicas accept each change together or not at all. */
+/**
+ * Three-phase commit, a playlist (CS 5414, 2016 to 2018): replicas accept each change together or
+ * not at all.
+ */
 const commit2016: Lab = {
   name: "commit",
   title: "three-phase commit",
@@ -192,13 +221,14 @@ const commit2016: Lab = {
     delete: { form: "SONG", does: "ask", isChange: true },
     get: { form: "SONG", does: "ask" },
     vote: { form: "'NO'", does: "tell" },
-    // At once, or at the next change: crashBeforeVote, crashAfterVote and crashAfterAck for participants; crashVoteREQ
-    // IDS, crashPartialPreCommit IDS and crashPartialCommit IDS for the coordinator, whose message only IDS get.
+    // `crash` takes effect at once, and the other crash commands at the next change. Those without
+    // IDS are for participants. Those with IDS are for the coordinator, whose message then reaches
+    // only these servers.
     crash: { form: "", does: "crash" },
     crashBeforeVote: { form: "", does: "crash" },
     crashAfterVote: { form: "", does: "crash" },
     crashAfterAck: { form: "", does: "crash" },
-    // Servers exist for both spellings.
+    // Existing servers use either spelling.
     crashVoteREQ: { form: "IDS", does: "crash" },
     crashVoteReq: { form: "IDS", does: "crash" },
     crashPartialPreCommit: { form: "IDS", does: "crash" },
@@ -213,12 +243,18 @@ const commit2016: Lab = {
   pauses: { start: [1000, 3000], line: [1000, 2000] },
 };
 
-/** From 2017 on, a server votes against a URL that is longer than its id plus 5. Only the expected output reveals the year. */
+/**
+ * From 2017 on, a server votes against a URL that is longer than its id plus 5. Only the expected
+ * output reveals the year.
+ */
 const commit2017: Lab = { ...commit2016, name: "commit2017" };
 
 const commit: Lab = { ...commit2016, later: { lab: commit2017, differs: /^\S+ add \S+ \S{6}/m } };
 
-/** All labs but the chatroom. Those with clients come first, whose commands are also servers' commands elsewhere. */
+/**
+ * All labs except the chatroom. Labs with clients come first, since their scripts also have
+ * commands that would match the other labs.
+ */
 export const labs: readonly Lab[] = [bayou, cops, chain, chat, commit];
 
 /** The labs by the names that `ovid grade --lab` takes. */
@@ -229,7 +265,10 @@ export const labsByName: ReadonlyMap<string, Lab | "chatroom"> = new Map<string,
   ["commit2017", commit2017],
 ]);
 
-/** Labs in which the master is part of each submission, so that there is no way to command their servers. */
+/**
+ * Labs in which the master is part of each submission, so that there is no way to command their
+ * servers.
+ */
 const foreignLabs: readonly Pick<Lab, "title" | "sign">[] = [
   {
     title: "Paxos chat with sendMessage",

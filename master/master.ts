@@ -1,5 +1,6 @@
-// The master: runs a script line by line, like the masters before Ovid, except that it asks where they slept, and
-// continues where they crashed or hung. Standard output matches theirs byte for byte; the rest goes to standard error.
+// The master runs a script line by line, like the course's original masters. Unlike them, it polls
+// the servers instead of sleeping, and continues where they crashed or hung. Standard output
+// matches theirs byte for byte; the rest goes to standard error.
 
 import { Fleet, type FleetOptions } from "./fleet.ts";
 import { unknownServer } from "./saved_script.ts";
@@ -15,23 +16,37 @@ import {
 } from "./script.ts";
 import { within } from "./wait.ts";
 
-/** How much more time a server gets to start if its failure counts, since this machine may be a slow one. */
+/**
+ * Extra time for a server to start in a run whose failure counts, since this machine may be slow.
+ */
 const startGraceMs = 7000;
 
-/** A server that accepts connections later than this after the original's pause has not had all of it. */
+/**
+ * A server that starts listening more than this after the original master's pause counts as late,
+ * and gets an extra pause.
+ */
 const lateMs = 50;
 
-/** With the original's pauses: the time between a broadcast and the next command. */
+/** The pause after a broadcast, when running with the original master's pauses. */
 const commandPauseMs = 50;
 
 export interface MasterOptions extends FleetOptions {
-  /** Writes what the original with --debug said about itself, such as `Master started`. Default: nothing. */
+  /**
+   * Writes the lines that the original master printed with --debug, such as `Master started`.
+   * Default: nothing.
+   */
   readonly log?: (line: string) => void;
-  /** At a terminal a mistyped line does not end the session, and the time limit applies to each answer. */
+  /**
+   * Whether a person types the commands. Then a mistyped line does not end the session, and the
+   * time limit applies to each answer.
+   */
   readonly interactive?: boolean;
-  /** Pauses for 3 s after each start and 1 s after each crash, as the original did, instead of asking who is alive. */
+  /**
+   * Pauses for 3 s after each start and 1 s after each crash, as the original did, instead of
+   * asking who is alive.
+   */
   readonly pauses?: boolean;
-  /** Is told which server has answered, right before `out` gets the answer. */
+  /** Called with the server that has answered, right before `out` gets the answer. */
   readonly onAnswer?: (server: string) => void;
 }
 
@@ -41,7 +56,7 @@ interface Pending {
   /** The command, for error messages. */
   readonly what: string;
   readonly since: number;
-  /** When it was answered, or its connection closed. */
+  /** Resolves to the time at which the command was answered, or its connection closed. */
   readonly answered: Promise<number>;
 }
 
@@ -130,7 +145,8 @@ export class Master {
       }
       await this.#awaitPendingAnswer();
     } finally {
-      // Do not wait: a generator that waits for its next line would not return before that line.
+      // Not awaited: a generator that is waiting for its next line would not return until that line
+      // arrives.
       iterator.return?.().catch(() => {});
     }
   }
@@ -177,7 +193,7 @@ export class Master {
     const { pauses = false, launcher } = this.#options;
     const deadline = this.#run.clock.now() + startMsMax;
     if (pauses) await server.endedBefore(deadline);
-    // A foreign server that fails without the pauses is run again.
+    // A foreign server that fails without the pauses is run again, so it needs no grace period now.
     const isRunAgain = launcher.needsPauses === true && !pauses;
     const latest = deadline + (isRunAgain ? 0 : startGraceMs);
     const conversation = await server.reach(latest);
@@ -190,7 +206,7 @@ export class Master {
       return this.#run.fault(`${server.title} ${server.absence} ${when}${hints}`);
     }
     if (pauses) {
-      // Its timers are as late as its port.
+      // A server that opened its port late has also started its timers late, so give it more time.
       const isLate = this.#run.clock.now() > deadline + lateMs;
       return await this.#run.pause(isLate ? crashMsMax : 0);
     }
@@ -208,7 +224,8 @@ export class Master {
     const ask = async () => {
       const answer = await conversation.ask(verb, text);
       if (answer !== undefined || !conversation.hasAnswered) return answer;
-      // Some servers close the connection after each answer, perhaps while the next command is on its way.
+      // Reconnect and ask again: some servers close the connection after each answer, perhaps while
+      // the next command is on its way.
       return await (await server.reach())?.ask(verb, text);
     };
     const answered = ask().then(async (answer) => {
@@ -233,7 +250,8 @@ export class Master {
       return this.#run.mistake(`${title} ${server.absence}, and was not told to broadcast`);
     }
     await within(conversation.tell(text), sleepMsMax, this.#run);
-    // Some servers take all that they read at once for one command, which the original's pace mostly allows.
+    // Pause so that commands arrive separately. Some servers treat each read as one command, which
+    // mostly worked at the original master's pace.
     if (this.#options.pauses) await this.#run.pause(commandPauseMs);
   }
 

@@ -24,8 +24,8 @@ export const thisMachine: Platform = {
   clock: systemClock,
   start: (command, options) => new RealProcess(command, options),
   dial: dialMaster,
-  // Another program may take the port before the server does, but the system reuses a port only after it has given out
-  // the others.
+  // Another program may take the port before the server does, but the system reuses a port only
+  // after it has given out the others.
   freePort() {
     using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
     return listener.addr.port;

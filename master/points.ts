@@ -1,4 +1,4 @@
-// Reads points.json, which says what each test is worth and how it is run. Pure.
+// Reads points.json, which says what each test is worth and how it is run. It has no side effects.
 
 import { z } from "zod";
 import { readJson } from "../core/config/json.ts";
@@ -21,7 +21,7 @@ const worthSchema = z.strictObject({
   /** Whether a wrong output earns points for the lines that are right. */
   partial: z.boolean({ error: "true or false" }).default(false),
   seconds: whole(1, 3600).exactOptional(),
-  /** Draws the script; see drawn_script.ts. */
+  /** The seed from which the script is generated; see drawn_script.ts. */
   seed: z.union([z.int().min(0, { error: seedError }), z.literal("secret")], { error: seedError })
     .exactOptional(),
   /** How many seeds of a simulation are run. */
@@ -34,23 +34,25 @@ const depthMax = 8;
 /** What a test is worth, and how it is run. */
 export type Worth = Readonly<z.infer<typeof worthSchema>>;
 
-/** What a test is worth that points.json does not name. */
+/** The settings of a test that points.json does not name. */
 export const worthDefault: Worth = worthSchema.parse({});
 
 type Fail = (offset: number, why: string) => void;
 
 /**
- * What tests are worth, by their names.
+ * Parses points.json into the settings of each test, keyed by its name.
  *
  * @param tests The names of the tests that have a file of their own.
- * @throws {SyntaxError} with the line of each mistake, such as a test that has neither a file nor a seed.
+ * @throws {SyntaxError} with the line of each mistake, such as a test that has neither a file nor a
+ * seed.
  */
 export function parsePoints(
   bytes: Uint8Array,
   file: string,
   tests: readonly string[],
 ): ReadonlyMap<string, Worth> {
-  // A name that is guessed wrongly names no test, which is an error.
+  // No warning about a guessed encoding is needed: a wrongly decoded name matches no test, which is
+  // an error.
   const text = decodeSavedJson(bytes, file, { onGuess() {} });
   const mistakes: string[] = [];
   const fail: Fail = (offset, why) =>
@@ -77,7 +79,10 @@ export function parsePoints(
   throw new SyntaxError(`Cannot read ${JSON.stringify(file)}: ${mistakes.join("; ")}`);
 }
 
-/** The members; a key that is there twice with different values is a mistake. */
+/**
+ * The members of an object without duplicates. A key that appears twice with different values is an
+ * error.
+ */
 function distinct(object: Field, fail: Fail): Field[] {
   for (const { key, keyOffset, value } of object.members) {
     if (JSON.stringify(value) === JSON.stringify(object.get(key)?.value)) continue;

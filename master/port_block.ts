@@ -1,16 +1,21 @@
-// Ports for a script that runs beside others. All scripts name the same ports, so each gets a block of its own, and its
-// servers move there. The master does not notice: it launches and dials by the ports of the script.
+// Ports for a script that runs beside others. All scripts name the same ports, so each gets a block
+// of its own, and its servers move there. The master does not notice: it launches and dials by the
+// ports of the script.
 
 import { unlessThrown } from "../core/error.ts";
 import { isTaken } from "./busy_ports.ts";
 import { type Platform, thisMachine } from "./platform.ts";
 import type { Launch, Launcher } from "./process.ts";
 
-// Linux gives outgoing connections the ports up to 60999, so none of them takes the port of a server that is down.
+// The blocks lie above Linux's ephemeral ports, which end at 60999, so that no outgoing connection
+// takes the port of a server that is down.
 const firstPort = 61_000;
 const blockPorts = 100;
 const blocks = 45;
-/** A block has the port that claims it, then the master ports, and from here on the ports of links. */
+/**
+ * The offset of the link ports in a block. Before them come the port that claims the block, and the
+ * master ports.
+ */
 const linksAt = 50;
 
 export class PortBlock implements Disposable {
@@ -21,8 +26,8 @@ export class PortBlock implements Disposable {
   }
 
   /**
-   * Claims a block whose ports are all free; undefined if all are in use. The port of a server that is down looks free, so
-   * the claim listens on the first port, which other graders see too.
+   * Claims a block whose ports are all free; undefined if all are in use. The port of a server that
+   * is down looks free, so the claim listens on the first port, which other graders see too.
    */
   static claim(): PortBlock | undefined {
     for (let first = firstPort; first < firstPort + blocks * blockPorts; first += blockPorts) {
@@ -35,7 +40,7 @@ export class PortBlock implements Disposable {
     return undefined;
   }
 
-  /** Moves the servers of one run of a script into this block. */
+  /** Relocates the servers of one script run to this block's ports. */
   move(launcher: Launcher, machine: Platform = thisMachine): Move {
     return new Move(launcher, this.#claim.addr.port, machine);
   }
@@ -51,7 +56,7 @@ export class Move {
   readonly platform: Platform;
   readonly #first: number;
   readonly #refusal = new AbortController();
-  /** The master ports in the block, by those of the script. */
+  /** Maps each master port of the script to its port in the block. */
   readonly #masters = new Map<number, number>();
   /** The ports of links, as they would be without the move. */
   readonly #links = new Set<number>();
@@ -71,7 +76,10 @@ export class Move {
     };
   }
 
-  /** Aborts if a server cannot move, or would behave differently in the block. The run then says nothing. */
+  /**
+   * Aborts if a server cannot move, or would behave differently in the block. The run's result is
+   * then discarded.
+   */
   get refused(): AbortSignal {
     return this.#refusal.signal;
   }
@@ -94,7 +102,8 @@ export class Move {
     const lowest = Math.min(...this.#links);
     const shift = this.#first + linksAt - lowest;
     const fits = shift >= 0 && Math.max(...this.#links) - lowest < blockPorts - linksAt;
-    // A script that gives one port to a link and to a master must fail, but the move would part the two.
+    // A script that uses one port for both a link and a master must fail, but relocating would
+    // separate the two and hide that.
     if (!fits || !this.#links.isDisjointFrom(this.#masters)) return this.#refuse();
     return { ...launch, masterPort, portOffset: launch.portOffset + shift };
   }

@@ -1,6 +1,7 @@
-// Servers as processes: starts them, kills them, and notices their end. None of them outlives the master, even if the
-// master is killed. Ovid's own boxes end with their standard input. Any other server runs in a process group of its
-// own, beside a guardian that kills the group when its standard input ends.
+// Servers as processes: starts them, kills them, and notices their end. None of them outlives the
+// master, even if the master is killed. Ovid's own boxes end with their standard input. Any other
+// server runs in a process group of its own, beside a guardian that kills the group when its
+// standard input ends.
 
 import { Buffer } from "node:buffer";
 import { unlessThrown } from "../core/error.ts";
@@ -16,7 +17,9 @@ export interface Launch extends Pick<StartCommand, "box" | "count" | "lab"> {
   readonly masterPort: number;
   /** The difference between this run's ports and those in the script and the grid. */
   readonly portOffset: number;
-  /** The folder where this server keeps its data across crashes; undefined if the server chooses. */
+  /**
+   * The folder where this server keeps its data across crashes; undefined if the server chooses.
+   */
   readonly dataDir?: string | undefined;
   /** The grid; only in the box dialect. */
   readonly gridFile?: string | undefined;
@@ -28,23 +31,31 @@ export interface LaunchCommand {
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** Whether the server ends by itself when its standard input does. Any other server gets a guardian. */
+  /**
+   * Whether the server exits by itself when its standard input closes. Any other server gets a
+   * guardian.
+   */
   readonly supervised: boolean;
 }
 
 export interface Launcher {
-  /** @throws {Error} if there can be no such server. */
+  /** @throws {Error} if such a server cannot be started. */
   launch(launch: Launch): LaunchCommand;
   /**
-   * The ports at which the servers of this run link to each other, all of which move with `portOffset`. Undefined if the
-   * server uses more than these, its master port and its data folder, or would behave differently on other ports. Scripts
-   * run side by side only with a launcher that knows this.
+   * The ports at which the servers of this run link to each other, all of which move with
+   * `portOffset`. Undefined if the server uses more than these, its master port and its data
+   * folder, or would behave differently on other ports. Scripts run side by side only with a
+   * launcher that knows this.
    */
   linkPorts?(launch: Launch): readonly number[] | undefined;
-  /** Why it can start no server at all; undefined if it may. Labs have further programs, which are not looked at. */
+  /**
+   * Why this launcher cannot start any server; undefined if it may. The further programs of labs
+   * are not checked.
+   */
   validate?(): string | undefined;
   /**
-   * Whether the servers are foreign ones, which may rely on the original master's pauses after each start and crash.
+   * Whether the servers are foreign ones, which may rely on the original master's pauses after each
+   * start and crash.
    */
   readonly needsPauses?: boolean;
   /** The folder in which foreign servers run, and may keep files. */
@@ -59,7 +70,7 @@ export type ServerProcess = Pick<RealProcess, "ending" | "vanished" | "lastOutpu
 export interface ProcessOptions {
   /** Receives each line that the server prints; undefined to keep only the end of its output. */
   readonly onLine?: ((line: string) => void) | undefined;
-  /** Times the wait for the end of its output. Default: real time. */
+  /** The clock for the wait for the end of the output. Default: real time. */
   readonly clock?: Clock;
 }
 
@@ -67,10 +78,12 @@ const lastOutputBytesMax = 2048;
 const outputEndMs = 200;
 const floodBytes = 16 * 1024;
 
-// The server starts in the background and does not read the pipe. When the shell's `read` ends, the group is killed.
-// Standard output carries the exit code of the server's script, which may have put the server into the background in
-// either case. Everything the script starts inherits this output as descriptor 3, so its end shows that all of them are
-// gone. The arguments of the second shell do not include the server's name, so `pkill -f` does not find it.
+// The guardian's shell script. It starts the server in the background, detached from the input
+// pipe. When the shell's `read` ends, the group is killed. Standard output carries the exit code of
+// the server's script, which may have left a server running whatever that code is. Everything the
+// script starts inherits this output as descriptor 3, so its end shows that all of them are gone.
+// The arguments of the second shell do not include the server's name, so `pkill -f` does not find
+// it.
 const guardian = (output: "/dev/null" | "&2") =>
   `{ "$@" </dev/null 3>&1 >${output}; echo "$?"; } & exec sh -c 'read -r end; kill -9 0' >/dev/null 2>&1`;
 
@@ -82,7 +95,7 @@ export function describeEnd({ code, signal }: Exit): string {
 type Exit = Pick<Deno.CommandStatus, "code" | "signal">;
 
 export class RealProcess {
-  /** How it ended, such as `ended with code 1`; undefined while it may be running. */
+  /** How the process ended, such as `ended with code 1`; undefined while it may be running. */
   ending: string | undefined;
   /** Whether the start script succeeded, but seems to have left no server in the background. */
   vanished = false;
@@ -92,7 +105,7 @@ export class RealProcess {
   readonly #errors: Output;
   readonly #outputs: Output[];
   readonly #codes: Output | undefined;
-  /** The process or group to kill. Undefined once it is gone, since another one may get its number. */
+  /** The process or group to kill. Undefined once it is gone, since the system may reuse its id. */
   #target: number | undefined;
 
   /** @throws {Error} if the command cannot be run. */
@@ -135,7 +148,7 @@ export class RealProcess {
     return this.#child.pid;
   }
 
-  /** The end of its standard error output. */
+  /** The end of the process's standard error. */
   lastOutput(): Promise<string> {
     return this.#errors.last();
   }
@@ -152,16 +165,19 @@ export class RealProcess {
 }
 
 interface OutputOptions extends ProcessOptions {
-  /** Whether it is read at full speed. By default a flood is slowed down, so that answers can be read meanwhile. */
+  /**
+   * Whether the stream is read at full speed. By default, heavy output is throttled so that answers
+   * can be read meanwhile.
+   */
   readonly isUrgent?: boolean;
-  /** Is told of a line that is too long. No more lines are passed on then. */
+  /** Called if a line is too long. No more lines are passed on after that. */
   readonly onOverflow?: (problem: string) => void;
 }
 
-/** One output stream of a process: keeps its end, and passes on its lines. */
+/** One output stream of a process. It keeps the last bytes, and passes on each line. */
 export class Output {
   readonly lines = new RawLines();
-  /** Resolves when no process can write to it any more. */
+  /** Resolves when no process can write to the stream any more. */
   readonly finished: Promise<void>;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
   readonly #options: OutputOptions;
@@ -173,13 +189,15 @@ export class Output {
     this.finished = this.#read();
   }
 
-  /** Its last text, once that is complete or a short wait is over. */
+  /** The last text of the stream, once it has ended or a short wait is over. */
   async last(): Promise<string> {
     await this.ended();
     return new TextDecoder().decode(this.#tail).trim();
   }
 
-  /** Waits briefly for its end: a process that escaped from the group may keep it open. */
+  /**
+   * Waits briefly for the stream to end. A process that escaped from the group may keep it open.
+   */
   async ended(): Promise<void> {
     await within(this.finished, outputEndMs, this.#options);
   }
@@ -201,7 +219,8 @@ export class Output {
           this.lines.push(next.value).forEach(passOn);
         } catch (error) {
           if (error instanceof RangeError) this.#options.onOverflow?.(error.message);
-          // An endless line is not worth passing on, but reading must continue so that the server is not blocked.
+          // An endless line is not worth passing on, but reading must continue so that the server
+          // is not blocked.
           passOn = undefined;
         }
       }

@@ -1,5 +1,5 @@
-// Formats the results of a grading: one line for each test, the differences where there are any, and a summary; or
-// everything as JSON.
+// Formats the results of a grading: one line for each test, the differences where there are any,
+// and a summary; or everything as JSON.
 
 import { green, red } from "@std/fmt/colors";
 import { printable, printableEntry, printableLines } from "../core/text/escape.ts";
@@ -7,18 +7,21 @@ import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import type { DiffLine } from "./diff.ts";
 import type { Question } from "./script_run.ts";
 
-/** The verdict on a test. `ungraded`: it did not run, through no fault of the server. */
+/**
+ * The verdict on a test. `ungraded` means that it could not be judged, through no fault of the
+ * server.
+ */
 export type Verdict = "correct" | "wrong" | "timeout" | "error" | "ungraded";
 
 /** A line of a comparison, and the command that it answers where that is known. */
 export type ComparedLine = DiffLine & Partial<Question>;
 
-/** When students see a test, where they are shown results, in the words of Gradescope. */
+/** Gradescope's values for when students can see a test's result. */
 export const visibilities = ["visible", "after_due_date", "after_published", "hidden"] as const;
 
 export type Visibility = typeof visibilities[number];
 
-/** A test that has run, or could not. */
+/** The result of running a test, or of failing to run it. */
 export interface TestRun {
   /** The script's path below the folder, without `.input`. */
   readonly name: string;
@@ -30,12 +33,12 @@ export interface TestRun {
   readonly faults: readonly string[];
   /** The master's standard error output, including the problems in `faults`. */
   readonly notes: readonly string[];
-  /** Undefined if the test did not run. */
+  /** The expected and the actual output; undefined if the test did not run. */
   readonly expected?: string;
   readonly actual?: string;
   /** Undefined if the output is the expected one. */
   readonly diff?: readonly ComparedLine[];
-  /** What is wrong with the test's own files, if the verdict counts all the same. */
+  /** Problems in the test's own files that did not invalidate the verdict. */
   readonly warnings?: readonly string[];
   /** How the first run failed, if the script was run again with the pauses. */
   readonly firstRun?: Pick<TestRun, "verdict" | "faults" | "diff">;
@@ -43,13 +46,13 @@ export interface TestRun {
 
 /** A file that looks like a part of a test, and is not used. */
 export interface Skipped {
-  /** Its path below the folder. */
+  /** The file's path below the folder. */
   readonly file: string;
   readonly why: string;
 }
 
 export interface TestResult extends TestRun {
-  /** The points that it earned; undefined if it is ungraded. */
+  /** The points that the test earned; undefined if it is ungraded. */
   readonly points?: number;
   readonly pointsMax: number;
   readonly visibility: Visibility;
@@ -90,7 +93,7 @@ export function allPass(report: Report): boolean {
     report.tests.every(({ verdict }) => verdict === "correct");
 }
 
-/** The points of all tests that are graded, and of all. */
+/** The points that the tests have earned, and the most that they could earn. */
 export function sumOf(tests: readonly TestResult[]): { points: number; pointsMax: number } {
   return {
     points: tests.reduce((sum, { points = 0 }) => sum + points, 0),
@@ -146,7 +149,7 @@ function formatSum(report: Report, style: ReportStyle): string {
   const { passed, ungraded, points, pointsMax } = jsonReport(report);
   const count = [
     `${passed} of ${tests.length} correct`,
-    // Without a points.json each test is worth one point.
+    // Omit the points if they only repeat the count, as when there is no points.json.
     ...points === passed && pointsMax === tests.length ? [] : [`${points} of ${pointsMax} points`],
     ...ungraded === 0 ? [] : [`${ungraded} not graded`],
   ].join(", ");
@@ -201,7 +204,7 @@ function formatDiff(
 }
 
 function formatLine(side: DiffLine["side"], line: string, colour: boolean): string {
-  // Trailing blanks count, but they are invisible.
+  // Show trailing spaces as dots, since they count but are invisible.
   const text = line.replace(/ +$/, (blanks) => "·".repeat(blanks.length));
   if (side === "both") return `  ${text}`;
   const marked = side === "expected" ? `- ${text}` : `+ ${text}`;

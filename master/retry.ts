@@ -3,7 +3,7 @@
 import type { Contention } from "./fair_clock.ts";
 import type { TestRun } from "./report.ts";
 
-/** One run of a test, and what other programs did to it. */
+/** One run of a test, and how much other programs hindered it. */
 export interface Attempt {
   readonly run: TestRun;
   readonly contention: Contention;
@@ -16,13 +16,16 @@ export interface RetryOptions {
   readonly onWait?: ((why: string) => void) | undefined;
 }
 
-/** Why a test is ungraded that other programs kept from running. */
+/** The reason given for a test that is ungraded because other programs kept it from running. */
 export const tooBusy =
   "The machine was too busy for a fair verdict; grade again when its load is lower";
 
 const attemptsMax = 3;
 
-/** Repeats a test until its verdict counts. If none does, the test is ungraded. */
+/**
+ * Repeats a test until a verdict can be trusted despite the load. After `attemptsMax` runs, the
+ * test is ungraded.
+ */
 export async function retryUnderLoad(
   attempt: () => Promise<Attempt>,
   { earlier, signal, onWait }: RetryOptions,
@@ -48,7 +51,8 @@ export async function retryUnderLoad(
 
 function counts({ run, contention }: Attempt, failures: readonly Attempt[]): boolean {
   if (run.verdict === "correct" || run.verdict === "ungraded" || contention === "none") return true;
-  // Slowed servers had all of their time, and bad luck seldom gives the same output twice.
+  // A repeated failure counts if the servers were only slowed: they still had all their time, and
+  // bad luck seldom gives the same output twice.
   return contention === "slowed" &&
     failures.some((other) =>
       other.contention !== "starved" && other.run.verdict === run.verdict &&

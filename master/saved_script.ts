@@ -1,5 +1,6 @@
-// Reads a script as a person wrote it, before it runs: removes comments, restores the spelling of commands, and finds the
-// lines that no server could get right. Lines keep their numbers. Pure.
+// Reads a script as a person wrote it, before it runs: removes comments, restores the spelling of
+// commands, and finds the lines that no server could get right. Lines keep their numbers. It has no
+// side effects.
 
 import { oneOf, quote } from "../core/text/wording.ts";
 import type { Lab } from "./labs.ts";
@@ -7,19 +8,20 @@ import { type Dialect, parseLine, strip, wordsOf } from "./script.ts";
 
 /** Something that is wrong with a line of a test's file. */
 export interface Flaw {
-  /** The first is 1. */
+  /** The line's number, from 1. */
   readonly line: number;
   readonly why: string;
   /**
-   * `fatal`: the test cannot run. `doubtful`: it runs, but a failure may be the fault of this line, and does not count.
-   * `unmeetable`: a clear expectation that no server can meet. It is doubtful for a submission; Ovid's own servers are
-   * run to find such lines, and fail them. `harmless`: the verdict counts.
+   * `fatal`: the test cannot run. `doubtful`: it runs, but a failure may be the fault of this line,
+   * and does not count. `unmeetable`: a clear expectation that no server can meet. That counts as
+   * doubtful for a submission, but fails Ovid's own servers, which are run to find such lines.
+   * `harmless`: the verdict counts.
    */
   readonly weight: "fatal" | "doubtful" | "unmeetable" | "harmless";
 }
 
 export interface Script {
-  /** What a master runs. */
+  /** The cleaned script that a master runs. */
   readonly text: string;
   readonly flaws: readonly Flaw[];
 }
@@ -31,7 +33,10 @@ export function isComment(line: string): boolean {
   return /^\s*(#|\/\/)/.test(line);
 }
 
-/** A line of a chatroom script without its comment, and with its command in lower case. A message stays as it is. */
+/**
+ * A line of a chatroom script without its comment, and with its command in lower case. A message
+ * stays as it is.
+ */
 export function cleanLine(written: string): string {
   if (isComment(written)) return "";
   const line = strip(written).trimStart();
@@ -45,7 +50,10 @@ export function cleanLine(written: string): string {
   return isKnown ? words.with(at, verb).join(" ") : line;
 }
 
-/** A line of a lab's script without its comment, with single blanks, and with its command spelled as the lab does. */
+/**
+ * A line of a lab's script without its comment, with single blanks, and with its command spelled as
+ * the lab does.
+ */
 export function cleanLabLine(written: string, lab: Lab): string {
   if (isComment(written)) return "";
   const all = written.trim().split(/\s+/);
@@ -57,7 +65,7 @@ export function cleanLabLine(written: string, lab: Lab): string {
   if (verb === undefined) return all.join(" ");
   const form = formOf(lab, verb);
   const words = all.slice(at + 1);
-  // A word that the command needs may begin like a comment: the URL #1.
+  // A required argument is never a comment, even if it begins like one, as the URL #1 does.
   const needed = form.filter((name) => name !== "IDS").length;
   const end = words.findIndex((word, index) => index >= needed && isComment(word));
   const spelled = words.slice(0, end < 0 ? undefined : end).map((word, index) => {
@@ -74,7 +82,8 @@ function formOf(lab: Lab, verb: string): string[] {
 /**
  * Reads a script of the chatroom.
  *
- * @param expected Its expected output. A test may be about what the master prints for an invalid line.
+ * @param expected The script's expected output. A test may expect what the master prints for an
+ * invalid line.
  */
 export function readScript(text: string, dialect: Dialect, expected: string): Script {
   const awaited = new Set(expected.split("\n").map(strip));
@@ -117,7 +126,10 @@ export function readScript(text: string, dialect: Dialect, expected: string): Sc
   return { text: lines.join("\n"), flaws };
 }
 
-/** Reads a script of a later lab. Its masters skipped what they did not know, so no flaw keeps it from running. */
+/**
+ * Reads a script of a later lab. The original masters skipped unknown commands, so no flaw is
+ * fatal.
+ */
 export function readLabScript(text: string, lab: Lab, expected: string): Script {
   const lines = text.split("\n").map((line) => cleanLabLine(line, lab));
   const started = new Set<string>();
@@ -146,7 +158,7 @@ export function readLabScript(text: string, lab: Lab, expected: string): Script 
 
 const numbers = /^(N|PORT|K|IDS|SERVER|CLUSTERS?|PARTITIONS|SECONDS)$/;
 
-/** What a line should look like; undefined if it does. */
+/** The form that a line should have; undefined if it has that form. */
 function expectedForm(
   lab: Lab,
   id: string,

@@ -1,6 +1,7 @@
-// Decides when each test of a folder runs, and reports the results in the order of the tests. Tests first run side by
-// side, where they can. A test may fail there because its neighbours took the processor, so only a pass counts, or a
-// failure that no load can cause. All other tests then run alone, one after the other.
+// Decides when each test of a folder runs, and reports the results in the order of the tests. Tests
+// first run side by side, where they can. A test may fail there because its neighbours took the
+// processor, so only a pass counts, or a failure that no load can cause. All other tests then run
+// alone, one after the other.
 
 import { type Worth, worthDefault } from "./points.ts";
 import { plainRun, type Report, type Skipped, type TestResult, type TestRun } from "./report.ts";
@@ -11,11 +12,14 @@ import { either, until } from "./wait.ts";
 /** What has happened to the test at `index`. */
 export type Step =
   | { readonly kind: "begun"; readonly name: string }
-  /** It has run beside others, and must run alone: it did not pass, or it has no `run` because it could not go on. */
+  /**
+   * The test has run in parallel and must run again alone. It did not pass, or it has no `run`
+   * because it could not continue.
+   */
   | { readonly kind: "postponed"; readonly name: string; readonly run: TestRun | undefined }
-  /** It has its result, which waits for those of earlier tests. */
+  /** The test has finished, but its result is held until those of earlier tests are reported. */
   | { readonly kind: "held"; readonly name: string }
-  /** These come in the order of the tests. */
+  /** The test's result. These steps come in the order of the tests. */
   | { readonly kind: "ended"; readonly result: TestResult };
 
 export type Progress = Step & {
@@ -28,20 +32,24 @@ export type Progress = Step & {
 };
 
 export interface ScheduleOptions {
-  /** For each test that points.json gives no `seconds`; two minutes by default. */
+  /**
+   * The time limit of each test for which points.json gives no `seconds`; two minutes by default.
+   */
   readonly timeoutMs?: number | undefined;
   /** How many tests may run at once; one by default. */
   readonly jobs?: number | undefined;
-  /** The share of the jobs that may begin a test now, above 0; by default all. */
+  /** Returns the share of the jobs that may begin a test now, which is above 0. Default: all. */
   readonly capacity?: (() => number) | undefined;
   readonly onProgress?: (progress: Progress) => void;
-  /** Called after each test with a report on all: those that have not ended yet are ungraded. */
+  /**
+   * Called after each test with a report on all tests. Those that have not ended yet are ungraded.
+   */
   readonly onReport?: (report: Report) => void;
   /** Stops the grading at once; the report has the tests that had ended. */
   readonly signal?: AbortSignal;
 }
 
-/** What ends one run of a test. */
+/** The timeout and the abort signal of one run of a test. */
 export interface Limits {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
@@ -49,9 +57,9 @@ export interface Limits {
 
 type Grade<T> = (test: FoundTest, limits: Limits) => Promise<T>;
 
-/** Runs one test after another, beside other jobs. */
+/** A worker that runs tests one at a time, in parallel with other workers. */
 export interface Job extends Disposable {
-  /** Undefined if this test can only run alone. */
+  /** Grades a test; resolves to undefined if the test can only run alone. */
   readonly grade: Grade<TestRun | undefined>;
 }
 
@@ -61,15 +69,18 @@ export interface Grading extends ScheduleOptions {
   readonly skipped?: readonly Skipped[];
   /** Grades a test while no other one runs. */
   readonly grade: Grade<TestRun>;
-  /** Whether a failure beside other tests counts, since no load can have caused it; by default none does. */
+  /**
+   * Whether a failure beside other tests counts, since no load can have caused it; by default none
+   * does.
+   */
   readonly isConclusive?: (run: TestRun) => boolean;
-  /** Undefined if there is no room for another job. */
+  /** Creates a worker; undefined if there is no room for another. */
   readonly openJob: () => Job | undefined;
 }
 
 const capacityPoll = { firstMs: 10, factor: 4, mostMs: 2000 };
 
-/** A run with its points. */
+/** Adds the earned and the possible points to a run. */
 export function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
   const mine = worth.get(run.name) ?? worthDefault;
   const points = earned(run, mine);
@@ -89,10 +100,10 @@ export class Schedule {
   readonly #failure = new AbortController();
   readonly #signal: AbortSignal;
   readonly #running = new Set<string>();
-  /** By the index of the test, as are the failures beside others. */
+  /** The results, and the failures of parallel runs, both keyed by the index of the test. */
   readonly #results = new Map<number, TestResult>();
   readonly #failures = new Map<number, TestRun>();
-  /** The results before this index have been passed on. */
+  /** The index of the next result to report. */
   #turn = 0;
 
   constructor(folder: string, found: readonly FoundTest[], grading: Grading) {

@@ -1,5 +1,5 @@
-// Parses chatroom scripts as the masters before Ovid did: the command in each line, and for an invalid line, what those
-// masters did about it. Pure: it has no side effects.
+// Parses chatroom scripts as the masters before Ovid did: the command in each line, and for an
+// invalid line, what those masters did about it. It has no side effects.
 
 import { quote } from "../core/text/wording.ts";
 
@@ -48,9 +48,12 @@ export interface AskCommand {
 
 export interface Malformed {
   readonly kind: "malformed";
-  /** The original's output on standard output; undefined where it printed nothing. */
+  /** What the original master printed on standard output; undefined if it printed nothing. */
   readonly said?: string;
-  /** What the original did. Where it crashed, at once or later, Ovid continues and remembers the error. */
+  /**
+   * What the original master did with this line. Where it crashed, at once or later, Ovid continues
+   * and records the error.
+   */
   readonly original: "went on" | "exited" | "crashed";
   /** The error for standard error. */
   readonly error: string;
@@ -69,7 +72,7 @@ export const verbs: readonly string[] = ["start", "get", "alive", "broadcast", "
 /** The longest sleep that a timer can measure, about 24 days. */
 export const sleepMsMax: number = 2 ** 31 - 1;
 
-/** `text` without surrounding white space, as the original defined it. */
+/** `text` without surrounding white space, as the original master defined it. */
 export function strip(text: string): string {
   return text.replace(edges, "");
 }
@@ -98,7 +101,7 @@ export function parseLine(text: string, dialect: Dialect): ParsedLine {
     return invalidCommand(line, dialect, dialect === "numeric" ? "exited" : "went on");
   }
   const rest = strip(line.slice(first.length));
-  // The original looked for `sleep` before it looked for a server's number.
+  // The original master looked for `sleep` before it looked for a server's number.
   if (first === "sleep") return parseSleep(rest);
   if (dialect === "numeric" && !integerForm.test(first)) {
     const hint = first.includes(":") ? "; boxes with addresses need the grid that they are in" : "";
@@ -106,7 +109,8 @@ export function parseLine(text: string, dialect: Dialect): ParsedLine {
     return exited(`Invalid pid: ${first}`, error);
   }
   if (!verbs.includes(verb)) return invalidCommand(line, dialect, "went on");
-  // Compared exactly, as in the original: two different, very large numbers are two servers.
+  // Use BigInt to compare exactly, as the original master did: two different, very large numbers
+  // are two servers.
   const box = dialect === "numeric" ? String(BigInt(first.replace("+", ""))) : first;
   if (box.startsWith("-") && dialect === "numeric") {
     return failed(`Cannot use ${quote(first)} as a server, expected 0 or higher`);
@@ -125,8 +129,8 @@ export function parseLine(text: string, dialect: Dialect): ParsedLine {
 }
 
 /**
- * The dialect of a whole script; undefined if no line reveals it. Lines that start servers are the best evidence: in a
- * script with a mistake, other lines may name invalid servers.
+ * The dialect of a whole script; undefined if no line reveals it. Lines that start servers are the
+ * best evidence: in a script with a mistake, other lines may name invalid servers.
  */
 export function recogniseDialect(text: string): Dialect | undefined {
   const lines = text.split("\n").map(wordsOf).filter(([first = "", verb = ""]) =>
@@ -161,7 +165,8 @@ function parseNumericStart(box: string, words: readonly string[]): StartCommand 
       `Cannot start server ${box} of ${quote(countText)}, expected a number of servers`,
     );
   }
-  // The original started such a server, and its peers crashed.
+  // Refuse an id beyond the count. The original master started such a server, and its peers
+  // crashed.
   if (Number(box) >= count) {
     return failed(
       `Cannot start server ${box} of ${count}, expected a server from 0 to ${count - 1}`,

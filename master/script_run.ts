@@ -1,17 +1,21 @@
-// One run of a script, as both masters and their servers see it: its time, its faults, and how it has ended.
+// The state of one run of a script, shared by its master and servers: its clock, its faults, and
+// how it ended.
 
 import type { Clock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { type Platform, thisMachine } from "./platform.ts";
 import { either } from "./wait.ts";
 
-/** The original's time limit for a script. */
+/** The original master's time limit for a script. */
 export const timeoutMsDefault = 120_000;
 
 export interface RunOptions {
   /** Default: this machine. */
   readonly platform?: Platform | undefined;
-  /** Writes a line of standard output, which matches the original's byte for byte, and says what it answers. */
+  /**
+   * Writes a line of standard output, which matches the original master's byte for byte. `question`
+   * is the command that the line answers.
+   */
   readonly out: (line: string, question?: Question) => void;
   /** Writes a line to standard error. */
   readonly note: (line: string) => void;
@@ -24,7 +28,7 @@ export interface RunOptions {
 
 /** A command of a script that a server must answer. */
 export interface Question {
-  /** The number of its line; the first is 1. */
+  /** The command's line number, from 1. */
   readonly line: number;
   readonly command: string;
   /** The server, as the script names it. */
@@ -32,13 +36,18 @@ export interface Question {
 }
 
 export interface ScriptResult {
-  /** What ended it: the end of the script, the time limit, or the signal. */
+  /** What ended the run: the end of the script, the time limit, or the signal. */
   readonly ended: "script" | "timeout" | "signal";
-  /** 0 if all went well, 1 if something was wrong, 124 after the time limit, 130 after the signal. */
+  /**
+   * 0 if all went well, 1 if something was wrong, 124 after the time limit, 130 after the signal.
+   */
   readonly exitCode: number;
-  /** Whether this machine kept a server from starting, so that the run says nothing about the servers. */
+  /**
+   * Whether this machine kept a server from starting, so that the run says nothing about the
+   * servers.
+   */
   readonly hindered: boolean;
-  /** The problems that were noted and would have crashed or hung the original. */
+  /** The problems that would have crashed or hung the original master. */
   readonly faults: readonly string[];
   /** The end of each server's standard error, below a heading, unless a fault quotes it. */
   readonly errorOutputs: readonly string[];

@@ -19,13 +19,14 @@ export interface ServerOptions extends ConversationEvents {
   readonly title: string;
   /** The name in the servers' own output. */
   readonly canonical: string;
-  /** The port on which it takes commands. */
+  /** The port on which the server takes commands. */
   readonly port: number;
   readonly run: ScriptRun;
   readonly process: ServerProcess;
 }
 
-// Short enough to lose little time, long enough not to disturb a server that is starting.
+// The polling intervals are short enough to lose little time, and long enough not to disturb a
+// starting server.
 const dialBackoff = { firstMs: 10, factor: 1.5, mostMs: 50 };
 
 const checkBackoff = { firstMs: 5, factor: 2, mostMs: 40 };
@@ -37,9 +38,9 @@ export class Server {
   readonly title: string;
   readonly canonical: string;
   readonly port: number;
-  /** When the script crashed it, by the clock of its platform. */
+  /** When the script crashed this server, by the platform's clock. */
   crashedAt: number | undefined;
-  /** Whether it still accepted connections after its crash. */
+  /** Whether the server still accepted connections after its crash. */
   survived = false;
   #conversation: Conversation | undefined;
 
@@ -48,7 +49,7 @@ export class Server {
     ({ name: this.name, title: this.title, canonical: this.canonical, port: this.port } = options);
   }
 
-  /** The conversation with it, if one is open. */
+  /** The conversation with the server, if one is open. */
   get conversation(): Conversation | undefined {
     return this.#conversation?.closed === false ? this.#conversation : undefined;
   }
@@ -61,13 +62,16 @@ export class Server {
         (vanished ? " (its script left nothing running)" : "");
   }
 
-  /** Where it listens instead, for an error message: in some languages, `localhost` is only this address. */
+  /**
+   * A hint for an error message if the server listens on [::1] instead, which is all that
+   * `localhost` means in some languages.
+   */
   async misplaced(): Promise<string> {
     const dial = (port: number) => this.#options.run.platform.dial(port, "[::1]");
     return await accepts(this.port, dial) ? "; it listens on [::1], expected 127.0.0.1" : "";
   }
 
-  /** Whether it has ended by itself, as far as the system reports. */
+  /** Whether the server has ended by itself, as far as the system reports. */
   get ended(): boolean {
     return this.#options.process.ending !== undefined;
   }
@@ -77,7 +81,7 @@ export class Server {
     await until(() => this.ended, deadline, dialBackoff, this.#options.run);
   }
 
-  /** What it has sent without saying where that ends, for an error message; empty if there is nothing. */
+  /** Describes the server's unterminated answer, for an error message; empty if there is none. */
   takeIncomplete(): string {
     const incomplete = this.conversation?.takeIncomplete().slice(0, shownMax) ?? "";
     return incomplete === ""
@@ -90,7 +94,8 @@ export class Server {
   }
 
   /**
-   * The conversation with the server. Opens one if necessary, before `deadline` and while its process may be running.
+   * The conversation with the server. Opens one if necessary, before `deadline` and while its
+   * process may be running.
    */
   async reach(deadline = 0): Promise<Conversation | undefined> {
     if (this.crashedAt !== undefined) return undefined;
@@ -106,7 +111,10 @@ export class Server {
     return this.#conversation = new Conversation(connection, this.#options, run.clock);
   }
 
-  /** Kills the server, and waits until its port is closed. If it is still open at `deadline`, the server has survived. */
+  /**
+   * Kills the server, and waits until its port is closed. If it is still open at `deadline`, the
+   * server has survived.
+   */
   async crash(deadline: number): Promise<void> {
     const { clock, signal } = this.#options.run;
     this.crashedAt = clock.now();
@@ -114,14 +122,17 @@ export class Server {
     this.survived = !await this.silent(deadline, signal) && !signal.aborted;
   }
 
-  /** Waits until its port is closed. Returns whether that happened before `deadline`. */
+  /** Waits until the server's port is closed. Returns whether that happened before `deadline`. */
   async silent(deadline: number, signal?: AbortSignal): Promise<boolean> {
     const { clock, dial } = this.#options.run.platform;
     const isClosed = async () => !await accepts(this.port, dial);
     return await until(isClosed, deadline, dialBackoff, { clock, signal });
   }
 
-  /** Asks who is alive until the names in the answer are right. Returns whether that happened before `deadline`. */
+  /**
+   * Asks who is alive until the names in the answer are right. Returns whether that happened before
+   * `deadline`.
+   */
   async lists(isRight: (alive: readonly string[]) => boolean, deadline: number): Promise<boolean> {
     const { run } = this.#options;
     let isListed = false;
@@ -135,19 +146,21 @@ export class Server {
 
   /** Kills the server and everything it has started. */
   async kill(): Promise<void> {
-    // The end that closes first keeps the port busy for a while. So we close first, and any server can start again.
+    // The side that closes first keeps its port in TIME_WAIT. So the master closes first, and any
+    // server can restart at once.
     const closed = this.#conversation?.close();
-    // The socket closes only once its pending read has ended. A blocked write may need the kill.
+    // The socket closes only once its pending read has ended. The wait is limited, since a blocked
+    // write may end only with the kill.
     if (closed !== undefined) await within(closed, crashMsMax, { clock: this.#options.run.clock });
     await this.#options.process.kill();
     await closed;
   }
 }
 
-/** How long the original slept after each start. */
+/** How long the original master slept after each start. */
 export const startMsMax = 3000;
 
-/** How long the original slept after a crash. */
+/** How long the original master slept after a crash. */
 export const crashMsMax = 1000;
 
 /** The servers that an answer to `alive` lists. */

@@ -1,4 +1,5 @@
-// Finds the tests of a folder: the scripts, their expected output, and their grids; and grids that are to be simulated.
+// Finds the tests of a folder: the scripts, their expected output, and their grids; and grids that
+// are to be simulated.
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { parseGrid } from "../core/config/parse.ts";
@@ -13,16 +14,16 @@ import { parsePoints, type Worth } from "./points.ts";
 import type { Skipped, TestRun } from "./report.ts";
 
 export interface FoundTest {
-  /** Its path below the folder, without `.input` or `.json`. */
+  /** The test's path below the folder, without `.input` or `.json`. */
   readonly name: string;
-  /** The path of the script or the grid; for a script that is drawn, the file that has its seed. */
+  /** The path of the script or the grid; for a generated script, the file that has its seed. */
   readonly input: string;
   readonly drawn?: DrawnScript;
 }
 
 const depthMax = 32;
 
-/** The tests of a folder, each kind by name. */
+/** The tests of a folder, each kind sorted by name. */
 export interface FoundTests {
   readonly scripts: FoundTest[];
   /** Grid files with a "simulation". */
@@ -32,8 +33,8 @@ export interface FoundTests {
 }
 
 /**
- * All tests in a folder and its subfolders, by name. Names that begin with a dot are skipped: editors leave such files, and
- * archives from a Mac have a `._NAME` for each file.
+ * All tests in a folder and its subfolders, by name. Names that begin with a dot are skipped:
+ * editors leave such files, and archives from a Mac have a `._NAME` for each file.
  *
  * @throws {Error} if a folder cannot be read.
  */
@@ -89,7 +90,8 @@ async function whySkipped(
     const script = name.replace(/\.output$/, ".input");
     return beside.has(script) ? undefined : `there is no ${JSON.stringify(script)} beside it`;
   }
-  // Windows hides the .txt that its editor adds. A compiler writes a.out.
+  // Catch near misses, such as a .txt that a Windows editor adds and hides. a.out is a compiler's
+  // output, and no test.
   if (/\.(input|output)\b|\.(in|out|test|sol|expected)(\.txt)?$/i.test(name) && name !== "a.out") {
     return "a test is NAME.input with NAME.output, in lower case";
   }
@@ -99,7 +101,7 @@ async function whySkipped(
   }
   if (!/\.json[c5]?\b/i.test(name)) return undefined;
   const text = await jsonOf(path).catch(() => "");
-  // What only a simulation has reveals one whose key is misspelled.
+  // Keys that only a simulation has reveal a file whose "simulation" key is misspelled.
   return /"(simulations?|invariants|workload)"\s*:/i.test(text)
     ? 'a simulation is NAME.json with the key "simulation", in lower case'
     : undefined;
@@ -114,7 +116,8 @@ async function isSimulated(file: string): Promise<boolean> {
     if (error instanceof SavedTextError) {
       text = new TextDecoder().decode(await Deno.readFile(file)).replaceAll("\0", "");
     }
-    // It counts in spite of a mistake, which is reported when it runs.
+    // A malformed file still counts as a simulation if it seems to have the key. Its error is
+    // reported when it runs.
     return /["'“]simulation["'”]|\bsimulation\s*:/.test(text);
   }
 }
@@ -174,7 +177,7 @@ export async function gridsBeside(script: string): Promise<string[]> {
     .sort(compareBytes);
 }
 
-/** The file beside the scripts. It is no grid. */
+/** The name of the file that has the tests' points. It is never taken for a grid. */
 export const pointsFile = "points.json";
 
 /**
@@ -196,7 +199,7 @@ export async function readPoints(
   }
 }
 
-/** The points that a run earns; undefined if it says nothing about the server. */
+/** The points that a run earns; undefined if it is ungraded. */
 export function earned({ verdict, diff }: TestRun, { points, partial }: Worth): number | undefined {
   if (verdict === "ungraded") return undefined;
   if (verdict === "correct") return points;

@@ -1,5 +1,6 @@
-// Reads the files of all scripts in a folder, and decides which lab each belongs to. A script that only starts servers
-// and asks them could belong to several, so its neighbours decide.
+// Reads the files of all scripts in a folder, and decides which lab each belongs to. A script that
+// only starts servers and asks them could belong to several, so the other scripts in its folder
+// decide.
 
 import { basename, dirname } from "@std/path";
 import { quote } from "../core/text/wording.ts";
@@ -22,11 +23,11 @@ export interface ReadTest {
   /** Undefined for the chatroom. */
   readonly lab: Lab | undefined;
   readonly dialect: Dialect;
-  /** What is wrong with its files, each with file and line. */
+  /** Problems in the test's files, each with file and line. */
   readonly warnings: readonly string[];
-  /** Whether a failure may be due to how its files were read. */
+  /** Whether a failure may be due to how the test's files were read. */
   readonly isDoubtful: boolean;
-  /** Whether it expects what no server can answer. */
+  /** Whether the test expects output that no server can give. */
   readonly isUnmeetable: boolean;
 }
 
@@ -42,7 +43,7 @@ export interface ReadOptions {
 interface SavedFile {
   readonly name: string;
   readonly text: string;
-  /** Says that it is not in UTF-8. */
+  /** The warning that the file is not in UTF-8, so that its encoding was guessed. */
   readonly guess?: SavedTextError | undefined;
 }
 
@@ -50,13 +51,13 @@ interface Saved {
   readonly test: FoundTest;
   readonly input: SavedFile;
   readonly output: SavedFile;
-  /** The lab that its own lines reveal. */
+  /** The lab that the test's own lines reveal, if any. */
   readonly lab: AnyLab | undefined;
 }
 
 const flawsMax = 10;
 
-/** Each test by its name, or why it cannot run. */
+/** Reads the tests. Returns each one by its name, or the error that keeps it from running. */
 export async function readTestFiles(
   tests: readonly FoundTest[],
   options: ReadOptions,
@@ -102,7 +103,10 @@ async function readFile(path: string): Promise<SavedFile> {
   return { name, text, guess };
 }
 
-/** The lab that a script reveals; undefined if it has only commands that the chatroom or several labs have. */
+/**
+ * The lab that a script reveals; undefined if it has only commands that the chatroom or several
+ * labs have.
+ */
 export function labIn(script: string): Lab | undefined {
   const lines = script.split("\n");
   return labs.find((lab) => lines.some((line) => lab.sign.test(cleanLabLine(line, lab)))) ??
@@ -119,7 +123,7 @@ function cleanLines(script: string): string {
   return script.split("\n").map(cleanLine).join("\n");
 }
 
-/** The lab of the scripts beside one, or else of all scripts. */
+/** Infers a script's lab from the scripts in its folder, or else from all scripts. */
 function labAround(
   { test, input, output }: Saved,
   revealed: readonly Saved[],
@@ -132,7 +136,7 @@ function labAround(
   const fitting = around.filter((lab) => lab !== "chatroom").filter((lab) =>
     readLabScript(input.text, lab, output.text).flaws.every(({ weight }) => weight === "harmless")
   );
-  // Without a question, the chatroom's master runs the script as well as any other.
+  // If no output is expected, the chatroom's master runs the script as well as any other.
   if (output.text.trim() === "" && around.length > 1) return "chatroom";
   if (fitting.length > 1) {
     const titles = fitting.map(({ title }) => quote(title)).join(" or ");
@@ -160,7 +164,8 @@ async function understand(
     ? readScript(input.text, dialect, output.text)
     : readLabScript(input.text, lab, output.text);
   const expected = readExpected(output.text, lab, script.text, nameOption);
-  // If both files are in the same code page, it does not matter which one that is.
+  // A guessed encoding matters only if just one file needed it. If both are in the same code page,
+  // any guess gives the same comparison.
   const isMixed = (input.guess === undefined) !== (output.guess === undefined) &&
     /\P{ASCII}/u.test(script.text + expected.meant);
   const flawsOf = ({ name, guess }: SavedFile, found: readonly Flaw[]) => {

@@ -1,5 +1,5 @@
-// Reads from /proc how the scheduler treats processes; see proc(5). Other systems than Linux seem
-// to have no processes.
+// Reads from /proc how the scheduler treats processes; see proc(5). On systems other than Linux, it
+// finds no processes.
 
 import { unlessThrown } from "../core/error.ts";
 
@@ -18,7 +18,10 @@ export class ProcessFamily {
   readonly #isMember = new Map<number, boolean>();
   readonly #trusted = new Set<number>();
 
-  /** @param isTrusted Whether the process never stops itself, so that a SIGSTOP starves it. */
+  /**
+   * @param isTrusted Whether the process never stops itself, so that time spent stopped counts as
+   * starvation.
+   */
   add(pid: number, isTrusted: boolean): void {
     this.#isMember.set(pid, true);
     if (isTrusted) this.#trusted.add(pid);
@@ -34,7 +37,8 @@ export class ProcessFamily {
         if (waitedNs === undefined) continue;
         const ranMs = ranNs / 1e6;
         const before = earlier.get(id);
-        // Runtimes have many idle threads, whose states are not worth another read.
+        // Skip reading the state of a thread that has not run, since runtimes have many idle
+        // threads.
         const isIdle = id !== pid && before?.ranMs === ranMs && !before.isRunnable;
         const state = isIdle ? "S" : statusOf(path).state;
         const isRunnable = state === "R" || state === "T" && this.#trusted.has(pid);

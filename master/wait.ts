@@ -10,7 +10,9 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The value of `promise`; undefined after `ms`, or when `signal` aborts. Leaves no timer behind. */
+/**
+ * The value of `promise`; undefined after `ms`, or when `signal` aborts. Leaves no timer behind.
+ */
 export async function within<T>(
   promise: Promise<T>,
   ms: number,
@@ -21,7 +23,7 @@ export async function within<T>(
   return await Promise.race([promise, late]).finally(() => done.abort());
 }
 
-/** A signal that aborts with the first of the two. */
+/** A signal that aborts as soon as either of the two does. */
 export function either(signal: AbortSignal, other: AbortSignal | undefined): AbortSignal {
   return other === undefined ? signal : AbortSignal.any([signal, other]);
 }
@@ -33,7 +35,10 @@ export interface Backoff {
   readonly mostMs: number;
 }
 
-/** Polls a condition, and returns whether it held by `deadline`. Looks at least once, unless `signal` has aborted. */
+/**
+ * Polls a condition, and returns whether it held by `deadline`. Checks at least once, unless
+ * `signal` has aborted.
+ */
 export async function until(
   holds: () => boolean | Promise<boolean>,
   deadline: number,

@@ -1,5 +1,5 @@
-// A report as other programs read it: JUnit XML for CI, the results of Gradescope and of Classroom 50, and a row of a
-// table with all submissions.
+// Writes a report in the formats of other programs: JUnit XML for CI, the results of Gradescope and
+// of Classroom 50, and a row of a table with all submissions.
 
 import { dirname, relative, resolve } from "@std/path";
 import { printable, printableLines } from "../core/text/escape.ts";
@@ -8,7 +8,7 @@ import { formatResult, jsonReport, type Report, sumOf, type TestResult } from ".
 
 /** What a writer may need besides the report. */
 export interface WriterContext {
-  /** The time of day in milliseconds. */
+  /** The current time, in milliseconds since 1970. */
   readonly now: number;
   readonly env: (name: string) => string | undefined;
   /** The path of the file to write. */
@@ -17,7 +17,7 @@ export interface WriterContext {
   readonly before: string | undefined;
 }
 
-/** Formats a report; undefined as long as there is nothing that may be written. */
+/** Formats a report; returns undefined if there is nothing to write yet. */
 export type Writer = (report: Report, context: WriterContext) => string | undefined;
 
 /** The formats, by the names that `ovid grade --report` takes. */
@@ -29,7 +29,7 @@ export const writers: Readonly<Record<string, Writer>> = {
   csv,
 };
 
-/** JSON with escapes for all that a terminal would obey. */
+/** Formats JSON with all terminal control characters escaped. */
 export function jsonText(value: unknown): string {
   return `${printableLines(JSON.stringify(value, undefined, 2))}\n`;
 }
@@ -68,8 +68,8 @@ function junit({ folder, tests, ms }: Report): string {
   return `<?xml version="1.0" encoding="UTF-8"?>\n${suite}\n`;
 }
 
-// https://gradescope-autograders.readthedocs.io/en/latest/specs/. A test may lack its score only if the file has one at
-// the top.
+// https://gradescope-autograders.readthedocs.io/en/latest/specs/. A test may lack its score only if
+// the file has one at the top.
 function gradescope({ tests, ms }: Report): string {
   const missing = tests.filter((test) => !isGraded(test)).length;
   return jsonText({
@@ -90,8 +90,9 @@ function gradescope({ tests, ms }: Report): string {
   });
 }
 
-// https://github.com/foundation50/classroom50, schemas/result-v1.schema.json. A test needs a score there. So a run with
-// ungraded tests must end with an exit code that makes Classroom 50 discard the file.
+// https://github.com/foundation50/classroom50, schemas/result-v1.schema.json. A test needs a score
+// there. So a run with ungraded tests must end with an exit code that makes Classroom 50 discard
+// the file.
 function classroom50({ tests }: Report, { now, env }: WriterContext): string | undefined {
   if (!tests.some(isGraded)) return undefined;
   const need = (name: string) => {
@@ -111,7 +112,7 @@ function classroom50({ tests }: Report, { now, env }: WriterContext): string | u
     commit,
     release: need("RELEASE_URL"),
     review: env("REVIEW_URL") || commit,
-    // The runner replaces it by the time of the commit.
+    // Classroom 50's runner replaces this with the time of the commit.
     datetime: new Date(now).toISOString().replace(/\.\d+Z$/, "Z"),
     score: points,
     "max-score": pointsMax,
@@ -125,10 +126,11 @@ function classroom50({ tests }: Report, { now, env }: WriterContext): string | u
   });
 }
 
-// A row for each submission, named by the path that leads from the table to it: this differs for any two submissions, and
-// is the same from wherever one is graded. An ungraded test is an empty cell, and leaves the sum empty, too.
+// A CSV table with a row for each submission. A row is named by the submission's path relative to
+// the table, which is unique and does not depend on the working folder. An ungraded test is an
+// empty cell, and leaves the sum empty, too.
 function csv({ submission, tests }: Report, { file, before = "" }: WriterContext): string {
-  // Spreadsheets put it in front of the text, and need it to read other letters than English ones.
+  // Keep the byte order mark, which spreadsheets write and need in order to read non-ASCII text.
   const mark = before.startsWith("\uFEFF") ? "\uFEFF" : "";
   const line = (cells: readonly (string | number)[]) => cells.map(cell).join(",");
   const { points, pointsMax } = sumOf(tests);
@@ -158,7 +160,8 @@ function csv({ submission, tests }: Report, { file, before = "" }: WriterContext
 
 function cell(value: string | number): string {
   const text = printable(String(value).replaceAll(/[\r\n]/g, " "));
-  // Spreadsheets would execute a name like =1+1 as a formula. In many countries they also begin a cell at a semicolon.
+  // Spreadsheets would execute a name like =1+1 as a formula. In many countries they also begin a
+  // cell at a semicolon.
   const safe = text.replace(/(^|;)(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'");
   return /[",]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

@@ -1,6 +1,6 @@
-// The ceilings of the benchmarks: bare sockets of the runtime, each in a process of its own, that do only the
-// necessary work. Like the agents that they are compared with, they read lines from standard input and answer on
-// standard output.
+// The baselines of the benchmarks, called ceilings: programs that use the runtime's bare sockets
+// and do only the necessary work, each in a process of its own. Like the agents that they are
+// compared with, they read lines from standard input and answer on standard output.
 
 import { LineDecoder } from "../../transport/lines.ts";
 
@@ -8,7 +8,7 @@ const lineBytesMax = 1 << 20;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Plays a role until standard input ends. */
+/** Runs one of the `roles` until standard input ends. */
 export async function runBare(role: string, args: readonly string[]): Promise<void> {
   const play = Object.hasOwn(roles, role) ? roles[role] : undefined;
   if (play === undefined) {
@@ -32,13 +32,13 @@ function print(text: string): void {
   Deno.stdout.writeSync(encoder.encode(`${text}\n`));
 }
 
-/** Takes lines from standard input. */
+/** Calls `take` with each line of standard input, until it ends. */
 async function untilEnd(take: (line: string) => void): Promise<void> {
   const lines = new LineDecoder(lineBytesMax);
   await forEachRead(Deno.stdin, (bytes) => lines.push(bytes).lines.forEach(take));
 }
 
-/** Listens at a free port, and prints which. */
+/** Listens on a free port, and prints the port's number. */
 function listen(accepted: (connection: Deno.TcpConn) => void): void {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   print(String((listener.addr as Deno.NetAddr).port));
@@ -81,7 +81,7 @@ async function echo(): Promise<void> {
   await untilEnd(() => {});
 }
 
-/** Splits what comes into lines, and counts them. */
+/** Splits incoming bytes into lines, and counts them. */
 async function sink(): Promise<void> {
   let taken = 0;
   listen((connection) => {
@@ -99,7 +99,7 @@ async function sink(): Promise<void> {
 /** How many lines a source writes at once. */
 const linesAtOnce = 512;
 
-/** Writes lines as a box would, one after the other, with one write under way at a time. */
+/** Writes a stream of lines as a box would, with one write in flight at a time. */
 async function source(port: string, length: string): Promise<void> {
   const connection = await connect(port);
   let running = false;
@@ -120,7 +120,7 @@ async function source(port: string, length: string): Promise<void> {
   });
 }
 
-/** Sends a line, and the next when it has come back; prints how long each took. */
+/** Sends a line, waits for its echo, and repeats. Prints the time of each round trip. */
 async function player(port: string): Promise<void> {
   const connection = await connect(port);
   const line = encoder.encode("msg server partner 1 served\n");
@@ -143,7 +143,10 @@ async function player(port: string): Promise<void> {
   });
 }
 
-/** Answers each line once it is on disk; what came while a sync was under way shares the next. */
+/**
+ * Answers each line once it is on disk. Lines that arrive during a sync share the next one (group
+ * commit).
+ */
 async function store(file: string): Promise<void> {
   const journal = Deno.openSync(file, { create: true, append: true, write: true });
   let waiting: { readonly line: string; readonly connection: Deno.TcpConn }[] = [];
@@ -173,7 +176,10 @@ async function store(file: string): Promise<void> {
   await untilEnd(() => {});
 }
 
-/** Connects to the ports that it is told, and sends a line on every connection every so many milliseconds. */
+/**
+ * Connects to the ports named on standard input, and pings each connection every `every`
+ * milliseconds.
+ */
 async function pinger(every: string): Promise<void> {
   const everyMs = Number(every);
   const line = encoder.encode("ping 127.0.0.1:5000\n");
@@ -185,7 +191,7 @@ async function pinger(every: string): Promise<void> {
   listen(take);
   const ping = () => {
     for (const connection of connections) writeAll(connection, line);
-    // All processes at the same moments, as boxes do.
+    // Align the pings to the clock, so that all processes send at the same moments, as boxes do.
     setTimeout(ping, everyMs - Date.now() % everyMs);
   };
   ping();
@@ -198,6 +204,7 @@ async function pinger(every: string): Promise<void> {
 if (import.meta.main) {
   const [role = "", ...args] = Deno.args;
   await runBare(role, args);
-  // The benchmark has ended without killing this process, whose sockets and timers would go on.
+  // The benchmark has ended without killing this process. Throw to exit, since sockets and timers
+  // would keep it alive.
   throw new Error("Standard input has ended");
 }

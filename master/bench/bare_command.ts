@@ -1,4 +1,4 @@
-// Starts a ceiling as a program of its own, without any of Ovid's code around it.
+// Starts a ceiling (a bare-socket baseline) as a separate program that loads none of Ovid's code.
 
 import { fileURLToPath } from "node:url";
 import { engineFlags } from "../../core/engine_flags.ts";
@@ -7,9 +7,10 @@ import type { Invocation, Self } from "./process.ts";
 const bare = new URL("./bare.ts", import.meta.url);
 
 /**
- * The command that plays a role of `bare.ts`.
+ * The command that runs a role of `bare.ts`.
  *
- * @param self The program itself, which plays it where the runtime can run no other: in what `deno compile` has made.
+ * @param self Runs Ovid itself. It is the fallback in an executable made by `deno compile`, whose
+ * runtime cannot run other scripts.
  */
 export function bareCommand(self: Self, role: readonly string[]): Invocation {
   if (Deno.build.standalone) return self(["bench", "--bare", ...role]);

@@ -8,7 +8,7 @@ export interface BenchAgent {
   readonly id: string;
   readonly type: string;
   readonly attrs?: { readonly [attr: string]: unknown };
-  /** Route -> the agents behind it. */
+  /** The target agents of each route. */
   readonly routes?: { readonly [route: string]: readonly string[] };
 }
 
@@ -20,9 +20,9 @@ export class Boxes implements AsyncDisposable {
   readonly processes: readonly Process[];
 
   /**
-   * Starts a box for each list of agents. The terminal of a box is that of its first agent.
+   * Starts a box for each list of agents. Each box's terminal goes to its first agent.
    *
-   * @param terminals Whether the first agent of each box has one.
+   * @param terminals Whether the first agent of each box has a terminal.
    * @param secure Whether the boxes talk by mutual TLS.
    */
   constructor(

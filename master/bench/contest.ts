@@ -1,16 +1,18 @@
-// Compares Ovid with a ceiling: a program that does only the necessary work, written with the same care. Both run all
-// the time and are measured in turn, so that other work on the machine slows both equally. The result is their ratio
-// within a round.
+// Compares Ovid with a ceiling: a program that does only the necessary work, written with the same
+// care. Both run all the time and are measured in turn, so that other work on the machine slows
+// both equally. The result is their ratio within a round.
 
 import type { Self } from "./process.ts";
 
-/** Something that can be measured again and again. */
+/** One side of a contest, Ovid or the ceiling, which can be measured repeatedly. */
 export interface Contender extends AsyncDisposable {
-  /** One round, in the contest's unit. */
+  /** Measures one round, in the contest's unit. */
   measure(): Promise<number>;
 }
 
-/** Measures by `measure`, and disposes of `held` in this order. */
+/**
+ * A contender that measures with `measure`, and disposes of the resources `held` in their order.
+ */
 export function contender(
   measure: () => Promise<number>,
   ...held: readonly AsyncDisposable[]
@@ -23,7 +25,7 @@ export function contender(
   };
 }
 
-/** What is compared, and what is wanted of it. */
+/** A benchmark: its two sides, and the goal for their ratio. */
 export interface Contest {
   readonly name: string;
   /** What Ovid does, in a line. */
@@ -31,44 +33,51 @@ export interface Contest {
   /** What the ceiling does, in a line. */
   readonly ceilingTitle: string;
   readonly unit: string;
-  /** Whether more of the unit is better, as of a rate; else less is, as of a time. */
+  /** Whether higher is better, as for a rate. Otherwise lower is better, as for a time. */
   readonly more: boolean;
-  /** The ratio of Ovid's figure to the ceiling's that is wanted: at least, or at most if less is better. */
+  /**
+   * The goal for the ratio of Ovid's figure to the ceiling's: a minimum, or a maximum if lower is
+   * better.
+   */
   readonly wanted: number;
   /**
-   * What the ceiling does, or `fitness` where there is one, on a machine of this kind with nothing else to do. Less than
-   * half of that, or more than twice a time, says that the machine was not fit to measure on.
+   * The figure of the ceiling, or of `fitness` if there is one, on an idle machine of this kind.
+   * Less than half of that rate, or more than twice that time, means that the machine was too busy
+   * to measure on.
    */
   readonly reference: number;
-  /** Something simpler than the ceiling whose figure is well known; measured after each round. */
+  /**
+   * A simple probe of the machine's speed, whose figure is well known. It is measured after each
+   * round.
+   */
   readonly fitness?: () => Promise<number>;
-  /** Limits the rounds, if each takes long. */
+  /** Limits the number of rounds, for a contest whose rounds take long. */
   readonly roundsMax?: number;
   ovid(self: Self): Promise<Contender>;
   ceiling(self: Self): Promise<Contender>;
 }
 
-/** Figures of several rounds. */
+/** The median and quartiles of several rounds. */
 export interface Spread {
   readonly median: number;
   readonly lowerQuartile: number;
   readonly upperQuartile: number;
 }
 
-/** What a contest came to. */
+/** The result of a contest. */
 export interface ContestResult
   extends Pick<Contest, "name" | "unit" | "more" | "wanted" | "reference"> {
   readonly rounds: number;
   readonly ovid: Spread;
   readonly ceiling: Spread;
   readonly ratio: Spread;
-  /** What says whether the machine was fit; `reference` is that of an idle one. */
+  /** The figure that shows whether the machine was idle enough. It is compared with `reference`. */
   readonly fitness: number;
-  /** `void` if the machine was not fit for the figures to mean anything. */
+  /** `void` if the machine was too busy for the figures to mean anything. */
   readonly verdict: "met" | "missed" | "void";
 }
 
-/** Measures both sides in turn. */
+/** Measures Ovid and the ceiling in turn. */
 export async function runContest(
   contest: Contest,
   self: Self,
@@ -77,14 +86,15 @@ export async function runContest(
 ): Promise<ContestResult> {
   await using ovid = await contest.ovid(self);
   await using ceiling = await contest.ceiling(self);
-  // The first of each warms up.
+  // Discard the first measurement of each side as a warm-up.
   await ovid.measure();
   await ceiling.measure();
   const ours: number[] = [];
   const theirs: number[] = [];
   const fitness: number[] = [];
   for (let count = 0; count < rounds; count++) {
-    // Every second round backwards, so that none has always the better half of a busy moment.
+    // Reverse the order every second round, so that a change in load does not always favour one
+    // side.
     const turns = [
       async () => ours.push(await ovid.measure()),
       async () => theirs.push(await ceiling.measure()),
@@ -96,7 +106,7 @@ export async function runContest(
   return judgeContest(contest, ours, theirs, fitness.length > 0 ? fitness : theirs);
 }
 
-/** What figures that were measured in pairs say. */
+/** Computes a contest's result from figures that were measured in pairs. */
 export function judgeContest(
   contest: Pick<Contest, "name" | "unit" | "more" | "wanted" | "reference">,
   ours: readonly number[],
@@ -128,13 +138,14 @@ export function judgeContest(
 export function spreadOf(values: readonly number[]): Spread {
   return {
     median: median(values),
-    // Counted from the top, so that both quartiles are equally far from the median. Of three values, it is the least.
+    // The lower quartile is counted from the top, so that both quartiles are equally far from the
+    // median. Of three values, it is the smallest.
     lowerQuartile: -quantile(values.map((value) => -value), 0.75) || 0,
     upperQuartile: quantile(values, 0.75),
   };
 }
 
-/** The value below which such a part of them lies; 0 of none. */
+/** The value below which the fraction `part` of the values lies; 0 if there are none. */
 export function quantile(values: readonly number[], part: number): number {
   return values.toSorted((a, b) => a - b)[Math.round(part * (values.length - 1))] ?? 0;
 }

@@ -7,12 +7,12 @@ export interface Invocation {
   readonly args: readonly string[];
 }
 
-/** The program itself with other arguments. */
+/** Builds the command that runs Ovid itself with other arguments. */
 export type Self = (args: readonly string[]) => Invocation;
 
 const lineBytesMax = 1 << 24;
 
-/** A child with a pipe in and a pipe out. It is killed when it is disposed of. */
+/** A child process with piped input and output. It is killed when it is disposed of. */
 export class Process implements AsyncDisposable {
   readonly #child: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -20,7 +20,7 @@ export class Process implements AsyncDisposable {
   readonly #wrap: (line: string) => string;
   readonly #errors: Promise<string>;
 
-  /** @param wrap What is written for a line: boxes take theirs as JSON. */
+  /** @param wrap Encodes each input line. Boxes take theirs as JSON. */
   constructor({ command, args }: Invocation, wrap: (line: string) => string = (line) => line) {
     const streams = { stdin: "piped", stdout: "piped", stderr: "piped" } as const;
     this.#child = new Deno.Command(command, { args: [...args], ...streams }).spawn();
@@ -40,9 +40,9 @@ export class Process implements AsyncDisposable {
   }
 
   /**
-   * The next line that it prints.
+   * The next line that the process prints.
    *
-   * @throws {Error} if it ends instead, with its last words.
+   * @throws {Error} with the end of its standard error, if the process ends instead.
    */
   async hear(): Promise<string> {
     const { value, done } = await this.#lines.next();
@@ -61,7 +61,7 @@ export class Process implements AsyncDisposable {
     try {
       this.#child.kill("SIGKILL");
     } catch {
-      // It has ended by itself.
+      // The process has already ended.
     }
     await this.#input.close().catch(() => {});
     await this.#lines.return(undefined);

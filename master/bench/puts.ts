@@ -1,6 +1,6 @@
-// Measures durable puts of 64 clients, each of which sends its next request when it gets an answer. A box with a
-// kvs_replica is compared with a bare server that appends the same requests to a file, and syncs them in groups before
-// it answers.
+// Measures durable puts of 64 clients, each of which sends its next request when it gets an answer.
+// A box with a kvs_replica is compared with a bare server that appends the same requests to a file,
+// and syncs them in groups before it answers.
 
 import { join } from "@std/path";
 import { isRefused } from "../../transport/address.ts";
@@ -20,14 +20,14 @@ const value = "x".repeat(64);
 const encoder = new TextEncoder();
 const never = new AbortController().signal;
 
-/** The line of a request: of one client there is one under way at a time. */
+/** The line of a request. Each client has one request in flight at a time. */
 function requestLine(client: string, request: number): string {
   const key = `k${request % 100}`;
   const message = { type: "put", origin: client, session: 1, request, key, value };
   return `mail ${client} store ${JSON.stringify(message)}\n`;
 }
 
-/** A client on a bare socket, so that both servers have the same to do with. */
+/** A client on a bare socket, so that both servers face the same load. */
 class Client implements AsyncDisposable {
   readonly #connection: Connection;
   readonly #name: string;
@@ -73,7 +73,7 @@ class Client implements AsyncDisposable {
   }
 }
 
-/** Puts a second, by all clients together. */
+/** Measures the puts per second of all clients together. */
 async function rate(all: readonly Client[]): Promise<number> {
   let count = 0;
   let stopped = false;
@@ -111,7 +111,7 @@ async function bareServer(self: Self): Promise<Contender> {
   return await putting(`127.0.0.1:${await store.hear()}`, server);
 }
 
-/** Waits until somebody listens at an address. */
+/** Waits until a server listens on an address. */
 async function whenOpen(address: string): Promise<void> {
   for (;;) {
     try {
@@ -123,7 +123,9 @@ async function whenOpen(address: string): Promise<void> {
   }
 }
 
-/** Records a second that a file takes in groups of as many as there are clients, each group synced. */
+/**
+ * Measures how many records per second the disk takes, synced in groups of one record per client.
+ */
 async function groupCommit(): Promise<number> {
   const path = Deno.makeTempFileSync({ prefix: "ovid-bench-" });
   const file = Deno.openSync(path, { write: true, append: true });
@@ -139,7 +141,7 @@ async function groupCommit(): Promise<number> {
   return records / (performance.now() - began) * 1000;
 }
 
-/** `ovid bench puts`. */
+/** The contest of `ovid bench puts`. */
 export const putsContest: Contest = {
   name: "puts",
   title: `durable puts of ${clients} clients to a kvs_replica`,

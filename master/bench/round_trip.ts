@@ -8,7 +8,7 @@ import { Process, type Self } from "./process.ts";
 
 const sliceMs = 600;
 
-/** The median of the round trips of one slice, in microseconds. */
+/** The median round trip during one measurement, in microseconds. */
 async function rally(player: Process): Promise<number> {
   await player.say("go");
   await pause(sliceMs);
@@ -26,7 +26,7 @@ export async function rallyingBoxes(self: Self, secure = false): Promise<Contend
   const boxes = new Boxes(self, agents, true, secure);
   const [server] = boxes.processes;
   if (server === undefined) throw new Error("There are no boxes");
-  // It answers only when the boxes are linked.
+  // Wait for the links: the agent answers only once the boxes are connected.
   await server.ask("stop");
   return contender(() => rally(server), boxes);
 }
@@ -37,7 +37,7 @@ async function bareSocket(self: Self): Promise<Contender> {
   return contender(() => rally(player), player, echo);
 }
 
-/** `ovid bench round-trip`. */
+/** The contest of `ovid bench round-trip`. */
 export const roundTripContest: Contest = {
   name: "round-trip",
   title: "a text from an agent to one in another box, and back",

@@ -1,5 +1,6 @@
-// Measures how many messages a second a whole grid carries, by the number of agents in each of two boxes, and by the
-// number of boxes. More agents in a box must not make a message slower; more boxes share the same processors.
+// Measures how many messages a second a whole grid carries, by the number of agents in each of two
+// boxes, and by the number of boxes. More agents in a box must not make a message slower; more
+// boxes share the same processors.
 
 import { pause } from "../../transport/pause.ts";
 import { type BenchAgent, Boxes } from "./boxes.ts";
@@ -10,9 +11,9 @@ import { arrivalRate } from "./streams.ts";
 
 export interface ScaleSeries {
   readonly name: string;
-  /** What the sizes count. */
+  /** What a point's `size` counts, such as boxes. */
   readonly of: string;
-  /** The sizes, and the rates of each in all rounds. */
+  /** Each size, with its rates in all rounds. */
   readonly points: readonly { readonly size: number; readonly rates: readonly number[] }[];
 }
 
@@ -21,8 +22,8 @@ const boxCounts = [2, 4, 8, 16] as const;
 const leadMs = 300;
 
 /**
- * Boxes in a ring: each source sends to a sink in the next box. Every box has a starter, to which the terminal belongs
- * and which tells the sources of its box to go.
+ * Boxes in a ring: each source sends to a sink in the next box. The sources start by themselves,
+ * and each box's terminal goes to its first sink.
  */
 function ring(boxes: number, pairs: number): BenchAgent[][] {
   return Array.from({ length: boxes }, (_, box) => {
@@ -42,13 +43,16 @@ function ring(boxes: number, pairs: number): BenchAgent[][] {
   });
 }
 
-/** Messages a second that arrive in a grid of `boxes` boxes with `pairs` sources and as many sinks each. */
+/**
+ * Measures the messages per second in a grid of `boxes` boxes, each with `pairs` sources and sinks.
+ */
 async function rateOf(self: Self, boxes: number, pairs: number): Promise<number> {
   await using all = new Boxes(self, ring(boxes, pairs));
   await Promise.all(all.processes.map((process) => process.ask("count")));
   await pause(leadMs);
   const rates = await Promise.all(all.processes.map(arrivalRate));
-  // The first sink of each box stands for all of its box: they take turns.
+  // Only the first sink of each box is measured. A box's sinks take turns, so all have the same
+  // rate.
   return pairs * rates.reduce((sum, rate) => sum + rate, 0);
 }
 
@@ -76,7 +80,7 @@ export async function runScale(
   ];
 }
 
-/** A table for people. */
+/** Formats the series as a text table. */
 export function formatScale(series: readonly ScaleSeries[]): string {
   return series.flatMap(({ name, of, points }) => [
     `${name}, by the number of ${of}`,
@@ -90,7 +94,7 @@ export function formatScale(series: readonly ScaleSeries[]): string {
 const panel = { width: 360, height: 260, left: 64, right: 16, top: 48, bottom: 48 } as const;
 const ticks = 4;
 
-/** An SVG with one panel a series. */
+/** An SVG with one panel for each series. */
 export function chartSvg(series: readonly ScaleSeries[]): string {
   const most = Math.max(...series.flatMap(({ points }) => points.flatMap(({ rates }) => rates)));
   const width = panel.width * series.length;
@@ -145,7 +149,7 @@ function text(x: number, y: number, content: string, more: Attributes): string {
   return element("text", { x, y, ...more }, escapeXml(content));
 }
 
-/** The least of 1, 2, 4, 5, 8 and 10 times a power of ten that is not below. */
+/** Rounds a value up to 1, 2, 4, 5, 8 or 10 times a power of ten. */
 function niceAbove(value: number): number {
   let power = 1;
   while (power * 10 <= value) power *= 10;

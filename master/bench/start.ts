@@ -1,5 +1,5 @@
-// Measures sixteen boxes that only see each other: how long they take until then, how much memory they have, and how much
-// processor time they take with nothing to do. They are compared with as many programs of bare sockets.
+// Measures sixteen boxes that do nothing but stay linked: their start-up time, their memory, and
+// their idle processor time. They are compared with as many bare-socket programs.
 
 import { heartbeatMs } from "../../core/messages/membership.ts";
 import { pause } from "../../transport/pause.ts";
@@ -9,30 +9,33 @@ import { type Contender, contender, type Contest } from "./contest.ts";
 import { Process, type Self } from "./process.ts";
 
 const boxes = 16;
-/** After so long a process has all the memory that its start takes, and then nothing more to do with it. */
+/**
+ * How long to wait before measuring memory, so that each process has finished starting and is at
+ * rest.
+ */
 const restMs = 2000;
 const settleMs = 5000;
 const sliceMs = 4000;
-/** The unit of `/proc/PID/stat`. */
+/** The unit of processor time in `/proc/PID/stat`. */
 const tickMs = 10;
 
 interface Group extends AsyncDisposable {
   readonly processes: readonly Process[];
 }
 
-/** Boxes that all see each other. */
+/** Starts the boxes, and waits until all are linked. */
 async function startBoxes(self: Self): Promise<Group> {
   const agents = Array.from(
     { length: boxes },
     (_, index) => [{ id: `sink${index}`, type: "load_sink" }],
   );
   const all = new Boxes(self, agents);
-  // A box takes lines for its terminal once it is linked to all others.
+  // A box answers terminal input only once it is linked to all others.
   await Promise.all(all.processes.map((process) => process.ask("count")));
   return all;
 }
 
-/** Programs of bare sockets in a role, and the port at which each listens. */
+/** Starts bare-socket programs in one role, and returns them with their ports. */
 async function startBare(
   self: Self,
   ...role: readonly string[]
@@ -46,7 +49,9 @@ async function startBare(
   return { processes, ports, [Symbol.asyncDispose]: () => stack.disposeAsync() };
 }
 
-/** Reads a file that Linux has for each process, and returns the sum of what `read` finds in them. */
+/**
+ * Reads a file that Linux has for each process, and returns the sum of what `read` finds in them.
+ */
 async function sumOf(
   { processes }: Group,
   file: string,
@@ -59,21 +64,23 @@ async function sumOf(
   return texts.reduce((sum, text) => sum + read(text), 0);
 }
 
-/** The memory that processes at rest have to themselves, and their shares of what they have in common, in megabytes. */
+/** The proportional set size (PSS) of a group's processes at rest, in megabytes. */
 async function memory(group: Group): Promise<number> {
   await pause(restMs);
   const kilobytes = (text: string) => Number(/^Pss:\s+(\d+) kB$/m.exec(text)?.[1] ?? 0);
   return await sumOf(group, "smaps_rollup", kilobytes) / 1024;
 }
 
-/** The processor time that processes have had, in milliseconds. */
+/** The processor time that a group's processes have used, in milliseconds. */
 const processorMs = (group: Group) =>
   sumOf(group, "stat", (text) => {
     const fields = text.split(") ")[1]?.split(" ") ?? [];
     return (Number(fields[11]) + Number(fields[12])) * tickMs;
   });
 
-/** Starts a group for each measurement; the result is how long that took, or what `measure` finds. */
+/**
+ * Starts a group for each measurement; the result is how long that took, or what `measure` finds.
+ */
 function trial(start: (self: Self) => Promise<Group>, measure?: (group: Group) => Promise<number>) {
   return (self: Self): Promise<Contender> =>
     Promise.resolve(contender(async () => {
@@ -84,7 +91,7 @@ function trial(start: (self: Self) => Promise<Group>, measure?: (group: Group) =
     }));
 }
 
-/** What a group takes of the processors in a second, in milliseconds. */
+/** A contender that measures a group's processor time, in milliseconds per second. */
 function idling(group: Group): Contender {
   return contender(async () => {
     const before = await processorMs(group);
@@ -94,7 +101,7 @@ function idling(group: Group): Contender {
   }, group);
 }
 
-/** `ovid bench start`. */
+/** The contest of `ovid bench start`. */
 export const startContest: Contest = {
   name: "start",
   title: `${boxes} boxes, until each sees all others alive`,
@@ -108,7 +115,7 @@ export const startContest: Contest = {
   ceiling: trial((self) => startBare(self, "listener")),
 };
 
-/** `ovid bench memory`. */
+/** The contest of `ovid bench memory`. */
 export const memoryContest: Contest = {
   name: "memory",
   title: `${boxes} boxes that all see each other`,
@@ -122,7 +129,7 @@ export const memoryContest: Contest = {
   ceiling: trial((self) => startBare(self, "listener"), memory),
 };
 
-/** `ovid bench idle`. */
+/** The contest of `ovid bench idle`. */
 export const idleContest: Contest = {
   name: "idle",
   title: `${boxes} boxes with nothing to do`,

@@ -1,5 +1,5 @@
-// Measures messages in one direction, from an agent in one process to an agent in another. Text is compared with lines
-// on a bare socket, and typed messages with encoding and checking them.
+// Measures messages in one direction, from an agent in one process to an agent in another. Text is
+// compared with lines on a bare socket, and typed messages with encoding and checking them.
 
 import { loadMessage, loadProtocol } from "../../agents/load/protocol.ts";
 import { validate } from "../../core/schema/schema.ts";
@@ -18,7 +18,7 @@ interface Counted {
   readonly now: number;
 }
 
-/** Messages a second that arrive at a sink. */
+/** Measures the messages per second that arrive at a sink. */
 export async function arrivalRate(sink: Process): Promise<number> {
   const before: Counted = JSON.parse(await sink.ask("count"));
   await pause(sliceMs);
@@ -26,7 +26,7 @@ export async function arrivalRate(sink: Process): Promise<number> {
   return (after.taken - before.taken) / (after.now - before.now) * 1000;
 }
 
-/** Messages a second that arrive while a source runs. */
+/** Starts a source, and measures the messages per second that arrive at its sink. */
 async function flow(source: Process, sink: Process): Promise<number> {
   await source.say("go");
   await pause(leadMs);
@@ -47,12 +47,12 @@ export async function streamingBoxes(
   const boxes = new Boxes(self, agents, true, secure);
   const [source, sink] = boxes.processes;
   if (source === undefined || sink === undefined) throw new Error("There are no boxes");
-  // Both answer only when they are linked.
+  // Wait for the links: the sink answers only once the boxes are connected.
   await sink.ask("count");
   return contender(() => flow(source, sink), boxes);
 }
 
-/** Two processes with a socket between. */
+/** The ceiling for text: two processes connected by a socket. */
 async function bareSocket(self: Self): Promise<Contender> {
   const sink = new Process(bareCommand(self, ["sink"]));
   const port = await sink.hear();
@@ -60,7 +60,10 @@ async function bareSocket(self: Self): Promise<Contender> {
   return contender(() => flow(source, sink), source, sink);
 }
 
-/** How often a message is read and checked in a second: what the receiving end cannot do without. */
+/**
+ * The ceiling for typed messages: how many can be parsed and validated per second, which is the
+ * least that a receiver must do.
+ */
 function readingAlone(): Contender {
   const lines = Array.from(
     { length: 1000 },
@@ -79,7 +82,7 @@ function readingAlone(): Contender {
   });
 }
 
-/** `ovid bench text`. */
+/** The contest of `ovid bench text`. */
 export const textContest: Contest = {
   name: "text",
   title: `texts of ${textLength} bytes from an agent in one box to an agent in another`,
@@ -92,7 +95,7 @@ export const textContest: Contest = {
   ceiling: bareSocket,
 };
 
-/** `ovid bench typed`. */
+/** The contest of `ovid bench typed`. */
 export const typedContest: Contest = {
   name: "typed",
   title: "typed messages from an agent in one box to an agent in another, each checked",

@@ -20,23 +20,25 @@ export interface ClusterOptions extends NetworkOptions, Pick<NodeOptions, "comma
   readonly signal: AbortSignal;
 }
 
-/** A node that ended, or that did what no node may do. The run is then over. */
+/** The error for a node that has exited or broken the protocol. It ends the run. */
 export class NodeError extends Error {
   override readonly name = "NodeError";
 
-  /** @param log The last lines of its log. */
+  /** @param log The last lines of the node's log. */
   constructor(readonly node: string, problem: string, readonly log: readonly string[]) {
     super(`${node} ${problem}`);
   }
 }
 
-/** How long a node may take for a request that prepares it. */
+/** How long a node may take to answer a setup request. */
 const setupMsMax = 5000;
 
-/** How long a node may take to start. A virtual machine may need many seconds on a busy computer. */
+/**
+ * How long a node may take to start. A virtual machine may need many seconds on a busy computer.
+ */
 const initMsMax = 30_000;
 
-/** A request that waits for its answer. */
+/** A request that awaits its answer. */
 interface Waiting {
   readonly node: string;
   readonly end: (reply?: Body) => void;
@@ -60,7 +62,7 @@ export class Cluster implements AsyncDisposable {
   /** Aborts when the run is over: with a {@linkcode NodeError} if a node has made a mistake. */
   readonly signal: AbortSignal = this.#stop.signal;
   readonly #waiting = new Map<string, Waiting>();
-  /** The last `msg_id` of each client. As in Maelstrom, each counts for itself. */
+  /** The last `msg_id` of each client. As in Maelstrom, each client has its own counter. */
   readonly #clients = new Map<string, number>();
 
   private constructor(options: ClusterOptions) {
@@ -81,7 +83,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Starts all nodes, and waits until they are ready.
    *
-   * @throws {NodeError} if one of them is not.
+   * @throws {NodeError} if a node does not become ready.
    */
   static async start(options: ClusterOptions): Promise<Cluster> {
     const { signal } = options;
@@ -108,7 +110,7 @@ export class Cluster implements AsyncDisposable {
     for (const { end } of [...this.#waiting.values()]) end();
   }
 
-  /** The id of a new client. */
+  /** Adds a client, and returns its id. */
   join(): string {
     const id = `c${this.#clients.size + 1}`;
     this.#clients.set(id, 0);
@@ -118,7 +120,10 @@ export class Cluster implements AsyncDisposable {
     return id;
   }
 
-  /** Asks a node, and returns its answer; undefined if none came in time. By default, a node that is not ready gets nothing. */
+  /**
+   * Asks a node, and returns its answer; undefined if none came in time. By default, a request to a
+   * node that is not ready is lost.
+   */
   ask(
     client: string,
     node: string,
@@ -161,11 +166,15 @@ export class Cluster implements AsyncDisposable {
     await this.#init(id);
     if (setup !== undefined) await this.prepare(id, setup);
     this.#unready.delete(id);
-    // This process has not seen their requests. Clients that waited on would miss its first seconds.
+    // Time out the pending requests to this node, which the new process has not seen. Otherwise
+    // their clients would keep waiting, and miss its first seconds.
     for (const { node, end } of [...this.#waiting.values()]) if (node === id) end();
   }
 
-  /** Stops or continues a node. Its messages wait meanwhile. A node that is down or starting is left alone. */
+  /**
+   * Stops or continues a node. Its messages wait meanwhile. A node that is down or starting is left
+   * alone.
+   */
   suspend(id: string, change: "paused" | "resumed"): void {
     if (this.#unready.has(id) || this.signal.aborted) return;
     this.#nodes.get(id)?.signal(change === "paused" ? "SIGSTOP" : "SIGCONT");
@@ -176,7 +185,7 @@ export class Cluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const closed = [...this.#nodes.values()].map((node) => node.close());
     this.network[Symbol.dispose]();
-    // Also ends the clients and partitions of a run that has failed.
+    // Aborting also stops the clients and partitions of a run that has failed.
     this.#abort(new Error("The run is over"));
     await this.#warden.finish();
     await Promise.all(closed);
@@ -216,7 +225,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Sends what a node has written. It may pass on a message in the name of a client.
+   * Sends a message that a node has printed. A node may forward a message with a client as its
+   * `src`.
    *
    * @throws {Error} if the message names an address that does not exist.
    */

@@ -1,15 +1,16 @@
-// The messages of Maelstrom's protocol: a JSON object on each line, with a sender, a receiver and a body.
+// The messages of Maelstrom's protocol: a JSON object on each line, with a sender, a receiver and a
+// body.
 
 import type { Json } from "../../core/data/data.ts";
 import { quote, show } from "../../core/text/wording.ts";
 import { isObject, type JsonObject } from "../../sim/checker/history.ts";
 import { inKeyOrder } from "../../sim/checker/known_models.ts";
 
-/** What a message says. Between nodes, a body may be any object. */
+/** The body of a message. Between nodes, it may be any object. */
 export type Body = JsonObject;
 
 export interface Message {
-  /** Counts the messages on the network. Nodes are given it, and need not give one. */
+  /** A serial number that the network assigns. Nodes receive it, but need not send one. */
   readonly id?: number;
   readonly src: string;
   readonly dest: string;
@@ -19,7 +20,8 @@ export interface Message {
 /**
  * Reads a line that a node has printed.
  *
- * @throws {SyntaxError} if it is not a message, with what the node did, as in `printed "hello", which is not JSON`.
+ * @throws {SyntaxError} if it is not a message, with what the node did, as in
+ * `printed "hello", which is not JSON`.
  */
 export function parseMessage(line: string): Message {
   let value: Json;
@@ -42,7 +44,10 @@ export function parseMessage(line: string): Message {
   return { src: String(src), dest: String(dest), body };
 }
 
-/** A body in which numbers beyond 2^53 are texts, so that different ones differ. */
+/**
+ * A copy of a body with integers beyond 2^53 as strings, so that rounding cannot make two of them
+ * equal.
+ */
 export function readableBody(body: Body): Body {
   const value = parseExactly(JSON.stringify(body), String);
   return isObject(value) ? value : body;
@@ -64,12 +69,14 @@ function parseExactly(text: string, keep: (digits: string) => unknown): Json {
   return value as Json;
 }
 
-/** Whether an error with this code says that the operation certainly did not happen, and never will. */
+/**
+ * Whether an error with this code says that the operation certainly did not happen, and never will.
+ */
 export function isDefinite(code: Json | undefined): boolean {
   return typeof code === "number" && definiteCodes.has(code);
 }
 
-/** The codes that programs know by these names. */
+/** Maelstrom's error codes, by name. */
 export const errorCodes = {
   notSupported: 10,
   keyDoesNotExist: 20,
@@ -77,7 +84,8 @@ export const errorCodes = {
 } as const;
 
 /**
- * Node not found, not supported, temporarily unavailable, malformed request, abort, key does not exist, key already
- * exists, precondition failed, transaction conflict.
+ * The codes of definite errors: node not found, not supported, temporarily unavailable, malformed
+ * request, abort, key does not exist, key already exists, precondition failed, transaction
+ * conflict.
  */
 const definiteCodes: ReadonlySet<number> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);

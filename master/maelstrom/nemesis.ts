@@ -1,4 +1,5 @@
-// The nemesis: it partitions the network, and kills or pauses nodes. Each kind of fault comes and goes on its own.
+// The nemesis: it partitions the network, and kills or pauses nodes. Each kind of fault comes and
+// goes on its own.
 
 import { drawSome } from "../../sim/world/chance.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
@@ -7,10 +8,16 @@ import type { Cluster } from "./cluster.ts";
 import type { Body } from "./message.ts";
 import type { Cut } from "./network.ts";
 
-/** For each kind of fault, its mean duration, which is also the mean time until the next; undefined for no such fault. */
+/**
+ * For each kind of fault, its mean duration, which is also the mean time until the next; undefined
+ * for no such fault.
+ */
 export interface NemesisOptions {
   readonly random: Random;
-  /** How long clients ask, and faults occur, unless the first fault takes longer. */
+  /**
+   * How long clients send requests and faults occur. The run lasts longer if the first fault needs
+   * it.
+   */
   readonly timeLimitMs: number;
   readonly partitionMs: number | undefined;
   readonly killMs?: number | undefined;
@@ -24,24 +31,24 @@ export interface FaultCounts {
   readonly pauses: number;
 }
 
-/** Causes a fault, and returns what ends it. */
+/** Causes a fault, and returns the function that ends it. */
 type Fault = () => Promise<() => unknown> | (() => unknown);
 
-/** The run whose nodes the nemesis strikes. */
+/** The run whose nodes get the faults. */
 interface Target {
   /** The request that a restarted node gets after `init`. */
   readonly setup: Body | undefined;
   /** Resolves once each client that has begun has finished its first operation. */
   readonly firstOperations: () => Promise<unknown>;
-  /** The nemesis aborts it when the time is up, and stops early if another does. */
+  /** The nemesis aborts this when the time is up, and stops early if other code aborts it. */
   readonly timeUp: AbortController;
 }
 
 /**
  * Causes faults until the time is up, and resolves once the last has ended.
  *
- * However short the run is, its clients see the nodes before, during and after one fault of each kind. For nodes that
- * are slow to answer or to start again, the run goes on beyond its time limit.
+ * However short the run is, its clients see the nodes before, during and after one fault of each
+ * kind. For nodes that are slow to answer or to start again, the run goes on beyond its time limit.
  */
 export async function runNemesis(
   cluster: Cluster,
@@ -59,11 +66,12 @@ export async function runNemesis(
     await end();
     return 1;
   };
-  /** What the run must last for. */
+  /** The run lasts until all of these have resolved. */
   const awaited: Promise<unknown>[] = [pause(timeLimitMs, signal)];
   const repeat = async (meanMs: number | undefined, fault: Fault): Promise<number> => {
     if (meanMs === undefined) return 0;
-    // With the longest waits, the first fault is over after three quarters of the time.
+    // Even with the longest random waits, the first fault ends within three quarters of the time
+    // limit.
     const first = wait(Math.min(meanMs, timeLimitMs / 6))
       .then(firstOperations)
       .then(() => strike(fault, Math.min(meanMs, timeLimitMs / 3)));
@@ -95,16 +103,19 @@ export async function runNemesis(
   return { partitions, kills, pauses };
 }
 
-/** A partition of two nodes or more: two sides of any size, or, one time in three, a ring. */
+/** Draws a partition of two or more nodes: two sides of any size, or, one time in three, a ring. */
 export function drawCuts(nodes: readonly string[], random: Random): Cut[] {
   const order = drawSome(random, nodes, nodes.length);
-  // In a ring of three, each node is next to all others.
+  // A ring needs four nodes, since in a ring of three each node is next to all others.
   if (nodes.length > 3 && random() < 1 / 3) return ringCuts(order);
   const side = order.splice(0, randomInteger(random, 1, nodes.length - 1));
   return side.flatMap((a) => order.map((b): Cut => [a, b]));
 }
 
-/** Each node reaches only its nearest neighbours in the ring. So each sees a majority, and no two see the same. */
+/**
+ * The cuts that let each node reach only its nearest neighbours in a ring. Each then sees a
+ * majority, and no two see the same one.
+ */
 export function ringCuts(ring: readonly string[]): Cut[] {
   const reach = Math.ceil(Math.floor(ring.length / 2) / 2);
   return ring.flatMap((a, from) =>
@@ -113,7 +124,7 @@ export function ringCuts(ring: readonly string[]): Cut[] {
   );
 }
 
-/** One node, some or all. */
+/** Picks a random, non-empty subset of the nodes. */
 function drawVictims(nodes: readonly string[], random: Random): string[] {
   return drawSome(random, nodes, nodes.length).slice(0, randomInteger(random, 1, nodes.length));
 }

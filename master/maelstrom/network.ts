@@ -1,5 +1,5 @@
-// The network between nodes, clients and services: delays, losses and partitions. It knows neither processes nor
-// workloads.
+// The network between nodes, clients and services: delays, losses and partitions. It knows neither
+// processes nor workloads.
 
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Random } from "../../core/random.ts";
@@ -19,11 +19,14 @@ export const latencyDistributions = ["constant", "uniform", "exponential"] as co
 
 export interface NetworkOptions {
   readonly random: Random;
-  /** Delays messages to and from nodes and services. Clients are next to their nodes. */
+  /** The delay of messages between nodes and services. Clients' messages have no delay. */
   readonly latency: Latency;
   /** The share of messages between nodes that is lost, from 0 to 1. */
   readonly loss: number;
-  /** Called for each message between nodes once its fate is known, and for each fault. A node is a box with one agent. */
+  /**
+   * Called for each message between nodes once its fate is known, and for each fault. The events
+   * are the simulator's, with each node as a box with one agent.
+   */
   readonly observe?: ((event: WorldEvent) => void) | undefined;
   /** Called for each message that anybody sends. */
   readonly onSend?: ((message: Message) => void) | undefined;
@@ -42,7 +45,7 @@ const nodeChanges = {
   resumed: { kind: "resume" },
 } as const;
 
-/** Who is at an address. */
+/** The kind of participant at an address. */
 export type Role = "node" | "client" | "service";
 
 interface Place {
@@ -50,7 +53,7 @@ interface Place {
   readonly receive: (message: Message) => void;
 }
 
-/** Carries messages until it is disposed. */
+/** A simulated network, which carries messages until it is disposed. */
 export class Network implements Disposable {
   readonly #options: NetworkOptions;
   readonly #places = new Map<string, Place>();
@@ -69,12 +72,12 @@ export class Network implements Disposable {
     this.#options = options;
   }
 
-  /** Hands all messages to `id` to `receive`, from now on. */
+  /** Registers an address. From now on, `receive` gets all messages to `id`. */
   join(id: string, role: Role, receive: (message: Message) => void): void {
     this.#places.set(id, { role, receive });
   }
 
-  /** Whether somebody has had this address. */
+  /** Whether this address has been registered. */
   has(id: string): boolean {
     return this.#places.has(id);
   }
@@ -84,7 +87,10 @@ export class Network implements Disposable {
     return Math.round(1000 * (performance.now() - this.#startMs));
   }
 
-  /** Sends a message between two addresses that exist. Its sender may be another than it says. */
+  /**
+   * Sends a message between two registered addresses. `sender` differs from `src` if a node
+   * forwards another's message.
+   */
   send({ src, dest, body }: Message, sender = src): void {
     const message = { id: ++this.#messages, src, dest, body };
     const sentAtUs = this.nowUs();
@@ -111,7 +117,9 @@ export class Network implements Disposable {
     this.#timers.add(timer);
   }
 
-  /** Partitions the network: messages across the cuts are lost, also those that are on their way. */
+  /**
+   * Partitions the network: messages across the cuts are lost, also those that are on their way.
+   */
   divide(cuts: readonly Cut[]): void {
     const atUs = this.nowUs();
     for (const [from, to] of cuts.flatMap(([a, b]) => [[a, b], [b, a]])) {
@@ -121,14 +129,16 @@ export class Network implements Disposable {
     }
   }
 
-  /** Makes the network whole again. */
+  /** Ends all partitions. */
   heal(): void {
     const atUs = this.nowUs();
     this.#cutLinks.forEach((link) => this.#options.observe?.({ kind: "heal", ...link, atUs }));
     this.#cutLinks.clear();
   }
 
-  /** Records what has happened to a node. Messages to a killed node are lost until it is restarted. */
+  /**
+   * Records what has happened to a node. Messages to a killed node are lost until it is restarted.
+   */
   note(node: string, change: keyof typeof nodeChanges): void {
     if (change === "killed") this.#down.add(node);
     if (change === "restarted") this.#down.delete(node);
@@ -141,7 +151,7 @@ export class Network implements Disposable {
     this.#places.clear();
   }
 
-  /** Decides the fate of a message between nodes. */
+  /** Delivers or drops a message between nodes according to its fate, and reports that. */
   #end(message: Message, sender: string, sentAtUs: number, fate: Fate): void {
     if (fate === "delivered") this.#deliver(message);
     else this.lost++;

@@ -1,24 +1,28 @@
-// A node as a process: messages go in and come out by its standard streams, a JSON object on each line.
+// A node as a process: messages go in and come out by its standard streams, a JSON object on each
+// line.
 
 import { messageOf } from "../../core/error.ts";
 import { count } from "../../core/text/wording.ts";
 import { describeEnd, Output } from "../process.ts";
 import { type Message, parseMessage } from "./message.ts";
 
-/** What a node may leave unread before the run ends, in bytes. */
+/** How many bytes of its input a node may leave unread before the run fails. */
 export const unreadBytesMax: number = 64 * 1024 * 1024;
 
 const logLinesMax = 20;
 const logLineLengthMax = 500;
 
-/** How a node is started, and who hears of it. */
+/** The command that starts a node, and the callbacks for its output. */
 export interface NodeOptions {
   readonly command: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Called for each message that it prints. May throw what the node did wrong, as in `wrote to "n9"`. */
+  /**
+   * Called for each message that the node prints. It may throw an error that says what the node did
+   * wrong, as in `wrote to "n9"`.
+   */
   readonly onMessage: (message: Message) => void;
-  /** Called for each line of its log, its standard error. */
+  /** Called for each line of the node's log, which is its standard error. */
   readonly onLog: (line: string) => void;
   /** Called once if the node ends, or breaks the protocol, as in `ended with code 1`. */
   readonly onProblem: (problem: string) => void;
@@ -31,7 +35,7 @@ export class Node {
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
   readonly #output: Output;
   readonly #errors: Output;
-  /** The last lines of its log. */
+  /** The last lines of the node's log. */
   readonly log: string[] = [];
   #unreadBytes = 0;
   #isOver = false;
@@ -43,7 +47,7 @@ export class Node {
     this.#child = new Deno.Command(command, {
       args: [...args],
       env: { ...env },
-      // A process group of its own, so that its children can be killed with it.
+      // Give the node its own process group, so that its children can be killed with it.
       detached: true,
       stdin: "piped",
       stdout: "piped",
@@ -58,15 +62,15 @@ export class Node {
     this.#output = new Output(stdout, { onLine, onOverflow, isUrgent: true });
     this.#errors = new Output(stderr, { onLine: (line) => this.#keep(line), onOverflow });
     this.#child.status.then(async (exit) => {
-      // What it has logged last says why it ended.
+      // Wait for the rest of the log, whose last lines say why the node ended.
       await this.#errors.ended();
       this.#fail(describeEnd(exit));
     });
   }
 
-  /** Writes a message to its standard input. */
+  /** Writes a message to the node's standard input. */
   send(message: Message): void {
-    // Each message is a write of its own: some programs take what they read at once for whole lines.
+    // Write each message separately, since some programs assume that each read returns whole lines.
     const bytes = new TextEncoder().encode(`${JSON.stringify(message)}\n`);
     this.#unreadBytes += bytes.length;
     if (this.#unreadBytes > unreadBytesMax) {
@@ -75,7 +79,7 @@ export class Node {
     this.#input.write(bytes).then(() => void (this.#unreadBytes -= bytes.length), () => {});
   }
 
-  /** What it has printed without ending the line. Call this only when no more output is awaited. */
+  /** The node's unfinished line of output. Call this only when no more output is awaited. */
   takeIncomplete(): string {
     return this.#output.lines.rest();
   }
@@ -85,12 +89,12 @@ export class Node {
     try {
       Deno.kill(-this.pid, signal);
     } catch (error) {
-      // It has just ended by itself.
+      // The process has already ended.
       if (!(error instanceof Deno.errors.NotFound)) throw error;
     }
   }
 
-  /** Waits until the process has ended, and closes its streams. Somebody else must kill it. */
+  /** Waits until the process has ended, and closes its streams. The caller must have it killed. */
   async close(): Promise<void> {
     this.#isOver = true;
     await this.#child.status;

@@ -1,5 +1,5 @@
-// Draws what is wrong with a run: the path of an element that has not reached a node, or else the calls that show the
-// mistake.
+// Draws what is wrong with a run: the path of an element that has not reached a node, or else the
+// calls that show the mistake.
 
 import type { Json } from "../../core/data/data.ts";
 import { callsSvg } from "../../sim/checker/clash_svg.ts";
@@ -9,10 +9,10 @@ import type { Body } from "./message.ts";
 import { type Finding, nodeOf } from "./workload.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
-/** How many messages are drawn, the first ones. */
+/** At most this many messages are drawn, the earliest first. */
 const messagesMax = 40;
 
-/** An SVG document of a finding, in a run in which these things have happened on the network. */
+/** Draws a finding as an SVG document, using the network events of its run. */
 export function findingSvg(finding: Finding, events: readonly WorldEvent[]): string {
   const { lines: [title = "", subtitle = ""], clash: [added], clash, others, missing } = finding;
   const way = missing === undefined ? [] : wayOf(missing, events);
@@ -31,8 +31,8 @@ export function findingSvg(finding: Finding, events: readonly WorldEvent[]): str
 }
 
 /**
- * The first messages that hold an element, the faults until then, and the first kills, which may lose it later. Empty
- * without such a message.
+ * The events to draw for a missing element: the first messages that carry it, the faults until
+ * then, and the next kills, which may have lost it. Empty if no message carries it.
  */
 function wayOf(element: Json, events: readonly WorldEvent[]): readonly WorldEvent[] {
   const messages = events.filter((event) =>
@@ -66,17 +66,17 @@ function nodesIn(events: readonly WorldEvent[]): string[] {
   return [...new Set(ids)].sort(new Intl.Collator("en", { numeric: true }).compare);
 }
 
-/** Keeps the first events on a network, as long as their JSON is no longer than this in total. */
+/** Records a network's first events, up to a total length of JSON. */
 export class Recording {
   readonly events: WorldEvent[] = [];
   #room: number;
 
-  // A node may put all that it knows into each message, so that a number of events would be no limit.
+  // The limit is a length and not a count, since a node may put its whole state into each message.
   constructor(lengthMax = 32 * 2 ** 20) {
     this.#room = lengthMax;
   }
 
-  /** Keeps an event, unless it or one before it was too much. */
+  /** Records an event, unless the limit has been reached. */
   add(event: WorldEvent): void {
     if (this.#room < 0) return;
     this.#room -= JSON.stringify(event).length;

@@ -1,5 +1,6 @@
-// One run of a workload, in real time. Clients send requests to the nodes, while the nemesis causes faults. Afterwards,
-// the nodes are left alone for a while, and the final reads show whether they agree.
+// One run of a workload, in real time. Clients send requests to the nodes, while the nemesis causes
+// faults. Afterwards, the nodes are left alone for a while, and the final reads show whether they
+// agree.
 
 import { quote, show } from "../../core/text/wording.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -29,11 +30,11 @@ export interface RunOptions extends ClusterOptions, NemesisOptions {
   readonly workload: Workload;
   readonly topology: (nodes: readonly string[]) => Topology;
   readonly txn?: Context["txn"];
-  /** How many operations begin in a second, as far as the nodes are quick enough; 0 for none. */
+  /** How many operations begin per second, if the nodes keep up; 0 for none. */
   readonly rate: number;
-  /** How many clients ask at the same time. */
+  /** The number of concurrent clients. */
   readonly clientCount: number;
-  /** Clients stop beyond so many calls, even if there is time left. */
+  /** Clients stop after this many calls, even if there is time left. */
   readonly callsMax?: number;
   /** How long the nodes are left alone between the last fault and the final reads. */
   readonly recoveryMs: number;
@@ -43,7 +44,7 @@ export interface RunOptions extends ClusterOptions, NemesisOptions {
   readonly history?: History;
 }
 
-/** What a run has shown. */
+/** The result of a run. */
 export interface Report extends FaultCounts {
   /** The consistency model that was checked, if the workload has a choice. */
   readonly model?: string | undefined;
@@ -51,41 +52,50 @@ export interface Report extends FaultCounts {
   readonly finding: Finding | undefined;
   /** The calls until the last fault, in the order of invocation. */
   readonly calls: readonly Call[];
-  /** How long each addition took to reach all nodes, in milliseconds; empty for workloads without additions. */
+  /**
+   * How long each addition took to reach all nodes, in milliseconds; empty for workloads without
+   * additions.
+   */
   readonly delays: readonly number[];
   /** How many operations clients have begun, with the final reads. Most are one call. */
   readonly operations: number;
-  /** How many messages nodes and services have sent to each other, except after 10 s of the recovery. */
+  /**
+   * How many messages nodes and services have sent to each other, not counting the recovery after
+   * its first 10 s.
+   */
   readonly messages: number;
-  /** How many of them were lost. */
+  /** How many of those messages were lost. */
   readonly lost: number;
 }
 
 /** How long a client waits for an answer if the workload does not say. */
 const answerMsMaxDefault = 5000;
 
-/** How far a client may be late and still make up for it. */
+/** How far behind schedule clients may fall and still catch up. */
 const backlogMsMax = 100;
 
-/** The final reads must find room in the history. */
+/** Clients stop before the history is full, to leave room for the final reads. */
 const clientCallsMax = 0.9 * callsMaxDefault;
 
-/** In a short run, so many reads or cas may all miss by chance. */
+/** Up to this many reads or cas operations may all miss by chance in a short run. */
 const unluckyCallsMax = 20;
 
 /** The pause before a final read is repeated. */
 const roundMs = 100;
 
-/** How long final reads are repeated, unless the recovery is shorter. Maelstrom's final polls go on for as long. */
+/**
+ * How long final reads are repeated, unless the recovery is shorter. Maelstrom's final polls go on
+ * for as long.
+ */
 const finalReadsMsMax = 10_000;
 
 /**
- * How long Maelstrom leaves the nodes alone before the final reads. What they send in the rest of a longer recovery is
- * not counted, since that would give a worse figure than Maelstrom's.
+ * How long Maelstrom leaves the nodes alone before the final reads. What they send in the rest of a
+ * longer recovery is not counted, since that would give a worse figure than Maelstrom's.
  */
 const countedRecoveryMs = 10_000;
 
-/** How long an operation of many calls may go on after its time is up. */
+/** How long an operation of several calls may continue after the time limit. */
 const overtimeMsMax = 10_000;
 
 /**
@@ -111,7 +121,7 @@ class Run {
   readonly #callsMax: number;
   #operations = 0;
   readonly #uncounted = { sent: 0, lost: 0 };
-  /** When the next operation is due. The first client that is free takes it. */
+  /** When the next operation is due. The first free client runs it. */
   #dueMs = 0;
   readonly #firstOperations: Promise<unknown>[] = [];
 
@@ -157,7 +167,7 @@ class Run {
     };
   }
 
-  /** Asks one node whenever it is this client's turn, until `signal` aborts or the history is full. */
+  /** Runs one client against one node, until `signal` aborts or the history is full. */
   async #work(node: string, endMs: number, signal: AbortSignal): Promise<void> {
     const { random, rate } = this.#options;
     const caller = this.#callsAt(node, () => this.#trial.client());
@@ -186,7 +196,10 @@ class Run {
     }
   }
 
-  /** The calls of a client of one node. One that gets no answer is replaced: it must not take a late answer for the next one. */
+  /**
+   * Yields the calls of a client of one node. A client that gets no answer is replaced, so that a
+   * late answer is not mistaken for the next one.
+   */
   async *#callsAt(node: string, start: () => Client): AsyncGenerator<Call, never> {
     for (;;) {
       const id = this.#cluster.join();
@@ -204,7 +217,7 @@ class Run {
   /** Sends one request, and records it in the history. */
   async #call(caller: string, node: string, operation: Body) {
     const { workload: { answerMsMax = answerMsMaxDefault }, latency } = this.#options;
-    // Slow messages must not make all answers late.
+    // Scale the timeout with the latency, so that a slow network does not make every call time out.
     const msMax = Math.max(answerMsMax, 10 * latency.meanMs);
     const client = clientName(caller, node);
     const invokeUs = this.#cluster.network.nowUs();
@@ -231,7 +244,10 @@ class Run {
     );
   }
 
-  /** What is wrong with the run. A violation of safety comes first, and needs no time for recovery. */
+  /**
+   * Checks the run, and returns what is wrong. A safety violation is reported at once, without
+   * waiting for the recovery.
+   */
   async #checkHistory(calls: readonly Call[], faults: FaultCounts): Promise<Finding | undefined> {
     const { final, mustFail } = this.#trial;
     const found = this.#trial.check(calls, []);
@@ -248,7 +264,10 @@ class Run {
     return atEnd ?? findUnavailable([...hopeful, ...first], share);
   }
 
-  /** Leaves the nodes alone. No client may ask meanwhile, since a read can help a node to catch up. */
+  /**
+   * Waits for the recovery time. No client sends requests meanwhile, since a read can help a node
+   * to catch up.
+   */
   async #recover(): Promise<void> {
     const { recoveryMs } = this.#options;
     const { network, signal } = this.#cluster;
@@ -261,8 +280,9 @@ class Run {
   }
 
   /**
-   * Makes the final reads, and returns those of the first round and what is wrong. As in Maelstrom, each client reads
-   * once, and a wrong answer stands. Only a node that has given none is asked again, unless the workload polls.
+   * Makes the final reads, and returns those of the first round and what is wrong. As in Maelstrom,
+   * each client reads once, and a wrong answer is final. Only a node that has not answered is asked
+   * again, unless the workload polls.
    */
   async #readFinally(calls: readonly Call[], final: () => Client) {
     const { ids, signal } = this.#cluster;
@@ -292,7 +312,7 @@ class Run {
   }
 }
 
-/** A type of request that was never answered but by errors. */
+/** Finds a type of request that has never succeeded. */
 function findSilence(calls: readonly Call[]): Finding | undefined {
   for (const [type, some] of Map.groupBy(calls, (call) => asked(call, "type"))) {
     if (some.some((call) => fateOf(call) === "done")) continue;
@@ -302,7 +322,7 @@ function findSilence(calls: readonly Call[]): Finding | undefined {
   return undefined;
 }
 
-/** Fewer requests have succeeded than this share of all. */
+/** A finding if less than `share` of the requests have succeeded. */
 function findUnavailable(calls: readonly Call[], share: number): Finding | undefined {
   const failed = calls.filter((call) => fateOf(call) !== "done");
   if (calls.length - failed.length >= share * calls.length) return undefined;
@@ -310,7 +330,7 @@ function findUnavailable(calls: readonly Call[], share: number): Finding | undef
   return finding("liveness", sentence, failed.slice(0, 3));
 }
 
-/** A node at which no final read has succeeded. */
+/** Finds a node at which no final read has succeeded. */
 function findUnheard(finals: readonly Call[], heard: ReadonlySet<string>): Finding | undefined {
   const call = finals.find((each) => !heard.has(nodeOf(each)));
   if (call === undefined) return undefined;

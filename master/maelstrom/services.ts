@@ -1,5 +1,5 @@
-// The services that nodes may ask: key-value stores of different consistency, and an oracle of timestamps. They are
-// state machines, without time.
+// The services that nodes may ask: key-value stores of different consistency, and an oracle of
+// timestamps. They are state machines, without time.
 
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
@@ -19,7 +19,7 @@ export function makeServices(random: Random): ReadonlyMap<string, Service> {
   ]);
 }
 
-/** What a request does to the value of its key; undefined for a missing key, or for no change. */
+/** A request's reply, and the new value of its key. `value` is undefined if nothing changes. */
 interface KeyEffect {
   readonly reply: Body;
   readonly value?: Json;
@@ -49,7 +49,7 @@ function refusal(code: number, text: string): KeyEffect {
 
 const keyOf = ({ key = null }: Body) => identityOf(key);
 
-/** Each operation happens at once, on the latest state. */
+/** A linearizable store: each operation happens at once, on the latest state. */
 function linearKv(): Service {
   const values = new Map<string, Json>();
   return (_client, request) => {
@@ -68,8 +68,9 @@ interface Version {
 }
 
 /**
- * A request that changes nothing sees a random state, from the last one that its client has seen to the latest. So a
- * client that keeps reading catches up. A change happens on the latest state, which its client has then seen.
+ * A sequentially consistent store. A request that changes nothing sees a random state, from the
+ * last one that its client has seen to the latest. So a client that keeps reading catches up. A
+ * change happens on the latest state, which its client has then seen.
  */
 function sequentialKv(random: Random): Service {
   const versions = new Map<string, Version[]>();
@@ -88,7 +89,7 @@ function sequentialKv(random: Random): Service {
     const { reply, value } = attempt(valueAt(latest), request);
     if (value !== undefined) {
       latest++;
-      // The newest of the versions that no client can see any more, and all after it.
+      // Drop old versions, but keep the one that is current in the oldest visible state.
       const kept = history.findLastIndex((version) => version.state <= latest - statesMax);
       versions.set(keyOf(request), [...history.slice(Math.max(0, kept)), { state: latest, value }]);
     }
@@ -102,9 +103,13 @@ interface Stamped {
   readonly value: Json;
 }
 
-/** Two replicas that answer on their own, and now and then take over each other's later writes: writes may be lost. */
+/**
+ * A last-write-wins store: two replicas answer independently, and now and then merge each other's
+ * later writes. Writes may be lost.
+ */
 function lastWriteWinsKv(random: Random): Service {
-  // `unmerged` has the writes since the other one last merged: a merge must not cost as much as the whole store.
+  // `unmerged` has a replica's writes since the last merge, so that a merge need not scan the whole
+  // store.
   const entries = () => new Map<string, Stamped>();
   const first = { values: entries(), unmerged: entries(), clock: 0 };
   const second = { values: entries(), unmerged: entries(), clock: 0 };

@@ -1,10 +1,10 @@
-// Kills the nodes of a run and all that they have started. It is a process of its own, so that this also happens if
-// Ovid is killed.
+// Kills the nodes of a run and all that they have started. It is a process of its own, so that this
+// also happens if Ovid is killed.
 
 const markVariable = "OVID_MAELSTROM_RUN";
 
-// Reads the numbers of process groups, and kills them when its input ends. A process that has left its group still has
-// its environment, which some systems show as files.
+// The warden's script. It reads the ids of process groups, and kills them when its input ends. A
+// process that has left its group is found by its environment, on systems that have /proc.
 const script = `
 groups=" "
 while read -r verb group; do
@@ -23,7 +23,10 @@ for sweep in 1 2 3 4 5 6 7 8 9; do
   done
 done`;
 
-/** Watches over processes. */
+/**
+ * A separate shell process that kills the guarded process groups when the run ends, or when Ovid
+ * dies.
+ */
 export class Warden {
   readonly #shell: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -40,22 +43,22 @@ export class Warden {
     this.#input = this.#shell.stdin.getWriter();
   }
 
-  /** What each process must have in its environment. */
+  /** The environment variables that mark a process as part of this run. */
   get env(): Readonly<Record<string, string>> {
     return { [markVariable]: this.#mark };
   }
 
-  /** Takes charge of the process group that this process leads. */
+  /** Guards the process group that `pid` leads. */
   async guard(pid: number): Promise<void> {
     await this.#input.write(new TextEncoder().encode(`guard ${pid}\n`));
   }
 
-  /** Forgets a guarded group that was killed: the system may give its number to somebody else. */
+  /** Stops guarding a group that was killed, since the system may reuse its id. */
   async release(pid: number): Promise<void> {
     await this.#input.write(new TextEncoder().encode(`release ${pid}\n`));
   }
 
-  /** Kills all of them, and waits until that is done. */
+  /** Kills all guarded processes, and waits until that is done. */
   async finish(): Promise<void> {
     await this.#input.close();
     await this.#shell.status;

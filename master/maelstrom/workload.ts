@@ -1,4 +1,5 @@
-// The interface of a workload: the requests that clients send to the nodes, and the check of the answers.
+// The interface of a workload: the requests that clients send to the nodes, and the check of the
+// answers.
 
 import type { Json } from "../../core/data/data.ts";
 import type { Random } from "../../core/random.ts";
@@ -19,10 +20,10 @@ export interface Workload {
   start(context: Context): Trial;
 }
 
-/** What a field of an answer may be. */
+/** The type that a field of an answer must have. */
 export type Kind = "any" | "integer" | "array" | "object";
 
-/** What a workload may build on. */
+/** The settings from which a workload starts a run. */
 export interface Context {
   readonly random: Random;
   readonly nodes: readonly string[];
@@ -40,18 +41,26 @@ export interface Trial {
   readonly model?: string;
   /** A request that each node gets before all others. */
   readonly setup?: Body;
-  /** A client of one node during the run. */
+  /** Creates a client that sends requests to one node during the run. */
   client(): Client;
-  /** A client of one node after the recovery. Its first answer counts, unless `pollsAtEnd` is true. */
+  /**
+   * Creates a client for the final reads after the recovery. Only its first answer counts, unless
+   * `pollsAtEnd` is true.
+   */
   final?(): Client;
-  /** Whether the final clients go on until the check misses nothing, or time is up. */
+  /**
+   * Whether the final clients keep polling until the check finds nothing missing, or time is up.
+   */
   readonly pollsAtEnd?: boolean;
-  /** Whether a call was made to be refused, and so says nothing about availability. */
+  /** Whether a call was meant to be refused, and so says nothing about availability. */
   mustFail?(call: Call): boolean;
-  /** Whether the client's next request belongs to the same operation as this call, and follows it at once. */
+  /**
+   * Whether the client's next request belongs to the same operation as this call, and follows it at
+   * once.
+   */
   continues?(call: Call): boolean;
   /**
-   * What is wrong, if anything.
+   * Checks the calls, and returns what is wrong, if anything.
    *
    * @param calls All calls of the run, in the order of invocation.
    * @param finals The calls of the final clients that have succeeded.
@@ -61,26 +70,27 @@ export interface Trial {
   delays?(calls: readonly Call[]): readonly number[];
 }
 
-/** Yields requests one by one, and is given the answer to each. A client that gets no answer is replaced. */
+/**
+ * Yields requests one by one, and is given the answer to each. A client that gets no answer is
+ * replaced.
+ */
 export type Client = Generator<Body, void, Body>;
 
 /** What is wrong with a run. */
 export interface Finding {
-  /**
-   * Whether something happened that must never happen, or something that must happen did not, or the check gave up.
-   */
+  /** A violation of safety or of liveness, or `unknown` if the check gave up. */
   readonly kind: "safety" | "liveness" | "unknown";
-  /** For people: first a sentence, then what shows it. */
+  /** The report: a summary sentence, and then the evidence. */
   readonly lines: readonly string[];
-  /** The calls that show it. */
+  /** The calls that show the violation. */
   readonly clash: readonly Call[];
   /** Calls that were considered, but do not matter. */
   readonly others: readonly Call[];
-  /** What has not reached a node. The messages that hold it show why. */
+  /** An element that has not reached a node. The messages that carry it show why. */
   readonly missing?: Json;
 }
 
-/** A finding that the given calls show. */
+/** Builds a finding with the calls that show it. */
 export function finding(
   kind: Finding["kind"],
   sentence: string,
@@ -118,7 +128,7 @@ export function listed(call: Call, field: string): readonly Json[] {
   return Array.isArray(found) ? found : [];
 }
 
-/** What became of a call. An error that leaves this open does not count as an answer. */
+/** The outcome of a call. An indefinite error is recorded as no answer, and so is `unknown`. */
 export function fateOf(call: Call): "done" | "refused" | "unknown" {
   if (call.result === undefined) return "unknown";
   return answered(call, "type") === "error" ? "refused" : "done";
@@ -127,7 +137,10 @@ export function fateOf(call: Call): "done" | "refused" | "unknown" {
 /** The names of the topologies. */
 export const topologies = ["grid", "line", "total", "tree", "tree2", "tree3", "tree4"] as const;
 
-/** Arranges nodes in a square, a line, a tree in which each has up to four below it, or all beside all. */
+/**
+ * Arranges nodes in a square grid, a line, a tree with up to four children per node, or a complete
+ * graph.
+ */
 export function arrange(nodes: readonly string[], shape: typeof topologies[number]): Topology {
   const side = Math.ceil(Math.sqrt(nodes.length));
   const isBeside = (a: number, b: number): boolean => {
@@ -147,7 +160,7 @@ export function arrange(nodes: readonly string[], shape: typeof topologies[numbe
   );
 }
 
-/** What the transactional workloads can be told. The defaults are Maelstrom's. */
+/** The options of the transactional workloads. The defaults are Maelstrom's. */
 export interface TxnOptions {
   /** The consistency models that must all hold, by their names. */
   readonly models: readonly string[];

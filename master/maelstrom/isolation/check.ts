@@ -1,5 +1,6 @@
-// Checks a history of transactions against a consistency model, and words what it finds. It follows Elle (Kingsbury and
-// Alvaro, 2020): it infers only dependencies that every explanation of the answers has, so it blames no correct history.
+// Checks a history of transactions against a consistency model, and describes what it finds. It
+// follows Elle (Kingsbury and Alvaro, 2020): it infers only dependencies that every explanation of
+// the answers has, so it never rejects a correct history.
 
 import type { Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
@@ -22,7 +23,7 @@ import { type CycleKind, type Flaw, flaws, models, type Rules } from "./models.t
 export interface Datatype {
   /** The name of the step that writes. */
   readonly verb: string;
-  /** The value of a read in one spelling; undefined if no read can have it. */
+  /** Normalizes the value that a read returned; undefined if it is not a valid value. */
   valueOf(answer: Json): Json | undefined;
   examine(use: KeyUse, evidence: Evidence, rules: Rules): void;
 }
@@ -48,9 +49,9 @@ const meanings: Readonly<Record<Flaw | CycleKind, string>> = {
 const explainedMax = 30;
 
 /**
- * What the calls show that this model forbids.
+ * Finds an anomaly in the calls that the model forbids.
  *
- * @param calls In the order of invocation.
+ * @param calls All calls, in the order of invocation.
  */
 export function checkTransactions(
   calls: readonly Call[],
@@ -95,7 +96,9 @@ export function checkTransactions(
   return { kind: "safety", lines, clash: [...labels.keys()].map(({ call }) => call), others: [] };
 }
 
-/** Undefined if the answer is not the request with its reads filled in. */
+/**
+ * The steps of a transaction; undefined if the answer is not the request with its reads filled in.
+ */
 function stepsOf(call: Call, datatype: Datatype): Step[] | undefined {
   const request = partsOf(asked(call, "txn")).map(partsOf)
     .map(([verb, key = null, value = null]) => ({ isRead: verb === "r", key, value }));

@@ -1,5 +1,6 @@
-// Finds transactions that must each come before the next, in a circle. Such a cycle is named by its dependencies:
-// only ww is G0, with wr G1c, with one rw G-single, with several G-nonadjacent, and with two rw in a row G2-item.
+// Finds cycles of dependencies between transactions. A cycle is named by its kinds of edges: only
+// ww is G0, with wr G1c, with one rw G-single, with several G-nonadjacent, and with two rw in a row
+// G2-item.
 
 import { assert } from "../../../core/error.ts";
 import { type Dependency, endUs, type Txn } from "./evidence.ts";
@@ -13,19 +14,20 @@ export interface Cycle {
 }
 
 /**
- * Nodes are the transactions, and after them the moments at which one ended. "Ended before the other began" is a path
- * through those moments: that takes three edges for each transaction, in place of one for each pair.
+ * An edge of the dependency graph. The nodes are the transactions, followed by the moments at which
+ * they ended. "A ended before B began" is a path through those moments, which takes three edges per
+ * transaction instead of one per pair.
  */
 interface Edge {
   readonly to: number;
   readonly kind: Dependency["kind"];
-  /** The index of its order. */
+  /** The index in `orders` of the order that this edge assumes. */
   readonly rank: number;
-  /** Undefined if it leads to or from a moment. */
+  /** Undefined for an edge to or from a moment. */
   readonly dependency: Dependency | undefined;
 }
 
-/** A short cycle that the rules forbid, of the most basic kind that there is. */
+/** Finds a short cycle that the rules forbid, preferring the most basic kind. */
 export function findCycle(
   txns: readonly Txn[],
   dependencies: readonly Dependency[],
@@ -46,10 +48,13 @@ export function findCycle(
   return undefined;
 }
 
-/** How often the search begins anew on a cycle that it has found, in the hope of a shorter one. */
+/** From how many vertices of a found cycle the search restarts, to look for a shorter one. */
 const restartsMax = 8;
 
-/** Each node has two vertices: the odd one is for arriving by an rw edge, where that limits the next edge. */
+/**
+ * The search for cycles. Each node has two vertices. The odd one means "reached by an rw edge", for
+ * the kinds of cycle in which that restricts the next edge.
+ */
 class Search {
   readonly #txns: readonly Txn[];
   readonly #edges: Edge[][];
@@ -84,9 +89,10 @@ class Search {
   }
 
   /**
-   * Tries each rw edge in turn, which may take quadratic time.
+   * Finds a G-single cycle by trying each rw edge in turn, which may take quadratic time.
    *
-   * @param isExact Otherwise it gives up in linear time; the search for G-nonadjacent finds all that it missed.
+   * @param isExact If false, the search gives up after linear time. The search for G-nonadjacent
+   * then finds what it missed.
    */
   findSingle(order: Order, isExact: boolean): Dependency[] | undefined {
     const graph = this.#graph("G-single", order);
@@ -107,7 +113,10 @@ class Search {
     return undefined;
   }
 
-  /** The graph whose cycles are those up to this kind. For G-single it has those of G-nonadjacent, too. */
+  /**
+   * The graph whose cycles are those up to this kind. For G-single it has those of G-nonadjacent,
+   * too.
+   */
   #graph(kind: CycleKind, order: Order): Graph<Edge> {
     const rankMax = orders.indexOf(order);
     const hasOdd = kind === "G-single" || kind === "G-nonadjacent";
@@ -133,7 +142,7 @@ class Search {
       if (txn.fate === "refused") continue;
       const before = previous.get(txn.call.client);
       if (before !== undefined) this.#add(ended(before, txn, "process"));
-      // One without an answer may take effect at any later time.
+      // A transaction without an answer may take effect at any later time, so it precedes nothing.
       if (txn.fate === "done") previous.set(txn.call.client, txn);
     }
   }
@@ -192,14 +201,18 @@ function ended(from: Txn, to: Txn, order: Order): Dependency {
   };
 }
 
-/** The same cycle with no transaction twice, and with each run of "ended" as one dependency. */
+/**
+ * The same cycle with no transaction twice, and with consecutive "ended" dependencies merged into
+ * one.
+ */
 function simplified(cycle: readonly Dependency[]): readonly Dependency[] {
   const places = new Map<Txn, number>();
   for (const [index, { from }] of cycle.entries()) {
     const place = places.get(from);
     places.set(from, index);
     if (place === undefined) continue;
-    // Of the two loops, at least one has no two rw in a row where they were joined.
+    // A repeated transaction splits the cycle into two loops. Keep one in which the split does not
+    // put two rw edges in a row; at least one qualifies.
     const inner = cycle.slice(place, index);
     const isAdjacent = inner[0]?.kind === "rw" && inner.at(-1)?.kind === "rw";
     return simplified(isAdjacent ? cycle.toSpliced(place, index - place) : inner);

@@ -5,7 +5,10 @@ import { printable } from "../../../core/text/escape.ts";
 import type { Call } from "../../../sim/checker/history.ts";
 import type { Flaw, Order } from "./models.ts";
 
-/** A step of a transaction. Within a key, each value is written only once, so a read says whom it has seen. */
+/**
+ * A step of a transaction. Within a key, each value is written only once, so a read identifies its
+ * writer.
+ */
 export interface Step {
   readonly isRead: boolean;
   readonly key: Json;
@@ -13,24 +16,29 @@ export interface Step {
 }
 
 export interface Txn {
-  /** Its place among all transactions, which are in the order of invocation. */
+  /** The index among all transactions, which are in the order of invocation. */
   readonly index: number;
   readonly call: Call;
   readonly fate: "done" | "refused" | "unknown";
-  /** Only the writes, unless it is done. */
+  /** The transaction's steps; only its writes unless `fate` is "done". */
   readonly steps: readonly Step[];
 }
 
-/** A sentence that is worded only if it is shown. `name` gives a transaction its label in the report. */
+/**
+ * A sentence that is built only if it is shown. `name` returns a transaction's label in the report.
+ */
 export type Sentence = (name: (txn: Txn) => string) => string;
 
 /** Why one transaction must come before another. */
 export interface Dependency {
   readonly from: Txn;
   readonly to: Txn;
-  /** `to` overwrote what `from` wrote, read what it wrote, or overwrote what it read; or `from` had ended. */
+  /**
+   * `ww`: `to` overwrote what `from` wrote. `wr`: `to` read what `from` wrote. `rw`: `to` overwrote
+   * what `from` read. `ended`: `from` ended before `to` began.
+   */
   readonly kind: "ww" | "wr" | "rw" | "ended";
-  /** The order that it takes for granted. */
+  /** The order that this dependency assumes. */
   readonly order: Order;
   readonly why: Sentence;
 }
@@ -38,9 +46,9 @@ export interface Dependency {
 export interface Write {
   readonly txn: Txn;
   readonly value: Json;
-  /** Its place in the transaction. */
+  /** The index of this step in its transaction. */
   readonly position: number;
-  /** Whether the transaction writes the key no more after it. */
+  /** Whether this is the transaction's last write to the key. */
   isFinal: boolean;
 }
 
@@ -56,17 +64,18 @@ export interface Read {
   final: Write | undefined;
 }
 
-/** All that was done to one key. */
+/** All reads and writes of one key. */
 export interface KeyUse {
-  /** As a report says it: `key 3`. */
+  /** The key as a report names it, such as `key 3`. */
   readonly key: string;
   readonly writes: Map<Json, Write>;
   readonly reads: Read[];
 }
 
 /**
- * How many later writes a read or a version is compared with. Fewer dependencies never blame a correct history, and the
- * limit keeps the cost linear. By default no key has more writes than this.
+ * How many later writes a read or a version is compared with. Omitting dependencies never rejects a
+ * correct history, and the limit keeps the cost linear. By default no key has more writes than
+ * this.
  */
 export const successorsMax = 16;
 
@@ -84,7 +93,7 @@ export class Evidence {
     this.dependencies.push({ from, to, kind, order, why });
   }
 
-  /** The write of a value that a read has seen, with all that is wrong about seeing it. */
+  /** Finds the write of a value that a read has seen, and records any anomaly in seeing it. */
   source({ key, writes }: KeyUse, { txn, position }: Read, value: Json): Write | undefined {
     const write = writes.get(value);
     const saw: Sentence = (name) => `${name(txn)} saw ${shown(value)} in ${key}`;
@@ -131,10 +140,10 @@ export class Evidence {
   }
 }
 
-/** When a transaction had certainly ended. */
+/** The time by which a transaction had certainly ended. */
 export const endUs = ({ call }: Txn): number => call.returnUs ?? Number.MAX_SAFE_INTEGER;
 
-/** Sorts the steps of all transactions by key. */
+/** Groups the steps of all transactions by key. */
 export function byKey(txns: readonly Txn[]): Iterable<KeyUse> {
   const uses = new Map<Json, KeyUse>();
   for (const txn of txns) {
@@ -158,7 +167,9 @@ export function byKey(txns: readonly Txn[]): Iterable<KeyUse> {
   return uses.values();
 }
 
-/** A value for a report. A long one keeps both ends: lists differ at their end. */
+/**
+ * Formats a value for a report. A long one is cut in the middle, since lists differ at their end.
+ */
 export function shown(value: Json, lengthMax = 80): string {
   const text = printable(JSON.stringify(value));
   const half = lengthMax >> 1;

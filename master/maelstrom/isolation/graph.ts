@@ -1,6 +1,9 @@
-// Searches in a directed graph whose vertices are numbers. They use no recursion: a path may be as long as a history.
+// Searches in a directed graph whose vertices are numbers. They use no recursion: a path may be as
+// long as a history.
 
-/** A graph that is walked by rules, so that one list of edges serves many graphs. */
+/**
+ * A graph whose edges are filtered by `follow`, so that one list of edges can serve many graphs.
+ */
 export interface Graph<E> {
   readonly size: number;
   edges(vertex: number): readonly E[];
@@ -8,7 +11,10 @@ export interface Graph<E> {
   follow(vertex: number, edge: E): number | undefined;
 }
 
-/** The strongly connected component of each vertex, or -1 if the vertex is on no cycle (Tarjan, 1972). */
+/**
+ * The strongly connected component of each vertex, or -1 if the vertex is on no cycle (Tarjan,
+ * 1972).
+ */
 export function components<E>(graph: Graph<E>): Int32Array {
   const found = new Int32Array(graph.size).fill(-1);
   const rank = new Int32Array(graph.size);
@@ -30,7 +36,7 @@ export function components<E>(graph: Graph<E>): Int32Array {
       if (edge !== undefined) {
         const next = graph.follow(vertex, edge);
         if (next !== undefined && rank[next] === 0) {
-          // The edge is looked at again on the way back.
+          // The cursor stays, so this edge is examined again after `next` is finished.
           path.push(next);
           continue;
         }

@@ -1,5 +1,5 @@
-// What reads of lists prove. A list shows the order of all appends so far, so the longest read of a key orders its
-// versions, and each other read names one of them.
+// Infers dependencies from reads of lists. A list shows the order of all appends so far, so the
+// longest read of a key orders its versions, and each other read names one of them.
 
 import type { Json } from "../../../core/data/data.ts";
 import {
@@ -38,9 +38,10 @@ export function examineList(use: KeyUse, evidence: Evidence, rules: Rules): void
   }
   const seen = new Set(list);
   const versions = list.flatMap((value) => writes.get(value) ?? []);
-  // With an element twice, or one that was never appended, the list is no order of appends.
+  // A list with a duplicate, or with an element that was never appended, gives no order of appends.
   if (versions.length !== seen.size || seen.size !== list.length) return;
-  // What was appended but never read comes after all that was. Weak models let replicas disagree about that.
+  // Appends that were never read come after all that were. Weak models skip this inference, since
+  // they let replicas disagree.
   const unseen = !forbids(rules, "G-single") ? [] : [...writes.values()]
     .filter(({ txn, value }) => txn.fate === "done" && !seen.has(value))
     .sort((a, b) => endUs(a.txn) - endUs(b.txn)).slice(0, successorsMax);
@@ -102,7 +103,10 @@ function examineElements(use: KeyUse, read: Read, evidence: Evidence): void {
   if (last !== undefined) evidence.readFrom(use.key, read, last);
 }
 
-/** A read must be the transaction's previous read, if there is one, with what it has appended since. */
+/**
+ * Checks internal consistency: a read must equal the transaction's previous read, if there is one,
+ * plus what it has appended since.
+ */
 function examineOwn(key: string, read: Read, evidence: Evidence): void {
   const { previous, written, txn } = read;
   const list = listOf(read);

@@ -1,15 +1,19 @@
-// The consistency models of transactions, by the names that Maelstrom gives them, and what each forbids. The anomalies
-// are those of Adya's thesis (1999) and of Elle (Kingsbury and Alvaro, 2020).
+// The consistency models of transactions, by the names that Maelstrom gives them, and what each
+// forbids. The anomalies are those of Adya's thesis (1999) and of Elle (Kingsbury and Alvaro,
+// 2020).
 
 /** Kinds of cycles. A model that forbids one forbids those before it, too. */
 export const cycleKinds = ["G0", "G1c", "G-single", "G-nonadjacent", "G2-item"] as const;
 export type CycleKind = typeof cycleKinds[number];
 
-/** What orders transactions besides their data. Each order includes those before it. */
+/**
+ * The sources of order between transactions: their data, each client's sequence, and real time.
+ * Each includes those before it.
+ */
 export const orders = ["data", "process", "realtime"] as const;
 export type Order = typeof orders[number];
 
-/** The anomalies that are no cycles, the most basic first. */
+/** The anomalies that are not cycles, the most basic first. */
 export const flaws = [
   "unwritten-value",
   "duplicate-elements",
@@ -28,7 +32,7 @@ export interface Rules {
   readonly flaws: readonly Flaw[];
   readonly cycles: CycleKind;
   readonly order: Order;
-  /** Whether the model forbids more than this. Elle checks no more of it either. */
+  /** Whether the model forbids more than these rules check. Elle checks no more of it either. */
   readonly isPartial?: boolean;
 }
 

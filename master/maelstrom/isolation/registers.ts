@@ -1,5 +1,6 @@
-// What reads of registers prove. A write erases what was there, so the order of a key's versions is known only in
-// part: null is the first, a transaction writes after it has read, and some models add the order in real time.
+// Infers dependencies from reads of registers. A write erases what was there, so the order of a
+// key's versions is known only in part: null is the first, a transaction writes after it has read,
+// and some models add the order in real time.
 
 import {
   endUs,
@@ -18,9 +19,9 @@ import type { Order, Rules } from "./models.ts";
 interface Version {
   readonly write: Write;
   readonly reads: Read[];
-  /** The writes of transactions that had read it. */
+  /** The writes of the transactions that had read this version. */
   readonly updates: Write[];
-  /** Of its writer and its readers, the first to end and the last to begin. */
+  /** Among this version's writer and readers, the first to end and the last to begin. */
   first: Txn;
   last: Txn;
 }
@@ -58,7 +59,8 @@ export function examineRegister(use: KeyUse, evidence: Evidence, rules: Rules): 
       for (const read of reads) overwrite(read, next, reason);
     }
     if (rules.order !== "realtime" || reads.length === 0) continue;
-    // Who begins after a version was seen finds that version or a later one, and writes a later one.
+    // A transaction that begins after a version was seen can read only that version or a later one,
+    // and writes a later one.
     for (const next of versions.slice(Math.max(0, index - successorsMax), index + successorsMax)) {
       const later = next.write.txn.call.invokeUs > endUs(first) ? next.write.txn : next.last;
       if (next.write === write || later.call.invokeUs <= endUs(first)) continue;
@@ -70,7 +72,7 @@ export function examineRegister(use: KeyUse, evidence: Evidence, rules: Rules): 
   }
 }
 
-/** The versions that were certainly written, by the time at which that was certain. */
+/** The versions that were certainly written, sorted by the time at which that became certain. */
 function versionsOf(use: KeyUse, evidence: Evidence): readonly Version[] {
   const versions = new Map<Write | undefined, Version>();
   for (const write of use.writes.values()) {
@@ -94,7 +96,9 @@ function versionsOf(use: KeyUse, evidence: Evidence): readonly Version[] {
     .sort((a, b) => endUs(a.first) - endUs(b.first));
 }
 
-/** A read must find what the transaction itself has last written or read. */
+/**
+ * Checks internal consistency: a read must return what the transaction itself last wrote or read.
+ */
 function examineOwn(
   key: string,
   { txn, value, previous, written }: Read,

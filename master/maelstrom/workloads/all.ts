@@ -14,7 +14,7 @@ import { isEqual } from "../../../core/data/equal.ts";
 export const echo: Workload = {
   doc: "Answer with the text that was sent",
   answers: { echo: { echo: "any" } },
-  // Maelstrom takes an error or a timeout for a wrong echo.
+  // Maelstrom counts an error or a timeout as a wrong echo.
   isAlwaysAvailable: true,
   start: ({ random }) => ({
     *client() {

@@ -1,4 +1,5 @@
-// Nodes keep a sum, and clients add to it at any of them. In the end each node must have the whole sum.
+// Nodes keep a sum, and clients add to it at any of them. In the end each node must have the whole
+// sum.
 
 import { randomInteger } from "../../../core/random.ts";
 import { byAnswer, type Call } from "../../../sim/checker/history.ts";
@@ -30,7 +31,7 @@ function counter(doc: string, deltaMin: number): Workload {
 const deltaOf = (call: Call) => Number(asked(call, "delta"));
 const valueOf = (call: Call) => Number(answered(call, "value"));
 
-/** A read beyond what all numbers added so far could give. */
+/** Finds a read outside the range of sums that the additions so far could give. */
 function findImpossible(calls: readonly Call[]): Finding | undefined {
   const adds = calls.filter((call) => asked(call, "type") === "add" && fateOf(call) !== "refused");
   const reads = calls.filter((call) => asked(call, "type") === "read" && fateOf(call) === "done");
@@ -51,7 +52,10 @@ function findImpossible(calls: readonly Call[]): Finding | undefined {
   return undefined;
 }
 
-/** A final read whose sum is not that of all numbers. One whose add was not answered may be missing in it. */
+/**
+ * Finds a final read that is not the sum of all additions. An unanswered addition may or may not be
+ * included.
+ */
 function findWrongSum(calls: readonly Call[], finals: readonly Call[]): Finding | undefined {
   const adds = calls.filter((call) => asked(call, "type") === "add");
   let sums = new Set([0]);

@@ -1,5 +1,5 @@
-// Nodes gather elements that clients add at any of them. In the end each node must have all elements. The workloads
-// broadcast and g-set differ only in their messages.
+// Nodes gather elements that clients add at any of them. In the end each node must have all
+// elements. The workloads broadcast and g-set differ only in their messages.
 
 import { count } from "../../../core/text/wording.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -18,7 +18,7 @@ import {
   type Workload,
 } from "../workload.ts";
 
-/** The words of a workload that gathers elements. */
+/** The names of the message types and fields of a workload that gathers elements. */
 interface Names {
   /** The type of the request that adds an element, and the field that holds it. */
   readonly add: string;
@@ -72,7 +72,7 @@ function additionsIn({ add, element }: Names, calls: readonly Call[]): Map<strin
   return new Map(adds.map((call) => [key(asked(call, element)), call]));
 }
 
-/** An element that no client had added, or one that is there twice. */
+/** Finds a read with an element that no client had added, or with a duplicate. */
 function findInvented(names: Names, calls: readonly Call[]): Finding | undefined {
   const added = additionsIn(names, calls);
   for (const read of calls) {
@@ -91,7 +91,7 @@ function findInvented(names: Names, calls: readonly Call[]): Finding | undefined
   return undefined;
 }
 
-/** An element that was added, or seen by anybody, and is missing on a node in the end. */
+/** Finds an element that was added or seen, but is missing from a node's final read. */
 function findLost(
   names: Names,
   calls: readonly Call[],
@@ -116,7 +116,10 @@ function findLost(
   return undefined;
 }
 
-/** The time from when an element was known to be somewhere until the last read that missed it; 0 without such a read. */
+/**
+ * For each element, the time from when it was first known to exist until the last read that missed
+ * it; 0 if no read did.
+ */
 function delaysOf({ add, element, all }: Names, calls: readonly Call[]): number[] {
   const known = new Map<string, number>();
   for (const call of calls) {

@@ -1,4 +1,5 @@
-// Nodes keep logs: clients append messages, read them in the order of their offsets, and say how far they have read.
+// Nodes keep logs: clients append messages, read them in the order of their offsets, and say how
+// far they have read.
 
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -16,10 +17,13 @@ import {
   type Workload,
 } from "../workload.ts";
 
-/** How often a client sends and polls before it turns to the present keys, where its group has left off. */
+/**
+ * How many rounds of send and poll a client makes before it switches to the current keys, at their
+ * committed offsets.
+ */
 const stepsMax = 4;
 
-/** How many keys one of the last polls asks for. A node may need long for all of them at once. */
+/** How many keys one final poll asks for. A node may take long to return all keys at once. */
 const keysPerPollMax = 10;
 
 export const kafka: Workload = {
@@ -31,10 +35,13 @@ export const kafka: Workload = {
     list_committed_offsets: { offsets: "object" },
   },
   start({ random, txn: { keyCount, writesPerKeyMax } = txnDefaults }) {
-    /** The keys in use, and how many messages each has got. As in Maelstrom, keys are numbers in quotes. */
+    /**
+     * The keys in use, and how many messages each has got. As in Maelstrom, keys are numeric
+     * strings.
+     */
     const present = Array.from({ length: keyCount }, (_, key) => ({ key: String(key), sends: 0 }));
     const used = new Set<string>();
-    /** The last polls that are followed by one for other keys. */
+    /** The final polls that are followed by another for more keys. */
     const unfinished = new WeakSet<object>();
     let keys = keyCount;
     let messages = 0;
@@ -59,7 +66,8 @@ export const kafka: Workload = {
           }
           const assigned = present.map(({ key }) => key);
           const { offsets } = yield { type: "list_committed_offsets", keys: assigned };
-          // At the committed offset, not behind it: many programs say 0 or -1 for a key without a commit.
+          // Resume at the committed offset, not after it, since many programs return 0 or -1 for a
+          // key without a commit.
           const before = next;
           const committed = offsetsIn(offsets);
           next = new Map(
@@ -82,7 +90,7 @@ export const kafka: Workload = {
           if (last.size === 0) index = (index + 1) % batches.length;
         }
       },
-      // A poll may return any part of what is there, or nothing.
+      // A poll may return only part of a log, or nothing, so the final reads must repeat.
       pollsAtEnd: true,
       // Maelstrom counts a poll and the commit of what it returned as one operation.
       continues: (call) =>
@@ -99,12 +107,12 @@ export const kafka: Workload = {
   },
 };
 
-/** The offsets from which to read these keys. */
+/** Read offsets of 0 for these keys. */
 function fromStart(keys: readonly string[]): Map<string, number> {
   return new Map(keys.map((key) => [key, 0]));
 }
 
-/** Moves the offsets from which to read behind those that were read. */
+/** Advances the read offsets past the messages that were read. */
 function advance(next: Map<string, number>, read: ReadonlyMap<string, number>): void {
   for (const [key, offset] of read) if (next.has(key)) next.set(key, offset + 1);
 }
@@ -130,7 +138,7 @@ function sendOf(call: Call): Send {
   return { key: String(asked(call, "key")), message: asked(call, "msg"), offset, call };
 }
 
-/** What a poll has returned of one log. */
+/** The messages that a poll has returned from one log. */
 interface Read {
   readonly key: string;
   /** The offset that was asked for. */
@@ -165,7 +173,10 @@ const placeOf = (key: string, offset: number) => `offset ${offset} of key ${key}
 
 const nameOf = (key: string, message: Json) => `${JSON.stringify(message)} of key ${key}`;
 
-/** A log that is no list of offsets with their messages, or a committed offset that is no integer. */
+/**
+ * Finds a log that is not a list of [offset, message], or a committed offset that is not an
+ * integer.
+ */
 function findMalformed(calls: readonly Call[]): Finding | undefined {
   const isPair = (pair: Json) =>
     Array.isArray(pair) && pair.length === 2 && Number.isInteger(pair[0]);
@@ -187,7 +198,7 @@ function findMalformed(calls: readonly Call[]): Finding | undefined {
   return undefined;
 }
 
-/** A polled message that no client had sent, or whose send has failed for certain (G1a). */
+/** Finds a polled message that no client had sent, or whose send definitely failed (G1a). */
 function findUnsent(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
   const sent = new Map(sends.map(({ key, message, call }) => [nameOf(key, message), call]));
   for (const { key, messages, call } of reads) {
@@ -204,7 +215,7 @@ function findUnsent(sends: readonly Send[], reads: readonly Read[]): Finding | u
   return undefined;
 }
 
-/** Two messages at one offset, or one message at two. */
+/** Finds two messages at one offset, or one message at two offsets. */
 function findDouble(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
   const all = [
     ...sends,
@@ -233,7 +244,9 @@ function findDouble(sends: readonly Send[], reads: readonly Read[]): Finding | u
   return undefined;
 }
 
-/** Offsets that do not rise within an answer, or from a client's send to its next. */
+/**
+ * Finds offsets that do not increase within an answer, or from one send of a client to its next.
+ */
 function findBackwards(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
   for (const { key, from, messages, call } of reads) {
     let next = from;
@@ -262,7 +275,10 @@ function findBackwards(sends: readonly Send[], reads: readonly Read[]): Finding 
   return undefined;
 }
 
-/** A message that a read has left out although it returned a later one: its client never gets it. */
+/**
+ * Finds a message that a poll skipped although it returned a later one, so that its client never
+ * gets it.
+ */
 function findSkipped(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
   const known = new Map<string, Map<number, Call>>();
   const logOf = (key: string) => known.getOrInsertComputed(key, () => new Map());
@@ -292,7 +308,7 @@ function findSkipped(sends: readonly Send[], reads: readonly Read[]): Finding | 
   return undefined;
 }
 
-/** An offset that is said to be committed, although all clients have read less. */
+/** Finds an offset that is reported as committed, although no client has committed that much. */
 function findUncommitted(calls: readonly Call[]): Finding | undefined {
   const commits = calls.filter((call) => asked(call, "type") === "commit_offsets");
   const lists = calls.filter((call) =>
@@ -316,7 +332,7 @@ function findUncommitted(calls: readonly Call[]): Finding | undefined {
   return undefined;
 }
 
-/** A message that a node has accepted, and that some node does not return in the end. */
+/** Finds a message that a node has accepted, but that some node's final polls do not return. */
 function findUnread(sends: readonly Send[], finals: readonly Call[]): Finding | undefined {
   for (const [node, calls] of Map.groupBy(finals, nodeOf)) {
     const reads = calls.flatMap(readsOf);

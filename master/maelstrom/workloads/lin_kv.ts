@@ -7,7 +7,10 @@ import { checkLinearizable, verdictLines } from "../../../sim/checker/linearizab
 import type { Body } from "../message.ts";
 import { asked, type Workload } from "../workload.ts";
 
-/** How many keys are in use at a time, and how many requests each gets before a new one takes its place. */
+/**
+ * How many keys are in use at a time, and how many requests each gets before a new one takes its
+ * place.
+ */
 const keysMax = 3;
 const requestsPerKey = 150;
 
@@ -16,7 +19,7 @@ export const linKv: Workload = {
   answers: { read: { value: "any" }, write: {}, cas: {} },
   answerMsMax: 1000,
   start({ random }) {
-    /** The last value of each key that a client has heard of: what a cas expects. */
+    /** The last value of each key that a client has seen, which a cas uses as `from`. */
     const known = new Map<number, Json>();
     /** Values that a cas expects, but that no client writes. */
     const unwritten = new Set<Json>();
@@ -31,7 +34,8 @@ export const linKv: Workload = {
       if (kind < 0.93 && known.has(key)) {
         return { type: "cas", key, from: known.get(key), to: values++ };
       }
-      // Without such a cas, a node that ignores `from`, or creates a missing key, passes unless clients race.
+      // Sometimes send a cas that must fail. Otherwise a node that ignores `from`, or creates a
+      // missing key, would pass unless clients race.
       const from = values++;
       unwritten.add(from);
       return { type: "cas", key, from, to: values++ };

@@ -1,4 +1,5 @@
-// Nodes run transactions over lists, or over registers. The two workloads differ only in what a key holds.
+// Nodes run transactions over lists, or over registers. The two workloads differ only in what a key
+// holds.
 
 import type { Json } from "../../../core/data/data.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
@@ -22,7 +23,8 @@ export const txnRwRegister: Workload = transactional(
   "Run transactions that read and write registers",
   {
     verb: "w",
-    // A register that was never written is null; many Go programs say 0, which no transaction writes.
+    // A register that was never written is null; many Go programs say 0, which no transaction
+    // writes.
     valueOf: (answer) => answer === 0 ? null : answer,
     examine: examineRegister,
   },
@@ -53,7 +55,10 @@ function transactional(doc: string, datatype: Datatype): Workload {
   };
 }
 
-/** As in Maelstrom, each key in use is twice as busy as the one before it, and its values count from 1. */
+/**
+ * Returns a generator of random steps. As in Maelstrom, each key in use is twice as busy as the one
+ * before it, and its values count from 1.
+ */
 function stepDrawer(random: Random, verb: string, options: TxnOptions): () => Json {
   const { keyCount, writesPerKeyMax } = options;
   const used = new Map<number, { readonly key: number; writes: number }>();
