@@ -1,15 +1,18 @@
-// How a state differs from the one before, so that a report holds each part of it once.
+// Computes the changes between two states, so that a report stores each part of a state only once.
 
 import type { Json } from "../../core/data/data.ts";
 import { isShown, keysOf, nameOf, outline, partOf, wholeState } from "../../core/data/outline.ts";
 import { isObject, type JsonObject } from "../../sim/checker/history.ts";
 
-/** A change at a path. Without a value, what was there is gone; a change of `length` cuts a list short. */
+/**
+ * A change at a path. A missing value deletes what was there, and a change of `length` truncates a
+ * list.
+ */
 export type Change = readonly [path: readonly (string | number)[], value?: Json];
 
 /**
- * Adds to `changes` what leads from `before` to `state`, and returns `state` as JSON. States are large and change little,
- * so that parts are copied only where they differ: what is the same is that of `before`.
+ * Adds to `changes` the steps from `before` to `state`, and returns `state` as JSON. States are
+ * large and change little, so the result shares all unchanged parts with `before`.
  */
 export function followState(
   before: Json | undefined,
@@ -57,7 +60,7 @@ function followObject(
   changes: Change[],
   path: (string | number)[],
 ): Json {
-  // Without a prototype, so that a key such as __proto__ is like any other.
+  // The copy has no prototype, so that a key such as __proto__ is like any other.
   const copy = (): { [key: string]: Json | undefined } => ({ __proto__: null, ...before });
   let after: ReturnType<typeof copy> | undefined;
   let known = 0;
@@ -67,7 +70,7 @@ function followObject(
     const name = typeof key === "string" ? key : nameOf(key);
     const was = before[name];
     if (was !== undefined) known++;
-    // Most parts are as they were.
+    // Fast path: most parts are unchanged.
     if (part === was) continue;
     path.push(name);
     const now = followState(was, part, changes, path);

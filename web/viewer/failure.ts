@@ -7,7 +7,9 @@ import { callStateOf } from "./timeline.ts";
 import type { TraceCall } from "./trace.ts";
 import { button, type View } from "./view.ts";
 
-/** The failure of a run. Its whole text, with the calls as JSON, is a click away. */
+/**
+ * Renders the failure of a run. Its full text, with the calls as JSON, is in a collapsed section.
+ */
 export function failureText(view: View): ComponentChild {
   const { head: { failure = "", expected, seen = "" }, calls } = view.run;
   const [first = "", ...more] = failure.split("\n");
@@ -42,7 +44,7 @@ export function failureText(view: View): ComponentChild {
   ];
 }
 
-/** Leads to the end of a call. */
+/** A list item for a call. Clicking it jumps to the end of the call. */
 function callLine({ run, goTo }: View, call: TraceCall): ComponentChild {
   const { invokeUs, returnUs, wrong } = call;
   const when = returnUs === undefined || returnUs === invokeUs

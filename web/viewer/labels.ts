@@ -1,9 +1,9 @@
-// Finds places for labels so that none covers another. A label that finds no place is left out: what it names still has
-// its tooltip, and its line in the list of events.
+// Finds places for labels so that none covers another. A label that does not fit is omitted; its
+// event still has a tooltip, and a line in the list of events.
 
 import { columnsOf } from "../../sim/report/diagram/mermaid.ts";
 
-/** The upper left corner of something, in pixels. */
+/** A position in pixels: the upper left corner of a shape. */
 export interface Spot {
   readonly x: number;
   readonly y: number;
@@ -17,7 +17,7 @@ export interface Area extends Spot {
 /** The height of a label; page.css gives labels a fixed-width font of 11 pixels. */
 export const labelHeight = 14;
 
-/** The width of a label, with room to breathe, in the widest of the fonts. */
+/** The width of a label in the widest of the fonts, with some padding. */
 export const widthOf = (text: string): number => Math.ceil(6.7 * columnsOf(text)) + 6;
 
 const overlap = (a: Area, b: Area) =>
@@ -27,18 +27,18 @@ const contains = (outer: Area, { x, y, width, height }: Area) =>
   x >= outer.x && y >= outer.y && x + width <= outer.x + outer.width &&
   y + height <= outer.y + outer.height;
 
-/** The free space in a picture. The label that is placed first has the best choice. */
+/** Tracks the free space in a picture. Labels are placed first come, first served. */
 export class Room {
   readonly #bounds: Area;
   readonly #taken: Area[];
 
-  /** @param taken What no label may cover. */
+  /** @param taken The areas that no label may cover. */
   constructor(bounds: Area, taken: readonly Area[] = []) {
     this.#bounds = bounds;
     this.#taken = [...taken];
   }
 
-  /** Takes the first of these spots that has room for a label of this width. */
+  /** Reserves the first of these spots that has room for a label of this width. */
   take(width: number, spots: readonly Spot[]): Area | undefined {
     const free = spots.map(({ x, y }) => ({ x, y, width, height: labelHeight })).find((area) =>
       contains(this.#bounds, area) && !this.#taken.some((other) => overlap(area, other))

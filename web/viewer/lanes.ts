@@ -5,7 +5,7 @@ import type { Run } from "./run.ts";
 import type { TraceEvent } from "./trace.ts";
 import { agentsOf } from "./words.ts";
 
-/** The run with `byAgents`, if any of its boxes has several agents. */
+/** Adds `byAgents` to a run, if any of its boxes has several agents. */
 export function withAgentLanes(run: Run): Run {
   const { head, people } = run;
   const shared = new Map(
@@ -29,7 +29,7 @@ export function withAgentLanes(run: Run): Run {
   });
   const used = new Set(events.flatMap(({ box, from, to }) => [box, from, to]));
   const boxes = [...new Set([...agents, ...run.boxes])].filter((lane) => used.has(lane));
-  // The lane of a shared box must not be named after its agents.
+  // Drop shared boxes from the head, so that their own lanes are not named after their agents.
   const unshared = Object.entries(head.boxes).filter(([box]) => !shared.has(box));
   return {
     ...run,

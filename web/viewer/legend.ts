@@ -1,5 +1,5 @@
-// What the shapes and colours of the timeline mean. It lists only those that the run has, and draws them with the
-// timeline's own classes, so that they look the same.
+// The legend of the timeline's shapes and colours. It lists only those that occur in the run, and
+// draws them with the timeline's own classes, so that they look the same.
 
 import { type ComponentChild, h } from "preact";
 import { isLost, type Run } from "./run.ts";
@@ -31,7 +31,7 @@ type Entry = readonly [name: string, shape: ComponentChild, meaning: string];
 const across = (name: string) => h("line", { class: name, x1: 11, x2: 11, y1: 0, y2: 16 });
 const arrow = h("path", { d: "M1 8H21", "marker-end": "url(#tip)" });
 
-/** Reading all events takes too long to do it for each frame. */
+/** Caches each run's entries, since reading all events for every frame is too slow. */
 const known = new WeakMap<Run, readonly Entry[]>();
 
 function entriesOf(run: Run): readonly Entry[] {

@@ -1,5 +1,5 @@
-// A running grid as a trace. It is built from what the boxes tell, and forgets the oldest events, so that a page can stay
-// open for days.
+// A running grid as a trace. It is built from what the boxes report, and forgets the oldest events,
+// so that a page can stay open for days.
 
 import type { Json } from "../../core/data/data.ts";
 import { type Change, followState } from "./changes.ts";
@@ -17,7 +17,9 @@ import { groupOf, shardIn } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { askingShardOf } from "../../core/contract/tags.ts";
 
-/** What `ovid watch` tells its page of a box. Times are milliseconds since 1970. */
+/**
+ * An event that `ovid watch` reports to its page about a box. Times are milliseconds since 1970.
+ */
 export type Told =
   & { readonly box: string; readonly at: number }
   & (
@@ -41,33 +43,39 @@ export type Told =
     }
   );
 
-/** Where all programs are that are not agents of the grid. */
+/** The pseudo-box for all programs that are not agents of the grid. */
 const outside = "clients";
 
-/** At so many events the oldest ones are forgotten, until `eventsKept` are left. */
+/** When the trace reaches this many events, the oldest are dropped until `eventsKept` are left. */
 const eventsMax = 6000;
 const eventsKept = 3000;
 
-/** The width of a column without heartbeats: there are few messages, and their labels have values. */
+/**
+ * The width of a column when internals are hidden. There are few messages then, and their labels
+ * include values.
+ */
 const wideStep = 60;
 
-/** How many types of messages are known. */
+/** The most message types that `LiveTrace.types` lists. */
 const typesMax = 40;
 
 type ToldMail = Extract<Told, { readonly kind: "mail" }>;
 
-/** The two kinds of states that events carry. */
+/** The two fields in which an event carries changes of state. */
 type Field = "changes" | "ownChanges";
 
-/** The last events of a running grid. Without internals it is a trace of its own, since heartbeats would crowd out all else. */
+/**
+ * The latest events of a running grid. The view without internals needs a separate trace, since
+ * heartbeats would crowd out everything else.
+ */
 export class LiveTrace {
   /** How many events are no longer in the trace. */
   forgotten = 0;
-  /** How many were told since it began. */
+  /** How many events have been added in total. */
   told = 0;
-  /** Rises with each event, and each change of one. */
+  /** Increases whenever an event is added or changed. */
   version = 0;
-  /** The types of messages so far, and whether they are left out. */
+  /** The message types seen so far, and whether each is hidden. */
   readonly types = new Map<string, boolean>();
   readonly #head: TraceHead;
   readonly #homes: ReadonlyMap<string, string>;
@@ -75,18 +83,24 @@ export class LiveTrace {
   readonly #beganAt: number;
   #events: TraceEvent[] = [];
   readonly #down: Set<string>;
-  /** The boxes that have neither answered nor refused yet. They count as down, but have not crashed. */
+  /**
+   * The boxes that have neither accepted nor refused a connection yet. They count as down, but have
+   * not crashed.
+   */
   readonly #unheard: Set<string>;
   readonly #paused = new Set<string>();
   readonly #links = new Map<string, readonly [string, string]>();
   /** The state of each agent, as far as it is known. */
   readonly #states = { changes: new Map<string, Json>(), ownChanges: new Map<string, Json>() };
-  /** The number of each message since the trace began, by its id. */
+  /**
+   * The event number of each message, counted from the start of the trace and keyed by the
+   * message's id.
+   */
   readonly #mails = new Map<string, number>();
   /** The last message that an executor gave to a proxy, and the box of that executor. */
   #handed: { readonly id: string; readonly box: string | undefined } | undefined;
 
-  /** @param beganAt When it begins, in milliseconds since 1970. */
+  /** @param beganAt When the trace begins, in milliseconds since 1970. */
   constructor(name: string, homes: Homes, beganAt: number, hidesInternals = false) {
     const { boxes } = homes;
     const head: TraceHead = {
@@ -110,7 +124,7 @@ export class LiveTrace {
     this.#add({ kind: "note", atUs: 0, box: "", text: "The page begins to watch" });
   }
 
-  /** Whether a box is not linked, or stands still because somebody has paused it. */
+  /** Whether a box is down (not linked), or paused by the user. */
   stateOf(box: string): "down" | "paused" | undefined {
     return this.#paused.has(box) ? "paused" : this.#down.has(box) ? "down" : undefined;
   }
@@ -126,7 +140,7 @@ export class LiveTrace {
         }
         return;
       case "down":
-        // A box that stands still does not answer.
+        // A paused box does not answer, but is not down.
         if (this.#paused.has(box) || (this.#down.has(box) && !this.#unheard.delete(box))) return;
         this.#down.add(box);
         return this.#add({
@@ -157,7 +171,7 @@ export class LiveTrace {
     }
   }
 
-  /** The last events, as the page looks at them. */
+  /** The latest events as a `Run`, for the page to show. */
   read(): Run {
     const run = readRun({ head: this.#head, calls: [], events: this.#events }, "");
     const links = [...this.#links.values()];
@@ -166,7 +180,7 @@ export class LiveTrace {
     const hasClients = links.some((link) => link.includes(outside));
     return {
       ...run,
-      // All of them keep their places, even those that are silent at present.
+      // List all boxes, so that a quiet one keeps its position.
       boxes: hasClients ? [...boxes, outside] : boxes,
       people: new Set([outside]),
       links,
@@ -177,7 +191,10 @@ export class LiveTrace {
     };
   }
 
-  /** An agent with `boxes` has one lane, wherever it runs. A box has one only if it has failed. */
+  /**
+   * The timeline's lanes. An agent with `boxes` has one lane, wherever it runs. A box has one only
+   * if it has failed.
+   */
   #byAgents({ events: all, spans }: Run): NonNullable<Run["byAgents"]> {
     const laneOf = (name: string) =>
       this.#homes.has(name) || this.#wholes.names.has(name) ? name : outside;
@@ -206,7 +223,7 @@ export class LiveTrace {
     this.#deliver(shown, atUs, sender, this.#runnerOf(told.to, message));
   }
 
-  /** What follows from an internal message has that message's own cause. */
+  /** Skips an internal message. Its effects are attributed to the message that caused it. */
   #passOver({ id, from, mail, cause = "" }: ToldMail): void {
     if (mail === "ovid.hand") this.#handed = { id, box: this.#homes.get(from) };
     const number = this.#mails.get(cause);
@@ -243,7 +260,8 @@ export class LiveTrace {
       const link = [sender, receiver].sort() as [string, string];
       this.#links.set(JSON.stringify(link), link);
     }
-    // The type stands in front. A body that was cut short cannot be read.
+    // Show the type before the other fields. A truncated body cannot be parsed, and is shown as it
+    // is.
     const { type, ...others } = fieldsOf(readBody(body));
     const rest = type === undefined ? body : JSON.stringify(others);
     this.#add({
@@ -256,7 +274,10 @@ export class LiveTrace {
     this.#mails.set(id, this.forgotten + this.#events.length - 1);
   }
 
-  /** An agent on several boxes has its own name on each of them. */
+  /**
+   * The box of an agent. One with `boxes` has the same name on each, so the reporting `box` is
+   * used.
+   */
   #homeOf(name: string, box: string): string {
     return this.#homes.get(name) ?? (this.#wholes.names.has(name) ? box : outside);
   }
@@ -269,7 +290,7 @@ export class LiveTrace {
     this.#recordState("ownChanges", box, atUs, agent, JSON.parse(own ?? "null"));
   }
 
-  /** States come now and then, between events, and belong to the last one. */
+  /** Records a state. States arrive between events, and are attached to the latest one. */
   #recordState(field: Field, box: string, atUs: number, agent: string, state: Json): void {
     const found: Change[] = [];
     const states = this.#states[field];
@@ -301,7 +322,10 @@ export class LiveTrace {
     if (this.#events.length >= eventsMax) this.#forget();
   }
 
-  /** Replaces the oldest events by a few that say what they have led to. */
+  /**
+   * Replaces the oldest events by a few that sum up their effect: the states, and the boxes that
+   * are down or paused.
+   */
   #forget(): void {
     const count = this.#events.length - eventsKept;
     const old = this.#events.slice(0, count);

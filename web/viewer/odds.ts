@@ -4,7 +4,7 @@ import { type ComponentChild, h } from "preact";
 import { eventAt, ms } from "./run.ts";
 import { button, type View } from "./view.ts";
 
-/** Leads to the moment at which the failure became inevitable. */
+/** A button that jumps to the moment at which the failure became inevitable. */
 export function inevitableButton({ run, goTo }: View): ComponentChild {
   const { inevitableUs } = run.head;
   if (inevitableUs === undefined) return undefined;
@@ -14,7 +14,7 @@ export function inevitableButton({ run, goTo }: View): ComponentChild {
   });
 }
 
-// The size of the chart, and the corners of the part between its axes.
+// The size of the chart, and the edges of its plot area.
 const width = 360;
 const height = 100;
 const left = 44;
@@ -31,7 +31,7 @@ function ticksUntil(end: number): number[] {
   return [0, 1, 2, 3].map((index) => index * step).filter((tick) => tick <= end);
 }
 
-/** The share of replays that fail, over the time at which they begin to differ from this run. */
+/** A chart of the share of replays that fail, by the time at which they diverge from this run. */
 export function oddsChart({ run, cursor, goTo }: View): ComponentChild {
   const { odds = [] } = run.head;
   const first = odds[0];
@@ -44,7 +44,8 @@ export function oddsChart({ run, cursor, goTo }: View): ComponentChild {
   const x = (us: number) => left + (right - left) * Math.min(1, us / endUs);
   const y = (share: number) => bottom - (bottom - top) * share;
   const goToTime = (us: number) => goTo(eventAt(run, us + 1) - 1);
-  // A replay differs from just before its moment, so a rise is due to what happened at the moment before.
+  // A replay diverges just before its moment, so a rise is due to what happened at the previous
+  // moment.
   const steps = odds.slice(1).map(({ share }, index) => ({
     atUs: odds[index]?.atUs ?? 0,
     from: odds[index]?.share ?? 0,

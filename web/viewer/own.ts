@@ -1,5 +1,5 @@
-// A run without its internals. An agent with `boxes` then has its own name, messages and state, as if it were one agent
-// that moves between its boxes.
+// Hides the internals of a run. An agent with `boxes` then appears with its own name, messages and
+// state, as if it were one agent that moves between its boxes.
 
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -32,12 +32,18 @@ export function ownHead(head: TraceHead): TraceHead {
 
 type Gathered = { [agent: string]: NonNullable<StateChanges[string]>[number][] };
 
-/** The trace without internal events. What they change counts for the next event that is left, or for the last one. */
+/**
+ * The trace without internal events. Their state changes move to the next remaining event, or to
+ * the last one.
+ */
 export function ownTrace(trace: Trace): Trace {
   const { head, calls, events: all } = trace;
   if (head.actors === undefined) return { ...trace, head: ownHead(head) };
   const events: TraceEvent[] = [];
-  /** For each event, the number of the last own event in its step; without any, that of its cause. */
+  /**
+   * For each original event, the index of the last visible event in its step, or else that of its
+   * cause.
+   */
   const numbers: (number | undefined)[] = [];
   const nothing = (): [Gathered, Gathered] => [Object.create(null), Object.create(null)];
   let [changes, ownChanges] = nothing();
@@ -49,7 +55,7 @@ export function ownTrace(trace: Trace): Trace {
     }
   };
   const last = all.findLastIndex(({ own }) => own !== undefined);
-  // Even a run in which no agent does anything has an event.
+  // The trace always gets a first event, even if no agent does anything.
   const beginning: TraceEvent = { kind: "note", atUs: 0, box: "", text: "The run begins" };
   for (const [index, step] of all.entries()) {
     gather(changes, step.changes, false);
@@ -72,7 +78,10 @@ export function ownTrace(trace: Trace): Trace {
   };
 }
 
-/** The messages of the calls that a failure names, and all that was written, or moved, between the first and the last. */
+/**
+ * The events that explain a failure: the messages of the calls that it names, and all appends and
+ * notes between the first call and the last.
+ */
 function storyOf(calls: Trace["calls"], events: Trace["events"]): number[] {
   const named = calls.filter(({ clash, named }) => clash || named);
   const fromUs = Math.min(...named.map(({ invokeUs }) => invokeUs));
@@ -100,7 +109,10 @@ export interface Running {
   readonly changed: readonly (readonly (string | number)[])[];
 }
 
-/** Where an agent runs at a moment, and its state: one entry for each shard, and none if it is not running. */
+/**
+ * Where an agent runs at a moment, and its state: one entry for each shard, and none if it is not
+ * running.
+ */
 export function runningAt(run: Run, agent: string, cursor: number): Running[] {
   const { actors: executors = {}, hidesInternals } = run.head;
   const places = hidesInternals && Object.hasOwn(executors, agent) ? executors[agent] : undefined;
@@ -121,7 +133,8 @@ export function runningAt(run: Run, agent: string, cursor: number): Running[] {
     const changed = index === cursor ? changes.map(([path]) => path) : [];
     return state === null ? [] : [{ group: agent, state, pending: [], changed }];
   }
-  // An executor that is cut off may not know yet that another has taken over.
+  // Keep the highest term of each shard: an executor that is cut off may not know yet that another
+  // has taken over.
   const latest = new Map(views.sort((a, b) => a.term - b.term).map((view) => [view.group, view]));
   return [...latest.values()].sort((a, b) =>
     a.group.localeCompare(b.group, "en", { numeric: true })

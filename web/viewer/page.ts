@@ -18,11 +18,11 @@ export interface Reported {
 
 /** How a report opens. */
 export interface ReportOptions {
-  /** Another run to compare it with. */
+  /** A second run to compare with. */
   readonly other?: Reported | undefined;
-  /** Whether it opens with both runs; default false. */
+  /** Whether the report opens with both runs side by side; default false. */
   readonly isBeside?: boolean;
-  /** Whether it opens with the parts of agents with `boxes` shown; default false. */
+  /** Whether the report opens with the parts of agents with `boxes` shown; default false. */
   readonly showsInternals?: boolean;
   /** The story of the failure, as the terminal prints it; default: none. */
   readonly story?: readonly string[];
@@ -53,19 +53,22 @@ const asciiJson = (json: string): string => json.replaceAll(/[\u0080-\uffff]/g, 
 
 export interface PageParts {
   readonly title: string;
-  /** What to do without JavaScript. */
+  /** The advice for readers without JavaScript. */
   readonly without: string;
   readonly script: string;
-  /** CSS besides that of all pages. */
+  /** CSS in addition to what all pages share. */
   readonly style?: string;
-  /** What the script finds in `ovidTexts`. As a part of the script, a long text takes a browser far longer to read. */
+  /**
+   * Texts that the script reads from `ovidTexts`. Browsers load a long text far more slowly if it
+   * is part of the script.
+   */
   readonly texts?: readonly string[];
 }
 
 const packed = (attribute: string, text: string): string =>
   `<script type="text/plain" ${attribute}>${gzipSync(text).toString("base64")}</script>`;
 
-/** A page that runs a script. It holds the script compressed, which makes it a third as long. */
+/** A page that runs a script. The script is embedded compressed, at a third of its size. */
 export function htmlPage({ title, without, script, style = "", texts = [] }: PageParts): string {
   return `<!DOCTYPE html>
 <html lang="en">
@@ -99,14 +102,16 @@ await import(ovidProgram);
 `;
 }
 
-/** Modules of ours that programs in a page are made of. The build of the executable finds them by these URLs. */
+/**
+ * The entry modules of the pages' programs. The build of the executable finds them by these URLs.
+ */
 export const programs = {
   report: new URL("./report.ts", import.meta.url),
   play: new URL("./play.ts", import.meta.url),
   watch: new URL("../watch/watch.ts", import.meta.url),
 } as const;
 
-/** What browsers from before 2026 lack. */
+/** A polyfill for browsers from before 2026. */
 const missing = `Map.prototype.getOrInsertComputed ??= function (key, make) {
   if (!this.has(key)) this.set(key, make(key));
   return this.get(key);
@@ -115,7 +120,7 @@ const missing = `Map.prototype.getOrInsertComputed ??= function (key, make) {
 /**
  * Bundles a module's source with all that it imports, as a script.
  *
- * @param plugins Resolve what users' files import.
+ * @param plugins Plugins for esbuild that resolve the imports of users' files.
  * @throws {Error} that says what is wrong, and where.
  */
 export async function bundleForBrowser(source: string, plugins: Plugin[] = []): Promise<string> {
@@ -143,19 +148,24 @@ export async function bundleForBrowser(source: string, plugins: Plugin[] = []): 
   }
 }
 
-/** No bundler can follow the UMD build of jsonc-parser. Its ES modules import each other without an extension. */
+/**
+ * Redirects jsonc-parser to its ES modules, since no bundler can follow its UMD build. Those
+ * modules import each other without an extension.
+ */
 const withoutUmd = (url: string): string =>
   url.replace(
     /(\/jsonc-parser\/(?:[\d.]+\/)?lib)\/(?:umd|esm)\/([\w/-]+)(?:\.js)?$/,
     "$1/esm/$2.js",
   );
 
-// Finds modules as the runtime does, and reads them itself: an executable can have them inside.
+// An esbuild plugin that resolves modules as the runtime does. It also reads them itself, since
+// they may be embedded in an executable.
 const ownFiles: Plugin = {
   name: "own files",
   setup(build) {
     build.onResolve({ filter: /.*/ }, ({ path, resolveDir, importer, kind }) => {
-      // Invariants import `ovid/sim`, whose `simulate` would bring in all that reads files, and the bundler.
+      // Stub the dynamic imports of `simulate`. Invariants import it through `ovid/sim`, and it
+      // would pull in the file readers and the bundler.
       const isSearch = kind === "dynamic-import" && importer.endsWith("/sim/simulate/simulate.ts");
       // Some deprecated names of `ovid` load the bundler on demand.
       const isForBoxes = path.startsWith("node:") || path === "esbuild";
@@ -164,16 +174,17 @@ const ownFiles: Plugin = {
         ? new URL(path, toFileUrl(`${resolveDir}/`)).href
         : import.meta.resolve(path);
       if (url.startsWith("file:")) return { path: fromFileUrl(withoutUmd(url)) };
-      // Only modules of users' own name their origin.
+      // Only users' own modules import by URL, which a page cannot bundle. Anything else is
+      // stubbed.
       const text = `Cannot put ${path} into a page, expected a file`;
       return /^(https?|jsr|npm|data):/.test(path)
         ? { errors: [{ text }] }
         : { path, namespace: "node" };
     });
-    // What only boxes need is never called in a page.
+    // Stub the modules that only boxes need, since a page never calls them.
     build.onLoad({ filter: /.*/, namespace: "node" }, () => ({ contents: "module.exports = {}" }));
     build.onLoad({ filter: /.*/, namespace: "file" }, async ({ path }) => {
-      // Messages in fifty languages would be half of the program.
+      // Keep only zod's English messages: fifty languages would be half of the program.
       const isLocales = /\/zod\/.*\/locales\/index\.js$/.test(path);
       return {
         contents: isLocales

@@ -1,4 +1,5 @@
-// What the page says in words: the state of an agent, what can be done to its box, and the list of events.
+// The text panels of the page: the state of an agent, the actions on its box, and the list of
+// events.
 
 import { type ComponentChild, h } from "preact";
 import { countBefore } from "../../core/data/binary_search.ts";
@@ -12,7 +13,7 @@ import type { TraceEvent } from "./trace.ts";
 import { type ActKind, button, type Choice, select, type View } from "./view.ts";
 import { typeOf } from "./words.ts";
 
-/** More than a box sends of a running agent's map or list. */
+/** The most entries shown of a map or list. It is more than a running box sends. */
 const partsMax = 60;
 
 /** A state as a nested list; parts on a path that has just changed are marked. */
@@ -49,7 +50,10 @@ function inLine(value: Json | undefined): string {
 
 const isSmall = (value: Json): boolean => JSON.stringify(value).length < 60;
 
-/** The agent that is shown: the chosen one, or the one that the event is about. At a client, the one that it heard from. */
+/**
+ * The agent whose state is shown: the chosen one, or else the one that the current event is about.
+ * For an event at a client, it is the agent that sent the message.
+ */
 function agentOf({ run, cursor, agent }: View): string {
   if (agent !== undefined) return agent;
   const boxOf = (event?: TraceEvent) => event?.box ?? event?.to ?? "";
@@ -65,7 +69,7 @@ function agentOf({ run, cursor, agent }: View): string {
 export const homeOf = (view: View): string | undefined =>
   chosenBoxOf({ ...view, agent: agentOf(view) });
 
-/** The state of an agent, and what a crash would take of it. */
+/** The panel with the state of an agent, and the records that a crash would lose. */
 export function statePanel(view: View): ComponentChild {
   const { run, cursor } = view;
   const agent = agentOf(view);
@@ -80,7 +84,8 @@ export function statePanel(view: View): ComponentChild {
     { "aria-label": "State" },
     view.hands !== undefined && home !== undefined && actButtons(view, home),
     h("label", null, "State of ", select(view.agent ?? "", choices, choose)),
-    // One entity is short, and matters more than the records of its whole box.
+    // Show a single entity first, since it is short and matters more than the box's unsynced
+    // records.
     view.key !== undefined && stateOf(view, agent),
     waiting.length > 0 && h(
       "div",
@@ -113,7 +118,7 @@ function stateOf({ run, cursor, key, choose }: View, agent: string): ComponentCh
         shards === 1 ? "Runs" : `Shard ${group.replace(/.*\/(\d+)of/, "$1 of ")},`,
         ` on ${nameOf(run, box)}`,
       ),
-      // Most services have only a durable state.
+      // Skip the level `durable` if it is the only field, as in most services.
       shards > 0 && isObject(state) && Object.keys(state).join() === "durable"
         ? tree(state.durable ?? null, changed.map((path) => path.slice(1)))
         : tree(state, changed),
@@ -126,7 +131,7 @@ function stateOf({ run, cursor, key, choose }: View, agent: string): ComponentCh
   ];
 }
 
-/** What can be done to a box: the name of each act, what it does, and its key. */
+/** The actions on a box, each with its name, its tooltip and its key. */
 const acts: Readonly<Record<ActKind, readonly [name: string, title: string, key: string]>> = {
   kill: ["Kill", "Its process ends; what it wrote stays", "k"],
   powerCut: ["Cut the power", "It loses everything that is not on its disk", "u"],
@@ -141,12 +146,12 @@ const crashes = ["kill", "powerCut", "lostDisk"] as const;
 
 const endings: Partial<Record<ActKind, string>> = { pause: "Let it go on", partition: "Reconnect" };
 
-/** What can be done to a box at the moment, with the keys for it. */
+/** The actions that are possible on a box at the current moment, with their keys. */
 export function actsFor(view: View, box: string) {
   const { run, cursor, hands } = view;
   if (hands === undefined || (run.events[cursor]?.atUs ?? 0) >= hands.untilUs) return [];
   const cause = crashes.find((kind) => hands.isOn(kind, box));
-  // What is done to a running grid happens now, whatever moment is shown.
+  // An action on a running grid happens now, whatever moment is shown.
   const state = view.isLive ? undefined : bandAt(run, box, cursor);
   const kinds: readonly ActKind[] = cause !== undefined
     ? [cause]
@@ -160,7 +165,7 @@ export function actsFor(view: View, box: string) {
         : acts[kind];
       const isOn = kind !== cause && hands.isOn(kind, box);
       const act = () => {
-        // An agent with `boxes` moves away from a box that is struck; the buttons stay with the box.
+        // Keep the box selected, since an agent with `boxes` moves away from a box that fails.
         view.choose(agentOf(view), box);
         hands.toggle(kind, box);
       };
@@ -207,7 +212,7 @@ function actButtons(view: View, box: string): ComponentChild {
   );
 }
 
-/** The events around the cursor: of those that were chosen, or of all. */
+/** The list of events around the cursor: those in `chosen`, or all if it is undefined. */
 export function eventList(view: View, chosen: ReadonlySet<number> | undefined): ComponentChild {
   const { run, cursor, traced, other, goTo } = view;
   const sorted = chosen ? [...chosen].sort((a, b) => a - b) : [...run.events.keys()];

@@ -1,5 +1,5 @@
-// The program of `ovid play`: simulates runs in the browser, and lets the reader do things to them. Whatever is done
-// makes another run from the same seed, which is the same up to that moment.
+// The program of `ovid play`. It simulates runs in the browser, and lets the user inject faults.
+// Each action starts a new run from the same seed, which is identical up to that moment.
 
 /// <reference lib="dom" />
 
@@ -37,25 +37,28 @@ import {
 import { Viewer } from "./viewer.ts";
 
 export interface Show {
-  /** What `ovid sim` calls it: a name, or the path of a grid file. */
+  /** The scenario's name for `ovid sim`, or the path of a grid file. */
   readonly name: string;
   readonly title: string;
   /** What to try, in a sentence. */
   readonly hint: string;
   /** The script that does what the hint says. */
   readonly answer?: string;
-  /** The heading under which a list of several has it. */
+  /** The heading under which the list of scenarios shows this one. */
   readonly group?: string;
   readonly scenario: Scenario;
-  /** Used while the seed has no faults of its own. */
+  /** The sizes to use unless the faults and sizes are drawn from the seed. */
   readonly sizes?: { readonly [size: string]: number };
-  /** Where it begins, as `readAddress` reads it; default: seed 1, without faults of its own. */
+  /** The initial address, in the form of `readAddress`; default: seed 1, without random faults. */
   readonly start?: string;
-  /** Whether it begins with the parts of agents with `boxes` shown, since it is about them; default false. */
+  /**
+   * Whether the parts of agents with `boxes` are shown at first, for a scenario about them; default
+   * false.
+   */
   readonly showsInternals?: boolean;
 }
 
-/** A moment of a run, as its address has it: `#vr/1&faults&script=kill@12.000=b1&event=30`. */
+/** A run as the URL's fragment describes it: `#vr/1&faults&script=kill@12.000=b1&event=30`. */
 interface Address {
   readonly show: Show;
   readonly seed: string;
@@ -65,12 +68,12 @@ interface Address {
   readonly showsInternals: boolean;
 }
 
-/** Shows the one that the address names, or a list of all. */
+/** Shows the scenario that the URL names, or a list of all. */
 export function play(shows: readonly Show[]): void {
   if (isWorker) {
     return serveTasks((name) => shows.find((show) => show.name === name)?.scenario);
   }
-  // For the curious, in the console of the browser: ovid.run("vr", 1)
+  // A handle for experiments in the browser's console: ovid.run("vr", 1)
   Reflect.set(globalThis, "ovid", {
     shows: shows.map(({ name }) => name),
     run(name: string, seed: number) {
@@ -94,8 +97,8 @@ export function play(shows: readonly Show[]): void {
       );
     }
   };
-  // Links and the buttons of the browser lead here; what the page writes itself does not. `hashchange` comes too late:
-  // by then the run that was shown may have written its address over the new one.
+  // `popstate` fires for links and the browser's buttons, but not when the page rewrites its own
+  // URL. `hashchange` comes too late: by then the old run may have overwritten the new URL.
   addEventListener("popstate", open);
   open();
 }
@@ -130,10 +133,10 @@ function formatAddress(address: Address, event?: number): string {
   return `#${encodeURI(parts.join("&"))}`;
 }
 
-/** How many events one sees before the first deed of an answer. */
+/** How many events are played before the first action of "Show me". */
 const eventsBefore = 12;
 
-/** By how much a message is delayed, and a clock jumps. */
+/** How long a message is delayed, and how far a clock jumps. */
 const delayUs = 50_000;
 const jumpUs = 200_000;
 
@@ -145,7 +148,7 @@ class Player implements Hands {
   #whole: Run;
   /** Whether another run is being simulated. */
   #isSimulating = false;
-  /** Whether it looks for the moment at which the failure became inevitable. */
+  /** Whether the search for the moment at which the failure became inevitable is running. */
   #isSearching = false;
   readonly #shows: readonly Show[];
   readonly #signal: AbortSignal;
@@ -182,7 +185,7 @@ class Player implements Hands {
     return { name, seed, changes: hasFaults ? { script } : { sizes, without: faultNames, script } };
   }
 
-  /** The run as the reader wants to see it. */
+  /** The run with or without its internals, as the user has chosen. */
   #shown(): Run {
     const whole = this.#whole;
     const isAsItIs = this.#address.showsInternals || !hasInternals(whole);
@@ -198,7 +201,9 @@ class Player implements Hands {
     return hasInternals(this.#whole) ? { areShown, toggle } : undefined;
   }
 
-  /** The first run. Nothing else is on the page yet. */
+  /**
+   * Simulates the first run on this thread, which is fine since nothing else is on the page yet.
+   */
   #simulate(): Run {
     const { show: { scenario } } = this.#address;
     const { name, seed, changes } = this.#simulated;
@@ -210,13 +215,14 @@ class Player implements Hands {
   }
 
   /**
-   * Runs the seed again with another script, and goes on from what has happened by this moment, or from `before` events
+   * Runs the seed again with another script, and resumes at the time `atUs`, or `before` events
    * earlier.
    */
   async #rerun(script: readonly ScriptStep[], atUs: number, before = 0): Promise<void> {
     const viewer = this.#viewer;
     if (atUs >= this.untilUs || this.#isSimulating) return;
-    // The button Back leads to this moment of this run, even before the next one is here.
+    // Save this moment in the history first, so that Back returns to it even before the new run is
+    // ready.
     history.replaceState(null, "", formatAddress(this.#address, viewer.cursor));
     this.#address = { ...this.#address, script };
     history.pushState(null, "", formatAddress(this.#address, viewer.cursor));
@@ -252,7 +258,7 @@ class Player implements Hands {
   }
 
   toggle(kind: ActKind, box: string, from?: string): void {
-    // After everything that has happened at this moment.
+    // Act just after everything that has happened at this moment.
     const atUs = this.#nowUs + 1;
     const ending = this.#find(this.#nowUs, kind, box, from);
     const past = this.#scriptUntil(atUs, ending);
@@ -262,7 +268,7 @@ class Player implements Hands {
 
   lose(): void {
     const { atUs = 0, from = "", to } = this.#viewer.run.events[this.#viewer.cursor] ?? {};
-    // It is lost if its link is cut at the very moment at which it arrives.
+    // A message is lost by cutting its link for the one microsecond in which it arrives.
     const loss = { atUs, forUs: 1, act: actOf("partition", from, to) };
     this.#rerun([...this.#scriptUntil(atUs), loss], atUs);
   }
@@ -275,12 +281,15 @@ class Player implements Hands {
     const before = this.script.find(delays)?.act;
     const intervalUs = delayUs + (before?.kind === "clog" ? before.intervalUs : 0);
     const past = this.#scriptUntil(atUs + 1).filter((step) => !delays(step));
-    // Its link is slow at the very moment at which it is sent.
+    // A message is delayed by slowing its link for the one microsecond in which it is sent.
     const delay = { atUs, forUs: 1, act: { kind: "clog", from, to, intervalUs } } as const;
     this.#rerun([...past, delay], atUs);
   }
 
-  /** What was done before a moment, with one step that ends at it. What ended later has not ended yet. */
+  /**
+   * The script's steps that began before `untilUs`. `ending` ends at that time, and steps that
+   * would end later become open-ended.
+   */
   #scriptUntil(untilUs: number, ending?: ScriptStep): ScriptStep[] {
     return this.script.filter(({ atUs }) => atUs < untilUs).map((step) => {
       if (step === ending) return { ...step, forUs: untilUs - step.atUs };
@@ -292,7 +301,7 @@ class Player implements Hands {
     this.#rerun(this.script.filter((each) => each !== step), step.atUs);
   }
 
-  /** Does what the hint says, and plays on from shortly before it. */
+  /** Runs the script that solves the hint, and plays from shortly before its first action. */
   #showAnswer(answer: string): void {
     const script = parseScript(answer);
     const atUs = Math.min(...script.map((step) => step.atUs));
@@ -350,7 +359,9 @@ class Player implements Hands {
     );
   }
 
-  /** The command for the run, and what else there is to choose. */
+  /**
+   * The section with the command that repeats the run, and the controls for its seed and faults.
+   */
   #aboutRun({ run }: View): ComponentChild {
     const { seed, hasFaults } = this.#address;
     const begin = (address: Partial<Address>) => {
@@ -383,7 +394,7 @@ function actOf(kind: ActKind, box: string, from: string | undefined): FaultAct {
   return { kind, boxes: [box], ...from === undefined ? {} : { from: [from] } };
 }
 
-/** What there is to try. */
+/** The list of scenarios. */
 function list(shows: readonly Show[]): ComponentChild {
   const groups = Map.groupBy(shows, ({ group = "" }) => group);
   const item = ({ name, start = name, title, hint }: Show) => {
@@ -408,20 +419,23 @@ interface Task {
   readonly name: string;
   readonly seed: string;
   readonly changes: Changes;
-  /** When something happened before the failure, to find out since when it was inevitable. */
+  /**
+   * The times of the events before the failure. If given, the worker searches for when it became
+   * inevitable.
+   */
   readonly moments?: readonly number[];
 }
 
 const isWorker = typeof document === "undefined";
 
-/** Takes tasks from the page. */
+/** The worker's main function, which runs the tasks that the page sends. */
 function serveTasks(scenarioOf: (name: string) => Scenario | undefined): void {
   addEventListener("message", async ({ data, ports: [port] }: MessageEvent<Task>) => {
     const { name, seed, changes, moments } = data;
     try {
       const scenario = scenarioOf(name);
       if (scenario === undefined) throw new Error(`There is no scenario ${name}`);
-      // Other tasks can come between two runs of a search.
+      // Yield between the runs of a search, so that other tasks can run.
       const pause = () => new Promise<void>((resolve) => setTimeout(resolve));
       const done = moments === undefined
         ? traceRun(scenario, BigInt(seed), changes)
@@ -435,9 +449,10 @@ function serveTasks(scenarioOf: (name: string) => Scenario | undefined): void {
 
 let worker: Worker | undefined;
 
-/** Has the worker do something, and returns what it has found. */
+/** Sends a task to the worker, and returns its result. */
 function askWorker<Found>(task: Task): Promise<Found> {
-  // The page says where its program is. In a page from a file, Chromium does not run modules as workers.
+  // The page sets `ovidProgram` to this program's URL. The worker is a classic one, since Chromium
+  // runs no module workers in a page from a file.
   worker ??= new Worker(Reflect.get(globalThis, "ovidProgram"));
   const { port1, port2 } = new MessageChannel();
   const { promise, resolve, reject } = Promise.withResolvers<Found>();

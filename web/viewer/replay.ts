@@ -1,5 +1,5 @@
-// Reads from a trace what the states were, and when boxes were down. The page of a report does so in the browser, where
-// this module may import only types.
+// Reconstructs the agents' states from a trace. A report's page does this in the browser, so this
+// module must import nothing that needs a server.
 
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -42,7 +42,7 @@ export function applyChange(state: State, change: Change, depth = 0): State {
   return object;
 }
 
-/** Without a prototype, so that a key such as __proto__ is like any other. */
+/** An object without a prototype, so that a key such as __proto__ is like any other. */
 const emptyObject = (): { [key: string]: State } => Object.create(null);
 
 function copyOf(value: Json): State {
@@ -62,12 +62,15 @@ export interface Moment {
 
 interface Followed {
   readonly steps: Omit<Moment, "state">[];
-  /** The state after so many steps. */
+  /** The state after the first `count` steps. */
   state: State;
   count: number;
 }
 
-/** The states of the agents in a run. Only one of each is kept: a run can have very many. */
+/**
+ * The states of the agents in a run. Only one state per agent is kept, and others are replayed from
+ * the changes, since a run can have very many.
+ */
 export class States {
   readonly #agents = new Map<string, Followed>();
 

@@ -1,4 +1,5 @@
-// The program in the page of a report: shows the trace that came with it, or two of them side by side.
+// The program in the page of a report: shows the trace that is embedded in the page, or two of them
+// side by side.
 
 /// <reference lib="dom" />
 
@@ -14,11 +15,11 @@ import { storyPanel } from "./story_panel.ts";
 import { button, formatInternals, type Other, readInternals, type View } from "./view.ts";
 import { readPlace, Viewer } from "./viewer.ts";
 
-/** What page.ts has put in front of this program. */
+/** The settings that page.ts has prepended to this program. */
 declare const ovidReport: {
-  /** Those that repeat the run, and perhaps one to compare it with. */
+  /** The command that repeats the run, and perhaps that of a run to compare it with. */
   readonly commands: readonly string[];
-  /** Whether both are shown at first. */
+  /** Whether both runs are shown at first. */
   readonly isBeside: boolean;
   readonly showsInternals: boolean;
   readonly story: readonly string[];
@@ -35,7 +36,10 @@ const canHide = traces.some(hasInternals);
 const { isBeside, showsInternals: byDefault } = ovidReport;
 let showsInternals = readInternals(location.hash) ?? byDefault;
 
-/** The run, its story, and the run to compare it with, as the reader wants to see them. */
+/**
+ * The run, its story, and the run to compare it with, with or without internals as the user has
+ * chosen.
+ */
 function readRuns(): {
   readonly run: Run;
   readonly story: StoryLine[];
@@ -44,7 +48,7 @@ function readRuns(): {
   const runs = traces.map((trace) =>
     readRun(showsInternals || !canHide ? trace : ownTrace(trace), trace.command)
   );
-  // The columns of both are equally wide.
+  // Give both runs the same column width.
   const step = Math.min(...runs.map(({ step }) => step));
   const [run, beside] = runs.map((run) => ({
     ...showsInternals ? run : withAgentLanes(run),
@@ -117,7 +121,7 @@ addEventListener("hashchange", ({ newURL }) => {
   viewer.goTo(readPlace(run, hash) ?? viewer.cursor);
 });
 
-/** Shows the other run, too. */
+/** Shows the other run beside this one, at the given event. */
 function compare(event: number): void {
   viewer.other = other;
   viewer.goTo(event);

@@ -1,4 +1,4 @@
-// A run as the page looks at it: a trace, and what can be read from it.
+// A run as the page uses it: a trace, and the data derived from it.
 
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -8,27 +8,30 @@ import { States } from "./replay.ts";
 import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
 
 export interface Run extends Trace {
-  /** The boxes that somebody writes to, or that write. */
+  /** The boxes that send or receive messages. */
   readonly boxes: readonly string[];
   readonly clients: readonly string[];
-  /** The boxes at which somebody types: they stand for people, and the others serve them. */
+  /** The boxes that get terminal input. They stand for users, whom the other boxes serve. */
   readonly people: ReadonlySet<string>;
-  /** The boxes that write to each other, each pair once. */
+  /** The pairs of boxes that exchange messages, each pair once. */
   readonly links: readonly (readonly [string, string])[];
   /** When boxes were down or paused, and links were cut. */
   readonly spans: readonly Span[];
   readonly states: States;
-  /** The `OwnView` of those that have one. */
+  /** The states of the agents that have an `OwnView`, in that form. */
   readonly ownStates: States;
   /** The command that repeats the run. */
   readonly command: string;
   /** The width of an event's column in the picture. */
   readonly step: number;
-  /** When it began, in milliseconds since 1970, if its times are real. */
+  /** When the run began, in milliseconds since 1970, if its times are real. */
   readonly beganAt?: number;
   /** The boxes of a running grid of which nothing is known yet. */
   readonly unheard?: ReadonlySet<string>;
-  /** What the timeline draws in place of the boxes: the same events, between the lanes of their agents. */
+  /**
+   * What the timeline draws in place of the boxes: the same events, between the lanes of their
+   * agents.
+   */
   readonly byAgents?: Pick<Run, "boxes" | "events"> & Partial<Pick<Run, "head">>;
 }
 
@@ -72,7 +75,10 @@ export function readRun(trace: Trace, command: string): Run {
   };
 }
 
-/** The boxes of an agent are linked, even if all that they send each other is hidden. */
+/**
+ * The links between the boxes of each replicated agent. They are drawn even if all their messages
+ * are hidden.
+ */
 export function replicaLinks({ actors: executors = {} }: Homes): (readonly [string, string])[] {
   return Object.values(executors).flatMap((places) => {
     const boxes = [...new Set(Object.values(places))].sort();
@@ -80,17 +86,23 @@ export function replicaLinks({ actors: executors = {} }: Homes): (readonly [stri
   });
 }
 
-/** The boxes at which somebody types. */
+/** The boxes that get terminal input. */
 export const peopleOf = ({ head, events }: Trace): readonly string[] =>
   head.people ?? [...new Set(events.filter(isTyped).map(({ box = "" }) => box))];
 
-/** The end of an attempt of an activity is input, too; its text begins with the number of the activity. */
+/**
+ * Whether an event is terminal input. An activity's result also has the kind `input`, but its text
+ * begins with the activity's number.
+ */
 const isTyped = ({ kind, text }: TraceEvent) => kind === "input" && !/^\S+ < {2}#/.test(text);
 
-/** A client that gives up a request goes on under another name, `ann.1` after `ann.0`. */
+/**
+ * The client of a call, without its suffix. A client that gives up a request continues under a new
+ * name, `ann.1` after `ann.0`.
+ */
 export const personOf = ({ client }: TraceCall): string => client.replace(/\.\d+$/, "");
 
-/** A box as people know it: by its client, or by its agents where they are few. */
+/** The display name of a box: that of its client, or those of its agents if it has few. */
 export function nameOf({ head, clients }: Run, box: string): string {
   const agents = head.boxes[box] ?? [];
   const client = clients.find((each) => each === box || agents.includes(each));
@@ -102,7 +114,7 @@ export function nameOf({ head, clients }: Run, box: string): string {
   return agents.length > 0 && agents.length < 3 && !isShared ? agents.join(", ") : box;
 }
 
-/** A text with the names that people know boxes by. */
+/** Replaces the boxes in a text by their display names. */
 export function named(run: Run, text: string): string {
   return text.split(" ").map((word) => {
     const box = word.replace(/,$/, "");
@@ -113,7 +125,10 @@ export function named(run: Run, text: string): string {
 /** Virtual microseconds as milliseconds. */
 export const ms = (us: number): string => (us / 1000).toFixed(3);
 
-/** When an event happened: in virtual milliseconds, or in real time (UTC), as the logs of boxes have it. */
+/**
+ * When an event happened: in virtual milliseconds, or in real time (UTC), as the logs of boxes have
+ * it.
+ */
 export function timeOf({ events, beganAt }: Run, index: number): string {
   const { atUs = 0 } = events[index] ?? {};
   if (beganAt === undefined) return `${ms(atUs)} ms`;
@@ -139,7 +154,7 @@ export function sentIn(run: Run, index: number): number {
   const { kind, cause, sentUs } = run.events[index] ?? {};
   if (kind !== "mail") return index;
   if (sentUs === undefined) return cause ?? index;
-  // Where internals are hidden, the cause can be long before.
+  // Use the cause only if its time matches: with internals hidden, it can be much earlier.
   if (cause !== undefined && run.events[cause]?.atUs === sentUs) return cause;
   return Math.max(0, Math.min(index, eventAt(run, sentUs + 1) - 1));
 }
@@ -150,7 +165,10 @@ const onItsWay = "flying";
 /** Whether an event is a message that never arrives. */
 export const isLost = ({ fate }: TraceEvent): boolean => fate !== undefined && fate !== onItsWay;
 
-/** Where it fails: at the last answer that contradicts others, or at the end. If it was fine, the first answer. */
+/**
+ * The event at which a run fails: the last contradicting answer, or else the end. For a run that
+ * was fine, the first answer.
+ */
 export function failureOf(run: Run): number {
   if (run.head.verdict === "fine") return firstAnswerOf(run);
   const clashes = clashesOf(run);
@@ -171,14 +189,14 @@ export function firstAnswerOf(run: Run): number {
   return Math.max(0, run.events.findIndex(({ kind }) => kind === "mail"));
 }
 
-/** The events in which the answers came that contradict each other. */
+/** The events in which the contradicting answers arrived. */
 export function clashesOf(run: Run): number[] {
   return run.calls.flatMap(({ clash, returnUs }) =>
     clash && returnUs !== undefined ? [eventAt(run, returnUs + 1) - 1] : []
   );
 }
 
-/** The events with this text as a word; without any, those with it in a word. */
+/** The events that have this text as a whole word, or if there are none, as part of a word. */
 function eventsOf({ events }: Run, text: string): number[] {
   const part = text.toLowerCase();
   const having = [...events.keys()].filter((index) =>
@@ -189,13 +207,13 @@ function eventsOf({ events }: Run, text: string): number[] {
   return whole.length > 0 ? whole : having;
 }
 
-/** The events with a text, and the messages among them that did not arrive. */
+/** The events that match a search, with the related crashes and lost messages. */
 export const eventsWith = (run: Run, text: string): ReadonlySet<number> =>
   withLosses(run, new Set(eventsOf(run, text)));
 
 /**
- * What a failure is about, if no answers contradict each other: of the names in what was seen, or else in its first line,
- * such as t1 or key7, the one that the fewest events have.
+ * A search term for a failure without contradicting answers. It is the rarest name, such as t1 or
+ * key7, in what was seen, or else in the failure's first line.
  */
 export function subjectOf(run: Run): string {
   if (eventsBehindFailure(run).length > 0) return "";
@@ -228,7 +246,10 @@ export function causesOf(run: Run, indexes: readonly number[]): ReadonlySet<numb
   return withLosses(run, causes);
 }
 
-/** Adds the crashes in which the boxes of these events forgot something, and the messages that should have arrived. */
+/**
+ * Adds to the chosen events the crashes and restarts of their boxes, and the lost messages that
+ * they sent.
+ */
 function withLosses({ events }: Run, chosen: Set<number>): ReadonlySet<number> {
   const boxes = new Set<string | undefined>();
   let first = Infinity;
@@ -251,7 +272,7 @@ export function unsyncedOf(
   box: string | undefined,
   cursor: number,
 ): string[] {
-  // Syncs are among the internals.
+  // Without internals the trace has no syncs, so this cannot be known.
   if (head.hidesInternals && head.actors !== undefined) return [];
   const waiting: TraceEvent[] = [];
   let synced = 0;
@@ -265,13 +286,13 @@ export function unsyncedOf(
   return waiting.reverse().slice(synced).map(({ text }) => text);
 }
 
-/** What is said of a box at a moment. */
+/** The role that is shown for a box, such as "primary, view 3". */
 export interface Role {
   readonly text: string;
   readonly leads: boolean;
 }
 
-/** What a replica, a node or a server is at present, as far as its state says so. */
+/** Infers the current role of a replica, a node or a server from its state. */
 export function roleOf(agent: string, state: Json): Role | undefined {
   const { status, view, phase, leader, lease, durable, decided } = fieldsOf(state);
   if (typeof view === "number" && typeof status === "string") {

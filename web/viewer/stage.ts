@@ -1,5 +1,5 @@
-// The boxes of a run at one moment, with the messages that are on their way. Positions are shares of the stage; only the
-// labels of messages need to know where the boxes have ended up.
+// Draws the stage: the boxes of a run at one moment, with the messages in flight. Positions are
+// percentages of the stage; only the labels of messages need the boxes' pixel positions.
 
 /// <reference lib="dom" />
 
@@ -22,21 +22,24 @@ import type { TraceCall, TraceEvent } from "./trace.ts";
 import type { View } from "./view.ts";
 import { mailWords } from "./words.ts";
 
-/** How many events ahead a message is looked for that is on its way now. */
+/** How many events to look ahead for messages that are in flight now. */
 const flightMax = 300;
 
-/** A message that gets lost is shown for at least so many events. */
+/** A lost message stays visible for at least this many events. */
 const lossEvents = 4;
 
-/** For how long a message is shown at least. */
+/** The shortest time for which a message is visible. */
 const flightSeconds = 0.15;
 
-/** How far a message comes that gets lost. */
+/** The fraction of its way that a lost message travels. */
 const lossReach = 0.55;
 
 const isNarrow = () => innerWidth < 700;
 
-/** People on the left, or above on narrow screens, and a ring of the boxes that serve them. */
+/**
+ * The positions of the boxes: clients on the left, or above on narrow screens, and the servers in a
+ * ring.
+ */
 function placesOf({ boxes, people }: Run): ReadonlyMap<string, Spot> {
   const narrow = isNarrow();
   const places = new Map<string, Spot>();
@@ -52,7 +55,8 @@ function placesOf({ boxes, people }: Run): ReadonlyMap<string, Spot> {
   const serving = boxes.filter((box) => !people.has(box));
   const [left, top] = asking.length === 0 ? [0, 0] : narrow ? [0, 20] : [23, 0];
   const ring = serving.map((_, index) => 2 * Math.PI * index / serving.length - Math.PI / 2);
-  // An odd ring has no box at its bottom, and is stretched to fill the stage.
+  // A ring with an odd number of boxes has none at its bottom, so it is stretched to fill the
+  // stage.
   const lowest = Math.max(...ring.map(Math.sin));
   for (const [index, box] of serving.entries()) {
     const angle = ring[index] ?? 0;
@@ -93,7 +97,7 @@ export function stage(view: View): ComponentChild {
     "section",
     { id: "stage", "aria-label": "Boxes", class: run.people.size > 6 ? "crowded" : "" },
     h("svg", { "aria-hidden": "true" }, links),
-    // Below the boxes, so that their names can always be read.
+    // Messages are drawn beneath the boxes, so that the boxes' names stay readable.
     h("div", { id: "mail", "aria-hidden": "true" }),
     run.boxes.map((box) => boxShape(view, box, places.get(box))),
   );
@@ -101,7 +105,7 @@ export function stage(view: View): ComponentChild {
 
 const isAt = ({ from, to }: Span, cursor: number) => from <= cursor && cursor < to;
 
-/** Whether a box is down or stands still at a moment. */
+/** Whether a box is down or paused at a moment. */
 export const bandAt = ({ spans }: Run, box: string, cursor: number): Span["what"] | undefined =>
   spans.find((span) => span.about === box && isAt(span, cursor))?.what;
 
@@ -146,14 +150,14 @@ function boxShape(view: View, box: string, place: Spot | undefined): ComponentCh
   );
 }
 
-/** The box that the reader has chosen, or that of the chosen agent: where it runs, if it has several. */
+/** The box that the user has chosen, or else the box on which the chosen agent runs. */
 export function chosenBoxOf({ run, cursor, agent, box }: View): string | undefined {
   if (box !== undefined || agent === undefined) return box;
   return runningAt(run, agent, cursor)[0]?.box ??
     run.boxes.find((each) => run.head.boxes[each]?.includes(agent));
 }
 
-/** Chooses a box, and its first agent unless it has the chosen one. */
+/** Selects a box. It also selects the box's first agent, unless the chosen agent is on that box. */
 export function chooseBox({ run, agent, choose }: View, box: string): void {
   const agents = run.head.boxes[box];
   if (agents !== undefined) {
@@ -161,7 +165,7 @@ export function chooseBox({ run, agent, choose }: View, box: string): void {
   }
 }
 
-/** Which agents a box runs at a moment, if it has any with `boxes`. */
+/** Describes which agents a box runs at a moment, if it hosts any agent with `boxes`. */
 function dutyOf(run: Run, box: string, cursor: number): Role[] {
   const agents = run.head.boxes[box] ?? [];
   const isWhole = (agent: string) => shardCountOf(run.head, agent) > 0;
@@ -173,14 +177,14 @@ function dutyOf(run: Run, box: string, cursor: number): Role[] {
   return [{ text, leads: here.some(isWhole) }];
 }
 
-/** What the agents of a box are at a moment. */
+/** The roles of a box's agents at a moment. */
 export function rolesOf(run: Run, box: string, cursor: number): Role[] {
   const stateOf = (agent: string) => run.states.at(agent, cursor)?.state ?? null;
   const roles = (run.head.boxes[box] ?? []).flatMap((agent) => roleOf(agent, stateOf(agent)) ?? []);
   return [...dutyOf(run, box, cursor), ...roles];
 }
 
-/** What a box has printed last, not long ago. */
+/** The last text that a box has printed within the recent events. */
 function printedAt({ events }: Run, box: string, cursor: number): string {
   const printed = events.slice(Math.max(0, cursor - flightMax), cursor + 1).findLast((event) =>
     event.box === box && event.kind === "output" && / {2}print /.test(event.text)
@@ -218,7 +222,7 @@ export function flyingMail(view: View, stage: Element): ComponentChild {
   const places = placesOf(run);
   const at = cursor + part;
   const shown: ComponentChild[] = [];
-  // Where many pass in a moment, each must still be seen.
+  // At high speed, stretch each flight over more events, so that the message can still be seen.
   const flight = isPlaying ? Math.max(1, pace * flightSeconds) : 1;
   const first = Math.max(0, cursor - lossEvents);
   for (const [offset, event] of run.events.slice(first, cursor + flightMax).entries()) {
@@ -248,7 +252,7 @@ function mailShape(
   const width = widthOf(text);
   const above = y - labelHeight - 5;
   const below = y + 5;
-  // Those that go the other way have their labels on the other side.
+  // Messages in opposite directions get their labels on opposite sides.
   const rows = from.x < to.x ? [above, below] : [below, above];
   const area = room.take(width, rows.map((y) => ({ x: x - width / 2, y })));
   const name = isLost(event) && share > lossReach ? "lost" : "";

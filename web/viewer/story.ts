@@ -9,7 +9,7 @@ export interface StoryLine {
   /** Without the time. */
   readonly text: string;
   readonly atUs?: number;
-  /** The event that the line tells, or else the last event up to its time. */
+  /** The event that the line describes, or else the last event up to its time. */
   readonly event?: number;
   /** The agent or client that takes the step. */
   readonly agent?: string | undefined;
@@ -23,7 +23,9 @@ export interface StoryLine {
 
 const keyPattern = String.raw`\w[\w.@-]*|"(?:[^"\\]|\\.)*"`;
 
-/** The start of a service's step: `orders a  client1: ` or `orders a  (lost) shelves b answers `. */
+/**
+ * The start of a service's step: `orders a  client1: ` or `orders a  (lost) shelves b answers `.
+ */
 const stepPattern = new RegExp(
   String.raw`^\S+(?: (${keyPattern}))? {2,}(?:\(.*?\) )*` +
     String.raw`(?:(\S+?)(?: (?:${keyPattern}))?(?::| answers) )?`,
@@ -33,7 +35,7 @@ const stepPattern = new RegExp(
 export function readStory(run: Run, printed: readonly string[]): StoryLine[] {
   const lanes = new Map<string | undefined, string>();
   for (const [box, agents] of Object.entries(run.head.boxes)) {
-    // A simulated client asks through agents of its own, which share its lane.
+    // A simulated client sends through agents of its own, which share its lane.
     for (const agent of agents) lanes.set(agent, agent.startsWith(`${box}/`) ? box : agent);
   }
   for (const name of [...lanes.values(), ...Object.keys(run.head.actors ?? {})]) {

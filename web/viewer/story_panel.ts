@@ -9,7 +9,7 @@ import { button } from "./view.ts";
 
 const laneColumnsMax = 14;
 
-/** @param current The line that is marked. */
+/** @param current The line to highlight. */
 export function storyPanel(
   story: readonly StoryLine[],
   current: StoryLine | undefined,

@@ -1,4 +1,5 @@
-// The picture: clients' calls above, boxes below, time to the right, one column for each event.
+// Draws the timeline: clients' calls above and boxes below, with time running to the right in one
+// column per event.
 
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../../sim/report/diagram/layout.ts";
@@ -10,16 +11,19 @@ import { eventAt, isLost, nameOf, personOf, type Run, sentIn, timeOf } from "./r
 import type { TraceCall, TraceEvent } from "./trace.ts";
 import type { View } from "./view.ts";
 
-/** How many columns a call without an answer has: it may have taken effect at any later time. */
+/** The width in columns of an unanswered call, which may have taken effect at any later time. */
 const unansweredColumns = 6;
 
 /** The empty columns after the last event, for its label. */
 const marginColumns = 3;
 
-/** Between the pictures of two runs. */
+/** The gap between the timelines of two runs. */
 const apartHeight = 30;
 
-/** The picture, with the names of clients and boxes beside it; for two runs, both. */
+/**
+ * The timeline, with the names of clients and boxes beside it. When two runs are compared, it has
+ * both.
+ */
 export function timeline(
   view: View,
   causes: ReadonlySet<number> | undefined,
@@ -109,14 +113,14 @@ function bandShape(scale: Scale, { about: box, what, from, to }: Span): Componen
 export const callStateOf = ({ clash, returnUs }: TraceCall): "clash" | "unknown" | "ok" =>
   clash ? "clash" : returnUs === undefined ? "unknown" : "ok";
 
-/** The calls in sight. Those that the failure names are labelled first, and drawn on top. */
+/** The visible calls. Those that the failure names are labelled first, and drawn on top. */
 function callShapes(scale: Scale): ComponentChild {
   const { run: { calls, events }, first, last } = scale.view;
   const fromUs = events[first]?.atUs ?? 0;
   const toUs = events[last]?.atUs ?? Infinity;
   const rank = ({ clash, named }: TraceCall) => clash ? 0 : named ? 1 : 2;
   const room = new Room(scale.bounds);
-  // Most calls of a long run are out of sight.
+  // Filter first, since most calls of a long run are off screen.
   return calls.filter(({ invokeUs, returnUs = Infinity }) => invokeUs <= toUs && returnUs >= fromUs)
     .sort((a, b) => rank(a) - rank(b)).map((call) => callShape(scale, call, room)).reverse();
 }
@@ -124,7 +128,8 @@ function callShapes(scale: Scale): ComponentChild {
 function callShape({ view, x, isInSight }: Scale, call: TraceCall, room: Room): ComponentChild {
   const { run, first, last, goTo } = view;
   const { client, clash, named, operation, result, invokeUs, returnUs } = call;
-  // Without internals, the moment of a call may have no event: it begins where its message does.
+  // With internals hidden, a call's start may have no event of its own. It then begins where its
+  // message does.
   const from = Math.min(eventAt(run, invokeUs), eventAt(run, invokeUs + 1) - 1);
   const to = returnUs === undefined ? from + unansweredColumns : eventAt(run, returnUs);
   if (!isInSight(from, to)) return undefined;
@@ -133,7 +138,7 @@ function callShape({ view, x, isInSight }: Scale, call: TraceCall, room: Room): 
   const y = run.clients.indexOf(personOf(call)) * callHeight;
   const text = shorten(briefly(call), 48);
   const width = widthOf(text);
-  // The page opens at the end of a call that the failure names.
+  // Prefer a label at the right end for a call that the failure names, since the page opens there.
   const lefts = clash || named
     ? [Math.max(left, right - width), right - width, left, left - width, right]
     : [left, right - width];
@@ -168,28 +173,28 @@ const arrowHead = h(
 
 /** The height of a client's line. */
 const callHeight = 22;
-/** Between the calls of the clients and the boxes. */
+/** The gap between the clients' calls and the boxes. */
 const gapHeight = 8;
 
-/** With many boxes, their lines are closer together. */
+/** The height of a box's lane, which is smaller if there are many boxes. */
 const boxHeightOf = ({ boxes }: Run): number => boxes.length > 6 ? 32 : 46;
 
 /** The height of the marks on a box's line, which no label covers. */
 const markHeight = 18;
 
-/** Where things are in the picture. */
+/** Maps events and boxes to positions in the picture. */
 interface Scale {
   readonly view: View;
   /** The part that is drawn. */
   readonly bounds: Area;
   /** The middle of an event's column. */
   x(index: number): number;
-  /** The height of a box's line. */
+  /** The y coordinate of a box's line. */
   lineOf(box: string | undefined): number;
   isInSight(from: number, to: number): boolean;
 }
 
-/** The scale of the part that is in sight. */
+/** The scale of the visible part. */
 function scaleOf(view: View): Scale {
   const { run, first, last } = view;
   const boxHeight = boxHeightOf(run);
@@ -208,13 +213,16 @@ function scaleOf(view: View): Scale {
   };
 }
 
-/** In a run as short as this everything can be seen at once, and nothing is faded. */
+/** A run with at most this many events fits on the screen, so nothing is faded. */
 const fewEvents = 80;
 
-/** How many events before and after those in sight may have to do with a message in sight. */
+/**
+ * How many events before and after the visible ones are searched for messages that cross the
+ * visible part.
+ */
 const flightMax = 400;
 
-/** The marks in sight; all but `causes` are faded, and get their labels last. */
+/** The visible marks. All but `causes` are faded, and get their labels last. */
 function marks(scale: Scale, causes: ReadonlySet<number> | undefined): ComponentChild {
   const { view: { run, first, last }, bounds, isInSight, lineOf } = scale;
   const start = Math.max(0, first - flightMax);
@@ -265,10 +273,13 @@ function mark(
   );
 }
 
-/** Events other than messages have labels only in columns as wide as this. */
+/** Events other than messages get labels only if columns are at least this wide. */
 const labelledStepMin = 50;
 
-/** The words for an event: on its arrow, as near to the tip as there is room, or above or below its mark. */
+/**
+ * The label of an event: on its arrow, as near to the tip as there is room, or above or below its
+ * mark.
+ */
 function markLabel(scale: Scale, event: TraceEvent, index: number, room: Room): ComponentChild {
   const { view: { run }, x, lineOf } = scale;
   const columnsMax = Math.floor(run.step / 2.4);
@@ -299,7 +310,7 @@ function markLabel(scale: Scale, event: TraceEvent, index: number, room: Room): 
   return undefined;
 }
 
-/** From where a message was sent to where it arrived, or a part of the way if it was lost. */
+/** The ends of a message's arrow. A lost message goes only part of the way. */
 function flight({ view, x, lineOf }: Scale, { from, to, fate }: TraceEvent, index: number) {
   const reach = fate === undefined ? 1 : 0.6;
   const x1 = x(sentIn(view.run, index));
@@ -307,7 +318,10 @@ function flight({ view, x, lineOf }: Scale, { from, to, fate }: TraceEvent, inde
   return { x1, y1, x2: x1 + (x(index) - x1) * reach, y2: y1 + (lineOf(to) - y1) * reach };
 }
 
-/** An arrow that crosses the line of a box is bent: it could run over a message to that box. */
+/**
+ * The path of an arrow. One that crosses another box's line is bent, so that it does not cover a
+ * message to that box.
+ */
 function curve({ view: { run } }: Scale, { x1, y1, x2, y2 }: ReturnType<typeof flight>): string {
   const bend = Math.abs(y2 - y1) > boxHeightOf(run) ? run.step / 2 : 0;
   return `M${x1} ${y1}Q${(x1 + x2) / 2 - bend} ${(y1 + y2) / 2} ${x2} ${y2}`;

@@ -1,5 +1,5 @@
-// A run as data that other programs can read: JSON lines, one for the run, one for each call of a client, and one for
-// each event. The page of a report reads them, too.
+// A run as data that other programs can read: JSON lines, one for the run, one for each call of a
+// client, and one for each event. The page of a report reads them, too.
 
 import type { Odds } from "../../sim/search/inevitable.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -37,19 +37,25 @@ export interface TraceHead {
   /** As in the `Result` of a run: what should have happened, and what did. */
   readonly expected?: string;
   readonly seen?: string;
-  /** The events that led to answers that contradict each other, counted from 0. */
+  /** The indexes of the events that led to the contradicting answers. */
   readonly story?: readonly number[];
-  /** When the failure became inevitable, in virtual microseconds, if somebody has found out. */
+  /** When the failure became inevitable, in virtual microseconds, if that was searched for. */
   readonly inevitableUs?: number;
-  /** How the odds of failing grew until then. */
+  /** How the odds of failing grew until `inevitableUs`. */
   readonly odds?: readonly Odds[];
   /** The agents of each box. */
   readonly boxes: { readonly [box: string]: readonly string[] };
-  /** For each agent with `boxes`, the parts that can run it, and their boxes. Missing if there is no such agent. */
+  /**
+   * For each agent with `boxes`, the parts that can run it, and their boxes. Missing if there is no
+   * such agent.
+   */
   readonly actors?: { readonly [agent: string]: { readonly [executor: string]: string } };
-  /** Set in the trace that a page derives from this one; see own.ts. */
+  /** Set in a derived trace whose internals are hidden; see own.ts. */
   readonly hidesInternals?: true;
-  /** In such a trace, the boxes at which somebody types, which its events no longer tell. */
+  /**
+   * With `hidesInternals`, the boxes that get terminal input, which the remaining events do not
+   * show.
+   */
   readonly people?: readonly string[];
 }
 
@@ -68,26 +74,26 @@ export interface TraceCall {
   readonly invokeUs: number;
   /** Missing if no answer came. */
   readonly returnUs?: number;
-  /** Whether it is one of those that contradict each other. */
+  /** Whether this is one of the calls that contradict each other. */
   readonly clash?: true;
-  /** Whether the failure names it, although it contradicts none of them. */
+  /** Whether the failure names this call, although it is not one of the contradicting ones. */
   readonly named?: true;
-  /** Whether it is the one that `expected` and `seen` are about. */
+  /** Whether this is the call that `expected` and `seen` are about. */
   readonly wrong?: true;
 }
 
-/** Something that happened. */
+/** One event of a run. */
 export interface TraceEvent {
   /** As in `WorldEvent`: `mail`, `start`, `crash`, `append`, `sync` and so on. */
   readonly kind: WorldEvent["kind"];
   readonly atUs: number;
-  /** The box to which it happened; for mail and links, the two boxes. */
+  /** The box at which the event happened. Messages and links have `from` and `to` instead. */
   readonly box?: string;
   readonly from?: string;
   readonly to?: string;
-  /** For mail: what became of it. Missing if it was delivered. */
+  /** For a message: why it did not arrive. Missing if it was delivered. */
   readonly fate?: string;
-  /** For mail: when it was sent. */
+  /** For a message: when it was sent. */
   readonly sentUs?: number;
   /** For `sync`: how many records are durable now that were not before. */
   readonly records?: number;
@@ -95,13 +101,19 @@ export interface TraceEvent {
   readonly agents?: readonly [sender: string, receiver: string];
   /** The line of the transcript, without its time. */
   readonly text: string;
-  /** The number of the event that caused it, counted from 0. */
+  /** The index of the event that caused this one. */
   readonly cause?: number;
-  /** How the states of agents on its box have changed since the event before. */
+  /** How the states of the agents on this event's box have changed since the previous event. */
   readonly changes?: StateChanges;
-  /** The same for the agents that executors run, and for those with a ledger: each as an `OwnView`. */
+  /**
+   * Like `changes`, but as an `OwnView`, for the agents that executors run and for those with a
+   * ledger.
+   */
   readonly ownChanges?: StateChanges;
-  /** If an agent has `boxes`: what the agents of the grid file did in this step, under their own names. */
+  /**
+   * If an agent has `boxes`: what the agents of the grid file did in this step, under their own
+   * names.
+   */
   readonly own?: readonly TraceEvent[];
 }
 
@@ -124,12 +136,13 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
   const touched = new Set<unknown>();
   let world: World | undefined;
   let own: OwnEvents | undefined;
-  /** The number of the event in whose step each of those happened. */
+  /** For each of the events in `own`, the index of the world's event in whose step it happened. */
   const steps = new Map<WorldEvent, number>();
   let calls: readonly Call[] = [];
   let clash: readonly Call[] = [];
   let others: readonly Call[] = [];
-  // The step that an event begins is over when the next event is told, or the run ends.
+  // An event's step is over when the next event is observed, or the run ends. Its states are
+  // recorded then.
   let recordStates = () => {};
   const result = runScenario(noticing(scenario, touched), seed, {
     changes,
@@ -226,7 +239,10 @@ function eventLine(event: WorldEvent, cause?: number): TraceEvent {
   };
 }
 
-/** A message within a box is no arrow between two, and cannot be lost. */
+/**
+ * An event as a line of `own`. A message within a box becomes a note, since it needs no arrow and
+ * cannot be lost.
+ */
 function ownLine(event: WorldEvent): TraceEvent {
   const line = eventLine(event);
   if (event.kind !== "mail" || event.from !== event.to) return line;
@@ -234,7 +250,7 @@ function ownLine(event: WorldEvent): TraceEvent {
   return { kind: "note", atUs: event.atUs, box: event.to, text };
 }
 
-/** Events that tell what a step did, and change nothing themselves. */
+/** The kinds of events that only report what a step did, and change no state themselves. */
 const echoes: ReadonlySet<WorldEvent["kind"]> = new Set([
   "append",
   "note",
@@ -244,8 +260,8 @@ const echoes: ReadonlySet<WorldEvent["kind"]> = new Set([
 ]);
 
 /**
- * The scenario, with agents that put into `touched` what may have changed: their state whenever one of their handlers has
- * run, and its durable part whenever a record was applied.
+ * Wraps a scenario's agents so that they add to `touched` whatever may have changed: their state
+ * after each handler, and its durable part after each applied record.
  */
 function noticing(scenario: Scenario, touched: Set<unknown>): Scenario {
   const notice = (definition: AgentDefinition): AgentDefinition => ({
@@ -278,7 +294,7 @@ function noticing(scenario: Scenario, touched: Set<unknown>): Scenario {
 
 type Changed = Pick<TraceEvent, "changes" | "ownChanges">;
 
-/** Notices how the states of agents change. */
+/** Tracks how the states of agents change. */
 class StateWatch {
   readonly #world: World;
   readonly #touched: Set<unknown>;

@@ -1,4 +1,4 @@
-// What the reader looks at, and what all parts of the page share.
+// The state of the viewer, which all parts of the page share.
 
 import { type ComponentChild, h } from "preact";
 import type { Run } from "./run.ts";
@@ -9,69 +9,74 @@ export interface View {
   /** Whether the run is a grid that is running now. */
   readonly isLive: boolean;
   cursor: number;
-  /** How much of the way to the next event has passed, from 0 to 1. */
+  /** The playback's progress towards the next event, from 0 to 1. */
   part: number;
-  /** Events whose causes are shown, and all else faded; none for everything. */
+  /**
+   * The events whose causes are highlighted, while all others are faded. If empty, nothing is
+   * faded.
+   */
   traced: readonly number[];
-  /** The agent whose state is shown; undefined for that of the event. */
+  /** The agent whose state is shown; undefined to follow the current event. */
   agent: string | undefined;
-  /** The box that was chosen; undefined for the one that runs that agent. */
+  /** The selected box; undefined for the box that runs `agent`. */
   box: string | undefined;
-  /** The entity of that agent whose state is shown; undefined for all. */
+  /** The entity of `agent` whose state is shown; undefined for all. */
   key?: string | undefined;
   isPlaying: boolean;
-  /** Events a second. */
+  /** The playback speed, in events per second. */
   pace: number;
   query: string;
-  /** The events that are in sight. */
+  /** The range of events that is drawn, from `first` to `last`. */
   first: number;
   last: number;
-  /** What the reader can do to the boxes; undefined for a run that is over. */
+  /** The user's controls over the boxes; undefined for a run that is over. */
   readonly hands: Hands | undefined;
   goTo(event: number, traced?: readonly number[]): void;
-  /** Shows the state of an agent; undefined for that of the event. */
+  /** Shows the state of an agent, or with undefined follows the current event. */
   choose(agent: string | undefined, box?: string): void;
 }
 
-/** The switch between a grid as it was written, and all that Ovid makes of it. */
+/**
+ * The switch between showing only the grid file's agents, and also the internals that Ovid adds.
+ */
 export interface Internals {
   readonly areShown: boolean;
   toggle(): void;
 }
 
-/** Whether an address asks for internals; undefined if it does not say. */
+/** Whether a URL's fragment asks for internals; undefined if it does not say. */
 export function readInternals(hash: string): boolean | undefined {
   const [, value] = /[#&]internals=(on|off)(&|$)/.exec(hash) ?? [];
   return value === undefined ? undefined : value === "on";
 }
 
-/** The parts of an address that say so, unless it is what the page shows anyway. */
+/** The part of a URL's fragment for this setting; none if it is the default. */
 export const formatInternals = (areShown: boolean, byDefault = false): string[] =>
   areShown === byDefault ? [] : [`internals=${areShown ? "on" : "off"}`];
 
 /** A run to compare another one with. */
 export interface Other {
   readonly run: Run;
-  /** The first event that is not the same in both. */
+  /** The first event that differs between the two runs. */
   readonly difference: number;
 }
 
-/** What somebody can do to a run while it plays. */
+/** The actions that the user can take on a run while it plays. */
 export interface Hands {
   readonly kinds: readonly ActKind[];
-  /** When all faults end, in virtual microseconds: nothing can be done after it. */
+  /** When all faults end, in virtual microseconds. No action is possible after that. */
   readonly untilUs: number;
-  /** Whether this was done and has not ended. */
+  /** Whether this action is in effect now. */
   isOn(kind: ActKind, box: string, from?: string): boolean;
-  /** Does it now, or ends it. What was done later than now is undone. */
+  /** Starts this action now, or ends it if it is in effect. Later actions are undone. */
   toggle(kind: ActKind, box: string, from?: string): void;
-  /** Lets the message get lost that has arrived with the present event. */
+  /** Drops the message that arrived in the current event. */
   lose?(): void;
-  /** Lets this message take longer. */
+  /** Delays the message that arrived in the current event. */
   delay?(): void;
 }
 
-/** What can be done; `partition` cuts off a box from all others, or cuts one link. */
+/** The kinds of actions. `partition` cuts a box off from all others, or cuts one link. */
 export const actKinds = [
   "kill",
   "powerCut",
@@ -84,14 +89,14 @@ export const actKinds = [
 
 export type ActKind = typeof actKinds[number];
 
-/** A button, with what it says and does, and more attributes. */
+/** A button with a label, a click handler, and further attributes. */
 export const button = (
   label: ComponentChild,
   onClick: () => void,
   more: { readonly [attribute: string]: unknown } = {},
 ): ComponentChild => h("button", { type: "button", onClick, ...more }, label);
 
-/** A checkbox in its label, which gets the attributes. */
+/** A checkbox inside its label. `more` has attributes for the label. */
 export const checkbox = (label: string, checked: boolean, onChange: () => void, more = {}) =>
   h("label", more, h("input", { type: "checkbox", checked, onChange }), label);
 

@@ -1,4 +1,4 @@
-// The page that shows a run: its parts, its keys, and how it plays. It runs in a browser.
+// The page that shows a run: its layout, keyboard shortcuts and playback. It runs in a browser.
 
 /// <reference lib="dom" />
 /// <reference lib="dom.iterable" />
@@ -37,16 +37,16 @@ export interface ViewerOptions {
   readonly header: (view: View) => ComponentChild;
   /** The story of a failure, which is hidden while two runs are compared. */
   readonly story?: () => ComponentChild;
-  /** The address of a moment, from its `#` on. Default: moments have none. */
+  /** The URL fragment for an event, including its `#`. By default, events have none. */
   readonly address?: (event: number) => string;
   readonly hands?: Hands;
-  /** Undefined while there is nothing to hide. */
+  /** Returns the switch for internals, or undefined while there are none to hide. */
   readonly internals?: () => Internals | undefined;
-  /** Whether the run goes on: see {@linkcode Viewer.extend}. */
+  /** Whether the run is still growing; see {@linkcode Viewer.extend}. */
   readonly isLive?: boolean;
-  /** Where it is drawn; default: the body. */
+  /** The element to render into; default: the body. */
   readonly root?: HTMLElement;
-  /** Ends it, before the page shows something else. */
+  /** Stops the viewer, before the page shows something else. */
   readonly signal?: AbortSignal;
 }
 
@@ -55,13 +55,13 @@ const lagMax = 300;
 
 const paces = Object.entries({ 3: "slow", 8: "normal", 24: "fast", 80: "very fast" });
 
-/** The event that an address names. */
+/** The event that a URL's fragment names. */
 export function readPlace({ events }: Run, hash = location.hash): number | undefined {
   const [, place] = /\bevent=(\d+)/.exec(hash) ?? [];
   return place === undefined ? undefined : Math.min(Number(place), events.length - 1);
 }
 
-/** Shows a run once it is opened. */
+/** Shows a run, from when `open` is called. */
 export class Viewer implements View {
   run: Run;
   cursor: number;
@@ -81,9 +81,9 @@ export class Viewer implements View {
   readonly #options: ViewerOptions;
   #frameAt = 0;
   #writing: ReturnType<typeof setTimeout> | undefined;
-  /** What the last search has found. */
+  /** The cached result of the last search. */
   #found: { run: Run; query: string; events: ReadonlySet<number> } | undefined;
-  /** Whether it is being drawn frame by frame. */
+  /** Whether an animation frame is pending. */
   #isMoving = false;
 
   constructor(run: Run, options: ViewerOptions) {
@@ -106,7 +106,8 @@ export class Viewer implements View {
     const until = signal === undefined ? {} : { signal };
     addEventListener("keydown", (event) => this.#press(event), until);
     addEventListener("resize", () => this.#fit(), until);
-    // Space plays on after a click, instead of pressing the button again.
+    // Remove the focus after a click, so that Space toggles playback instead of pressing the button
+    // again.
     addEventListener("click", ({ detail, target }) => {
       if (detail > 0 && target instanceof HTMLElement) {
         target.closest<HTMLElement>("button, [type=checkbox]")?.blur();
@@ -121,14 +122,17 @@ export class Viewer implements View {
     this.#lookAnew();
   }
 
-  /** Goes on with another run, from one of its events. */
+  /** Switches to another run, at one of its events. */
   replace(run: Run, event: number): void {
     this.run = run;
     this.#move(event);
     this.#lookAnew();
   }
 
-  /** Shows the same run with or without its internals, at the same time, and with the same agent as far as it has one. */
+  /**
+   * Switches between the views with and without internals. It keeps the time, and the selected
+   * agent or its counterpart.
+   */
   exchange(run: Run): void {
     const { agent, cursor, run: before } = this;
     const agents = Object.values(run.head.boxes).flat();
@@ -144,7 +148,10 @@ export class Viewer implements View {
     this.#writeAddress();
   }
 
-  /** Follows a running grid. The first events of the run before, `gone` of them, are no longer in this one. */
+  /**
+   * Follows a running grid. `gone` is the number of old events that were dropped from the front
+   * since the previous run.
+   */
   extend(run: Run, gone: number): void {
     this.replace(run, Math.max(this.cursor - gone, run.events.length - lagMax));
     this.#startMoving();
@@ -158,7 +165,7 @@ export class Viewer implements View {
   };
 
   readonly goTo = (event: number, traced: readonly number[] = []): void => {
-    // A running grid would not wait for the reader.
+    // Stop following a running grid, or playback would move away from the chosen event.
     if (this.isLive) this.isPlaying = false;
     this.#move(event, traced);
   };
@@ -167,7 +174,8 @@ export class Viewer implements View {
     this.cursor = Math.max(0, Math.min(this.run.events.length - 1, event));
     this.part = 0;
     this.traced = traced;
-    // A key can be held down, and browsers allow only so many changes of the address in a while.
+    // Debounce the URL update: a key can be held down, and browsers limit how often the URL may
+    // change.
     clearTimeout(this.#writing);
     if (!this.isPlaying) this.#writing = setTimeout(() => this.#writeAddress(), 100);
     this.#keepInSight();
@@ -180,7 +188,7 @@ export class Viewer implements View {
       if (this.cursor === this.run.events.length - 1 && !this.isLive) this.#move(0);
       this.#startMoving();
     } else {
-      // It stops at an event, which is all that an address can say.
+      // Snap to an event, since the URL cannot express a position between two.
       this.part = 0;
       this.#writeAddress();
     }
@@ -198,7 +206,7 @@ export class Viewer implements View {
     this.#isMoving = false;
     if (!this.isPlaying || this.#options.signal?.aborted) return;
     const lastEvent = this.run.events.length - 1;
-    // The farther behind the grid, the faster.
+    // Play faster the farther the page is behind the grid.
     if (this.isLive) this.pace = Math.max(8, 3 * (lastEvent - this.cursor));
     this.part += this.pace * Math.min(100, Math.max(0, now - this.#frameAt)) / 1000;
     this.#frameAt = now;
@@ -212,7 +220,7 @@ export class Viewer implements View {
       this.part = rest;
     }
     if (next === failure || next === lastEvent) {
-      // A running grid goes on.
+      // Stop playback at the end, unless the grid is running and will add more events.
       if (!this.isLive) this.play();
     } else {
       this.#drawMail();
@@ -232,7 +240,7 @@ export class Viewer implements View {
     return this.#found.events;
   }
 
-  /** Draws the page anew. */
+  /** Renders the page. */
   show(): void {
     const causes = this.#chosen();
     const other = this.other && { ...this, run: this.other.run };
@@ -368,7 +376,7 @@ export class Viewer implements View {
     act();
   }
 
-  /** A digit chooses a box, and a letter does something to it. */
+  /** The action for a key: a digit selects a box, and a letter acts on it. */
   #actOf(key: string): (() => void) | undefined {
     const { run, hands } = this;
     if (hands === undefined) return undefined;
@@ -390,7 +398,7 @@ export class Viewer implements View {
     this.#lookAround();
   }
 
-  /** Notes which events are in sight, and draws them with some on either side. */
+  /** Updates the range of visible events, and draws them with a margin on either side. */
   #lookAround(): void {
     const scroll = document.getElementById("scroll");
     if (scroll === null) return;
@@ -409,7 +417,8 @@ export class Viewer implements View {
     if (scroll === null) return;
     const x = (this.cursor + 0.5) * this.run.step;
     if (x < scroll.scrollLeft + 40 || x > scroll.scrollLeft + scroll.clientWidth - 40) {
-      // What matters is what has led here, unless the future plays.
+      // Put the cursor near the right edge, to show what led to it. `ovid play` centres it, since
+      // later events matter too.
       scroll.scrollLeft = x - scroll.clientWidth * (this.#isReport || this.isLive ? 0.85 : 0.5);
     }
   }

@@ -1,4 +1,5 @@
-// The few words that stand for a message in a picture. They are read from the event's text, which is all that a trace has.
+// The short labels of messages in a picture. They are parsed from the event's text, which is all
+// that a trace has.
 
 import type { Json } from "../../core/data/data.ts";
 import { columnsOf, shorten } from "../../sim/report/diagram/mermaid.ts";
@@ -21,7 +22,10 @@ export function agentsOf(
   return { agent: /^\S+ wakes: .* of (\S+)$/.exec(text)?.[1] ?? text.split(" ", 1)[0] };
 }
 
-/** More values than this, or two numbers, say nothing without the names of their fields. */
+/**
+ * A label omits the values if there are more than this, or two numbers, which would be unclear
+ * without their field names.
+ */
 const valuesMax = 3;
 
 /** The type of a message, and its values if they are few and fit: `add 2`. */
