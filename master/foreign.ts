@@ -171,7 +171,7 @@ const findsNothing = "#!/bin/sh\nexit 1\n";
 // The command that runs a script in its own PID namespace, where the system allows that, so that it
 // cannot even name other processes. Root needs no user namespace for this, and in one would lose
 // its access to other users' files.
-const apart = [
+const unshareCommand = [
   "unshare",
   "--pid",
   "--fork",
@@ -190,10 +190,17 @@ export async function runBuild(options: ContractScriptOptions): Promise<string |
  * returns 1 for no match.
  */
 async function runStopAll(options: ContractScriptOptions): Promise<string | undefined> {
-  const isApart = await new Deno.Command("sh", { args: ["-c", '"$@"', "sh", ...apart, "true"] })
+  const isApart = await new Deno.Command("sh", {
+    args: ["-c", '"$@"', "sh", ...unshareCommand, "true"],
+  })
     .output();
   const hasRun = (code: number) => code !== 126 && code !== 127;
-  return await runContractScript(isApart.success ? apart : [], "./stopall", options, hasRun);
+  return await runContractScript(
+    isApart.success ? unshareCommand : [],
+    "./stopall",
+    options,
+    hasRun,
+  );
 }
 
 async function runContractScript(

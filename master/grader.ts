@@ -29,7 +29,7 @@ import {
   readPoints,
 } from "./suite.ts";
 import { type ComparedLine, plainRun, type Report, type TestRun, type Verdict } from "./report.ts";
-import { type Job, Schedule, type ScheduleOptions, weigh } from "./schedule.ts";
+import { type Job, Schedule, type ScheduleOptions, withPoints } from "./schedule.ts";
 import type { Dialect } from "./script.ts";
 import { type ReadOptions, type ReadTest, readTestFiles } from "./test_files.ts";
 import { either } from "./wait.ts";
@@ -53,7 +53,7 @@ export interface GradeOptions extends ScheduleOptions, ReadOptions {
 }
 
 /** The state of files and ports before the first test. */
-interface Original {
+interface InitialState {
   readonly files: ChangeTimes;
   /** The ports that were in TIME_WAIT. */
   readonly ports: readonly number[];
@@ -109,7 +109,7 @@ export async function gradeFolder(folder: string, options: GradeOptions): Promis
     const run = await grade({ ...test, ...read });
     return run === undefined ? run : withWarnings(run, read, options.launcher);
   };
-  const original: Original = {
+  const original: InitialState = {
     files: await changeTimes(options.launcher),
     ports: options.launcher.needsPauses === true ? closingPorts() : [],
     portsFreeAt: performance.now() + timeWaitMs,
@@ -182,7 +182,7 @@ export async function readTests(
 /** The report on servers that cannot be built: no test is correct, and each says why. */
 export async function reportFailedBuild(folder: string, why: string): Promise<Report> {
   const { scripts, worth } = await readTests(folder);
-  const tests = scripts.map(({ name }) => weigh(plainRun(name, "error", 0, why), worth));
+  const tests = scripts.map(({ name }) => withPoints(plainRun(name, "error", 0, why), worth));
   return { folder, tests, ms: 0, interrupted: false };
 }
 
@@ -194,7 +194,7 @@ export async function reportFailedBuild(folder: string, why: string): Promise<Re
 async function gradeTest(
   test: Test,
   options: GradeOptions,
-  original: Original,
+  original: InitialState,
 ): Promise<TestRun> {
   const { launcher, signal } = options;
   if (launcher.needsPauses !== true) {
@@ -266,7 +266,7 @@ async function passOfLaterYears(test: Test, options: GradeOptions): Promise<Test
 async function waitForPorts(
   { name, script }: Test,
   { faults }: TestRun,
-  { ports, portsFreeAt }: Original,
+  { ports, portsFreeAt }: InitialState,
   { portOffset = 0, onWait, signal }: GradeOptions,
 ): Promise<number[]> {
   const starts = script.matchAll(/^(?:\S+ start\w*|addReplica)(?: \d+)* (\d+)$/gm);

@@ -46,7 +46,7 @@ export class LabMaster {
   /**
    * The servers that have a crash point set, and will crash at the next command that changes data.
    */
-  #doomed: string[] = [];
+  #crashPending: string[] = [];
   #coordinator: string | undefined;
   /** The last command that was sent, and whether its answer is awaited. */
   #question: Question | undefined;
@@ -163,7 +163,8 @@ export class LabMaster {
     const readyAt = run.clock.now() + this.#paceOf(pauses.start);
     await server.endedBefore(readyAt);
     if (await server.reach(readyAt + startGraceMs) === undefined) {
-      const problem = `Server ${id} ${server.absence} after its start${await server.misplaced()}`;
+      const problem = `Server ${id} ${server.whyUnreachable} after its start${await server
+        .wrongAddressHint()}`;
       const output = await server.lastOutput();
       if (!run.signal.aborted) run.fault(output === "" ? problem : `${problem}: ${output}`);
       return false;
@@ -208,15 +209,15 @@ export class LabMaster {
     this.#question = { ...question, server };
     this.#isAwaiting = does === "ask";
     await this.#tellServer(server, text);
-    if (does === "crash" && verb !== "crash") this.#doomed.push(server);
-    for (const ended of isChange ? this.#doomed.splice(0) : []) this.#live.delete(ended);
+    if (does === "crash" && verb !== "crash") this.#crashPending.push(server);
+    for (const ended of isChange ? this.#crashPending.splice(0) : []) this.#live.delete(ended);
     if (verb === "crash") this.#live.delete(server);
   }
 
   async #tellServer(id: string, text: string): Promise<void> {
     const server = this.#fleet.get(id);
     if (server?.conversation === undefined) {
-      const why = server?.absence ?? "was never started";
+      const why = server?.whyUnreachable ?? "was never started";
       return this.#options.note(`Server ${id} ${why}, and was not told ${quote(text)}`);
     }
     await server.conversation.tell(text);

@@ -202,8 +202,8 @@ export class Master {
       const when = server.ended
         ? `before it accepted a master on port ${server.port}`
         : `${seconds(startMsMax + latest - deadline)} after its start`;
-      const hints = await server.misplaced() + await this.#hints(server);
-      return this.#run.fault(`${server.title} ${server.absence} ${when}${hints}`);
+      const hints = await server.wrongAddressHint() + await this.#hints(server);
+      return this.#run.fault(`${server.title} ${server.whyUnreachable} ${when}${hints}`);
     }
     if (pauses) {
       // A server that opened its port late has also started its timers late, so give it more time.
@@ -219,7 +219,9 @@ export class Master {
     const conversation = await server.reach();
     if (conversation === undefined) {
       const hints = await this.#hints(server);
-      return this.#run.fault(`${title} ${server.absence}, and cannot answer ${what}${hints}`);
+      return this.#run.fault(
+        `${title} ${server.whyUnreachable}, and cannot answer ${what}${hints}`,
+      );
     }
     const ask = async () => {
       const answer = await conversation.ask(verb, text);
@@ -247,7 +249,7 @@ export class Master {
     }
     const conversation = await server.reach();
     if (conversation === undefined) {
-      return this.#run.mistake(`${title} ${server.absence}, and was not told to broadcast`);
+      return this.#run.mistake(`${title} ${server.whyUnreachable}, and was not told to broadcast`);
     }
     await within(conversation.tell(text), sleepMsMax, this.#run);
     // Pause so that commands arrive separately. Some servers treat each read as one command, which

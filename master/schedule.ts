@@ -81,7 +81,7 @@ export interface Grading extends ScheduleOptions {
 const capacityPoll = { firstMs: 10, factor: 4, mostMs: 2000 };
 
 /** Adds the earned and the possible points to a run. */
-export function weigh(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
+export function withPoints(run: TestRun, worth: ReadonlyMap<string, Worth>): TestResult {
   const mine = worth.get(run.name) ?? worthDefault;
   const points = earned(run, mine);
   return {
@@ -193,11 +193,11 @@ export class Schedule {
 
   #end(index: number, run: TestRun): void {
     const { worth, onReport } = this.#grading;
-    this.#results.set(index, weigh(run, worth));
+    this.#results.set(index, withPoints(run, worth));
     if (index > this.#turn) this.#reportProgress(index, { kind: "held", name: run.name });
     for (; this.#results.has(this.#turn); this.#turn++) this.#passOn(this.#turn);
     const all = this.#found.map(({ name }, at) =>
-      this.#results.get(at) ?? weigh(notRun(name), worth)
+      this.#results.get(at) ?? withPoints(notRun(name), worth)
     );
     onReport?.(this.#report(all, this.#results.size < all.length));
   }

@@ -72,7 +72,7 @@ export async function readTestFiles(
   const revealed = all.filter(({ lab }) => lab !== undefined);
   for (const saved of all) {
     const { test } = saved;
-    await understand(saved, revealed, options).then(
+    await interpretTest(saved, revealed, options).then(
       (each) => read.set(test.name, each),
       fail(test),
     );
@@ -147,7 +147,7 @@ function labAround(
   return fitting[0] ?? "chatroom";
 }
 
-async function understand(
+async function interpretTest(
   saved: Saved,
   revealed: readonly Saved[],
   { config, lab: named, nameOption = asInCode }: ReadOptions,

@@ -90,7 +90,7 @@ async function rate(all: readonly Client[]): Promise<number> {
   return figure;
 }
 
-async function putting(address: string, server: AsyncDisposable): Promise<Contender> {
+async function putsContender(address: string, server: AsyncDisposable): Promise<Contender> {
   const all = await Promise.all(
     Array.from({ length: clients }, (_, index) => Client.open(address, index)),
   );
@@ -100,7 +100,7 @@ async function putting(address: string, server: AsyncDisposable): Promise<Conten
 async function oneBox(self: Self): Promise<Contender> {
   const boxes = new Boxes(self, [[{ id: "store", type: "kvs_replica" }]], false);
   await whenOpen(boxes.addresses[0] ?? "");
-  return await putting(boxes.addresses[0] ?? "", boxes);
+  return await putsContender(boxes.addresses[0] ?? "", boxes);
 }
 
 async function bareServer(self: Self): Promise<Contender> {
@@ -108,7 +108,7 @@ async function bareServer(self: Self): Promise<Contender> {
   const folder = Deno.makeTempDirSync({ prefix: "ovid-bench-" });
   server.defer(() => Deno.remove(folder, { recursive: true }));
   const store = server.use(new Process(bareCommand(self, ["store", join(folder, "journal")])));
-  return await putting(`127.0.0.1:${await store.hear()}`, server);
+  return await putsContender(`127.0.0.1:${await store.hear()}`, server);
 }
 
 /** Waits until a server listens on an address. */

@@ -9,7 +9,7 @@ import { Process, type Self } from "./process.ts";
 const sliceMs = 600;
 
 /** The median round trip during one measurement, in microseconds. */
-async function rally(player: Process): Promise<number> {
+async function medianRoundTripUs(player: Process): Promise<number> {
   await player.say("go");
   await pause(sliceMs);
   const times: number[] = JSON.parse(await player.ask("stop"));
@@ -28,13 +28,13 @@ export async function rallyingBoxes(self: Self, secure = false): Promise<Contend
   if (server === undefined) throw new Error("There are no boxes");
   // Wait for the links: the agent answers only once the boxes are connected.
   await server.ask("stop");
-  return contender(() => rally(server), boxes);
+  return contender(() => medianRoundTripUs(server), boxes);
 }
 
 async function bareSocket(self: Self): Promise<Contender> {
   const echo = new Process(bareCommand(self, ["echo"]));
   const player = new Process(bareCommand(self, ["player", await echo.hear()]));
-  return contender(() => rally(player), player, echo);
+  return contender(() => medianRoundTripUs(player), player, echo);
 }
 
 /** The contest of `ovid bench round-trip`. */

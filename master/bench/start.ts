@@ -92,7 +92,7 @@ function trial(start: (self: Self) => Promise<Group>, measure?: (group: Group) =
 }
 
 /** A contender that measures a group's processor time, in milliseconds per second. */
-function idling(group: Group): Contender {
+function idleContender(group: Group): Contender {
   return contender(async () => {
     const before = await processorMs(group);
     const began = performance.now();
@@ -142,7 +142,7 @@ export const idleContest: Contest = {
   async ovid(self) {
     const group = await startBoxes(self);
     await pause(settleMs);
-    return idling(group);
+    return idleContender(group);
   },
   async ceiling(self) {
     const group = await startBare(self, "pinger", String(heartbeatMs.idle));
@@ -150,6 +150,6 @@ export const idleContest: Contest = {
     await Promise.all(
       processes.map((process, index) => process.ask(JSON.stringify(ports.slice(0, index)))),
     );
-    return idling(group);
+    return idleContender(group);
   },
 };

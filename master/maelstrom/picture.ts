@@ -15,7 +15,7 @@ const messagesMax = 40;
 /** Draws a finding as an SVG document, using the network events of its run. */
 export function findingSvg(finding: Finding, events: readonly WorldEvent[]): string {
   const { lines: [title = "", subtitle = ""], clash: [added], clash, others, missing } = finding;
-  const way = missing === undefined ? [] : wayOf(missing, events);
+  const way = missing === undefined ? [] : eventsCarrying(missing, events);
   if (way.length > 0) {
     const source = added === undefined ? "" : `, added at ${nodeOf(added)}`;
     return diagramSvg(way, {
@@ -34,7 +34,7 @@ export function findingSvg(finding: Finding, events: readonly WorldEvent[]): str
  * The events to draw for a missing element: the first messages that carry it, the faults until
  * then, and the next kills, which may have lost it. Empty if no message carries it.
  */
-function wayOf(element: Json, events: readonly WorldEvent[]): readonly WorldEvent[] {
+function eventsCarrying(element: Json, events: readonly WorldEvent[]): readonly WorldEvent[] {
   const messages = events.filter((event) =>
     event.kind === "mail" && holds(contentOf(event.envelope.message), element)
   );

@@ -252,16 +252,16 @@ class Run {
     const { final, mustFail } = this.#trial;
     const found = this.#trial.check(calls, []);
     if (found?.kind === "safety") return found;
-    const hopeful = calls.filter((call) => !mustFail?.(call));
-    const silence = findSilence(hopeful);
+    const expectedToSucceed = calls.filter((call) => !mustFail?.(call));
+    const silence = findNeverSucceeded(expectedToSucceed);
     if (silence !== undefined) return silence;
     const { workload, availability } = this.#options;
     const isTotal = workload.isAlwaysAvailable && faults.kills + faults.pauses === 0;
     const share = isTotal ? 1 : availability;
-    if (final === undefined) return findUnavailable(hopeful, share) ?? found;
+    if (final === undefined) return findUnavailable(expectedToSucceed, share) ?? found;
     await this.#recover();
     const { first, found: atEnd } = await this.#readFinally(calls, final);
-    return atEnd ?? findUnavailable([...hopeful, ...first], share);
+    return atEnd ?? findUnavailable([...expectedToSucceed, ...first], share);
   }
 
   /**
@@ -313,7 +313,7 @@ class Run {
 }
 
 /** Finds a type of request that has never succeeded. */
-function findSilence(calls: readonly Call[]): Finding | undefined {
+function findNeverSucceeded(calls: readonly Call[]): Finding | undefined {
   for (const [type, some] of Map.groupBy(calls, (call) => asked(call, "type"))) {
     if (some.some((call) => fateOf(call) === "done")) continue;
     if (some.length <= unluckyCallsMax && some.some(isMiss)) continue;

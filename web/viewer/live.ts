@@ -216,7 +216,7 @@ export class LiveTrace {
     const message: AnyMessage = { ...fieldsOf(readBody(told.body)), type: told.mail };
     const envelope = { from: told.from as AgentId, to: told.to as AgentId, message };
     const own = this.#wholes.ownMail(envelope, "deliveries");
-    if (own === undefined) return this.#passOver(told);
+    if (own === undefined) return this.#skipInternal(told);
     const body = own.message === message ? told.body : JSON.stringify(own.message);
     const sender = this.#handed?.id === told.cause ? this.#handed?.box : undefined;
     const shown = { ...told, mail: own.message.type, body };
@@ -224,7 +224,7 @@ export class LiveTrace {
   }
 
   /** Skips an internal message. Its effects are attributed to the message that caused it. */
-  #passOver({ id, from, mail, cause = "" }: ToldMail): void {
+  #skipInternal({ id, from, mail, cause = "" }: ToldMail): void {
     if (mail === "ovid.hand") this.#handed = { id, box: this.#homes.get(from) };
     const number = this.#mails.get(cause);
     if (number !== undefined) this.#mails.set(id, number);

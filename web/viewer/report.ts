@@ -77,7 +77,7 @@ function select(line: StoryLine): void {
   viewer.cursor = line.event ?? viewer.cursor;
 }
 
-function tell(): ComponentChild {
+function renderStory(): ComponentChild {
   // Several steps may belong to one event.
   const current = [...story, chosen].findLast((line) => line?.event === viewer.cursor);
   return story.length > 1 && storyPanel(story, current, (line) => {
@@ -98,7 +98,7 @@ const viewer: Viewer = new Viewer(run, {
   address: (event) =>
     `#${[...formatInternals(showsInternals, byDefault), `event=${event}`].join("&")}`,
   internals: () => canHide ? { areShown: showsInternals, toggle: toggleInternals } : undefined,
-  story: tell,
+  story: renderStory,
   header: (view) =>
     h(
       "header",

@@ -43,17 +43,19 @@ const isNarrow = () => innerWidth < 700;
 function placesOf({ boxes, people }: Run): ReadonlyMap<string, Spot> {
   const narrow = isNarrow();
   const places = new Map<string, Spot>();
-  const asking = boxes.filter((box) => people.has(box));
-  for (const [index, box] of asking.entries()) {
-    const share = 100 * (index + 0.5) / asking.length;
-    const row = asking.length > 3 ? 6 + 11 * (index % 2) : 8;
+  const clientBoxes = boxes.filter((box) => people.has(box));
+  for (const [index, box] of clientBoxes.entries()) {
+    const share = 100 * (index + 0.5) / clientBoxes.length;
+    const row = clientBoxes.length > 3 ? 6 + 11 * (index % 2) : 8;
     places.set(
       box,
-      narrow ? { x: share, y: row } : { x: 11, y: asking.length > 3 ? share : 2 + 0.8 * share },
+      narrow
+        ? { x: share, y: row }
+        : { x: 11, y: clientBoxes.length > 3 ? share : 2 + 0.8 * share },
     );
   }
   const serving = boxes.filter((box) => !people.has(box));
-  const [left, top] = asking.length === 0 ? [0, 0] : narrow ? [0, 20] : [23, 0];
+  const [left, top] = clientBoxes.length === 0 ? [0, 0] : narrow ? [0, 20] : [23, 0];
   const ring = serving.map((_, index) => 2 * Math.PI * index / serving.length - Math.PI / 2);
   // A ring with an odd number of boxes has none at its bottom, so it is stretched to fill the
   // stage.
@@ -166,7 +168,7 @@ export function chooseBox({ run, agent, choose }: View, box: string): void {
 }
 
 /** Describes which agents a box runs at a moment, if it hosts any agent with `boxes`. */
-function dutyOf(run: Run, box: string, cursor: number): Role[] {
+function hostingRoleOf(run: Run, box: string, cursor: number): Role[] {
   const agents = run.head.boxes[box] ?? [];
   const isWhole = (agent: string) => shardCountOf(run.head, agent) > 0;
   if (!agents.some(isWhole)) return [];
@@ -181,7 +183,7 @@ function dutyOf(run: Run, box: string, cursor: number): Role[] {
 export function rolesOf(run: Run, box: string, cursor: number): Role[] {
   const stateOf = (agent: string) => run.states.at(agent, cursor)?.state ?? null;
   const roles = (run.head.boxes[box] ?? []).flatMap((agent) => roleOf(agent, stateOf(agent)) ?? []);
-  return [...dutyOf(run, box, cursor), ...roles];
+  return [...hostingRoleOf(run, box, cursor), ...roles];
 }
 
 /** The last text that a box has printed within the recent events. */

@@ -144,7 +144,7 @@ export function traceRun(scenario: Scenario, seed: bigint, changes: Changes): Tr
   // An event's step is over when the next event is observed, or the run ends. Its states are
   // recorded then.
   let recordStates = () => {};
-  const result = runScenario(noticing(scenario, touched), seed, {
+  const result = runScenario(withChangeTracking(scenario, touched), seed, {
     changes,
     world(simulated) {
       world = simulated;
@@ -251,7 +251,7 @@ function ownLine(event: WorldEvent): TraceEvent {
 }
 
 /** The kinds of events that only report what a step did, and change no state themselves. */
-const echoes: ReadonlySet<WorldEvent["kind"]> = new Set([
+const reportingKinds: ReadonlySet<WorldEvent["kind"]> = new Set([
   "append",
   "note",
   "output",
@@ -263,7 +263,7 @@ const echoes: ReadonlySet<WorldEvent["kind"]> = new Set([
  * Wraps a scenario's agents so that they add to `touched` whatever may have changed: their state
  * after each handler, and its durable part after each applied record.
  */
-function noticing(scenario: Scenario, touched: Set<unknown>): Scenario {
+function withChangeTracking(scenario: Scenario, touched: Set<unknown>): Scenario {
   const notice = (definition: AgentDefinition): AgentDefinition => ({
     ...definition,
     check(state) {
@@ -312,7 +312,7 @@ class StateWatch {
 
   changesAfter(event: WorldEvent | undefined): Changed | undefined {
     if (event === undefined || !("box" in event || event.kind === "mail")) return undefined;
-    if (echoes.has(event.kind) || (event.kind === "mail" && event.fate !== "delivered")) {
+    if (reportingKinds.has(event.kind) || (event.kind === "mail" && event.fate !== "delivered")) {
       return undefined;
     }
     const box = "box" in event ? event.box : event.to;

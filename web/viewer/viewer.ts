@@ -119,14 +119,14 @@ export class Viewer implements View {
 
   #fit(): void {
     this.#keepInSight();
-    this.#lookAnew();
+    this.#resetVisibleRange();
   }
 
   /** Switches to another run, at one of its events. */
   replace(run: Run, event: number): void {
     this.run = run;
     this.#move(event);
-    this.#lookAnew();
+    this.#resetVisibleRange();
   }
 
   /**
@@ -259,7 +259,7 @@ export class Viewer implements View {
       h(
         "div",
         { id: "time" },
-        timeline(drawn, causes, () => requestAnimationFrame(() => this.#lookAround())),
+        timeline(drawn, causes, () => requestAnimationFrame(() => this.#updateVisibleRange())),
         legend(this),
       ),
       eventList(this, causes),
@@ -393,13 +393,13 @@ export class Viewer implements View {
       : actsFor(this, home).find((each) => each.key === key)?.act;
   }
 
-  #lookAnew(): void {
+  #resetVisibleRange(): void {
     this.last = 0;
-    this.#lookAround();
+    this.#updateVisibleRange();
   }
 
   /** Updates the range of visible events, and draws them with a margin on either side. */
-  #lookAround(): void {
+  #updateVisibleRange(): void {
     const scroll = document.getElementById("scroll");
     if (scroll === null) return;
     const { step } = this.run;
