@@ -1,5 +1,5 @@
-// Runs the scripts of `ovid completions` in the installed shells. For a missing shell, the script is only compared with
-// the table.
+// Runs the scripts of `ovid completions` in the installed shells. For a missing shell, the script
+// is only compared with the table.
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
@@ -22,7 +22,10 @@ async function scriptOf(shell: string): Promise<string> {
   return `${lines.join("\n")}\n`;
 }
 
-/** What a shell prints after it has read the completions and run `program`; undefined if the shell is missing. */
+/**
+ * What a shell prints after it has read the completions and run `program`; undefined if the shell
+ * is missing.
+ */
 async function shell(name: string, program: string): Promise<string | undefined> {
   const folder = await Deno.makeTempDir();
   try {

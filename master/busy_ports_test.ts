@@ -7,7 +7,8 @@ Deno.test({
 }, async () => {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = listener.addr;
-  // The end that closes first is left in TIME_WAIT. A listener has the option, and a client does not.
+  // The end that closes first is left in TIME_WAIT. A listener has the option, and a client does
+  // not.
   const leave = async (isServerFirst) => {
     const ends = await Promise.all([Deno.connect({ port }), listener.accept()]);
     const [first, second] = isServerFirst ? ends.toReversed() : ends;

@@ -24,7 +24,8 @@ const stopAllMsMax = 5000;
 const sweepsMax = 10;
 
 /**
- * Creates a launcher that runs the script `processFile` in its folder, or in the copy of its folder in `jail`.
+ * Creates a launcher that runs the script `processFile` in its folder, or in the copy of its folder
+ * in `jail`.
  *
  * @example
  * ```ts ignore

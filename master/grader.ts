@@ -78,7 +78,8 @@ const bindFailure =
   /address (already )?in use|E?ADDRINUSE|\bbind\S* (fail|error)|(not|n't|to|on) bind/i;
 
 /**
- * Grades all tests of a folder. They run side by side only if the launcher's servers can move to other ports.
+ * Grades all tests of a folder. They run side by side only if the launcher's servers can move to
+ * other ports.
  *
  * @example
  * ```ts ignore

@@ -163,8 +163,7 @@ export class LabMaster {
     const readyAt = run.clock.now() + this.#paceOf(pauses.start);
     await server.endedBefore(readyAt);
     if (await server.reach(readyAt + startGraceMs) === undefined) {
-      const problem = `Server ${id} ${server.whyUnreachable} after its start${await server
-        .wrongAddressHint()}`;
+      const problem = `Server ${id} ${server.whyAbsent} after its start${await server.ipv6Hint()}`;
       const output = await server.lastOutput();
       if (!run.signal.aborted) run.fault(output === "" ? problem : `${problem}: ${output}`);
       return false;
@@ -217,7 +216,7 @@ export class LabMaster {
   async #tellServer(id: string, text: string): Promise<void> {
     const server = this.#fleet.get(id);
     if (server?.conversation === undefined) {
-      const why = server?.whyUnreachable ?? "was never started";
+      const why = server?.whyAbsent ?? "was never started";
       return this.#options.note(`Server ${id} ${why}, and was not told ${quote(text)}`);
     }
     await server.conversation.tell(text);

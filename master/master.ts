@@ -65,7 +65,8 @@ interface Pending {
  *
  * @example
  * ```ts ignore
- * const master = new Master({ dialect: "numeric", launcher, out: console.log, note: console.error });
+ * const { log: out, error: note } = console;
+ * const master = new Master({ dialect: "numeric", launcher, out, note });
  * Deno.exitCode = (await master.run(lines)).exitCode;
  * ```
  */
@@ -202,8 +203,8 @@ export class Master {
       const when = server.ended
         ? `before it accepted a master on port ${server.port}`
         : `${seconds(startMsMax + latest - deadline)} after its start`;
-      const hints = await server.wrongAddressHint() + await this.#hints(server);
-      return this.#run.fault(`${server.title} ${server.whyUnreachable} ${when}${hints}`);
+      const hints = await server.ipv6Hint() + await this.#hints(server);
+      return this.#run.fault(`${server.title} ${server.whyAbsent} ${when}${hints}`);
     }
     if (pauses) {
       // A server that opened its port late has also started its timers late, so give it more time.
@@ -220,7 +221,7 @@ export class Master {
     if (conversation === undefined) {
       const hints = await this.#hints(server);
       return this.#run.fault(
-        `${title} ${server.whyUnreachable}, and cannot answer ${what}${hints}`,
+        `${title} ${server.whyAbsent}, and cannot answer ${what}${hints}`,
       );
     }
     const ask = async () => {
@@ -249,7 +250,7 @@ export class Master {
     }
     const conversation = await server.reach();
     if (conversation === undefined) {
-      return this.#run.mistake(`${title} ${server.whyUnreachable}, and was not told to broadcast`);
+      return this.#run.mistake(`${title} ${server.whyAbsent}, and was not told to broadcast`);
     }
     await within(conversation.tell(text), sleepMsMax, this.#run);
     // Pause so that commands arrive separately. Some servers treat each read as one command, which

@@ -4,7 +4,9 @@ import { dialMaster } from "./conversation.ts";
 import { thisMachine } from "./platform.ts";
 import { PortBlock } from "./port_block.ts";
 
-/** Starts nothing: the command of a server is the ports that it would have, its master port first. */
+/**
+ * Starts nothing: the command of a server is the ports that it would have, its master port first.
+ */
 const launcherOf = (links) => ({
   linkPorts: () => links,
   launch: ({ masterPort, portOffset }) => [masterPort, ...links.map((port) => port + portOffset)],

@@ -1,4 +1,5 @@
-// The parsers of a test's files: whatever a person may have typed gives the clean result, or a flaw with its line.
+// The parsers of a test's files: whatever a person may have typed gives the clean result, or a flaw
+// with its line.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { decodeSavedJson } from "../core/config/saved_json.ts";

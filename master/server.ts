@@ -55,7 +55,7 @@ export class Server {
   }
 
   /** Why the server cannot be reached. */
-  get whyUnreachable(): string {
+  get whyAbsent(): string {
     if (this.crashedAt !== undefined) return "has crashed";
     const { ending, vanished } = this.#options.process;
     return ending ?? `accepts no master on port ${this.port}` +
@@ -66,7 +66,7 @@ export class Server {
    * A hint for an error message if the server listens on [::1] instead, which is all that
    * `localhost` means in some languages.
    */
-  async wrongAddressHint(): Promise<string> {
+  async ipv6Hint(): Promise<string> {
     const dial = (port: number) => this.#options.run.platform.dial(port, "[::1]");
     return await accepts(this.port, dial) ? "; it listens on [::1], expected 127.0.0.1" : "";
   }

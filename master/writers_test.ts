@@ -1,4 +1,5 @@
-// Holds each format against a schema written from its specification; see the comments in writers.ts.
+// Holds each format against a schema written from its specification; see the comments in
+// writers.ts.
 
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { resolve } from "@std/path";

@@ -26,7 +26,7 @@ import { StallReporter, writing } from "./stall_reporter.ts";
 import { redactSpans } from "../../box/telemetry/spans/redact_spans.ts";
 import { hasTelemetry } from "../../box/telemetry/spans/runtime.ts";
 
-/** By this time, a process has usually loaded its modules. */
+/** How long after its start an activity process has usually loaded its modules. */
 const startMs = 5000;
 
 /**

@@ -17,7 +17,7 @@ export interface ImageProject {
   readonly place: string;
 }
 
-/** Quantities of Kubernetes, such as `20Gi`. */
+/** The sizes of volumes as Kubernetes quantities, such as `20Gi`. */
 export interface VolumeSizes {
   readonly box: string;
   readonly backup: string;

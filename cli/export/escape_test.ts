@@ -1,4 +1,5 @@
-// Any text in a name or a path arrives as it is. Each reader here follows the rules of its system's documentation.
+// Any text in a name or a path arrives as it is. Each reader here follows the rules of its system's
+// documentation.
 
 import { assert, assertEquals } from "@std/assert";
 import { parse } from "@std/yaml";

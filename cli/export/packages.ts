@@ -111,7 +111,7 @@ export class CarriedPackages {
     for (const manifest of new Set(own.flatMap(nearest))) follow(manifest, ".");
     for (const [folder, name] of this.#names) {
       follow(join(folder, "package.json"), join(name, "node_modules"));
-      // No package declares a generated folder, such as .prisma.
+      // Link generated folders such as .prisma, which no package declares.
       if (basename(folder).startsWith(".")) links.getOrInsert(basename(folder), name);
     }
     return { added: [...this.#names.values()].slice(before), links };

@@ -17,7 +17,7 @@ export function findImageProject(gridFile: string): ImageProject | undefined {
   for (const folder of foldersAbove(gridFile)) {
     const [, place] = label.exec(textOf(join(folder, "Dockerfile"))) ?? [];
     if (place !== undefined) return { folder, place };
-    // An exported folder has packages of its own.
+    // Stop at a folder from `ovid export folder`, which has packages of its own.
     if (exists(join(folder, "node_modules", "deno.jsonc"))) return undefined;
   }
 }

@@ -27,13 +27,13 @@ export interface GraphLink {
 export interface GraphHub {
   readonly name: string;
   readonly label: string;
-  /** The box of its agents, if all of them live in one. */
+  /** The box of the hub's agents, if all of them are in one. */
   readonly box: BoxId | undefined;
 }
 
 /** How an agent with `boxes` is spread over them. */
 export interface Spread {
-  /** On how many boxes it is replicated. */
+  /** On how many boxes the agent is replicated. */
   readonly replicas?: number;
   readonly shard?: Sharding;
 }

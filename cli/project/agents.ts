@@ -184,7 +184,7 @@ function asJson({ name, definition, file }: KnownAgent) {
 export interface KnownAgent {
   readonly name: string;
   readonly definition: AgentDefinition;
-  /** The file it came from; undefined for a built-in. */
+  /** The plugin's file; undefined for a built-in. */
   readonly file: string | undefined;
 }
 

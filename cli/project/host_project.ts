@@ -11,9 +11,9 @@ export type PackageManager = "npm" | "pnpm" | "yarn" | "bun";
 
 /** The project that a service is added to. Its paths are absolute. */
 export interface HostProject {
-  /** The folder of its package.json. */
+  /** The folder of the project's package.json. */
   readonly folder: string;
-  /** The root of its workspace, or else `folder`. */
+  /** The root of the project's workspace, or else `folder`. */
   readonly root: string;
   readonly manager: PackageManager;
   /**
@@ -21,9 +21,9 @@ export interface HostProject {
    * `node:test`.
    */
   readonly runner: "vitest" | "node:test";
-  /** Whether its package.json makes Node take each .ts file for CommonJS. */
+  /** Whether the project's package.json makes Node take each .ts file for CommonJS. */
   readonly isCommonJs: boolean;
-  /** The version range of each package that it depends on. */
+  /** The version range of each package that the project depends on. */
   readonly packages: Fields;
   /**
    * `packages`, plus those of the workspace's root, whose commands and types the project can use.

@@ -33,7 +33,7 @@ export type Flags = Readonly<Record<`--${string}`, string>>;
 /** A parsed entry of {@linkcode Flags}. */
 export interface Flag {
   readonly name: string;
-  /** The placeholder for its value; undefined for a flag without a value. */
+  /** The placeholder for the flag's value; undefined for a flag without a value. */
   readonly value: string | undefined;
   readonly doc: string;
 }
@@ -383,7 +383,7 @@ export function helpOf(command: Command, summary: string): string {
 /** A subcommand that has not been loaded. */
 export interface CommandEntry {
   readonly name: string;
-  /** The heading under which the help lists it. */
+  /** The heading under which the help lists the command. */
   readonly group: string;
   readonly summary: string;
   load(): Promise<Command>;

@@ -7,7 +7,8 @@ import { slow } from "../../tests/rigs/slow.ts";
 const log = toFileUrl(join(import.meta.dirname ?? "", "log.ts")).href;
 
 /**
- * Logs `a` to `d` at each level, in a process of its own, and `e` and `f` after `act`: its standard error and output.
+ * Logs `a` to `d` at each level, in a process of its own, and `e` and `f` after `act`: its standard
+ * error and output.
  */
 async function write(options: object, act = ""): Promise<[stderr: string, stdout: string]> {
   const { stderr, stdout } = await new Deno.Command(Deno.execPath(), {

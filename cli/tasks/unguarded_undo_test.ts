@@ -14,7 +14,10 @@ const steps = `import { CancelledError, NonRetryableError, StepFailedError } fro
   export function passBugs(e) { if (!isExpected(e)) throw e; }
   export class Declined extends NonRetryableError {}`;
 
-/** The problems of a workflow whose `run` has `body` on line 5. `UNDO` stands for a step, and `TRY` for a risky block. */
+/**
+ * The problems of a workflow whose `run` has `body` on line 5. `UNDO` stands for a step, and `TRY`
+ * for a risky block.
+ */
 function problemsOf(body: string, recover = true): Problem[] {
   const code = body.replaceAll("UNDO", 'yield* flow.run("refund", null)')
     .replaceAll("TRY", 'try { yield* flow.run("ship", x.id); }');

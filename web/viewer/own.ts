@@ -97,7 +97,7 @@ function storyOf(calls: Trace["calls"], events: Trace["events"]): number[] {
   });
 }
 
-/** An agent, or one of its shards, at a moment. */
+/** The state and location of an agent, or of one of its shards, at a moment. */
 export interface Running {
   /** The agent's name, or that of its shard. */
   readonly group: string;

@@ -30,7 +30,7 @@ export interface TraceHead {
   readonly scenario: string;
   readonly seed: string;
   readonly verdict: Result["verdict"];
-  /** As `ovid sim` prints it: equal runs have equal hashes. */
+  /** The run's hash, as `ovid sim` prints it. Equal runs have equal hashes. */
   readonly hash: string;
   /** What was wrong; missing if the run was fine. */
   readonly failure?: string;

@@ -7,7 +7,10 @@ import { deployment } from "../../../tests/rigs/deployment.ts";
 import { composeFile } from "../compose.ts";
 import { backupUnit, systemdUnit } from "../systemd.ts";
 
-/** A test that is skipped without `program`, which must have nothing to say about a file with this text. */
+/**
+ * A test that is skipped without `program`, which must have nothing to say about a file with this
+ * text.
+ */
 function testWith(program: string | undefined, claim: string, args: string[], text: string): void {
   const name = `${claim}${program === undefined ? " (skipped: it is not installed)" : ""}`;
   Deno.test({

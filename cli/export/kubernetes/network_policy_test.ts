@@ -26,7 +26,10 @@ function shop(agents: object): Deployment {
   return { ...certified, grid, volumes, files: new Map([[grid.file, "{}"]]) };
 }
 
-/** The labels of a manifest's pods, and the ports of a box that a pod reaches by the rules of Kubernetes. */
+/**
+ * The labels of a manifest's pods, and the ports of a box that a pod reaches by the rules of
+ * Kubernetes.
+ */
 function clusterOf(deployment: Deployment) {
   const objects = kubernetesManifest(deployment).split("\n---\n")
     .map((text) => parse(text) as NetworkPolicy | StatefulSet | Pod);

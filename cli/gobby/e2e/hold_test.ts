@@ -5,7 +5,10 @@ import { runUnder } from "../hold.ts";
 
 const graceMs = 60_000;
 
-/** Runs a command under a lock, and returns its exit code. `suspend` suspends the machine for an hour. */
+/**
+ * Runs a command under a lock, and returns its exit code. `suspend` suspends the machine for an
+ * hour.
+ */
 async function run(
   command: readonly string[],
   change: (

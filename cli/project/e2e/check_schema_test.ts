@@ -1,4 +1,5 @@
-// The schemas that grids have with their own plugins. Loading the plugins of all examples takes many seconds.
+// The schemas that grids have with their own plugins. Loading the plugins of all examples takes
+// many seconds.
 
 import { assert } from "@std/assert";
 import { relative } from "@std/path";

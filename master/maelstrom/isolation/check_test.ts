@@ -25,9 +25,9 @@ const request = (steps: Step[]) => ({
 });
 
 /**
- * Transactions such as `a1=2 r1=[2]`, all at once with `|` between them, or one after the other with `;`. A
- * transaction may begin with `@` if it is of the one shared client, with `!` if it failed, with `?` if it has no answer,
- * and with `~` if it ends last.
+ * Transactions such as `a1=2 r1=[2]`, all at once with `|` between them, or one after the other
+ * with `;`. A transaction may begin with `@` if it is of the one shared client, with `!` if it
+ * failed, with `?` if it has no answer, and with `~` if it ends last.
  */
 function callsOf(text: string): Call[] {
   let clients = 0;
@@ -148,8 +148,9 @@ Deno.test("checkTransactions() refuses an answer that is another transaction", (
 });
 
 /**
- * The history of a database that runs a transaction on the state at its commit, or else on a snapshot from its start,
- * where the first to commit wins. Some transactions fail, and some get no answer, before or after they take effect.
+ * The history of a database that runs a transaction on the state at its commit, or else on a
+ * snapshot from its start, where the first to commit wins. Some transactions fail, and some get no
+ * answer, before or after they take effect.
  */
 function simulate(workload: Workload, seed: number, count: number, isSnapshot: boolean): Call[] {
   const random = seededRandom(BigInt(seed));

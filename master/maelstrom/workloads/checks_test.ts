@@ -8,7 +8,10 @@ import type { Body } from "../message.ts";
 import { clientName } from "../workload.ts";
 import { workloads } from "./all.ts";
 
-/** A request to a node, and its answer without its type; undefined without an answer, a number for an error. */
+/**
+ * A request to a node, and its answer without its type; undefined without an answer, a number for
+ * an error.
+ */
 type Step = readonly [node: string, request: Body, answer?: Body | number | undefined];
 
 /** Calls one after the other. Each node has one client. */
