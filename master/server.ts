@@ -81,7 +81,9 @@ export class Server {
     await until(() => this.ended, deadline, dialBackoff, this.#options.run);
   }
 
-  /** Describes the server's unterminated answer, for an error message; empty if there is none. */
+  /**
+   * Describes the server's unterminated answer, for an error message; empty without such an answer.
+   */
   takeIncomplete(): string {
     const incomplete = this.conversation?.takeIncomplete().slice(0, shownMax) ?? "";
     return incomplete === ""

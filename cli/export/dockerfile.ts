@@ -32,7 +32,7 @@ interface Installer {
 
 const npmInstall = "npm ci --omit=dev";
 
-/** The installer that matches the lock file in `folder`; undefined if there is none. */
+/** The installer that matches the lock file in `folder`; undefined without a lock file. */
 function installerOf(folder: string): Installer | undefined {
   const projects = new Projects();
   const lock = projects.read(join(folder, "package-lock.json"));

@@ -38,7 +38,7 @@ export class AnswerCheck {
     slots.add(JSON.stringify(caller.slot));
   }
 
-  /** Describes the waiting requests that the code cannot answer; undefined if there are none. */
+  /** Describes the waiting requests that the code cannot answer; undefined if it can answer all. */
   faultOf(agent: string): string | undefined {
     if (this.#missing.size === 0) return undefined;
     const found = Array.from(this.#missing, ([answer, { slots, key }]) => {

@@ -50,7 +50,7 @@ export async function readText(what: string, file: string): Promise<string> {
   }
 }
 
-/** Writes the file that the user has named, or prints the text if there is none. */
+/** Writes the file that the user has named, or prints the text if no file was named. */
 export async function printOrWrite(file: string | undefined, text: string): Promise<void> {
   if (file === undefined) printRaw(text.trimEnd());
   else await writeOutput(file, text);

@@ -145,7 +145,7 @@ export function spreadOf(values: readonly number[]): Spread {
   };
 }
 
-/** The value below which the fraction `part` of the values lies; 0 if there are none. */
+/** The value below which the fraction `part` of the values lies; 0 for an empty list. */
 export function quantile(values: readonly number[], part: number): number {
   return values.toSorted((a, b) => a - b)[Math.round(part * (values.length - 1))] ?? 0;
 }

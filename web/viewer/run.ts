@@ -196,7 +196,7 @@ export function clashesOf(run: Run): number[] {
   );
 }
 
-/** The events that have this text as a whole word, or if there are none, as part of a word. */
+/** The events that have this text as a whole word, or failing that, as part of a word. */
 function eventsOf({ events }: Run, text: string): number[] {
   const part = text.toLowerCase();
   const having = [...events.keys()].filter((index) =>

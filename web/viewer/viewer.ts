@@ -40,7 +40,7 @@ export interface ViewerOptions {
   /** The URL fragment for an event, including its `#`. By default, events have none. */
   readonly address?: (event: number) => string;
   readonly hands?: Hands;
-  /** Returns the switch for internals, or undefined while there are none to hide. */
+  /** Returns the switch for internals, or undefined while the run has no internals. */
   readonly internals?: () => Internals | undefined;
   /** Whether the run is still growing; see {@linkcode Viewer.extend}. */
   readonly isLive?: boolean;
