@@ -1,6 +1,7 @@
 /**
- * Tests: {@linkcode rig} runs one agent, and {@linkcode simulate} a whole grid under faults. This module also has
- * scenarios for `ovid sim`, with invariants, workloads and models, and the parts of a simulated world.
+ * Tests: {@linkcode rig} runs one agent, and {@linkcode simulate} a whole grid under faults. This
+ * module also has scenarios for `ovid sim`, with invariants, workloads and models, and the parts of
+ * a simulated world.
  *
  * @module
  */

@@ -3,7 +3,7 @@
 
 import { fieldsOf } from "../../core/data/record.ts";
 
-/** An invariant has misused its view. */
+/** Thrown when an invariant misuses its view. */
 export class ViewError extends TypeError {}
 
 /** Matches the TypeErrors, RangeErrors and SyntaxErrors that V8 itself commonly throws. */
@@ -16,7 +16,7 @@ const engineMessages = new RegExp([
   " (incompatible receiver|called on null|argument must be|a BigInt|JSON input|in JSON at|'new')",
 ].join("|"));
 
-/** Whether the runtime or the view has thrown this error, and not the invariant. */
+/** Whether the runtime or the view threw `error`, and not a `throw` in the invariant itself. */
 export function isCodeError(error: unknown): boolean {
   if (error instanceof ViewError) return true;
   const { name, message } = fieldsOf(error);

@@ -1,5 +1,5 @@
-// What must always be true of a simulated grid: a user's own checks on the states of agents, run after
-// every handler, and every event that may have changed what they read. They only read.
+// Invariants: a user's own read-only checks on the states of a simulated grid's agents. They run
+// after every handler, and after every event that may have changed what they read.
 
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/contract/agent.ts";
@@ -25,15 +25,18 @@ import type { Finding } from "../world/failure.ts";
 export interface AgentView<S> {
   /** The agent's name in the grid file. */
   readonly id: string;
-  /** The box that runs it now. */
+  /** The box that runs the agent now. */
   readonly box: string;
-  /** The `type` of its definition, whatever the grid file calls it. */
+  /** The `type` in the agent's definition, whatever the grid file calls that type. */
   readonly type: string;
-  /** Its state in memory. While `synced` is false, a crash may still undo some of it. */
+  /** The agent's state in memory. While `synced` is false, a crash may still undo some of it. */
   readonly state: DeepReadonly<S>;
-  /** Whether everything that its box has appended is on disk. */
+  /** Whether everything that the agent's box has appended is on disk. */
   readonly synced: boolean;
-  /** Set once the faults have ended, if its box stays cut off for good, as `faults.quorum` allows. */
+  /**
+   * Set once the faults have ended, if the agent's box stays cut off for good, as `faults.quorum`
+   * allows.
+   */
   readonly isLeftOut?: true;
 }
 
@@ -43,15 +46,18 @@ export interface View {
   readonly now: number;
   /** The true time of day. The `ctx.wallNow` of each box is a little off. */
   readonly wallNow: number;
-  /** The agents of the file that run, in its order; those of boxes that are down have no state. */
+  /**
+   * The running agents, in the order of the grid file. Agents on boxes that are down have no state
+   * to show.
+   */
   readonly agents: readonly AgentView<unknown>[];
   /**
-   * The agents of one type, by its definition, which gives their states their types.
+   * The agents of one type. The definition also gives their states a TypeScript type.
    *
    * @throws {TypeError} if the grid has none.
    */
   of<S>(definition: AgentDefinition<S>): readonly AgentView<S>[];
-  /** The entities of the agents of a type with `keyedBy`, from all shards that run. */
+  /** The entities of all agents of a type with `keyedBy`, from every running shard. */
   entities<D>(
     definition: AgentDefinition<{ readonly durable: ReadonlyMap<string, D> }>,
   ): ReadonlyMap<string, DeepReadonly<D>>;
@@ -61,7 +67,7 @@ export interface View {
    * @throws {TypeError} if the grid names none of this name.
    */
   standIn<S>(standIn: StandIn<S>): DeepReadonly<S>;
-  /** The lines that an agent has printed so far, across all crashes. They cannot be taken back. */
+  /** The lines that an agent has printed so far. A crash does not undo them. */
   printed(agent: string): readonly string[];
 }
 
@@ -69,16 +75,21 @@ export interface View {
 export interface Invariant<M = unknown> {
   /** What must be true, as a sentence. */
   readonly doc: string;
-  /** What it remembers from one check to the next; new for each run. Steps that a crash has undone are not held against it. */
+  /**
+   * Creates what the invariant remembers from one check to the next, once for each run. A step that
+   * a crash has undone causes no failure by being remembered.
+   */
   memory?(): M;
   /**
-   * Checks the grid after every handler, and after every event that may have changed what it has read of the view. Throws
-   * an error if it finds something that must never happen. What it returns fails no run.
+   * Checks the grid after every handler, and after every event that may have changed what the last
+   * check read. Throws an error if it finds something that must never happen. Its return value
+   * never fails a run.
    */
   always?(view: View, memory: M): Done;
   /**
-   * True once everything that must happen has; before that false, or what is missing, in words. Called as often as
-   * `always`, once the faults are over and all is answered. It is asked first without the agents that are left out.
+   * Returns true once everything that must happen has happened; until then false, or a string that
+   * says what is missing. Called as often as `always`, once the faults are over and every request
+   * is answered. The first call's view omits the agents with `isLeftOut`.
    */
   eventually?(view: View, memory: M): boolean | string;
   /** Checks the grid for the last time, and throws as `always` does. */
@@ -141,13 +152,13 @@ export interface NamedInvariant {
   readonly invariant: Invariant;
 }
 
-/** What the invariants of a run look at. */
+/** The parts of a world that invariants read. */
 export type Watched =
   & Pick<World, "grid" | "types" | "now" | "wallNow" | "inspect" | "printed" | "observe">
   & Partial<Pick<World, "handlers" | "staging" | "hostOf" | "clock" | "nowUs">>
   & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
 
-/** What invariants see of the state of an agent that runs this definition; undefined if they do not see the agent. */
+/** Maps an agent's state to what invariants see of it; undefined hides the agent from them. */
 export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
 
 type Placed = readonly [agent: Sighting, since: number];
@@ -156,13 +167,13 @@ type When = "always" | "eventually" | "atEnd";
 
 interface Kept extends NamedInvariant {
   memory: unknown;
-  /** The `PastViews.revision` that the memory follows from. */
+  /** The `PastViews.revision` from which `memory` was built. */
   revision: number;
-  /** The last answer of each part that would still be the same, unless the counts have grown. */
+  /** The cached result of each check function, valid until the counters of `StateChanges` grow. */
   readonly answers: { [when in When]: Answer | undefined };
 }
 
-/** What a part of an invariant has returned, with the counts of `StateChanges` that it depends on. */
+/** The result of a check function, with the counters of `StateChanges` that it depends on. */
 interface Answer {
   readonly value: unknown;
   readonly states: number;
@@ -174,7 +185,7 @@ const reading = {
   nothing: 0,
   states: 1,
   synced: 2,
-  /** The time, printed lines, or the states of Ovid's own agents. */
+  /** The check has read the time, printed lines, or the states of Ovid's own agents. */
   anything: 3,
 } as const;
 
@@ -182,8 +193,9 @@ const reading = {
 export class InvariantWatch {
   shown: Shown = (_definition, state) => state;
   /**
-   * In a change: since which stage an agent or its group has been where it is. Once an agent has run in its new place,
-   * the old one is not shown, though it may not know yet that it is over.
+   * During a change of the grid: the stage at which an agent or its group came to its place. Once
+   * an agent has run in its new place, the old instance is hidden, though it may not know yet that
+   * it was replaced.
    *
    * @internal
    */
@@ -194,7 +206,7 @@ export class InvariantWatch {
    * @internal
    */
   count: (mark: string) => void = () => {};
-  /** The invariant that was broken, or not true yet, at the last look. */
+  /** The invariant that was broken, or not true yet, at the last check. */
   broken: Finding | undefined;
   readonly #world: Watched;
   readonly #grid: Grid;
@@ -204,21 +216,30 @@ export class InvariantWatch {
   readonly #changes: StateChanges | undefined;
   /** What the running check has read so far, as a level of `reading`. */
   #read: number = reading.nothing;
-  /** Undefined unless an invariant has a memory. */
+  /** The history of views, for rebuilding memories; undefined unless an invariant has a memory. */
   #past: PastViews<When> | undefined;
-  /** What a check in the middle of a step has thrown. A host would take it for a fault of its agent. */
+  /**
+   * An error from a check in the middle of a step. It is thrown later, since the host would take it
+   * for a fault of its agent.
+   */
   #failure: { readonly error: unknown; readonly states: { [name: string]: Json } } | undefined;
   /** The agents that have had an output since the last check. */
   readonly #printers: AgentId[] = [];
-  /** Before the first check, boxes start one by one. A grid without crashes must never be seen in part. */
+  /**
+   * False until the first check after an event. Until then boxes start one by one, and an invariant
+   * must never see only a part of a grid that has had no crash.
+   */
   #hasBegun = false;
   readonly #own = new Map<AgentId, boolean>();
-  /** The agents on boxes that the end of the faults has not healed. */
+  /** The agents on boxes that stay cut off after the faults have ended. */
   #leftOut: ReadonlySet<string> = new Set();
   readonly #readOnly = new ReadOnly();
-  /** The latest term of each agent on several boxes, by shard. An executor of an earlier one may not know that it is over. */
+  /**
+   * By shard, the latest term of each replicated agent. An executor of an earlier term may not know
+   * that it was replaced.
+   */
   readonly #terms = new Map<string, number>();
-  /** By agent: the latest {@linkcode sinceOf} of a place in which it has run. */
+  /** By agent, the highest {@linkcode sinceOf} among the places in which the agent has run. */
   readonly #places = new Map<string, number>();
   readonly #isSynced: (box: string) => boolean = () => true;
 
@@ -273,7 +294,10 @@ export class InvariantWatch {
     });
   }
 
-  /** Whether the grid file names an agent, and it is no replica. One with `boxes` has no entry of its own. */
+  /**
+   * Whether `agent` is one that the grid file names, and no replica. An agent with `boxes` has no
+   * grid entry under its own name.
+   */
   #isOwn(agent: AgentId): boolean {
     const known = this.#own.get(agent);
     if (known !== undefined) return known;
@@ -285,7 +309,7 @@ export class InvariantWatch {
     return this.#own.getOrInsert(agent, isOwn);
   }
 
-  /** The faults are over for the boxes of `core`, and never end for the others. */
+  /** Notes that the faults have ended for the boxes in `core`. The other boxes stay cut off. */
   heal(core: readonly string[]): void {
     const entries = this.#grid.agents.values().filter(({ box }) => !core.includes(box));
     this.#leftOut = new Set(entries.map(({ id }) => id));
@@ -324,7 +348,7 @@ export class InvariantWatch {
     return undefined;
   }
 
-  /** The states of the agents and stand-ins, for a failure that has seen this. */
+  /** The states of agents and stand-ins to show with a failure whose text is `seen`. */
   states(seen: string): { [name: string]: Json } {
     if (this.#failure !== undefined) return this.#failure.states;
     const whole = new WholeAgents(this.#grid.agents.values());
@@ -340,13 +364,15 @@ export class InvariantWatch {
       if (kept.invariant[when] === undefined || this.#knownAnswer(kept, when)) continue;
       const result = this.#check(kept, when, scene ??= this.#look(when, stepping, actingAgent));
       if (looksLikeFailure(result)) this.count(ignoredMark(kept.name, when));
-      // It may have changed the memory, and in the middle of a step nothing is shown as synced.
+      // The check may have changed the memory, which outdates the cached `eventually`. A result
+      // from the middle of a step saw nothing as synced, so it is not cached if it depends on
+      // syncs.
       if (kept.memory !== undefined) kept.answers.eventually = undefined;
       if (stepping && kept.answers.always?.syncs !== undefined) kept.answers.always = undefined;
     }
   }
 
-  /** The last answer, if nothing that it was made of has changed since. */
+  /** The cached result of a check, unless something that the check read has changed since. */
   #knownAnswer({ answers }: Kept, when: When): Answer | undefined {
     const answer = answers[when];
     if (answer === undefined || answer.states !== this.#changes?.states) return undefined;
@@ -365,11 +391,12 @@ export class InvariantWatch {
     );
     const read = this.#read;
     const changes = this.#changes;
-    // A check that reads nothing of its view has other sources.
+    // Cache only results that depend on tracked state. A check that reads nothing of its view must
+    // depend on something else.
     if (read === reading.nothing || read === reading.anything || changes === undefined) {
       return value;
     }
-    // The past must learn which steps are synced.
+    // `PastViews` learns from each check which steps are synced, so a sync must cause a new check.
     const syncs = read === reading.synced || this.#past ? changes.syncs : undefined;
     if (when !== "atEnd") kept.answers[when] = { value, states: changes.states, syncs };
     return value;
@@ -382,8 +409,8 @@ export class InvariantWatch {
   }
 
   /**
-   * An `eventually` holds if it does so for the survivors, since no protocol can reach the others.
-   * One that needs to see an agent that is left out may also hold for all.
+   * Calls `eventually` without the agents that stay cut off, since no protocol can reach those. If
+   * that fails, it tries with all agents, since the invariant may need to see one that is cut off.
    */
   #askSurvivors(kept: Kept, scene: Scene): unknown {
     const askAll = () => this.#ask(kept, "eventually", this.#view(scene));
@@ -397,7 +424,10 @@ export class InvariantWatch {
     return ofAll === true ? true : answer ?? ofAll;
   }
 
-  /** An invariant that objects is asked once more, if its memory has steps that were undone. */
+  /**
+   * Calls a check. If it fails and its memory includes steps that were undone, rebuilds the memory
+   * and calls it again.
+   */
   #ask(kept: Kept, when: When, view: View): unknown {
     try {
       const answer = kept.invariant[when]?.(view, kept.memory);
@@ -408,7 +438,9 @@ export class InvariantWatch {
     return kept.invariant[when]?.(view, kept.memory);
   }
 
-  /** Builds a memory again from the steps that still count. Returns false if it has seen no others. */
+  /**
+   * Rebuilds an invariant's memory from the steps that were not undone. Returns whether it did so.
+   */
   #forgetUndone(kept: Kept): boolean {
     const { invariant } = kept;
     const past = this.#past;
@@ -421,7 +453,7 @@ export class InvariantWatch {
       try {
         invariant[when]?.(this.#view(scene), kept.memory);
       } catch {
-        // This check has passed with the states as they were.
+        // The check passed when it first ran, so a failure during the replay is ignored.
       }
     }
     return true;
@@ -449,13 +481,14 @@ export class InvariantWatch {
       isBug ? "has an error in its own code" : "is broken"
     }: ${broken}`;
     const mismatch = { expected: invariant.doc, seen: broken };
-    // Without a subject, shrinking keeps to this place, and cannot turn a violation into a bug.
+    // A bug in the invariant gets no `subject`. Shrinking then matches failures by their place in
+    // the code, and cannot turn a violation into a bug.
     const which = isBug ? { isCodeError: true } : { subject: name };
     this.broken = { kind: "invariant", ...which, text, place, mismatch };
     return this.#violated(this.broken);
   }
 
-  /** The present scene, which becomes a part of the past. */
+  /** Captures the present state of the grid, and adds it to the history of views. */
   #look(when: When, stepping?: string, actingAgent?: string): Scene {
     const world = this.#world;
     let agents: readonly Sighting[] | undefined;
@@ -488,12 +521,13 @@ export class InvariantWatch {
     );
     const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
       const found = scene.agents().filter((each) => each.type === type).map(show);
-      // Its box may be down. But an invariant that looks at nothing in all runs would always hold.
+      // Finding no agent is fine, since its box may be down. But with a type that the grid lacks,
+      // the invariant would always hold.
       if (found.length === 0 && !world.types.has(type)) {
         throw new ViewError(`the grid has no agent whose definition has the type "${type}"`);
       }
       const areOwn = found.every(({ id }) => this.#isOwn(id as AgentId));
-      // A definition's type names its states.
+      // The cast is safe: agents of this definition's type have its type of state.
       return this.#reads(areOwn ? level : reading.anything, found as readonly AgentView<S>[]);
     };
     const unwatched = <T>(value: T) => this.#reads(reading.anything, value);
@@ -527,12 +561,16 @@ export class InvariantWatch {
     };
   }
 
-  /** @param stepping The box that is in the middle of a step, whose records are not even appended yet. */
+  /**
+   * @param stepping The box that is in the middle of a step, whose records are not even appended
+   * yet.
+   */
   #agents(stepping?: string): Sighting[] {
     const views: Placed[] = [];
     for (const entry of this.#grid.agents.values()) {
       const { id, type, box } = entry;
-      // The data that an agent has left on its old box have its type, but never change.
+      // Skip the data that a moved agent left on its old box: they have the agent's type, but never
+      // change.
       if (roleOf(type) === "former" || roleOf(type) === "importer") continue;
       const own = this.#world.inspect(id);
       if (own?.status !== "running") continue;
@@ -549,7 +587,9 @@ export class InvariantWatch {
     );
   }
 
-  /** The agents that live on several boxes, by their own names, as the latest executor of each shard has them. */
+  /**
+   * The replicated agents under their own names, with the state of each shard's latest executor.
+   */
   #replicated(): Placed[] {
     const views = new Map<string, Placed>();
     for (const entry of this.#grid.agents.values()) {

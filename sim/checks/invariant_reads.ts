@@ -1,4 +1,4 @@
-// Notes which entities an invariant was looking at when it failed, for the story of that failure.
+// Notes which entities an invariant was reading when it failed, for the story of that failure.
 
 import type { InvariantReads, Lapse } from "../report/narrative/focus.ts";
 import type { World } from "../world/world.ts";
@@ -7,14 +7,17 @@ import { unlessThrown } from "../../core/error.ts";
 
 type Read = InvariantReads["entities"][number];
 
-/** The same invariants, which fill in `reads`. Without it, they are returned as they are. */
+/**
+ * Wraps the invariants so that a failure fills in `reads`. Without `reads`, returns them unchanged.
+ */
 export function withReads(
   invariants: readonly NamedInvariant[],
   { world, reads }: { readonly world: World; readonly reads?: InvariantReads },
 ): readonly NamedInvariant[] {
   if (reads === undefined) return invariants;
   return invariants.map(({ name, invariant }) => {
-    // By how many agents ran: with some of them down, it may have held only because it saw nothing.
+    // Keyed by the number of running agents: with some of them down, `eventually` may have held
+    // only because it saw nothing.
     const lapses = new Map<number, Lapse>();
     const look =
       <T>(check: (view: View, memory: unknown) => T) => (view: View, memory: unknown): T => {
@@ -38,7 +41,8 @@ export function withReads(
         ...always && { always: look(always) },
         ...atEnd && { atEnd: look(atEnd) },
         ...eventually && { eventually: look(eventually) },
-        // With a memory, an early look could change what it says later.
+        // Also call `eventually` during the run, unless it has a memory: an early call could change
+        // its later results.
         ...eventually && reads.looksEarly && invariant.memory === undefined && {
           always(view, memory) {
             // `eventually` is written for the end of a run, and may throw before.
@@ -64,7 +68,10 @@ function lapseAfter(lapse: Lapse | undefined, said: Lapse["said"], atUs: number)
   return lapse;
 }
 
-/** A view that lists what is read. A loop that goes on to the next entity has found nothing wrong with the one before. */
+/**
+ * Wraps a view to list in `reads` the entities that are read. An entity is dropped from the list
+ * when a loop moves past it, since the loop found nothing wrong with it.
+ */
 function observed(view: View, reads: Read[]): View {
   const entities: View["entities"] = (definition) => {
     const { type } = definition;

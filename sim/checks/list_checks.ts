@@ -1,7 +1,8 @@
-// Judges a list or a count by samples of the agent's entities. Each entity that was not written meanwhile must be as the
-// agent had it when the reading began.
+// Checks the result of a list or a count against samples of the agent's entities. An entity that
+// was not written during the query must appear as it was when the query began.
 //
-// A crash may take back a write that no client was told of. So the state with which the agent starts again counts too.
+// A crash may undo a write that no client was told of, so the state after a restart is accepted
+// too.
 
 import {
   type IndexedFields,
@@ -28,11 +29,14 @@ export interface Sample {
 export interface Reading {
   readonly query: Filter & { readonly orderBy?: Ordering; readonly by?: string };
   readonly samples: Sample[];
-  /** What any box has appended since the reading began. */
+  /** The records that any box has appended since the query began. */
   readonly records: string[];
 }
 
-/** Stands for the fields of an entity for which `index` fails. Lists may have it by those that older code gave it. */
+/**
+ * Placeholder for the fields of an entity whose `index` fails. Lists may still find that entity by
+ * the fields that older code gave it.
+ */
 const unindexed: IndexedFields = {};
 
 const isUnindexed = (key: string, { samples }: Reading): boolean =>
@@ -45,7 +49,7 @@ export function sampleOf(runner: Runner): Sample {
   for (const [key, durable] of fieldsOf(runner.state).durable as Entities) {
     try {
       const own = { ...indexFieldsOf(runner.definition ?? {}, durable, key) };
-      // An array may be a part of the state, which goes on changing.
+      // Copy arrays, since one may be a part of the live state, which goes on changing.
       for (const field in own) if (Array.isArray(own[field])) own[field] = [...own[field]];
       fields.set(key, own);
     } catch {
@@ -68,7 +72,8 @@ export function validateList(reading: Reading, entities: readonly Listed[]): str
   for (const key of new Set([...listed.keys(), ...keysIn(reading)])) {
     if (isUnindexed(key, reading)) continue;
     const allowed = statesOf(key, reading).map((fields) => fields ? quote(fields) : "nothing");
-    // A write that is taken back may move its entity behind the cursor.
+    // A write that a crash undoes may move its entity behind the cursor, so that the list misses
+    // it.
     if (query.orderBy !== undefined && new Set(allowed).size > 1) allowed.push("nothing");
     const found = listed.get(key)?.map(({ index }) => quote(index)) ?? ["nothing"];
     const wrong = found.find((each) => !allowed.includes(each));
@@ -82,7 +87,7 @@ export function validateList(reading: Reading, entities: readonly Listed[]): str
 /** What is wrong with a whole count; undefined if nothing is. */
 export function validateCount(reading: Reading, progress: CountProgress): string | undefined {
   const { query: { by }, records, samples } = reading;
-  // Without `by`, all entities count for one value.
+  // Without `by`, all entities are counted under the value null.
   const found = by === undefined ? new Map([[null, progress.count]]) : progress.counts;
   const least = new Map<IndexValue, number>();
   const most = new Map<IndexValue, number>();
@@ -99,7 +104,7 @@ export function validateCount(reading: Reading, progress: CountProgress): string
       }
     }
   }
-  // A record may have made an entity that no sample has.
+  // There is no upper bound after a write, which may have created an entity that no sample has.
   const hasUpperBound = records.length === 0 && samples.length > 0 &&
     !keysIn(reading).values().some((key) => isUnindexed(key, reading));
   for (const value of new Set([...found.keys(), ...least.keys()])) {
@@ -126,7 +131,9 @@ function keysIn({ samples }: Reading): Set<string> {
   return new Set(samples.flatMap(({ fields }) => [...fields.keys()]));
 }
 
-/** The fields of an entity in each sample of its shard; undefined where the filter does not find it. */
+/**
+ * The fields of an entity in each sample of its shard; undefined where the filter does not find it.
+ */
 function statesOf(key: string, { samples, query }: Reading): (IndexedFields | undefined)[] {
   return samples.filter(({ runner }) => owns(runner, key)).map(({ fields }) => fields.get(key))
     .map((fields) => fields && matches(fields, query) ? fields : undefined);
@@ -137,7 +144,10 @@ function owns({ name, agent }: Runner, key: string): boolean {
   return shardOf(key, into) === shard;
 }
 
-/** A log quotes its records once more, so only the end of the key that needs no escapes is looked for. */
+/**
+ * Whether a record may mention `key`. A replicated log escapes its records once more, so this looks
+ * only for the key's longest suffix that needs no escapes.
+ */
 function mayBeWritten(key: string, records: readonly string[]): boolean {
   const [end = ""] = /[\w .:-]*$/.exec(key) ?? [];
   return records.some((record) => record.includes(`${end}"`) || record.includes(`${end}\\`));

@@ -1,5 +1,6 @@
-// Lists and counts the entities of an agent with `index`, in small pages, during the faults and after them. It draws its
-// filters from the values that the entities have. list_checks.ts judges the answers.
+// Lists and counts the entities of an agent with `index`, in small pages, during the faults and
+// after them. It draws its filters from the values that the entities have. list_checks.ts judges
+// the answers.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
@@ -66,12 +67,12 @@ export class ListWatch {
   readonly #random: Random;
   readonly #unique: readonly string[];
   readonly #changes: StateChanges;
-  /** The count of changed states at the last look. */
+  /** The value of `StateChanges.states` at the last call of `look`. */
   #lookedAt: number | undefined;
   #reading: Reading | undefined;
   #phase: "faults" | "healed" | "finished" = "faults";
 
-  /** @param definitions Those that the agent has in the grids of the run. */
+  /** @param definitions The agent's definitions in all grids of the run. */
   constructor(
     stage: Stage<string>,
     agent: string,
@@ -84,7 +85,8 @@ export class ListWatch {
       runners().filter((each) => each.agent === agent && each.definition?.index);
     this.#changes = new StateChanges(stage.world, (each) => each === agent);
     this.#random = seededRandom(deriveSeed(stage.world.seed, `lists of ${agent}`));
-    // Other code may leave duplicates, which are allowed to stay.
+    // Check unique fields only if one version of the code runs. Another version may leave
+    // duplicates, which are allowed to stay.
     const hasOneCode = stage.world.oldBoxes.length === 0 &&
       new Set(definitions.map(({ index }) => index)).size === 1;
     this.#unique = (definitions[0]?.unique ?? []).filter((field) =>
@@ -96,7 +98,7 @@ export class ListWatch {
     this.#pause();
   }
 
-  /** Call it after every event. */
+  /** Samples each shard that has restarted during the current query. Call it after every event. */
   look(): void {
     if (this.#reading === undefined || this.#lookedAt === this.#changes.states) return;
     this.#lookedAt = this.#changes.states;
@@ -107,18 +109,20 @@ export class ListWatch {
       );
       if (isKnown) continue;
       samples.push(sampleOf(now));
-      // These writes may have run after the list, whose answer can leave before any box appends them.
+      // Treat uncommitted keys as written: their steps may have run after the list, whose answer
+      // can leave before any box appends them.
       for (const key of uncommittedKeysOf(now)) records.push(JSON.stringify(key));
     }
   }
 
   heal(): void {
     this.#phase = "healed";
-    // Only the healed boxes count from now on, and one of them may run an earlier term.
+    // Force a new sample: only the healed boxes count from here on, and one of them may run an
+    // earlier term.
     this.#lookedAt = undefined;
   }
 
-  /** Begins the last list, and returns whether it and its count are over. */
+  /** Begins the final list, and returns whether that list and the count after it have finished. */
   finish(): boolean {
     if (this.#phase === "healed" && this.#reading === undefined) this.#begin();
     return this.#phase === "finished";
@@ -144,7 +148,8 @@ export class ListWatch {
       entities.push(...items);
       if (next !== undefined) return this.#ask("list", { ...query, limit, after: next }, takePage);
       this.#judge("list", validateList(reading, entities));
-      // A further message during the faults would change the runs that the seeds of earlier releases stand for.
+      // Without sortable fields, count only at the end: an extra message during the faults would
+      // change the runs of seeds from earlier releases.
       if (isLast || sortable.length > 0) this.#count(query.where, isLast);
       else this.#end(false);
     };
@@ -185,7 +190,8 @@ export class ListWatch {
   ): void {
     const message = { type: `ovid.${kind}`, ...question } as AnyMessage;
     this.#stage.world.operator.ask(this.agent, message, (answer) => {
-      // Old code may lack the index, and the last entity with a field may have changed.
+      // A query may rightly be invalid: old code may lack the index, or the last entity with the
+      // field may have changed.
       if (answer.code === "invalid") return this.#end(false);
       if (answer.type !== resultType) return this.#judge(kind, `has failed: ${answer.why}`);
       then(answer as typeof answer & Results[`ovid.${Kind}`]);

@@ -1,5 +1,6 @@
-// Keeps an invariant from blaming a service for time that its alarms have had no chance to follow. After a skip, a pause or
-// a restart, the time of day is ahead of the alarms that are about to fire.
+// Keeps an invariant from blaming a service for an alarm that has had no chance to fire. After a
+// skip of time, a pause or a restart, the time of day is already past the alarms that are about to
+// fire.
 
 import type { World } from "../world/world.ts";
 import type { NamedInvariant, View } from "./invariant.ts";
@@ -7,8 +8,8 @@ import type { Runner } from "./work_checks.ts";
 import { waitsOf } from "./work_waits.ts";
 
 /**
- * The same invariants. An `always` that reads the time and fails while an alarm or a timer is overdue is asked again, with
- * the last moment before that one was due.
+ * Wraps the invariants. If an `always` reads the time and fails while an alarm or a timer is
+ * overdue, it is called again with the clocks set to just before that was due.
  */
 export function beforeOverdue(
   invariants: readonly NamedInvariant[],

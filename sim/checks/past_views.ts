@@ -1,5 +1,6 @@
-// What the invariants of a run have seen, without the steps that a crash or a lost term has undone since. An invariant's
-// memory can be built again from it. A copy of the memory would not do: other agents go on, and their steps still count.
+// The history of the views that invariants have seen, minus the steps that a crash or a lost term
+// has undone. An invariant's memory can be rebuilt from it. Restoring a saved copy of the memory
+// would not work, since it would also forget the steps of other agents.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
@@ -13,13 +14,16 @@ export interface Sighting {
   readonly isKeyed: boolean;
   readonly state: object;
   readonly synced: boolean;
-  /** The name of the agent or its shard; undefined for Ovid's own parts, whose states are not copied. */
+  /**
+   * The name of the agent or its shard; undefined for Ovid's own parts, whose states are not
+   * copied.
+   */
   readonly name: string | undefined;
   /** Identifies the incarnation: a different object after each start of the agent. */
   readonly life: object;
 }
 
-/** All that a view is made of. */
+/** The data from which a `View` is built. */
 export interface Scene {
   readonly now: number;
   readonly wallNow: number;
@@ -28,21 +32,21 @@ export interface Scene {
   printed(agent: string): readonly string[];
 }
 
-/** The copy of a state. Once its step is undone, it is that of the last step which was not. */
+/** A copy of a state. If its step is undone, `state` becomes that of the last surviving step. */
 interface Version {
   state: object;
 }
 
 interface Track {
   life: object;
-  /** The last version that was synced, and all since. */
+  /** The last synced version, and all later ones. */
   readonly open: Version[];
 }
 
-/** After this many checks the past is dropped, and memories stay as they are. */
+/** After this many checks the history is dropped, and memories can no longer be rebuilt. */
 const checksMax = 100_000;
 
-/** @typeParam W Which part of the invariants a check has called. */
+/** @typeParam W Names the function of the invariants that a check has called. */
 export class PastViews<W> {
   /** Grows whenever steps turn out to be undone. */
   revision = 0;
@@ -56,12 +60,15 @@ export class PastViews<W> {
     return this.#checks?.slice(0, -1);
   }
 
-  /** An agent has printed this many lines by now. */
+  /** Records how many lines an agent has printed so far. */
   countLines(agent: string, count: number): void {
     if (this.#lines.get(agent) !== count) this.#lines = new Map(this.#lines).set(agent, count);
   }
 
-  /** @param actingAgent The agent whose handler has just run. No other state has changed since the last check. */
+  /**
+   * @param actingAgent The agent whose handler has just run. No other state has changed since the
+   * last check.
+   */
   add(when: W, { now, wallNow, standIns, agents, printed }: Scene, actingAgent?: string): void {
     if (this.#checks?.length === checksMax) this.#checks = undefined;
     if (this.#checks === undefined) return;
@@ -78,7 +85,10 @@ export class PastViews<W> {
     }]);
   }
 
-  /** The present version of an agent. If it has started again, its state tells which steps have survived. */
+  /**
+   * Returns the agent's present version. After a restart, first finds from the recovered state
+   * which steps have survived.
+   */
   follow(agent: Sighting, hasActed = false): Version {
     const { name, life, synced } = agent;
     if (name === undefined) return agent;

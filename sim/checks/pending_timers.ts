@@ -1,5 +1,5 @@
-// The timers that an agent has set and that have not fired yet, in words. A failure shows them with the states: in a
-// protocol that is stuck, the missing timer is often the mistake.
+// The timers that an agent has set and that have not fired yet, in words. A failure shows them with
+// the states: in a protocol that is stuck, the missing timer is often the mistake.
 
 import { roleOf } from "../../core/grid/parts.ts";
 import { agentIn } from "../../core/host/whole_agents.ts";
@@ -8,13 +8,15 @@ import { formatSpan } from "../../core/text/span.ts";
 import type { World } from "../world/world.ts";
 import type { Sighting } from "./past_views.ts";
 
-/** A world whose timers can be read, unless it lacks the optional parts. */
+/**
+ * The parts of a world that reading timers needs. Without the optional ones, no timers are found.
+ */
 export type WorldWithTimers =
   & Pick<World, "grid" | "inspect">
   & Partial<Pick<World, "hostOf" | "clock" | "nowUs">>;
 
 export interface PendingTimer {
-  /** The key of the entity that has set it; undefined for an agent without `keyedBy`. */
+  /** The key of the entity that set the timer; undefined for an agent without `keyedBy`. */
   readonly entity: string | undefined;
   /** Such as `election in 120.0 ms`, by the clock of its box. */
   readonly text: string;
@@ -26,7 +28,8 @@ export function pendingTimers(world: WorldWithTimers, sighting: Sighting): Pendi
   const now = world.clock?.(sighting.box).now(world.nowUs ?? 0);
   if (running?.host === undefined || now === undefined) return [];
   const { id, host, definition: { timers: declared = [] } } = running;
-  // The timers of questions are declared too, but the agent's author does not know them.
+  // Omit the timers of questions: they are declared too, but the agent's author does not know of
+  // them.
   const isOwn = (name: string) => declared.includes(name) && !name.startsWith("ask.");
   return host.timers.filter(({ agent, name }) => agent === id && isOwn(name)).map((timer) => {
     const [entity, key] = sighting.isKeyed && timer.key !== undefined
@@ -38,7 +41,10 @@ export function pendingTimers(world: WorldWithTimers, sighting: Sighting): Pendi
   });
 }
 
-/** The agent with the host that has its timers. For an agent with `boxes`, that is the host within an executor. */
+/**
+ * Finds the running agent and the host that has its timers. For an agent with `boxes`, that is the
+ * host within an executor.
+ */
 function findRunning(world: WorldWithTimers, { box, life }: Sighting) {
   for (const { id, type, box: place } of world.grid.agents.values()) {
     const outer = place === box ? world.inspect(id) : undefined;

@@ -1,5 +1,5 @@
-// The meaning of a list's filter and order, by plain comparisons. Checkers hold a host's answers against it, so it uses
-// none of the host's sort keys.
+// A reference implementation of a list's filter and order, by plain comparisons. Checkers compare a
+// host's answers with it, so it uses none of the host's sort keys.
 
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
 import type { Filter, Operators, Ordering } from "../../core/messages/list_query.ts";

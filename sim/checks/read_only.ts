@@ -1,5 +1,5 @@
-// Read-only views of data, for code that is shown the states of running agents. Types alone would not do, since a
-// plugin may be JavaScript.
+// Read-only views of data, for code that is shown the states of running agents. Types alone would
+// not do, since a plugin may be JavaScript.
 
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { isObject } from "../../core/data/record.ts";
@@ -16,7 +16,10 @@ const readers: ReadonlySet<PropertyKey> = new Set([
   Symbol.iterator,
 ]);
 
-/** A proxy must return the very parts of a frozen target, so it gets a copy, which never goes stale. */
+/**
+ * A shallow, unfrozen copy of frozen data. A proxy of a frozen target could not wrap its
+ * properties, and the copy never goes stale.
+ */
 function thawed(data: object): object {
   if (
     !Object.isFrozen(data) || data instanceof Map || data instanceof Set || data instanceof Date
@@ -31,7 +34,7 @@ function refuse(): never {
   throw new ViewError("Cannot change the state of an agent: it is here to be looked at");
 }
 
-/** Shows plain data, and refuses changes. One for each run: it remembers what it has shown. */
+/** Makes read-only views of plain data. It caches them, so use one instance for each run. */
 export class ReadOnly {
   readonly #shown = new WeakMap<object, object>();
   /** The data behind each view. */
@@ -45,7 +48,9 @@ export class ReadOnly {
     preventExtensions: refuse,
   };
 
-  /** A view of `data`: any change throws a TypeError. The same part always gives the same object. */
+  /**
+   * A view of `data`: any change throws a TypeError. The same part always gives the same object.
+   */
   show<T>(data: T): DeepReadonly<T>;
   show(data: unknown): unknown {
     if (!isObject(data)) return data;
@@ -56,7 +61,9 @@ export class ReadOnly {
     });
   }
 
-  /** Calls `act`, during which `structuredClone` accepts views. By itself it refuses any proxy. */
+  /**
+   * Calls `act` with a `structuredClone` that accepts views. The built-in one refuses any proxy.
+   */
   withCloning<T>(act: () => T): T {
     const clone = globals.structuredClone;
     globals.structuredClone = (value, options) => clone(this.#unwrap(value, new Map()), options);

@@ -1,5 +1,5 @@
-// Checks that the result of each activity reaches `onResult` once, whatever an operator and the attempts do. A handler
-// may run again only if a crash has taken back its step.
+// Checks that the result of each activity reaches `onResult` once, whatever an operator and the
+// attempts do. A handler may run again only if a crash has undone its step.
 
 import type { Note } from "../../core/messages/envelope.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
@@ -15,7 +15,7 @@ import { brokenPromise } from "../world/failure.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { unusableNote } from "../../core/host/work/unusable_result.ts";
 
-/** A step that has taken a result, in this state and term of its agent. */
+/** A step that received an activity's result, with its agent's state and term at that time. */
 interface Delivery {
   readonly id: string;
   readonly name: string;
@@ -49,7 +49,10 @@ export class ResultWatch {
     return names.reduce((at, name) => Math.max(at, this.#latestAt.get(name) ?? 0), 0);
   }
 
-  /** Call it after every event. */
+  /**
+   * Notes which deliveries have been committed, and fails on a duplicate. Call it after every
+   * event.
+   */
   look(): void {
     for (const delivery of this.#uncommitted) {
       const { id, name, agent, box, state, term } = delivery;
@@ -63,7 +66,7 @@ export class ResultWatch {
     }
   }
 
-  /** @param runnersOf All shards of an agent, or none unless all of them run. */
+  /** @param runnersOf Returns all shards of an agent, or none if any shard is not running. */
   conclude(runnersOf: (agent: string) => readonly Runner[]): void {
     for (const [id, { agent, name }] of this.#awaited) {
       const runners = runnersOf(agent);
@@ -86,7 +89,8 @@ export class ResultWatch {
       const { state, term } = isOwn && this.#runningAt(entry.id, box) || {};
       return state === undefined ? [] : { id, name, agent: entry.id, box, state, term };
     });
-    // During a change, a box may have the old place and the new one.
+    // Track the delivery only if its place is unambiguous: during a change of the grid, one box may
+    // run both the old and the new instance.
     if (places[0] !== undefined && places.length === 1) this.#uncommitted.add(places[0]);
   }
 
@@ -115,7 +119,10 @@ export class ResultWatch {
   }
 }
 
-/** Fails a run in which the result of an activity waits for repair. No simulated operator could repair it. */
+/**
+ * Fails a run in which the result of an activity waits for repair. No simulated operator could
+ * repair it.
+ */
 export function requireUsableResults(stage: Stage<string>): void {
   stage.world.observe((event) => {
     if (event.kind !== "note" || event.note.event !== unusableNote) return;

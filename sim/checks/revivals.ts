@@ -1,5 +1,6 @@
-// Notes each result, answer or alarm that stores an entity again after its deletion. Its handler gets an initial state,
-// which is seldom what its author had in mind. But it may be, so no run fails for it.
+// Notes each result, answer or alarm whose handler stores a deleted entity again. Such a handler
+// gets an initial state, which its author seldom intends. It may be intended, though, so no run
+// fails for it.
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -10,7 +11,7 @@ import { placesOf } from "../world/workflow_runs.ts";
 import type { StepObserver } from "./purity/step_checks.ts";
 import { remark } from "./work_waits.ts";
 
-/** The handlers that no new request calls. */
+/** The kinds of handlers that run without a new request. */
 const lateParts = ["onResult", "onAnswer", "onTimeout", "onFailure", "onTimer"] as const;
 
 const markOf = (agent: string, handler: string) => `revived.${agent}.${handler}`;
@@ -19,7 +20,7 @@ export class RevivalWatch {
   readonly #stage: Stage<string>;
   /** By agent and key, the entities that have ever been deleted. */
   readonly #deleted = new Set<string>();
-  /** What the story has not been told yet. It cannot be told in the middle of a step. */
+  /** Remarks that wait to be added to the story, which cannot be done in the middle of a step. */
   readonly #untold: AgentRemark[] = [];
 
   constructor(stage: Stage<string>) {
@@ -27,7 +28,7 @@ export class RevivalWatch {
     stage.observeSteps?.(({ name }, step) => this.#onStep(name, step));
   }
 
-  /** Call it after every event. */
+  /** Adds the waiting remarks to the story. Call it after every event. */
   look(): void {
     if (this.#untold.length === 0) return;
     const { world } = this.#stage;
@@ -42,7 +43,8 @@ export class RevivalWatch {
     if (scope?.key === undefined || isWorkflow(definition)) return undefined;
     const { key } = scope;
     const entity = `${self} ${key}`;
-    // A crash may have undone the deletion, and a request may have stored the entity since.
+    // Look at the state too: a crash may have undone the deletion, or a request may have stored the
+    // entity since.
     const isGone = this.#deleted.has(entity) && !name.startsWith("on.") &&
       dataOf(step).entities.peek(key) === undefined;
     return (uses) => {
@@ -55,7 +57,7 @@ export class RevivalWatch {
   }
 }
 
-/** The lines of a summary about the handlers that have done so. */
+/** The summary's lines about the handlers that have stored a deleted entity again. */
 export function revivalsIn(
   agents: Iterable<readonly [name: string, definition: AgentDefinition]>,
   isReached: (mark: string) => boolean,

@@ -5,8 +5,8 @@ import { type Fields, isPlainObject } from "../../core/data/data.ts";
 import { isObject } from "../../core/data/record.ts";
 
 /**
- * A copy that shares all equal parts with an earlier copy, or that copy itself if nothing differs.
- * Circular references, and instances of classes that are not data, stay as they are.
+ * A deep copy of `value` that shares all equal parts with `earlier`, or `earlier` itself if nothing
+ * differs. Circular references, and instances of classes that are not data, are not copied.
  *
  * @param path The objects that contain `value`.
  */

@@ -1,4 +1,5 @@
-// The states that a failure shows: those of the user's agents and stand-ins, each entity on its own, and short.
+// The abridged states that a failure report shows: those of the user's agents and stand-ins, with
+// each entity listed separately.
 
 import { isPlainObject, type Json } from "../../core/data/data.ts";
 import { isShown, outline } from "../../core/data/outline.ts";
@@ -8,7 +9,10 @@ import { isInfrastructure, wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
 import { type PendingTimer, pendingTimers, type WorldWithTimers } from "./pending_timers.ts";
 
-/** The field of a shown state that lists its pending timers. No field of a user's state begins with `ovid.`. */
+/**
+ * The field of a shown state that lists its pending timers. No field of a user's state begins with
+ * `ovid.`.
+ */
 export const timersField = "ovid.timers";
 
 /** How many timers of one state are shown. */
@@ -23,7 +27,8 @@ const fieldsMax = 32;
 /**
  * The states by name: `counter`, or `orders key1` for an entity.
  *
- * @param seen What the failure says. If it names entities of an agent, its others are left out.
+ * @param seen The failure's text. If it names entities of an agent, the agent's other entities are
+ * omitted.
  */
 export function statesToShow(
   agents: readonly Sighting[],
@@ -54,7 +59,10 @@ export function statesToShow(
   return Object.fromEntries([...states, ...outlines([...standIns])]);
 }
 
-/** A state with the field for its timers, if it has any. One without fields becomes the field `durable`. */
+/**
+ * Adds the field `ovid.timers` to a state that has timers. A state that is no object moves into the
+ * field `durable`.
+ */
 function withTimers(state: Json | undefined, timers: readonly PendingTimer[]): Json | undefined {
   if (timers.length === 0) return state;
   const texts = timers.slice(0, timersMax).map(({ text }) => text);
@@ -79,7 +87,10 @@ function entitiesOf(id: string, shards: readonly Sighting[], seen: string): [str
     : [...states, [id, { entities: all.length }]];
 }
 
-/** Most agents have only a durable state. Undefined for an agent without any. */
+/**
+ * An abridged state of an agent: just its durable state if it has no other, and undefined if it has
+ * none.
+ */
 function outlineAgent(state: object): Json | undefined {
   const { durable, ...others } = fieldsOf(state);
   const shown = durable === undefined ? undefined : outlineFields(durable);
@@ -87,7 +98,7 @@ function outlineAgent(state: object): Json | undefined {
   return Object.assign(shown === undefined ? {} : { durable: shown }, outlineFields(others));
 }
 
-/** Each field has room of its own, so that a large one hides no other. */
+/** Abridges each field separately, so that a large one hides no other. */
 function outlineFields(state: unknown): Json {
   const shorten = (part: unknown) => outline(part, { depthMax: 5, entriesMax: 12, parts: 150 });
   if (!isObject(state) || !isPlainObject(state)) return shorten(state);

@@ -1,5 +1,6 @@
-// Counts what may have changed the states of a user's agents. Most events of a run on several boxes are heartbeats,
-// votes and lost messages, and a check that has seen the states need not look again after those.
+// Counts the events that may have changed the states of a user's agents. Most events of a run on
+// several boxes are heartbeats, votes and lost messages, after which an invariant need not run
+// again.
 
 import { roleOf } from "../../core/grid/parts.ts";
 import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
@@ -15,13 +16,18 @@ export class StateChanges {
   readonly #executions = new Map<AgentId, ReturnType<typeof agentIn>>();
   /** The boxes of the agents that have no replicas. */
   readonly #boxes = new Set<string>();
-  /** A change of the grid adds and removes agents without any handler or event. */
+  /**
+   * True if changes cannot be tracked, as in a change of the grid, which adds and removes agents
+   * without any handler or event.
+   */
   readonly #isAlwaysChanging: boolean;
 
   /**
-   * Make it before the observers of handlers that read it.
+   * Create this before any observer of handlers that reads its counters, so that they are up to
+   * date.
    *
-   * @param counts Whether the state of an agent matters. One with `boxes` has its own name.
+   * @param counts Whether the state of an agent matters. An agent with `boxes` is passed by its
+   * name in the grid file.
    */
   constructor(
     world:
@@ -77,7 +83,10 @@ export class StateChanges {
   }
 }
 
-/** Follows the disks of a world. The result tells whether a crash could take no record of a box. */
+/**
+ * Watches the disks of a world, and returns a function that tells whether all records of a box are
+ * synced.
+ */
 export function watchSyncs(world: Pick<World, "observe">): (box: string) => boolean {
   const unsynced = new Map<string, number>();
   const add = (box: string, count: number) => unsynced.set(box, (unsynced.get(box) ?? 0) + count);

@@ -1,5 +1,6 @@
-// Promises of the host about activities, which no invariant of a user could state: a retry waits no longer than its
-// limit, an activity that has a result does not run again, and a queue keeps its order and its concurrency.
+// Checks the host's guarantees about activities, which no user's invariant could state: a retry
+// waits no longer than its limit, an activity that has a result does not run again, and a queue
+// keeps its order and its concurrency.
 
 import { activityBackoffMsMax } from "../../core/host/work/activity_backoff.ts";
 import { handlerThrewPrefix } from "../../core/host/handlers/faults.ts";
@@ -23,9 +24,9 @@ import type { Running } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { brokenPromise, type RunFailure } from "../world/failure.ts";
 
-/** An agent or a shard, where it runs now. */
+/** A running agent or shard, with its present box. */
 export interface Runner extends Running {
-  /** The name that the grid file has, and that of the shard. */
+  /** The agent's name in the grid file. `name` is the name of the shard. */
   readonly agent: string;
   readonly name: string;
   readonly box: string;
@@ -37,14 +38,14 @@ const graceMs = 2000;
 
 /** A wait whose stored end is further ahead than its limit. */
 interface LongWait {
-  /** The latest end, by the monotonic clock of its box. */
+  /** The time by which the wait must end, on its box's monotonic clock. */
   readonly endsAt: number;
-  /** Since when, in the world, that has passed. */
+  /** The world's time at which `endsAt` was first seen to have passed. */
   overSince?: number;
 }
 
 export function pendingIn({ state }: Runner): [id: string, work: Work][] {
-  // Not by the Map's own method: see `workIn`.
+  // Bypass the Map's own `entries`, which a snapshot intercepts: see `workIn`.
   const all: Iterable<[string, Work]> = Map.prototype.entries.call(
     ledgerOf(state)?.work ?? new Map(),
   );
@@ -61,7 +62,9 @@ function attemptsOf(runner: Runner): Timer[] {
   return runner.timers().filter(({ name }) => name === attemptTimer);
 }
 
-/** The timer for the next start that `perSecond` allows; undefined if the activity need not wait. */
+/**
+ * The timer for the next start that `perSecond` allows; undefined if the activity need not wait.
+ */
 export function rateTimerOf(runner: Runner, activity: string): Timer | undefined {
   return runner.timers().find(({ name, key }) => name === rateTimer && key === activity);
 }
@@ -74,14 +77,17 @@ function broken({ name }: Runner, work: Activity, what: string): RunFailure {
 /** @throws {OvidError} if an attempt runs although `onResult` has had a result. */
 export function checkResultsKept(runner: Runner): void {
   for (const [id, work] of activitiesOf(runner)) {
-    // The stored error is all that tells a throw of the handler from a failure of an attempt.
+    // Only the stored error distinguishes a throw in `onResult` from a failed attempt.
     const hadResult = work.error?.startsWith(handlerThrewPrefix);
     if (!hadResult || !attemptsOf(runner).some(({ key }) => key === id)) continue;
     throw broken(runner, work, "runs again, although onResult has had its result");
   }
 }
 
-/** @throws {OvidError} if an attempt runs although its activity is not among the first of its value. */
+/**
+ * @throws {OvidError} if an attempt runs although its activity is not among the first `concurrency`
+ * in its queue.
+ */
 export function checkQueues(runner: Runner): void {
   for (const [name, { queue }] of Object.entries(runner.definition.activities ?? {})) {
     if (queue === undefined) continue;
@@ -115,7 +121,7 @@ export class RetryWatch {
 
   constructor(world: World) {
     this.#world = world;
-    // A host that starts an agent again cannot know how long it has waited.
+    // Forget all waits at a restart: the host cannot know how long the agent has already waited.
     world.observe(({ kind }) =>
       void ((kind === "start" || kind === "fault") && this.#waits.clear())
     );
@@ -124,7 +130,7 @@ export class RetryWatch {
   /**
    * Returns how much time may be skipped without hiding a wait that is too long.
    *
-   * @throws {OvidError} if there is one.
+   * @throws {OvidError} if an activity has waited too long.
    */
   check(runners: readonly Runner[]): number {
     const world = this.#world;
@@ -141,7 +147,7 @@ export class RetryWatch {
         if (work.isHeld || (!before.has(key) && leftMs <= limitMs + graceMs)) continue;
         const wait = before.get(key) ?? { endsAt: now + limitMs };
         this.#waits.set(key, wait);
-        // It may be running, or waiting for room or for its rate.
+        // The activity may be running, or waiting for a free slot or for its rate limit.
         if (
           now >= wait.endsAt && (attemptsOf(runner).length > 0 || rateTimerOf(runner, work.name))
         ) {

@@ -1,4 +1,5 @@
-// All that an agent waits for, in one form: the work in its ledger, and the timers and questions in its memory.
+// Lists everything that an agent waits for, in one form: the work in its ledger, and the timers and
+// questions in its memory.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -14,17 +15,17 @@ import { pendingIn, type Runner } from "./work_checks.ts";
 export interface Wait {
   readonly runner: Runner;
   readonly kind: "activity" | "alarm" | "question" | "timer" | "request";
-  /** Unique within its runner and kind. For a question it is its number. */
+  /** Unique among the waits of one runner and kind. A question's id is its number. */
   readonly id: string;
   readonly name: string;
   readonly entity?: string | undefined;
-  /** Whether it survives a crash. */
+  /** Whether the wait survives a crash. */
   readonly isDurable: boolean;
-  /** How soon it is due; for a question, how soon it times out. */
+  /** How soon the wait ends; for a question, how soon it times out. */
   readonly inMs: number;
 }
 
-/** What this file reads of a question of core/definitions/ask.ts. */
+/** The fields that this file needs of a question (see core/definitions/ask.ts). */
 interface PlainQuestion {
   readonly id: number;
   readonly message: AnyMessage;
@@ -33,14 +34,14 @@ interface PlainQuestion {
 
 export const keyOf = ({ runner, kind, id }: Wait): string => `${runner.name} ${kind} ${id}`;
 
-/** `the alarm expire of key1`. */
+/** Describes a wait, such as `the alarm expire of key1`. */
 export function describeWait({ kind, name, entity, isDurable }: Wait): string {
   if (kind === "request") return "the answer to a request";
   const sort = kind !== "question" ? "" : isDurable ? "durable " : "plain ";
   return `the ${sort}${kind} ${name}${entity === undefined ? "" : ` of ${entity}`}`;
 }
 
-/** Tells the story something about an entity. */
+/** Adds a remark about an entity to the story. */
 export function remark(world: World, box: string, about: AgentRemark): void {
   remarkOn(world, box, `${about.agent}: ${about.words}`, about);
 }
@@ -88,7 +89,7 @@ function requestsOf(runner: Runner): Wait[] {
   const table = ledgerOf(runner.state)?.answers;
   const waits: Wait[] = [];
   for (const sessions of table === undefined ? [] : [table.sessions.recent, table.peers]) {
-    // Not by the Maps' own methods: see `workIn`.
+    // Bypass the Maps' own `entries`, which a snapshot intercepts: see `workIn`.
     for (const [session, { answers }] of Map.prototype.entries.call(sessions)) {
       for (const [number, answer] of Map.prototype.entries.call(answers)) {
         if (answer !== null) continue;

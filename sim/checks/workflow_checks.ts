@@ -1,4 +1,4 @@
-// What holds for every workflow: no run gets stuck. And what need not: a run may wait, or go on, for ever.
+// Checks that no run of a workflow gets stuck. A run may, however, wait or loop for ever.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
@@ -27,14 +27,16 @@ export class StuckWatch {
     world.observe((event) => {
       if (event.kind === "upgrade") this.#advice = pathAdvice.upgraded;
       if (event.kind !== "note" || event.note.event !== stuckNote) return;
-      // The upgrade may be what mends it. If it is not, `conclude` finds the run.
+      // On a box with old code, the upgrade may still fix the run. If not, `conclude` finds it.
       if (world.oldBoxes.includes(event.box)) return;
       const { key, error, line } = fieldsOf(event.note.detail);
       this.#fail(`${event.note.agent} ${JSON.stringify(key)}`, String(error), line);
     });
   }
 
-  /** Replays the open runs. One that still waits may not have met the present code yet. */
+  /**
+   * Replays the open runs, since one that still waits may not have run under the present code yet.
+   */
   conclude(runners: readonly Runner[]): void {
     for (const runner of runners) {
       for (const [key, run] of openRunsOf(runner)) {
@@ -54,7 +56,10 @@ export class StuckWatch {
   }
 }
 
-/** Makes the test of whether some work is a question that an open run will answer at its end, as a child does. */
+/**
+ * Returns a predicate: whether a piece of work is a question that an open run, such as a child
+ * workflow, will answer when it ends.
+ */
 export function awaitsRunAmong(runners: readonly Runner[]): (asker: Runner, work: Work) => boolean {
   let callers: ReadonlySet<string> | undefined;
   return ({ agent }, work) => {
@@ -67,7 +72,10 @@ export function awaitsRunAmong(runners: readonly Runner[]): (asker: Runner, work
   };
 }
 
-/** Whether an open run has restarted, or has many steps. Then there may never be a moment without work. */
+/**
+ * Whether an open run has restarted, or has many steps. Then there may never be a moment without
+ * work.
+ */
 export function hasLoop(runners: readonly Runner[]): boolean {
   return runners.flatMap(openRunsOf).some(([, { since, history: [start], steps }]) =>
     start?.[1] !== since || steps.length > loopSteps

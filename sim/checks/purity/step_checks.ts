@@ -1,12 +1,13 @@
-// What holds for each step of every service:
+// Checks these rules for each step of every service:
 //
-//   Its records give the durable state that it leaves, so a replay gives the live state, and a query changes nothing.
-//   It changes no object that another entity has too.
-//   It calls nothing forbidden, even if it catches the error, and sets no alarm decades in the past.
-//   It depends only on its state, its message and its context.
+//   Replaying the step's records gives the live durable state, and a query changes nothing.
+//   The step changes no object that another entity has too.
+//   The step calls nothing forbidden, even if it catches the error, and sets no alarm decades in
+//     the past.
+//   The step depends only on its state, its message and its context.
 //
-// For the last one, some steps are repeated on copies of their states. That waits until the run is over, so that a handler
-// with effects on its module cannot change the run.
+// To check the last rule, some steps are repeated on copies of their states. This happens after the
+// run, so that a handler that changes its module's variables cannot change the run.
 
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { decodeData, encodePart } from "../../../core/data/data.ts";
@@ -31,7 +32,9 @@ import { digestOf } from "../../../core/data/digest.ts";
 /** How many steps of each handler a run repeats. */
 const repeatedMax = 8;
 
-/** Of a state with n times so many characters, one step in n is checked. */
+/**
+ * Large states are sampled: if a state has n times this many characters, one step in n is checked.
+ */
 const checkedLength = 4000;
 
 const yearMs = 365 * 24 * 3_600_000;
@@ -39,8 +42,9 @@ const yearMs = 365 * 24 * 3_600_000;
 type State = { durable: unknown };
 
 /**
- * Is told of each handler of a service before it runs. The result gets the calls of its context, unless it throws. Both
- * are called in the middle of a step, so they must neither throw nor change the world.
+ * Called before each handler of a service. The function that it returns gets the handler's calls of
+ * its context, unless the handler throws. Both run in the middle of a step, so they must neither
+ * throw nor change the world.
  *
  * @internal
  */
@@ -54,25 +58,31 @@ interface Recorded {
   readonly call: HandlerCall;
   readonly code: Code;
   readonly tape: Tape;
-  /** The text of its arguments, and that of the state after it. */
+  /** The handler's encoded arguments, and the encoded state after the step. */
   readonly before: string;
   readonly after: string;
 }
 
-/** Undefined for what is not plain data. */
+/** Encodes a value; undefined if it is not plain data. */
 function textOf(data: unknown): string | undefined {
   return unlessThrown(() => encodePart(data, 0, new Sharing()));
 }
 
-/** The owner of what is in no running state, such as a new initial one. */
+/** The owner of objects that belong to no running state, such as a fresh initial state. */
 const noOwner = "";
 
-/** Notices a change of an object that is in more than one state. A constant that nothing changes may be shared. */
+/**
+ * Notices a change of an object that is in more than one state. A constant that nothing changes may
+ * be shared.
+ */
 class SharedObjects {
   /** The owner of each object; null if it has had several. */
   readonly #owners = new WeakMap<object, string | null>();
 
-  /** Notes whose objects these are. The result gives the place of a shared one that has changed since. */
+  /**
+   * Records `owner` for each object in `state`. The returned function gives the path of a shared
+   * object that has changed since, if there is one.
+   */
   claim(state: object, owner: string): () => string | undefined {
     const places = new Map<object, string>([[state, ""]]);
     const shared: [object, number][] = [];
@@ -93,7 +103,7 @@ class SharedObjects {
   }
 }
 
-/** The checks of one run. */
+/** Checks the steps of one run. */
 export class StepChecks {
   readonly observers: StepObserver[] = [];
   readonly #shared = new SharedObjects();
@@ -136,7 +146,7 @@ export class StepChecks {
     return result;
   };
 
-  /** Takes note of the state before a step. The result checks the state after it. */
+  /** Records the state before a step, and returns a function that checks the state after it. */
   #begin(
     call: HandlerCall,
     step: ReplayedStep,
@@ -148,7 +158,8 @@ export class StepChecks {
     const state = call.args[0] as State;
     const code = { definition, attrs, rules };
     const before = textOf(call.args.with(0, ownState(state)).with(call.contextAt, null));
-    // A volatile state or a parsed message may have instances of classes.
+    // A volatile state or a parsed message may hold class instances, which cannot be encoded. Then
+    // only the durable state is checked.
     const own = () => before === undefined ? { durable: state.durable } : { ...ownState(state) };
     const text = before ?? textOf([own()]);
     if (text === undefined) return undefined;
@@ -180,7 +191,10 @@ export class StepChecks {
     };
   }
 
-  /** A getter or a subclass that has changed no value so far is no failure, and gets the warning of a box. */
+  /**
+   * Warns once of a getter or a subclass in the durable state, as a real box does. It is no failure
+   * while it has changed no value.
+   */
   #warnOfLoss(step: ReplayedStep, handler: string, durable: unknown): void {
     const loss = this.#warned.has(step.self) ? undefined : new Survey(durable).loss;
     if (loss === undefined) return;
@@ -189,9 +203,11 @@ export class StepChecks {
   }
 
   /**
-   * Repeats the recorded steps: the last one first, and each twice, so that they find their module in other states.
+   * Repeats the recorded steps in reverse order, each twice, so that any variables of their modules
+   * differ from the first time.
    *
-   * @throws {Error} if one ends differently, or any other code of an agent has caught the error of a forbidden call.
+   * @throws {Error} if a step ends differently, or any other code of an agent has caught the error
+   * of a forbidden call.
    */
   conclude(): void {
     const refusal = takeRefusal();
@@ -217,7 +233,7 @@ const sharingAdvice = "which is shared with other states, as a constant of its m
 function checkAlarm(who: string, { text }: Use, wallNow: number, message: unknown): void {
   const [name, at] = readJson(text) as [string, number];
   if (at > wallNow - 20 * yearMs) return;
-  // Its sender has asked for this time, unless that was meant as a duration.
+  // Allow a time that came in the message, unless the field's name suggests a duration.
   const isDuration = /ms$|seconds|delay|timeout|ttl|duration/i;
   const fields = Object.entries(fieldsOf(message));
   if (fields.some(([field, value]) => value === at && !isDuration.test(field))) return;
@@ -270,7 +286,7 @@ function repeat({ call, code, tape, before, after }: Recorded): string | undefin
     `it first left ${difference.place} as ${difference.first}, and later as ${difference.second}`;
 }
 
-/** What the records among these calls mean to the author of a workflow. */
+/** Describes the records among these calls in the terms of a workflow's author. */
 function describeSteps(uses: readonly Use[]): string {
   return uses.filter(({ method }) => method === "append").flatMap(({ text }) => {
     const [record] = readJson(text) as [RunRecord];

@@ -1,4 +1,5 @@
-// Records what a handler reads of its context and asks of it, so that its step can be repeated without a host.
+// Records what a handler reads from its context and which methods it calls, so that its step can be
+// repeated without a host.
 
 import { decodeData, encodeData } from "../../../core/data/data.ts";
 import { readJson } from "../../../core/data/json.ts";
@@ -10,7 +11,7 @@ import { readRecord } from "../../../core/host/records/stored_state.ts";
 /** One call of the context. */
 export interface Use {
   readonly method: string;
-  /** Its arguments as JSON; those of `update` as encoded data. */
+  /** The call's arguments as JSON; those of `update` as encoded data. */
   readonly text: string;
   readonly result?: unknown;
 }
@@ -22,12 +23,12 @@ export interface Tape {
   isBroken: boolean;
 }
 
-/** What makes and changes the durable state of an agent, or of one entity. */
+/** The code and settings that create and change the durable state of an agent or an entity. */
 export type Code = Readonly<Pick<AgentInstance, "definition" | "attrs" | "rules">>;
 
 const values = ["self", "from", "key", "attrs", "now", "wallNow", "format", "instance"];
 
-/** A context that does what `context` does, and writes it down. */
+/** Wraps `context` so that every read and call is recorded on the returned tape. */
 export function recording(context: object): readonly [context: object, tape: Tape] {
   const tape: Tape = {
     values: new Map(values.map((name) => [name, Reflect.get(context, name)])),
@@ -43,12 +44,14 @@ export function recording(context: object): readonly [context: object, tape: Tap
     }
   };
   const get = (_: object, name: string | symbol) => {
-    // One handler may call another.
+    // Hide the monitor, so that a handler that another handler calls is not monitored as a new
+    // step.
     if (name === "monitor") return undefined;
     const found = trying(() => Reflect.get(context, name));
     if (typeof found !== "function") return tape.values.set(name, found).get(name);
     return (...args: unknown[]) => {
-      // First, since a record may have parts of the state that it changes.
+      // Encode the arguments before the call: a record may share objects with the state that it
+      // changes.
       const text = textOf(name, args);
       tape.isBroken ||= text === "";
       const result = trying(() => found.apply(context, args));
@@ -59,14 +62,20 @@ export function recording(context: object): readonly [context: object, tape: Tap
   return [new Proxy({}, { get }), tape];
 }
 
-/** A note changes nothing, so it may tell of a cache or a counter of the module. */
+/**
+ * Notes are not compared: they change nothing, so they may report a cache or a counter of the
+ * module.
+ */
 const isIgnored = (method: string | symbol) => method === "note";
 
 function textOf(method: string | symbol, args: readonly unknown[]): string {
   return unlessThrown(() => method === "update" ? encodeData(args) : JSON.stringify(args)) ?? "";
 }
 
-/** A context that answers as the one on the tape did, and changes only `state`. Its calls are added to `uses`. */
+/**
+ * A context that replays the results on the tape, and changes only `state`. Its calls are added to
+ * `uses`.
+ */
 export function playing(tape: Tape, code: Code, state: { durable: unknown }, uses: Use[]): object {
   const get = (_: object, name: string | symbol) => {
     if (name === "monitor" || tape.values.has(name)) return tape.values.get(name);
