@@ -1,5 +1,6 @@
-// The rig: one agent without a world, for tests that look at every message. It runs in a real host; the test plays all
-// other agents, the devices and the clock. What the agent appends is durable at once.
+// The rig: one agent without a world, for tests that look at every message. It runs in a real host;
+// the test plays all other agents, the devices and the clock. What the agent appends is durable at
+// once.
 
 import type { AnyMessage, Protocol } from "../../core/contract/agent.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -112,8 +113,8 @@ export function rig<G extends AgentDefinition, S = unknown>(
 }
 
 /**
- * One agent and its surroundings; {@linkcode rig} makes it. Lists infer `_Agent` from `this`, so that one variable can
- * hold the rigs of different agents.
+ * One agent and its surroundings; {@linkcode rig} makes it. The methods for lists infer `_Agent`
+ * from `this`, so that one variable can hold the rigs of different agents.
  */
 export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agent = Protocol> {
   /** The agent's name. */
@@ -126,7 +127,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   #host: Host;
   #life = 1;
   #nowMs = 0;
-  /** How far its wall clock is ahead. A suspension adds to it. */
+  /** How far the wall clock is ahead of the monotonic clock. `suspend` adds to it. */
   #aheadMs: number;
   #wakeAt: number | undefined;
   /** All durable records. */
@@ -134,17 +135,19 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   #effects: Effects = noEffects();
   /** For each request by its number, the answer to its latest copy. */
   readonly #answers = new Map<number, AnyMessage | undefined>();
-  /** The messages that were sent, with their tags. */
+  /** Maps each sent message to its original, which still has the tags of requests and answers. */
   readonly #tagged = new WeakMap<Sent, AnyMessage>();
   readonly #attempts: RigAttempts;
   readonly #inspector: Inspector;
-  /** The latest question of {@linkcode list} and the like. */
+  /** The latest inspection request, from {@linkcode list} and the like, and its answer. */
   #operator: { readonly number: number; answer?: AnyMessage } = { number: 0 };
   readonly #standIn: StandIn | undefined;
   readonly #random: Random;
   /** The state of the stand-in, if the rig has one. It survives restarts. */
   readonly standInState: S;
-  /** The callbacks of the stand-in, oldest first. The test delivers them with {@linkcode request}. */
+  /**
+   * The callbacks of the stand-in, oldest first. The test delivers them with {@linkcode request}.
+   */
   readonly callbacks: Callback[] = [];
 
   /** Use {@linkcode rig}, which reads better. */
@@ -194,8 +197,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   /**
    * Delivers a message to the agent.
    *
-   * @throws {TypeError} if it does not accept such a message, or has ended.
-   * @throws what its handler threw; by then it has been rebuilt from its durable state.
+   * @throws {TypeError} if the agent does not accept such a message, or has ended.
+   * @throws what the handler threw; by then the agent has been rebuilt from its durable state.
    */
   deliver(from: string, message: AnyMessage): void {
     if (from !== this.id && !this.#peers.has(from)) {
@@ -211,7 +214,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   }
 
   /**
-   * Delivers a request or a query with an identity, as `AgentClient` does. It throws what {@linkcode deliver} throws.
+   * Delivers a request or a query with an identity, as `AgentClient` does. It throws what
+   * {@linkcode deliver} throws.
    *
    * @param options `key`: an idempotency key, which makes requests with the same key count as one.
    */
@@ -237,7 +241,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   }
 
   /**
-   * Answers a question that it has asked.
+   * Answers a question that the agent has asked.
    *
    * @param question One of {@linkcode sent}.
    * @throws {TypeError} if that is no question.
@@ -255,7 +259,9 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.deliver(question.to, withAnswerTag(own, number, undefined));
   }
 
-  /** The attempts of its activities that have started and not ended, oldest first. The `id` is the idempotency key. */
+  /**
+   * The running attempts of the agent's activities, oldest first. The `id` is the idempotency key.
+   */
   get activities(): readonly Start[] {
     return [...this.#attempts.running.values()] as Start[];
   }
@@ -263,7 +269,8 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   /**
    * Lets an attempt return a value.
    *
-   * @param attempt One of {@linkcode activities}, or the name of an activity for its oldest attempt.
+   * @param attempt One of {@linkcode activities}, or the name of an activity for its oldest
+   * attempt.
    */
   finish(attempt: ActivityStart | string, value?: unknown): void {
     const start = this.#attempts.find(attempt);
@@ -271,14 +278,20 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.#step([this.#attempts.ending(endOf(start, outcome))]);
   }
 
-  /** Lets an attempt throw. Unless that is a `NonRetryableError`, the next one starts when its wait has passed. */
+  /**
+   * Lets an attempt throw. Unless the error is a `NonRetryableError`, the next attempt starts after
+   * the retry delay.
+   */
   fail(attempt: ActivityStart | string, error: Error | string): void {
     const start = this.#attempts.find(attempt);
     const outcome = outcomeOfThrow(error, this.#definition, start);
     this.#step([this.#attempts.ending(endOf(start, outcome))]);
   }
 
-  /** Lets an attempt emit an event, which {@linkcode published} then has. It throws what `context.emit` throws. */
+  /**
+   * Lets an attempt emit an event, which then appears in {@linkcode published}. Throws what
+   * `context.emit` throws.
+   */
   emit(attempt: ActivityStart | string, given: AnyMessage): void {
     const start = this.#attempts.find(attempt, "emit from");
     const { event } = readEmitted(this.#definition, start.key, given);
@@ -305,15 +318,15 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   }
 
   /**
-   * A page of its entities, as `client.list` gives it.
+   * A page of the agent's entities, as `client.list` gives it.
    *
-   * @throws {TypeError} if it has no `index`, or an option is wrong.
+   * @throws {TypeError} if the agent has no `index`, or an option is wrong.
    */
   list<A, K extends QueryOf<A> | undefined = undefined>(
     this: Rig<S, Start, A>,
     options?: PageOptions<A, K>,
   ): RigPage<A, K>;
-  /** A page of its entities, by fields that the compiler does not check. */
+  /** A page of the agent's entities, by fields that the compiler does not check. */
   list(options?: ListOptions): EntityList;
   list(options: object = {}): unknown {
     return this.#inspector.list(options);
@@ -339,9 +352,11 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   }
 
   /**
-   * Retries, holds, releases, cancels or resolves some pending work, as `ovid work` does. What is due then happens at once.
+   * Retries, holds, releases, cancels or resolves pending work, as `ovid work` does. Work that
+   * becomes due runs at once.
    *
-   * @param id That of one of {@linkcode activities}, or of the work of an {@linkcode entity}.
+   * @param id The id of one of {@linkcode activities}, or of the work that {@linkcode entity}
+   * lists.
    * @throws {Error} if there is no such work, or its schema refuses the value.
    */
   work(action: WorkAction, id: string, value?: Json): void {
@@ -355,19 +370,20 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     const message = { ...question, [requestField]: [number, this.wallNow, number - 1] };
     const envelope = { from: operatorName, to: this.#id, message };
     const batch = inHandlers(() => this.#host.step(this.#nowMs, [{ kind: "mail", envelope }]));
-    // A list names an entity whose query throws in `failed`, so the rig must not throw that error.
+    // If an entity's query throws, the list reports that in `failed`, so the rig must not rethrow
+    // the error.
     const notes = batch.notes.filter(({ fault }) => !fault || question.ask === undefined);
     this.#carryOut({ ...batch, notes });
     if (this.#operator.answer !== undefined) return this.#operator.answer;
     throw new TypeError(`Cannot reach ${this.id}: it has ended`);
   };
 
-  /** Types a line at its terminal. */
+  /** Types a line at the agent's terminal. */
   line(text: string): void {
     this.event({ device: "terminal", event: { type: "line", text } });
   }
 
-  /** Ends the input of its terminal. */
+  /** Ends the input of the agent's terminal. */
   eof(): void {
     this.event({ device: "terminal", event: { type: "eof" } });
   }
@@ -375,7 +391,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
   /**
    * Delivers an event of a device.
    *
-   * @throws {TypeError} if it does not use such a device.
+   * @throws {TypeError} if the agent does not use such a device.
    */
   event(event: DeviceEvent): void {
     if (this.#definition.onDevice?.[event.device] === undefined) {
@@ -385,18 +401,19 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.#step([{ kind: "device", agent: this.#id, event }]);
   }
 
-  /** Tells it that its box is about to stop: see `Agent.onStop`. */
+  /** Tells the agent that its box is about to stop: see `Agent.onStop`. */
   stop(): void {
     this.#step([{ kind: "stop", agent: this.#id }]);
   }
 
-  /** Lets time pass, and fires each of its timers and alarms when it is due. */
+  /** Lets time pass, and fires each of the agent's timers and alarms when it is due. */
   advance(ms: number): void {
     if (!(ms >= 0)) throw new RangeError(`Cannot advance by ${ms} ms, expected 0 or more`);
     const endMs = this.#nowMs + ms;
     let steps = 0;
     for (let at = this.#dueAt(); at !== undefined && at <= endMs; at = this.#dueAt()) {
-      // Steps that take it a good way towards its end are as many as they must be.
+      // Only steps that advance time by less than `strideMs` count towards the limit, unless `ms`
+      // is infinite.
       if ((at - this.#nowMs < strideMs || ms === Infinity) && steps++ === stepsMax) {
         throw new Error(`Cannot advance ${this.id} by ${ms} ms: its timers fire without end`);
       }
@@ -406,7 +423,10 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     this.#nowMs = endMs;
   }
 
-  /** When the next step has something to do. A host also wakes each minute, only to look at the time of day. */
+  /**
+   * When the next step has work to do. This skips the host's wake-up each minute, which only checks
+   * the time of day.
+   */
   #dueAt({ skipsGivenUp = false } = {}): number | undefined {
     if (this.#wakeAt === undefined || this.#host.nextTimer?.name !== dueTimer) return this.#wakeAt;
     const { timers } = this.#host;
@@ -422,16 +442,17 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     return hasSkipped ? undefined : this.#wakeAt;
   }
 
-  /** Suspends its machine: only the wall clock goes on, and no timer fires. */
+  /** Suspends the agent's machine: only the wall clock advances, and no timer fires. */
   suspend(ms: number): void {
     if (!(ms >= 0)) throw new RangeError(`Cannot suspend for ${ms} ms, expected 0 or more`);
     this.#aheadMs += ms;
   }
 
   /**
-   * Crashes its box and starts it again: what is not durable is lost.
+   * Crashes the agent's box and starts it again. Whatever is not durable is lost.
    *
-   * @throws {Error} if its records do not reproduce its durable state: `apply` cannot be trusted then.
+   * @throws {Error} if replaying the records does not reproduce the durable state, which means that
+   * `apply` is wrong.
    */
   restart(): void {
     this.#requireReplay();
@@ -449,52 +470,52 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     return effects;
   }
 
-  /** What it sent since the last {@linkcode take}. */
+  /** The messages that the agent sent since the last {@linkcode take}. */
   get sent(): readonly Sent[] {
     return this.#effects.sent;
   }
 
-  /** The events that it published since the last {@linkcode take}. */
+  /** The events that the agent published since the last {@linkcode take}. */
   get published(): readonly Published[] {
     return this.#effects.published ?? [];
   }
 
-  /** The lines that it printed since the last {@linkcode take}. */
+  /** The lines that the agent printed since the last {@linkcode take}. */
   get printed(): readonly string[] {
     return this.#effects.printed;
   }
 
-  /** The records that it appended since the last {@linkcode take}. */
+  /** The records that the agent appended since the last {@linkcode take}. */
   get appended(): readonly Json[] {
     return this.#effects.appended;
   }
 
-  /** What it noted since the last {@linkcode take}, and what its host noted about it. */
+  /** The agent's notes since the last {@linkcode take}, and its host's notes about it. */
   get notes(): readonly Note[] {
     return this.#effects.notes;
   }
 
-  /** Its state, with the durable part under `durable`; read-only. */
+  /** The agent's state, with the durable part under `durable`; read-only. */
   get state(): Readonly<Record<string, unknown>> {
     return { ...ownState(this.#host.inspect(this.#id)?.state ?? {}) };
   }
 
-  /** Whether it has ended, gracefully or by `ctx.fail`. */
+  /** Whether the agent has ended, gracefully or by `ctx.fail`. */
   get stopped(): boolean {
     return this.#host.hasEnded(this.#id);
   }
 
-  /** The time that it sees, starting from 0. */
+  /** The agent's monotonic time in milliseconds, starting from 0. */
   get now(): number {
     return this.#nowMs;
   }
 
-  /** The time of day that it sees, in whole milliseconds. */
+  /** The agent's time of day, in whole milliseconds. */
   get wallNow(): number {
     return Math.floor(this.#nowMs + this.#aheadMs);
   }
 
-  /** In how many milliseconds its next timer is due; undefined if none is armed. */
+  /** In how many milliseconds the agent's next timer is due; undefined if none is armed. */
   get nextTimerMs(): number | undefined {
     const at = this.#dueAt({ skipsGivenUp: true });
     return at === undefined ? undefined : at - this.#nowMs;
@@ -529,7 +550,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
         batch = inHandlers(() => this.#host.step(this.#nowMs, inputs));
       }
     }
-    // A test may hold the Map of its entities, which is brought up to date when it is asked for.
+    // Reading `durable` refreshes the Map of entities, to which a test may hold a reference.
     void fieldsOf(this.#host.inspect(this.#id)?.state).durable;
     if (fault !== undefined) throw fault.error;
   }
@@ -576,7 +597,7 @@ export class Rig<S = unknown, Start extends ActivityStart = ActivityStart, _Agen
     if (state === undefined || (definition?.durable ?? ledgerOf(state)) === undefined) return;
     const image = { records: this.#records };
     const stored = finish(replay(this.#definition, image, attrs));
-    // Entities have no order.
+    // Sort the entities, since their order means nothing.
     const textOf = (own: unknown) =>
       encodeData(
         keepShared(

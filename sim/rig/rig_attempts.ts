@@ -1,4 +1,5 @@
-// The attempts that run in a rig, and the inputs by which they emit and end.
+// The running attempts of a rig's activities, and the host inputs that make them emit events and
+// end.
 
 import type {
   ActivityDeclarations,
@@ -25,7 +26,7 @@ export type StartOf<G> =
     : unknown);
 
 export class RigAttempts {
-  /** By their ids, oldest first. */
+  /** The running attempts by id, oldest first. */
   readonly running = new Map<string, ActivityStart>();
   readonly #emitted = new WeakMap<ActivityStart, number>();
   readonly #agent: AgentId;
@@ -43,7 +44,7 @@ export class RigAttempts {
     else if (output.type === "cancelAll") this.running.clear();
   }
 
-  /** The attempt itself, or the oldest one with that name. */
+  /** Returns `attempt` itself, or for a name the oldest running attempt of that activity. */
   find(attempt: ActivityStart | string, act = "end"): ActivityStart {
     const all = [...this.running.values()];
     const found = typeof attempt === "string" ? all.find(({ name }) => name === attempt) : attempt;

@@ -28,23 +28,23 @@ export interface Written {
 
 /** Everything that an agent did, oldest first. */
 export interface Effects {
-  /** Messages to other agents. Those to itself have been delivered. */
+  /** Messages to other agents. The agent's messages to itself are delivered, and not listed. */
   readonly sent: Sent[];
-  /** Lines that it printed to the terminal or the console. */
+  /** Lines that the agent printed to the terminal or the console. */
   readonly printed: string[];
-  /** What it prompted for at the terminal. */
+  /** The prompts that the agent showed at the terminal. */
   readonly prompts: string[];
-  /** What it wrote to files. */
+  /** What the agent wrote to files. */
   readonly written: Written[];
-  /** What it asked the device `process` to do. */
+  /** The agent's commands to the device `process`. */
   readonly processes: ProcessOutput[];
-  /** What it sent over HTTP. */
+  /** What the agent sent over HTTP. */
   readonly http: HttpOutput[];
-  /** Its own records, without those that its host keeps for it. */
+  /** The agent's own records, without the host's records for its ledger. */
   readonly appended: Json[];
-  /** What it noted, and what its host noted about it. */
+  /** The agent's notes, and its host's notes about it. */
   readonly notes: Note[];
-  /** The events that it published; missing if there were none. */
+  /** The events that the agent published; missing if there were none. */
   published?: Published[];
 }
 
@@ -61,7 +61,10 @@ export function noEffects(): Effects {
   };
 }
 
-/** Adds what a batch has besides mail and attempts. */
+/**
+ * Adds a batch's records, outputs and notes to `effects`. The rig handles messages and attempts
+ * itself.
+ */
 export function addEffects(effects: Effects, { outputs, appends, notes }: Batch): void {
   for (const { record } of appends) {
     if (!isLedgerRecord(record)) effects.appended.push(readJson(record) as Json);

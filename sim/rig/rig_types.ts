@@ -14,32 +14,41 @@ export interface RigOptions<S = unknown> {
   readonly id?: string;
   /** As in a grid file. Default: none, so that the schema's defaults apply. */
   readonly attrs?: { readonly [name: string]: Json };
-  /** The targets of its routes: `{ counter: ["c1"] }`, with ports for text `{ "200": { replica: 10 } }`. */
+  /**
+   * The targets of the agent's routes: `{ counter: ["c1"] }`, or with ports for text
+   * `{ "200": { replica: 10 } }`.
+   */
   readonly routes?: PlainRoutes;
-  /** Other agents, beside the targets of its routes and the senders of requests. Without this and `routes`, it can ask any. */
+  /**
+   * Other agents, besides the targets of routes and the senders of requests. If neither this nor
+   * `routes` is given, the agent can ask any name.
+   */
   readonly peers?: readonly string[];
   /** The peers whose boxes accept only text, as GoOvid's do. */
   readonly textOnly?: readonly string[];
-  /** The release whose rules it follows, as in a grid file; default "0.2". */
+  /** The release whose rules the agent follows, as in a grid file; default "0.2". */
   readonly compatibility?: Compatibility;
-  /** Default 1. */
+  /** The seed of all random numbers; default 1. */
   readonly seed?: bigint;
-  /** The time of day at which it starts; default 0. */
+  /** The time of day at which the agent starts; default 0. */
   readonly wallNow?: number;
-  /** Plays each attempt of an activity at once. Default: the test ends them, by `finish` and `fail`. */
+  /**
+   * Plays each attempt of an activity at once. Default: the test ends them, by `finish` and `fail`.
+   */
   readonly standIn?: StandIn<S>;
 }
 
 /** A request that a rig has delivered. */
 export interface RigRequest {
-  /** The answer to its latest copy, or the failure; undefined while it has got neither. */
+  /** The answer or failure for the latest copy of the request; undefined while there is none. */
   readonly answer: AnyMessage | undefined;
-  /** Delivers another copy of it. */
+  /** Delivers the request again, as a client's retry does. */
   repeat(): void;
 }
 
 /**
- * A page of a rig's list. As in release 0.1.0, a test may read any field of an index without arrays.
+ * A page of a rig's list. As in release 0.1.0, a test may read any field of an index without
+ * arrays.
  *
  * @internal
  */
