@@ -1,4 +1,5 @@
-// A cast: the agents in the stories of a protocol, and how their messages and records are put into words.
+// A cast: the grid of a protocol's golden transcripts, and how its messages and records are
+// formatted.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -19,42 +20,52 @@ export interface Typed {
 
 /** The grid of a protocol for golden transcripts. Give it to {@linkcode defineCast}. */
 export interface Cast<O extends CastOptions = CastOptions> {
-  /** What `grid` calls it. */
+  /** The name by which the command `grid` selects this cast. */
   readonly name: string;
-  /** Options of `grid` besides `seed`, `latency` and `sync`. The defaults also determine their types. */
+  /**
+   * Options of `grid` besides `seed`, `latency` and `sync`. The defaults also determine their
+   * types.
+   */
   readonly options: O;
   /**
    * The grid for these options.
    *
-   * @param isFirst Whether a box starts with this grid for the first time, see `WorldOptions.laterGrid`.
+   * @param isFirst Whether a box starts with this grid for the first time, see
+   * `WorldOptions.laterGrid`.
    */
   grid(options: O, isFirst: boolean): Grid;
   /** The types of all agents in that grid. */
   readonly definitions: readonly AgentDefinition[];
   /**
-   * What `client NAME WORDS...` types, and where. Default: the words, at the terminal of the agent with that name.
+   * What `client NAME WORDS...` types, and where. Default: the words, at the terminal of the agent
+   * with that name.
    *
    * @throws {Error} if the words are not a valid request.
    */
   ask?(client: string, words: readonly string[]): Typed;
-  /** What a message says besides its type; default: its fields. */
+  /** Formats a message, without its type; default: its fields. */
   message?(message: AnyMessage): string;
-  /** What a record says; default: its fields. */
+  /** Formats a record; default: its fields. */
   record?(record: Json): string;
-  /** What a note says besides its name; default: its fields. */
+  /** Formats the detail of a note; default: its fields. */
   note?(detail: Json): string;
-  /** A line that an agent printed; default: unchanged. */
+  /** Formats a line that an agent printed; default: unchanged. */
   printed?(text: string): string;
-  /** Types of messages, such as heartbeats, that are hidden if they repeat the last one on the same way. */
+  /**
+   * Types of messages, such as heartbeats, that are hidden if they repeat the last one between the
+   * same two agents.
+   */
   readonly repeated?: readonly string[];
   /**
-   * Commands that show the state of agents, in words without line ends. `until` waits for `state`, which
-   * shows everything by default.
+   * Extra commands, each of which formats an agent's state on one line. `until` matches against the
+   * view `state`, which shows all fields by default.
    */
   readonly views?: { readonly [command: string]: (state: object, agent: string) => string };
   /** The agents that a view shows if none is named; default: all. */
   shown?(options: O): readonly string[];
-  /** Lets boxes send before they sync, which is wrong: use it to see that mistake in the transcript. */
+  /**
+   * Lets boxes send before they sync, which is wrong: use it to see that mistake in the transcript.
+   */
   readonly sendBeforeSync?: boolean;
 }
 
@@ -122,7 +133,7 @@ export function formatKind(object: object): string {
   return kind in rest ? formatFields(rest) : `${kind} ${formatFields(rest)}`.trimEnd();
 }
 
-/** Any data. */
+/** Formats any value for a transcript. */
 export function formatValue(value: unknown): string {
   if (typeof value === "string") return formatText(value);
   if (value instanceof Map) {

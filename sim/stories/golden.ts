@@ -1,10 +1,12 @@
-// Golden transcripts: stories of a protocol as text files. A block has one or more commands, a line of four dashes, and
-// what happened; blank lines separate blocks, and lines that begin with # are comments. This file parses such a text
-// and rewrites it with what happens now. A teller interprets the commands.
+// Golden transcripts: stories of a protocol as text files. A block has one or more commands, a line
+// of four dashes, and the output; blank lines separate blocks, and lines that begin with # are
+// comments. This file parses such a text, has a `Teller` run the commands, and replaces the output.
 
 import { messageOf } from "../../core/error.ts";
 
-/** Carries out the commands of a golden transcript; {@linkcode Story} does it in a simulated world. */
+/**
+ * Carries out the commands of a golden transcript; {@linkcode Story} does it in a simulated world.
+ */
 export interface Teller {
   /**
    * Carries out one command.
@@ -32,10 +34,10 @@ interface Line {
 const rule = "----";
 
 /**
- * Replays the story of a golden transcript: the same comments and commands, with what happens now. A test passes if the
- * text comes back unchanged.
+ * Replays a golden transcript, and returns the same comments and commands with fresh output. A test
+ * passes if the text comes back unchanged.
  *
- * @example A store whose box crashes; the text would stand in a file.
+ * @example A store whose box crashes; the text would normally be in a file.
  * ```ts
  * import { retell, storyOf, kvsCast } from "ovid/sim";
  * import { assertEquals } from "@std/assert";
@@ -57,8 +59,8 @@ const rule = "----";
  * assertEquals(retell(text, { file: "crash.txt", teller: storyOf([kvsCast]) }), text);
  * ```
  *
- * @throws {SyntaxError} with file and line, if the text has no block, contains something that is not a
- * block, or a command fails.
+ * @throws {SyntaxError} with file and line, if the text has no block, contains something that is
+ * not a block, or a command fails.
  */
 export function retell(text: string, { file, teller }: RetellOptions): string {
   const paragraphs = paragraphsOf(text);
@@ -92,7 +94,10 @@ function isComment({ text }: Line): boolean {
   return text.startsWith("#");
 }
 
-/** The lines of a block before its four dashes. The lines after them are the old result, which will be replaced. */
+/**
+ * The lines of a block before its four dashes. The lines after them are the old result, which will
+ * be replaced.
+ */
 function headOf(lines: readonly Line[], file: string): readonly Line[] {
   const end = lines.findIndex(({ text }) => text === rule);
   const at = (line: Line | undefined) => `${file}:${line?.number}`;
@@ -103,7 +108,8 @@ function headOf(lines: readonly Line[], file: string): readonly Line[] {
   if (head.every(isComment)) {
     throw new SyntaxError(`${at(lines[end])}: no command stands before ${rule}`);
   }
-  // A blank line is missing, and rewriting would lose what follows.
+  // A comment or a second rule in the output means that a blank line is missing. Rewriting would
+  // lose the next block.
   const stray = lines.slice(end + 1).find((line) => isComment(line) || line.text === rule);
   if (stray !== undefined) {
     throw new SyntaxError(
@@ -121,7 +127,7 @@ function tellLine(teller: Teller, { number, text }: Line, file: string): void {
   }
 }
 
-/** What happened must still parse as what happened when the file is read again. */
+/** Throws if a line of output would be parsed as something else when the file is read again. */
 function requireLegible(lines: readonly string[], place: string): void {
   for (const line of lines) {
     if (line.trim() !== "" && line !== rule && !line.startsWith("#") && !line.includes("\n")) {

@@ -1,8 +1,9 @@
-// Tells what happens in a simulated world so that a person can follow it: which agent received which message, what each
-// disk holds, and what was noted and printed. Times are omitted, except for pauses, so that a change of the protocol
-// changes only the lines that it concerns.
+// Tells what happens in a simulated world so that a person can follow it: which agent received
+// which message, what each disk holds, and what was noted and printed. Times are omitted, except
+// for pauses, so that a change of the protocol changes only the lines that it concerns.
 //
-// A message is shown when its fate is known, and a record when it is durable: what follows from either comes after it.
+// A message is shown when it is delivered or lost, and a record when it is durable, so that effects
+// appear after their causes.
 
 import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import { describeRecord } from "../world/service_words.ts";
@@ -17,11 +18,14 @@ const pauseUsMin = 5000;
 
 interface Line {
   readonly atUs: number;
-  /** The agents or boxes that did it; several if they did the same at once. */
+  /** The agents or boxes that acted; several if they did the same thing at once. */
   readonly from: string[];
-  /** `->` a message arrived, `x` something was lost, `!` durable, `>` printed, `*` noted, `::` of a box, `=` a view. */
+  /**
+   * The kind of event: `->` delivered, `x` lost, `!` durable, `>` printed, `*` noted, `::` an event
+   * of a box, `=` a view.
+   */
   readonly sign: string;
-  /** The receivers, or the place. */
+  /** The receivers of a message, or "journal" for a record. */
   readonly to: string[];
   readonly text: string;
 }
@@ -162,7 +166,10 @@ export class Narrator {
     }
   }
 
-  /** Adds a line, or joins it to the last one if several agents do the same at once, or one does it to several. */
+  /**
+   * Adds a line, or joins it to the last one if several agents do the same at once, or one does it
+   * to several.
+   */
   #add(line: Line): void {
     const last = this.#lines.at(-1);
     if (

@@ -1,5 +1,6 @@
-// The commands of a golden transcript, carried out in a simulated world. Only the waits that agents draw are random:
-// every message takes the same time, every sync too, and a power cut loses what was not synced.
+// The commands of a golden transcript, carried out in a simulated world. Only the waits that agents
+// draw are random: every message takes the same time, every sync too, and a power cut loses what
+// was not synced.
 
 import { setHanging } from "../faults/injector.ts";
 import { damageNamedRow } from "../faults/store_damage.ts";
@@ -11,12 +12,18 @@ import { Narrator } from "./narrator.ts";
 import { toUs } from "../world/timeline.ts";
 import { World } from "../world/world.ts";
 
-/** A story is stable when nothing new happens for this long: longer than most agents wait for anything. */
+/**
+ * `stabilize` ends when nothing new happens for this long, which exceeds the timeouts of most
+ * agents.
+ */
 const quietMsDefault = 60;
 /** How long `stabilize` and `until` wait at most. */
 const timeoutMs = 5000;
 
-/** The options of `grid` that every cast has: the seed, and the duration of a message and of a sync in ms. */
+/**
+ * The options of `grid` that every cast has: the seed, and the duration of a message and of a sync
+ * in ms.
+ */
 const commonOptions = { seed: "1", latency: 0.5, sync: 0.1 };
 
 /** What a quiet block shows: lines that agents printed, and states that were asked for. */
@@ -98,8 +105,8 @@ export class Story implements Teller {
   }
 
   /**
-   * Shows only what agents print, and the states that were asked for, until the next {@linkcode take}: the command
-   * `quietly`.
+   * Shows only what agents print, and the states that were asked for, until the next
+   * {@linkcode take}: the command `quietly`.
    */
   hush(): void {
     this.#quiet = true;
@@ -127,7 +134,8 @@ export class Story implements Teller {
       seed: parseSeed(String(seed)),
       network: { latency: { minUs: latencyUs, maxUs: latencyUs } },
       disk: { sync: { minUs: syncUs, maxUs: syncUs }, tornTails: false },
-      // A fault is a line like any other: its consequences are part of the story.
+      // An agent's fault is printed like any other event, so that the transcript shows its
+      // consequences.
       allowFaults: true,
       sendBeforeSync: cast.sendBeforeSync ?? false,
     });
@@ -229,8 +237,8 @@ function parseCount(text: string): number {
 }
 
 /**
- * Whether a usage such as `FROM TO TYPE [COUNT]` allows so many words, not counting `->`. What stands in brackets is
- * given as a whole or not at all.
+ * Whether a usage such as `FROM TO TYPE [COUNT]` allows `count` words, not counting `->`. The words
+ * in brackets are given all together or not at all.
  */
 function allows(usage: string, count: number): boolean {
   const sizeOf = (words = "") => words === "" ? 0 : words.split(" ").length;
