@@ -1,5 +1,5 @@
-// Activities in an exploration. The attempts that run and the states of the stand-ins are part of what the judge
-// remembers, and each way in which an attempt can end is a move.
+// Activities in an exploration. The running attempts and the states of the stand-ins are part of
+// the judge's memory, and each way in which an attempt can end is a move.
 
 import type { ActivityStart } from "../../core/contract/activity.ts";
 import type { FaultKind } from "../../core/config/fault_kinds.ts";
@@ -25,7 +25,7 @@ interface Attempt {
   readonly box: string;
   readonly agent: string;
   readonly start: ActivityStart;
-  /** False once it was cancelled, or its box has crashed. It may still act. */
+  /** False once the attempt is cancelled, or its box has crashed. It may still take effect. */
   readonly isAwaited: boolean;
 }
 
@@ -34,7 +34,10 @@ export interface Outside {
   /** The state of each stand-in, by its name. */
   readonly states: ReadonlyMap<string, unknown>;
   readonly attempts: readonly Attempt[];
-  /** How many more attempts may fail. Each failure leads to another attempt, so there must be a bound. */
+  /**
+   * How many more attempts may fail. Each failure leads to another attempt, so there must be a
+   * bound.
+   */
   readonly failures: number;
 }
 
@@ -42,7 +45,7 @@ export function firstOutside(standIns: StandIns): Outside {
   return { states: statesOf(standIns), attempts: [], failures: 1 };
 }
 
-/** What is outside after a step of a box, which may have started and cancelled attempts. */
+/** Updates the running attempts after a box's step, which may have started or cancelled some. */
 export function attemptsAfter(outside: Outside, { to: { box, up }, outputs }: BoxStep): Outside {
   let { attempts } = outside;
   const giveUp = (is: (attempt: Attempt) => boolean) =>
@@ -61,7 +64,10 @@ export function attemptsAfter(outside: Outside, { to: { box, up }, outputs }: Bo
   return { ...outside, attempts };
 }
 
-/** What attempts have of their agents. Each step is committed at once, and no client subscribes. */
+/**
+ * Gives attempts access to their agents' definitions and states. In an exploration each step is
+ * committed at once, and no client subscribes.
+ */
 export function portsIn(
   grid: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,

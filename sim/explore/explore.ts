@@ -1,5 +1,6 @@
-// Explores a small grid exhaustively, within bounds: every order in which messages arrive or are lost, timers fire, and
-// boxes crash and restart. The search is breadth first, so it finds the shortest counterexample.
+// Explores a small grid exhaustively, within bounds: every order in which messages arrive or are
+// lost, timers fire, and boxes crash and restart. The search is breadth first, so it finds the
+// shortest counterexample.
 
 import type { Mismatch } from "../checker/expected.ts";
 import { encodeData } from "../../core/data/data.ts";
@@ -23,7 +24,10 @@ export interface Bounds {
   readonly losses: number;
   readonly timers: number;
   readonly crashes: number;
-  /** In how many steps of a path agents may draw a very small or a very large random number; default 0. */
+  /**
+   * In how many steps of a path agents may draw a very small or a very large random number; default
+   * 0.
+   */
   readonly draws?: number;
   /** The longest path. */
   readonly depth: number;
@@ -35,19 +39,22 @@ export interface Bounds {
   readonly once?: boolean;
 }
 
-/** Lines that are typed one right after the other, or what else happens outside the boxes. */
+/** A move from outside the boxes: lines typed in quick succession, or another external event. */
 export interface Act<S> {
   readonly agent: string;
   readonly lines: readonly string[];
-  /** Lines that repeat the request, typed after them. */
+  /** Lines that repeat the request, typed after `lines`. */
   readonly again?: readonly string[];
-  /** What happens in place of lines, in words, and the event by which the agent hears of it, if it does. */
+  /**
+   * An external event in place of lines: its description, and the device event that tells the agent
+   * of it, if any.
+   */
   readonly outside?: { readonly what: string; readonly event?: DeviceEvent };
-  /** What the judge remembers from then on. */
+  /** The judge's memory after this move. */
   readonly seen: S;
 }
 
-/** A grid to explore, and what must hold in every state of it. `S` is what its judge remembers. */
+/** A grid to explore, and what must hold in every state of it. `S` is the memory of its `judge`. */
 export interface Subject<S = unknown> {
   readonly name: string;
   /** What is explored, and what for, in one line. */
@@ -55,12 +62,12 @@ export interface Subject<S = unknown> {
   readonly grid: Grid;
   /** The grid for every start but the first; default `grid`. */
   readonly laterGrid?: Grid;
-  /** As a list, or by the names that the grid has for them. */
+  /** The agents' definitions: a list, or a map by the grid's names for their types. */
   readonly definitions: WorldOptions["definitions"];
   /**
-   * For grids whose agents assume that clocks run at about the speed of time: the clock of each box. The timers of all
-   * boxes then fire in the order in which they are due. Default: clocks are independent, and the time of each box advances
-   * only with its own timers.
+   * For grids whose agents assume that clocks run at about the speed of time: the clock of each
+   * box. The timers of all boxes then fire in the order in which they are due. Default: clocks are
+   * independent, and the time of each box advances only with its own timers.
    */
   readonly clocks?: ReadonlyMap<string, Clock>;
   /** When `lines` are typed, if there are `clocks`, in milliseconds after the start; default 0. */
@@ -74,12 +81,12 @@ export interface Subject<S = unknown> {
   readonly rounds?: readonly Partial<Bounds>[];
   /** Whether the judge looks at all boxes, and not only at the one that has taken a step. */
   readonly looksAtAll?: boolean;
-  /** What the judge remembers at first. It is part of the state, so keep it small. */
+  /** The judge's initial memory. It is part of every explored state, so keep it small. */
   readonly seen: S;
   /**
    * Judges a step of a box by its effects and the state after it.
    *
-   * @returns What to remember. It must not change `seen` itself.
+   * @returns The new memory. `seen` itself must not be changed.
    */
   judge(
     seen: S,
@@ -88,32 +95,35 @@ export interface Subject<S = unknown> {
     boxes?: readonly BoxState[],
   ): S;
   /**
-   * What is missing in a state in which nothing can happen any more, although no message was lost and no box has
-   * crashed; undefined if nothing is.
+   * Checks liveness in a final state that was reached without losses or crashes. Returns what has
+   * failed to happen, or undefined if all is well.
    */
   missing?(seen: S): string | undefined;
-  /** What somebody may do next, at any time, by what the judge remembers. */
+  /** The external moves, such as clients' requests, that are possible with this memory. */
   acts?(seen: S, boxes: readonly BoxState[]): readonly Act<S>[];
 }
 
 export interface Exploration {
-  /** How many different states of the whole grid were met, and how many steps lead to the farthest. */
+  /**
+   * How many distinct states of the whole grid were visited. `depth` is the number of steps to the
+   * farthest.
+   */
   readonly states: number;
   readonly depth: number;
   /** How many different states of single boxes there were. */
   readonly boxStates: number;
-  /** Whether every state within the bounds was met. */
+  /** Whether every state within the bounds was visited. */
   readonly complete: boolean;
   /** Whether agents have drawn random numbers. */
   readonly hasDrawn: boolean;
-  /** A violation, and the shortest way to it. */
+  /** A violation, and the shortest path to it. */
   readonly violation?: { readonly what: string } & Partial<Mismatch> & Counterexample;
 }
 
-/** The shortest way to a violation. */
+/** The shortest path to a violation. */
 export interface Counterexample {
   readonly steps: number;
-  /** What happens on it, line by line. `ovid explore --json` prints it under this name. */
+  /** The events on the path, line by line. `ovid explore --json` prints them under this name. */
   readonly story: readonly string[];
   /** The story as events, for a diagram. Each step takes a millisecond. */
   readonly events: readonly WorldEvent[];
@@ -125,33 +135,34 @@ class Violation extends Error {
   }
 }
 
-/** What may happen next, or what somebody may do. */
+/** A transition of the search: an event in the network or a box, or an external act. */
 type Move = Choice | { readonly kind: "act"; readonly act: Act<unknown> };
 
-/** What follows from a step of a box, in whichever state of the grid it is taken. */
+/** The cached effects of a box's step, which are the same in every state of the grid. */
 interface Effects {
   readonly sends: readonly { readonly link: number; readonly letter: Letter }[];
-  /** What the judge remembers after it, by what it has looked at. */
+  /** The judge's memory after the step, keyed by the memory and box states that the judge saw. */
   readonly judged: Map<number | string, Seen>;
 }
 
-/** Where the search is. */
+/** The position of the search: a state, and the transition being tried from it. */
 interface Way {
   state: number;
-  /** The step from there that is being taken: its move times the number of lucks, plus its luck. */
+  /** The transition being tried, encoded as `move * lucks.length + luck`. */
   turn: number | undefined;
 }
 
-/** The most that a budget can hold: no path is so long. */
+/** The largest budget that fits in an Int32Array. No path is that long. */
 const budgetMax = 2 ** 31 - 1;
 
 /** How far a search has come. */
 export type Progress = Pick<Exploration, "states" | "depth">;
 
 /**
- * Explores everything that can happen to `subject`. Messages from one box to another arrive in order, as on a
- * connection, unless `reorder` is true. Messages in flight survive a crash of their sender, and are lost if they arrive
- * while their receiver is down. It pauses after each state, and `next(true)` ends the search there.
+ * Explores everything that can happen to `subject`. Messages from one box to another arrive in
+ * order, as on a connection, unless `reorder` is true. Messages in flight survive a crash of their
+ * sender, and are lost if they arrive while their receiver is down. It pauses after each state, and
+ * `next(true)` ends the search there.
  *
  * @param changes Bounds that replace the subject's own.
  */
@@ -168,16 +179,16 @@ class Explorer {
   readonly #ids: readonly BoxId[];
   readonly #boxes: readonly ExploredBox[];
   readonly #whole: Whole;
-  /** A number for each message and each typed line. */
+  /** Interns inputs: each distinct message and typed line gets a number. */
   readonly #inputs = new Map<string, number>();
   readonly #letters: Letter[] = [];
-  /** By box and step. */
+  /** The cached effects, by the index of a box and the id of its step. */
   readonly #effects: readonly Effects[][];
-  /** For each state but the first, the state before it, and the move and the luck that lead from there. */
+  /** For each state but the first, its predecessor. `#turns` has the transition from there. */
   readonly #befores = [0];
   readonly #turns = [0];
   #telling: Telling | undefined;
-  /** Whether agents have drawn random numbers at all, and since this was last unset. */
+  /** Whether agents have ever drawn a random number. `#hasDrawn` says so for the latest move. */
   #hasEverDrawn = false;
   #hasDrawn = false;
 
@@ -196,7 +207,8 @@ class Explorer {
 
   *run(): Generator<Progress, Exploration, boolean> {
     const { row } = this.#whole;
-    // States are numbered as they are met, so their numbers are the queue of the search.
+    // States are numbered in the order of discovery, so counting up through them is the search's
+    // queue.
     const known = new RowSet(row.length);
     const way: Way = { state: 0, turn: undefined };
     let depth = 0;
@@ -228,7 +240,7 @@ class Explorer {
     }
   }
 
-  /** Adds the states that follow from that of `way`. Returns false if a bound has stopped it. */
+  /** Adds the successors of the current state. Returns false if a bound stops the search. */
   #expand(known: RowSet, way: Way, depth: number): boolean {
     const { row } = this.#whole;
     const bounds = this.#bounds;
@@ -272,7 +284,10 @@ class Explorer {
     this.#tell(name, text, { device: "terminal", event: { type: "line", text } }, luck);
   }
 
-  /** Gives an agent an event. Without one its box does nothing, but the judge looks again. */
+  /**
+   * Gives an agent a device event. Without an event the box takes no step, but the judge still
+   * runs.
+   */
   #tell(name: string, text: string, event: DeviceEvent | undefined, luck: Luck): void {
     const { grid } = this.#subject;
     const whole = this.#whole;
@@ -298,7 +313,7 @@ class Explorer {
     return [...acts.map((act) => ({ kind: "act", act } as const)), ...choices];
   }
 
-  /** Throws if something must still happen, and nothing can. */
+  /** Throws if no move is left although something must still happen. */
   #requireEnd(moves: readonly Move[]): void {
     const { once, losses, crashes } = this.#bounds;
     // A request that is never repeated may rightly get no answer.

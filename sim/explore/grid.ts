@@ -1,6 +1,6 @@
-// The agents of a grid file, with a few fixed requests of its clients, as something to explore: every order in which
-// messages arrive or are lost, timers fire and boxes crash. Its model must explain the answers on each way, and its
-// invariants must hold in each state.
+// Makes a subject for exploration from a grid file and a few fixed client requests. The search
+// tries every order in which messages arrive or are lost, timers fire and boxes crash. The grid's
+// model must explain the answers on each path, and its invariants must hold in each state.
 
 import { noEffect } from "../workload/template.ts";
 import { asNew } from "../../agents/new_group.ts";
@@ -29,11 +29,14 @@ import { attemptsAfter, firstOutside, nextAttempts, type Outside, portsIn } from
 import { typesIn } from "../world/definitions.ts";
 
 interface SeenCall {
-  /** How many calls of each client had ended when it began. This tells which calls came before which. */
+  /**
+   * How many calls of each client had ended when this call began, which gives the order of the
+   * calls.
+   */
   readonly since: readonly number[];
-  /** Whether its client has an answer, needs none, or has crashed. */
+  /** Whether the call's client has an answer, needs none, or has crashed. */
   readonly ended: boolean;
-  /** Which of the possible requests it is. */
+  /** The index of this call's request among the script's alternatives. */
   readonly choice: number;
   readonly result?: Json;
 }
@@ -48,13 +51,13 @@ interface GridSeen {
   readonly outside: Outside;
 }
 
-/** By client and turn, the requests of which one is made. */
+/** By client and turn, the alternative requests. The search tries each of them. */
 type Script = readonly (readonly (readonly Asked[])[])[];
 
 /** The box of each client. */
 type Homes = readonly (string | undefined)[];
 
-/** How many requests are made. */
+/** How many clients there are, and how many requests each makes. */
 export interface ScriptSizes {
   readonly clients: number;
   readonly requests: number;
@@ -63,9 +66,9 @@ export interface ScriptSizes {
 const calm = { losses: 0, timers: 0, crashes: 0 };
 
 /**
- * What to explore of a grid file with a "simulation".
+ * Makes the subject to explore from a grid file with a "simulation".
  *
- * @throws {TypeError} if that cannot be explored.
+ * @throws {TypeError} if the grid cannot be explored.
  */
 export function gridSubject(parts: GridSimulation, { clients, requests }: ScriptSizes): Subject {
   const { name, grid: own, definitions, simulation: { faults, doc = "" } } = parts;
@@ -200,7 +203,7 @@ function validateHistory(
   const verdict = checkLinearizable(history, model);
   if (verdict.kind !== "not linearizable") return undefined;
   const { clash, others } = verdict;
-  // What is wrong with a single answer shows only beside the other calls.
+  // If a single call is wrong, show the other calls too, since only they explain why.
   const lines = [...clash.length === 1 ? others : [], ...clash].map((
     { client, operation, result },
   ) =>
@@ -213,7 +216,7 @@ function validateHistory(
   return wrong === undefined ? [what] : [what, { expected: wrong.expected, seen: wrong.seen }];
 }
 
-/** The calls after a step of a box: some may have ended. */
+/** Updates the calls after a box's step, which may have answered some or crashed their clients. */
 function callsAfter(
   script: Script,
   homes: Homes,
@@ -278,7 +281,7 @@ function printedIn({ outputs }: BoxStep): { agent: string; text: string }[] {
   );
 }
 
-/** The calls with times that put them in the order that they had. */
+/** Turns the calls into a history, with made-up times that keep their order. */
 function historyOf(script: Script, calls: GridSeen["calls"]): Call[] {
   const all = calls.flat();
   const sumOf = ({ since }: SeenCall) => since.reduce((sum, count) => sum + count, 0);
@@ -302,7 +305,7 @@ function historyOf(script: Script, calls: GridSeen["calls"]): Call[] {
   );
 }
 
-/** The states of all boxes, as invariants look at them. */
+/** Presents the states of all boxes as the world that invariants read. */
 function watchedIn(
   boxes: readonly BoxState[],
   { grid, printed, outside, definitions }:
@@ -313,7 +316,7 @@ function watchedIn(
   return {
     grid,
     types: typesIn(grid, definitions),
-    // The time of day of an explored box is its own time.
+    // An explored box's time of day equals its monotonic time.
     now,
     wallNow: Math.floor(now),
     activities: { states: outside.states },

@@ -25,10 +25,10 @@ export class Numbered<K, T> {
   }
 }
 
-/** The item of a list that must be there. */
+/** Returns `list[index]`, and asserts that it exists. */
 export function at<T>(list: readonly T[], index: number): T {
   const item = list[index];
-  // Checked first, since building the message takes longer than most steps.
+  // Test before calling `assert`, since building its message takes longer than most steps.
   if (item === undefined) assert(false, `there is an item ${index}`);
   return item;
 }

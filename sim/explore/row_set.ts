@@ -1,11 +1,14 @@
-// A set of rows of 32-bit integers, all of one width, in a single array. It keeps and compares whole rows, so two
-// different rows are never taken for one; the hash only says where to look.
+// A set of rows of 32-bit integers, all of one width, in a single array. It keeps and compares
+// whole rows, so two different rows are never taken for one; the hash only says where to look.
 
 /** Rows are numbered from 0, in the order in which they were added. */
 export class RowSet {
   readonly #width: number;
   #rows: Int32Array;
-  /** An open-addressing table of pairs: the number of a row plus 1, or 0 if the slot is free, and the row's hash. */
+  /**
+   * An open-addressing table of pairs: the number of a row plus 1, or 0 if the slot is free, and
+   * the row's hash.
+   */
   #slots = new Int32Array(2 * 1024);
   #size = 0;
 

@@ -1,8 +1,9 @@
-// The states of each box in an exploration, with the result of each input. A box depends
-// only on its own state, so each of its steps runs once, in however many states of the grid it occurs. A host
-// cannot be copied, so the life of the box is replayed. For equal states to behave equally, everything that
-// decides what happens next must be part of the state. So each life of a box draws the same number again and again, unless
-// chance decides otherwise for one step.
+// The states of each box in an exploration, with the result of each input. A box depends only on
+// its own state, so each of its steps is computed once and reused in every state of the grid. A
+// host cannot be copied, so a state is restored by replaying the inputs since the box started.
+// Equal states must behave equally, so there is no hidden random generator: between two starts a
+// box always draws the same number, unless the search picks a low or a high one for a step
+// (`Luck`).
 
 import { copyData, encodeData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -21,7 +22,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
 import { Numbered } from "./numbered.ts";
 
-/** What may happen to a running box. `timer`: its clock advances until the next timer is due. */
+/** An input to a running box. For `timer`, the box's clock advances until the next timer is due. */
 type BoxInput = Input | { readonly kind: "timer" };
 
 export interface AgentCopy {
@@ -43,7 +44,10 @@ export interface BoxState {
   readonly wakeAt: number | undefined;
   /** `wakeAt` in microseconds of the time that all boxes share, if they do. */
   readonly dueUs: number | undefined;
-  /** The contents of its disk, and the same as text: different journals may have the same contents. */
+  /**
+   * The records on the box's disk. `durable` encodes the state that they give, which different
+   * journals may share.
+   */
   readonly images: ReadonlyMap<AgentId, DurableImage>;
   readonly durable: string;
 }
@@ -56,17 +60,20 @@ export interface BoxStep extends Pick<Batch, "appends" | "sends" | "outputs" | "
   readonly hasDrawn: boolean;
 }
 
-/** Which random numbers a step draws: the usual one of its box, a very small one, or a very large one. */
+/**
+ * Which random numbers a step draws: the usual one of its box, a very small one, or a very large
+ * one.
+ */
 export type Luck = "usual" | "low" | "high";
 
-/** An input, and what the box's clock showed; undefined if that clock runs by itself. */
+/** An input, and the time on the box's clock; `now` is undefined if the boxes share no time. */
 interface TimedInput {
   readonly input: BoxInput;
   readonly now: number | undefined;
   readonly luck: Luck;
 }
 
-/** How a box reached a state: the start of its life, and its inputs since. */
+/** How a box reached a state: its latest start, and its inputs since. */
 interface Origin {
   readonly life: Life;
   readonly inputs: readonly TimedInput[];
@@ -101,13 +108,16 @@ export interface BoxOptions {
 /** How many steps in a row a box may take before it must be idle. */
 const stepsMax = 1000;
 
-/** How often a step may draw the same number. Then it gets others, since it may draw until it likes one. */
+/**
+ * How often a step may draw the same number. After that the numbers vary, since the step may be
+ * drawing until one suits it.
+ */
 const sameDrawsMax = 100;
 
-/** More different inputs than a Map can hold. */
+/** An upper bound on the number of distinct inputs: more than a Map can hold. */
 const inputsMax = 2 ** 25;
 
-// The numbers of inputs. The inputs of callers begin at `firstKey`.
+// The cache keys of the built-in inputs. The keys of the caller's inputs begin at `firstKey`.
 const crashKey = 0;
 const startKey = 1;
 const timerKey = 2;
@@ -131,7 +141,7 @@ export const nothing = {
 export class ExploredBox {
   readonly #options: BoxOptions;
   readonly #known = new Numbered<string, Known>();
-  /** A number from 1 for each shared time at which the box has taken a step. */
+  /** Numbers the shared times at which the box has taken a step, from 1. */
   readonly #times = new Map<number, number>();
   #steps = 0;
 
@@ -174,7 +184,10 @@ export class ExploredBox {
     return this.#computeStep(from, { kind: "timer" }, timerKey, us, luck);
   }
 
-  /** @param id Distinguishes this input from all others that this box may get: a whole number from 0. */
+  /**
+   * @param id Distinguishes this input from all others that this box may get: a whole number from
+   * 0.
+   */
   stepFrom(from: BoxState, input: Input, id: number, us: number | undefined, luck: Luck): BoxStep {
     return this.#computeStep(from, input, firstKey + id, us, luck);
   }
@@ -230,7 +243,8 @@ export class ExploredBox {
     return this.#known.intern(text, (id) => {
       const agents = new Map(copyData(run.agents()).map(({ agent, ...copy }) => [agent, copy]));
       const dueUs = wakeAt === undefined ? undefined : this.#options.clock?.reaches(wakeAt);
-      // An agent with records has started before, even if they have left no trace.
+      // Include which agents have records: they have started before, even if their state does not
+      // show it.
       const durable = encodeData([host.snapshot(), [...images.keys()]]);
       return {
         state: { id, box: host.box, agents, up: true, life, now, wakeAt, dueUs, images, durable },
@@ -241,7 +255,7 @@ export class ExploredBox {
   }
 }
 
-/** One life of a box, from its start on. */
+/** One incarnation of a box: its host, from a start until a crash. */
 class Run {
   readonly host: Host;
   readonly life: number;
@@ -260,7 +274,8 @@ class Run {
     this.now = now;
     this.images = new Map(images);
     this.#luck = luck;
-    // Each life draws its own numbers: a nonce that was used before a crash must not come again.
+    // Each incarnation draws different numbers, so that a nonce from before a crash is not
+    // repeated.
     const usual = this.life * 0.618_033_988_75 % 1;
     const numbers = { usual, low: usual / 100, high: 1 - usual / 100 };
     const random = () => {
@@ -282,7 +297,7 @@ class Run {
     return this.#runUntilIdle(this.host.step(this.now, []));
   }
 
-  /** All agents themselves, not copies. */
+  /** All agents with their live states, which are not copied. */
   agents(): (AgentCopy & { readonly agent: AgentId })[] {
     return this.host.agents.map((agent) => {
       const { status = "idle", state = {} } = this.host.inspect(agent) ?? {};
@@ -290,7 +305,7 @@ class Run {
     });
   }
 
-  /** Everything that decides what happens next. */
+  /** Encodes everything that determines the box's next steps. */
   text(): string {
     const { life, now, host: { timers } } = this;
     return encodeData([life, now, timers, this.agents(), [...this.images.keys()]]);
@@ -299,7 +314,8 @@ class Run {
   /** Runs the host until it is idle. */
   #runUntilIdle(first: Batch): Omit<BoxStep, "id" | "to"> {
     const batches = [first];
-    // Work that has become due goes on by a timer of no length, which is no choice of its own.
+    // Due work continues by a timer with no delay. Fire that timer at once, since it is no choice
+    // of the search.
     const hasDueWork = () => {
       const { name, at = Infinity } = this.host.nextTimer ?? {};
       return (name === workTimer || name === dueTimer) && at <= this.now;

@@ -1,19 +1,19 @@
-// The counterexample that an exploration has found, as lines and as events for a picture. Only the replay of that one
-// path is told, since a line takes longer to build than a step.
+// Describes a counterexample as lines of text, and as events for a diagram. Only the replay of that
+// one path is described, since building a line takes longer than a step.
 
 import { withoutTags } from "../../core/contract/tags.ts";
 import { type BoxEvent, describeEvent, type Mail, type WorldEvent } from "../world/event.ts";
 import type { BoxStep, Luck } from "./state.ts";
 
-/** An event at a moment that is still to be set. */
+/** An event without its timestamp. */
 type Untimed<E = WorldEvent> = E extends WorldEvent ? Omit<E, "atUs"> : never;
 
 export class Telling {
   readonly lines: string[] = [];
-  /** Each step takes a millisecond. */
+  /** The events for a diagram, in which each step takes a millisecond. */
   readonly events: WorldEvent[] = [];
   #atUs = 0;
-  /** When each message was sent that is on its way, by link. */
+  /** By link, the send time of each message in flight. */
   readonly #sentAtUs = new Map<number, number[]>();
 
   /** Begins the next step of the path. */
@@ -28,7 +28,7 @@ export class Telling {
     this.events.push({ ...event, atUs: this.#atUs } as WorldEvent);
   }
 
-  /** The message at this index of a link meets its fate. */
+  /** Describes the delivery or the loss of the message at `index` on a link. */
   pass(link: number, index: number, mail: Pick<Mail, "envelope" | "fate" | "from" | "to">): void {
     const { envelope: { from, to, message }, fate } = mail;
     const { type, ...body } = withoutTags(message);
@@ -38,10 +38,10 @@ export class Telling {
     this.say(line, { kind: "mail", ...mail, sentAtUs });
   }
 
-  /** A box takes a step, and sends a message on each of `links`. */
+  /** Describes a box's step, which sends a message on each of `links`. */
   step(step: BoxStep, links: readonly number[]): void {
     for (const event of effectsOf(step)) {
-      // Time means nothing here: it stands still until a timer fires.
+      // The line shows no time, since time advances only when a timer fires.
       this.say(`    ${describeEvent(event)}`, event);
     }
     for (const link of links) this.#sentAtUs.getOrInsertComputed(link, () => []).push(this.#atUs);

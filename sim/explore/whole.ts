@@ -1,6 +1,6 @@
-// The state of a whole grid as a row of numbers. Each state of a box, each content of a link and each memory of the
-// judge exists once, and has a number. So rows are equal for equal states and for no others, and a step changes a few
-// numbers in place.
+// The state of a whole grid as a row of numbers. Each state of a box, each content of a link and
+// each memory of the judge is interned, and has a number. So two rows are equal exactly if their
+// states are, and a step changes a few numbers in place.
 
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { at, Numbered } from "./numbered.ts";
@@ -18,12 +18,15 @@ export interface Seen {
   readonly value: unknown;
 }
 
-/** The messages in flight on a link, oldest first, and the queues that a step has made of it so far. */
+/**
+ * The messages in flight on a link, oldest first, with cached queues that have one message more or
+ * less.
+ */
 interface Queue {
   readonly id: number;
   readonly letters: readonly Letter[];
   readonly with: Map<Letter, Queue>;
-  /** By the index of the letter that is gone. */
+  /** The queues with one message removed, by that message's index. */
   readonly without: Queue[];
 }
 
