@@ -1,14 +1,15 @@
-// `applyGrid`: joins the change of a running grid (admin/apply/apply.ts) with its rehearsal, since boxes know nothing of the
-// simulator. Both are only loaded by a call.
+// `applyGrid`: combines the change of a running grid (admin/apply/apply.ts) with its rehearsal,
+// since boxes know nothing of the simulator. Both are imported lazily.
 
 import type { AppliedGrid, ApplyGridOptions } from "../../admin/apply/options.ts";
 import { type LoadedGrid, loadGrid } from "../../admin/load.ts";
 import type { CodeWatch } from "./load.ts";
 
 /**
- * Changes a running grid, as `ovid apply GRID --yes` does: it compares the file with the grid that runs, rehearses it in the simulator,
- * waits for the new boxes, and follows the change to its end. It starts no box. Once the boxes have agreed on the change,
- * they finish it without this call; another call follows the same change.
+ * Changes a running grid, as `ovid apply GRID --yes` does: it compares the file with the grid that
+ * runs, rehearses it in the simulator, waits for the new boxes, and follows the change to its end.
+ * It starts no box. Once the boxes have agreed on the change, they finish it without this call;
+ * another call follows the same change.
  *
  * @example
  * ```ts ignore
@@ -20,15 +21,16 @@ import type { CodeWatch } from "./load.ts";
  * ```
  *
  * @param next The grid that is to run: a loaded one, or the path of its file.
- * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `apply.unsupported` or `apply.conflict`. Unless that is
- * `apply.unfinished`, this change has not begun, and will not.
+ * @throws {OvidError} with a {@linkcode GridErrorCode}, such as `apply.unsupported` or
+ * `apply.conflict`. Unless that is `apply.unfinished`, this change has not begun, and will not.
  */
 export function applyGrid(
   next: LoadedGrid | string,
   options?: ApplyGridOptions,
 ): Promise<AppliedGrid>;
 /**
- * The same, if the boxes run `grid`; otherwise the change is refused. With the option `plan`, no box needs to run.
+ * Changes a running grid, but refuses unless the boxes run `grid`. With the option `plan`, no box
+ * needs to run.
  *
  * @param grid The grid that runs: a loaded one, or the path of its file.
  * @param next The grid that is to run.
@@ -52,7 +54,7 @@ export async function applyGrid(
 }
 
 /**
- * {@linkcode applyGrid} for the command.
+ * The body of {@linkcode applyGrid}, which `ovid apply` calls directly.
  *
  * @param given The grid that runs, if the user has named it.
  */

@@ -1,5 +1,5 @@
-// A grid that a test gives as an object, with imported values where a file has paths. It is turned into the text of a
-// file, so that both are checked alike.
+// A grid that a test gives as an object, with imported values where a file has paths. It is turned
+// into the text of a file, so that both are checked alike.
 
 import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
@@ -9,7 +9,10 @@ import type { ScriptedClient } from "../workload/scripted_client.ts";
 import type { Workload } from "../workload/workload.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 
-/** What a grid file has. In place of the path of a module it may have the default export of that module. */
+/**
+ * The content of a grid file. In place of the path of a module it may have that module's default
+ * export.
+ */
 export interface GridObject {
   /** The agents by their names. */
   readonly agents: {
@@ -34,7 +37,7 @@ export interface GridObject {
   readonly [key: string]: unknown;
 }
 
-/** A grid to load. Only an object has more than a path. */
+/** A grid to load. For a grid file only `path` is set; a grid object sets the other fields too. */
 export interface GridSource {
   readonly path: string;
   readonly text?: string;
@@ -58,7 +61,7 @@ export function sourceOfObject(grid: GridObject): GridSource {
       );
     }
     definitions.push(definition);
-    // No simulation runs the real activities.
+    // Drop imported activities, since no simulation runs the real ones.
     return {
       ...entry,
       type: definition.type,

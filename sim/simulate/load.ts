@@ -26,12 +26,14 @@ export interface CodeWatch {
 }
 
 interface CodeOptions extends ModuleOptions {
-  /** Only a program that owns its process has one. */
+  /**
+   * Set only by a program that owns its process, such as `ovid sim`, since the watch may end it.
+   */
   readonly watch?: CodeWatch | undefined;
 }
 
 export interface SimulatedFile extends GridFile {
-  /** As the user wrote it. */
+  /** The path as the user wrote it. */
   readonly path: string;
 }
 
@@ -49,7 +51,7 @@ export async function readSimulatedFile(
 /**
  * The agents of a grid file, without its "simulation".
  *
- * @param what What the watch calls a type, before its name.
+ * @param what The words that precede a type's name in the watch's messages.
  * @throws {OvidError} `grid.invalid`.
  */
 export function codeOf(
@@ -119,7 +121,10 @@ export function withWrappedChecks(parts: GridSimulation, wrap: CodeWatch["over"]
   return { ...parts, invariants, ...standIns && { standIns } };
 }
 
-/** A generator works only after it has returned, so each of its resumptions is watched. */
+/**
+ * Watches each `next()` of a scripted client, since a generator's code runs then, and not when
+ * `run` is called.
+ */
 function watchedClient(client: ScriptedClient, watch: CodeWatch): ScriptedClient {
   const step = { "a step": <T>(act: () => T) => act() };
   const { "a step": watched } = watch.over(step, `scripted client ${client.name}`);

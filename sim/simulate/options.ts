@@ -1,10 +1,14 @@
-// The options of `simulate`. Tests in JavaScript have no compiler that would notice a misspelt one.
+// Validates the options of `simulate`, since a test in JavaScript has no compiler to notice a
+// misspelt one.
 
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
 import { oneOf, perhaps, show } from "../../core/text/wording.ts";
 import { parseSeed } from "../../core/random.ts";
 
-/** What runs can leave untested: lines of handlers that never ran, and requests that never changed anything. */
+/**
+ * What runs can leave untested: lines of handlers that never ran, and requests that never changed
+ * anything.
+ */
 export type UntestedKind = "lines" | "requests";
 
 export const untestedKinds: readonly UntestedKind[] = ["lines", "requests"];
@@ -13,17 +17,29 @@ export const untestedKinds: readonly UntestedKind[] = ["lines", "requests"];
 export interface SimulateOptions {
   /** How many seeds to run. Default: 100. */
   readonly runs?: number | undefined;
-  /** The first seed, from which the others count up. Default: 1, so that a test does the same every time. */
+  /**
+   * The first seed, from which the others count up. Default: 1, so that a test does the same every
+   * time.
+   */
   readonly seed?: number | bigint | string | undefined;
   /** Kinds of faults to leave out. Default: none. */
   readonly without?: readonly FaultKind[] | "all" | undefined;
   /** Whether to shorten the story of a failure, for at most 15 s. Default: true. */
   readonly shrink?: boolean | undefined;
-  /** Ends the search after the current run. `simulate` then throws the signal's reason, or the failure that it has found. */
+  /**
+   * Ends the search after the current run. `simulate` then throws the signal's reason, or the
+   * failure that it has found.
+   */
   readonly signal?: AbortSignal | undefined;
-  /** Fails if a line of a handler never ran, or a request never changed anything; `true` is both. Default: false. */
+  /**
+   * Fails if a line of a handler never ran, or a request never changed anything; `true` is both.
+   * Default: false.
+   */
   readonly failOnUntested?: boolean | "lines" | "requests" | undefined;
-  /** What may stay untested, such as `"listing.ts:60-62"`, `"listing.ts"` or `"listings.remove"`. Default: nothing. */
+  /**
+   * What may stay untested, such as `"listing.ts:60-62"`, `"listing.ts"` or `"listings.remove"`.
+   * Default: nothing.
+   */
   readonly acceptUntested?: readonly string[] | undefined;
 }
 
@@ -40,7 +56,10 @@ export interface Settings {
 /** What must have been tested. */
 export interface Demand {
   readonly kinds: readonly UntestedKind[];
-  /** The exceptions: `FILE`, `FILE:LINE`, `FILE:FIRST-LAST`, an agent type without counted lines, or `AGENT.REQUEST`. */
+  /**
+   * The exceptions: `FILE`, `FILE:LINE`, `FILE:FIRST-LAST`, an agent type without counted lines, or
+   * `AGENT.REQUEST`.
+   */
   readonly accepted: readonly string[];
 }
 

@@ -1,4 +1,5 @@
-// The rehearsal of `applyGrid`: runs seeds of a change for some time, and explains the first failure that is its fault.
+// The rehearsal of `applyGrid`: simulates a change with many seeds for some time, and explains the
+// first failure that the change causes.
 
 import { dirname, join } from "@std/path";
 import type { LoadGridOptions } from "../../admin/grid_file.ts";
@@ -17,18 +18,20 @@ import { type CodeWatch, loadRehearsed, readSimulatedFile } from "./load.ts";
 import type { Rehearsed } from "../../admin/apply/apply.ts";
 
 export interface RehearseOptions {
-  /** No seed begins after this time. To look into a failure may take as long again. */
+  /** No seed starts after this time. Investigating a failure may take as long again. */
   readonly timeMsMax: number;
   /** No seed begins after this many runs; default 200. */
   readonly runsMax?: number | undefined;
-  /** Boxes that do not answer. Those that the new grid still has are taken to come back. */
+  /** Boxes that do not answer. Those that the new grid still has are assumed to come back. */
   readonly lost?: readonly string[] | undefined;
   readonly load?: LoadGridOptions | undefined;
-  /** The texts of the two files, which are then not read. */
+  /** The contents of the two grid files; if given, the files are not read. */
   readonly texts?: readonly [from?: string | undefined, to?: string | undefined];
-  /** Whether no file has the first text any more. The command that repeats a failure then needs one. */
+  /**
+   * Whether the running grid is in no file. The user must then write it to one to repeat a failure.
+   */
   readonly isUnfiled?: boolean | undefined;
-  /** Ends the rehearsal after the current run, by throwing its reason. */
+  /** Ends the rehearsal after the current run, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   readonly watch?: CodeWatch | undefined;
   /** Called after each run. */
@@ -37,7 +40,10 @@ export interface RehearseOptions {
 
 const runsDefault = 200;
 
-/** How many seeds the old grid gets to show that a failure is its own, beyond as many as it took to find. */
+/**
+ * To tell whether the old grid fails by itself, it runs this many more seeds than it took to find
+ * the failure.
+ */
 const controlRunsMin = 20;
 
 /**
@@ -84,7 +90,7 @@ export async function rehearseChange(
   if (whyIdle !== undefined) {
     const after = rehearsal.after();
     const plain = after === undefined ? [] : [{ scenario: after, name: to }];
-    // A fault of both grids shows with the seed that has shown it in the old one.
+    // Start at the seed that failed in the old grid: it will also show a bug that both grids have.
     const all = [...plain, named(rehearse(true))];
     failed = await search.inTurns(all, own?.seed, isBeforeChange);
     const how = `without clients${after === undefined ? "" : `, and ${to} by itself`}`;
@@ -129,7 +135,10 @@ class Search {
     this.#options = options;
   }
 
-  /** Runs each seed in each scenario until one fails; at least the first. */
+  /**
+   * Runs each seed in each scenario until one fails. The first seed always runs, whatever the
+   * limits.
+   */
   async inTurns(
     all: readonly Named[],
     first = "1",
@@ -152,7 +161,9 @@ class Search {
     }) ?? undefined;
   }
 
-  /** A failure of the scenario, if one is about as easy to find as the one that has just been found. */
+  /**
+   * Searches a scenario for a failure, with about the effort that the rehearsal has taken so far.
+   */
   async failureOf(scenario: Scenario | undefined): Promise<Result | undefined> {
     return scenario && await searchSeeds({
       first: 1n,
@@ -168,7 +179,7 @@ class Search {
     await stretch.next();
     this.#options.signal?.throwIfAborted();
     const result = judgeSeed(scenario, seed, { brief: true });
-    // The caller may want to print.
+    // Restore `console.log` first, since `onProgress` may print.
     stretch[Symbol.dispose]();
     this.runs++;
     this.#options.onProgress?.({ runs: this.runs });

@@ -28,23 +28,26 @@ import { loadSimulation, readSimulatedFile } from "./load.ts";
 
 /** What {@linkcode simulate} has run, all without a failure. */
 export interface SimulationSummary {
-  /** How many seeds. */
+  /** How many seeds ran. */
   readonly runs: number;
-  /** The first of them, in decimal digits. */
+  /** The first seed, in decimal digits. */
   readonly seed: string;
   /** How many events all runs had together. */
   readonly events: number;
-  /** How much virtual time they took together, in milliseconds. */
+  /** The total virtual time of all runs, in milliseconds. */
   readonly virtualMs: number;
   /** The hash that `ovid sim` prints for the same seeds, on every machine and in every runtime. */
   readonly hash: string;
   /** How often each mark was reached, such as `fault.kill`. */
   readonly reached: { readonly [mark: string]: number };
-  /** What was not tested, such as the lines that never ran, and what to write next, as lines to print. */
+  /**
+   * What was not tested, such as the lines that never ran, and what to write next, as lines to
+   * print.
+   */
   readonly advice?: readonly string[];
 }
 
-/** A longer story is better than a test that times out without any. */
+/** Limits the time for shrinking: a long story is better than a test that times out with none. */
 const shrinkMsMax = 15_000;
 
 export async function search(
@@ -76,7 +79,7 @@ export async function search(
   const seeds = { first, changes, runsMax: runs };
   const found = await searchSeeds({ ...seeds, runners: [run], isWanted: isFailure });
   stretches[Symbol.dispose]();
-  // Otherwise a run that was too hard to judge.
+  // If no run has failed, report any whose history was too hard to judge.
   const failed = found ?? summary.failures[0];
   if (failed !== undefined) throw await explain(source, inOwnFiles(failed, modules), settings);
   if (summary.missed.length > 0) {
@@ -86,7 +89,7 @@ export async function search(
   const { events, virtualMs, hash, tallies } = summary;
   const unsent = scenario.unsent?.(summary.isReached) ?? [];
   const advice = [...wrappedList("Requests that were never sent:", unsent), ...summary.advice];
-  // Few tests print the advice.
+  // Print these warnings here, since few tests print the advice.
   const warnings = ignoredResults(parts.invariants, summary.isReached);
   if (warnings.length > 0) console.warn(warnings.join("\n"));
   const objection = untested.objection(demand, summary.isReached, '"acceptUntested"');
@@ -108,7 +111,7 @@ export async function search(
 function sourceOf(grid: string | URL | GridObject): GridSource {
   if (typeof grid === "string") return { path: grid };
   if ("agents" in fieldsOf(grid)) return sourceOfObject(grid as GridObject);
-  // The URL of a test that runs in a simulated browser is of another class.
+  // Avoid `instanceof URL`: a test in a simulated browser has another URL class.
   if (String(grid).startsWith("file:")) {
     return { path: relative(Deno.cwd(), fromFileUrl(String(grid))) };
   }
@@ -136,7 +139,10 @@ async function load(
   };
 }
 
-/** In vitest, the frames of imported modules have plain paths. */
+/**
+ * Rewrites the paths in an error's stack as file URLs. In vitest, the frames of imported modules
+ * have plain paths.
+ */
 function stackWithUrls(error: unknown): string {
   return String(fieldsOf(error).stack).replace(
     /^(\s+at (?:.*? \()?)(?:\/|(?=[A-Za-z]:[\\/]))/gm,
@@ -144,14 +150,17 @@ function stackWithUrls(error: unknown): string {
   );
 }
 
-/** What repeats a failure of a grid that has no file. */
+/** The call of `simulate` that reproduces a failure of a grid that has no file. */
 function repeatCall(seed: string, { without }: Settings): string {
   const kinds = faultNames.every((kind) => without.includes(kind)) ? "all" : without;
   const more = kinds.length === 0 ? "" : `, without: ${JSON.stringify(kinds)}`;
   return `simulate(grid, { seed: "${seed}", runs: 1${more} })`;
 }
 
-/** Repeats a failure with modules that are loaded again, as its command would, and shortens it. */
+/**
+ * Reproduces a failure with freshly loaded modules, as its command would, shrinks it, and makes its
+ * error.
+ */
 async function explain(
   source: GridSource,
   failed: Result,
@@ -169,7 +178,8 @@ async function explain(
   let result = failed;
   if (failed.verdict !== "determinism") {
     const again = inOwnFiles(checkDeterminism(scenario, seed, { changes }), modules);
-    // A failure in a copy of a module, whose lines were counted, does not name its place.
+    // Prefer the repeated run: the first may have run instrumented copies of modules, whose errors
+    // name no place.
     const isSame = again.hash === failed.hash && again.verdict === failed.verdict;
     result = isSame ? again : confirmFailure(failed, again);
   }
@@ -206,7 +216,10 @@ function inOwnFiles(result: Result, modules: UserModules): Result {
   return failure === undefined ? result : { ...result, failure: modules.inOwnFiles(failure) };
 }
 
-/** Begins the stack at the place where the user's code threw, if it did: test runners show that line. */
+/**
+ * Begins the stack at the place where the user's code threw, if it did: test runners show that
+ * line.
+ */
 function withPlace(error: SimulationError, place: string | undefined): SimulationError {
   const head = `${error.message}\n`;
   if (place === undefined || error.stack === undefined) return error;

@@ -29,7 +29,7 @@ export interface SimulationFile {
 
 /** How the modules of a simulation are loaded. */
 export interface ModuleOptions extends LoadOptions {
-  /** What a test has imported itself, by the paths that the grid has in its place. */
+  /** The modules that a test has imported itself, by the placeholder paths in its grid. */
   readonly given?: ReadonlyMap<string, unknown> | undefined;
 }
 
@@ -42,7 +42,7 @@ interface Exports {
   readonly "stand-in": StandIn;
 }
 
-/** How modules of each kind export it, and what is wrong with something else. */
+/** For each kind of module, the form of its default export and the function that validates it. */
 const kinds = {
   workload: { form: "defineWorkload({ ... })", validateDefinition: validateWorkload },
   "scripted client": {
@@ -57,8 +57,8 @@ const kinds = {
 /**
  * Validates the "simulation" of a grid file.
  *
- * @param runModules Whether the modules that it names are loaded, which runs their code; otherwise the result has no
- * parts.
+ * @param runModules Whether the modules that it names are loaded, which runs their code; otherwise
+ * the result has no parts.
  */
 export async function readSimulation(
   path: string,
@@ -86,7 +86,7 @@ export async function readSimulation(
   return { parts: isWhole ? parts : undefined, problems: all, notRun };
 }
 
-/** The loading of a grid's modules, and what has come of it so far. */
+/** The state of loading a grid's modules: the options, and the problems so far. */
 interface Loading extends ModuleOptions {
   readonly path: string;
   readonly file: GridFile;
@@ -140,7 +140,10 @@ async function loadParts(simulation: Simulation, loading: Loading) {
   };
 }
 
-/** The default export of a module, by the rules of plugins. If it cannot be used, that is reported where the grid names it. */
+/**
+ * Loads a module's default export, by the same rules as a plugin. A problem is reported at the
+ * place where the grid names the module.
+ */
 async function load<K extends keyof Exports>(
   loading: Loading,
   kind: K,

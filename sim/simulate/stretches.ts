@@ -1,5 +1,6 @@
-// Cuts a long search into short stretches. A stretch has the process to itself, as `ovid sim` has: its time zone is UTC,
-// and `console.log` prints nothing. Between stretches a test runner and other tests find all as they left it.
+// Divides a long search into time slices, called stretches. During one, the process is set up as
+// for `ovid sim`: its time zone is UTC, and `console.log` prints nothing. Between stretches both
+// are restored, and a test runner and other tests can run.
 
 import { turnOfEventLoop } from "../activities/surroundings.ts";
 import type { Trial } from "../search/guide.ts";
@@ -9,7 +10,7 @@ import type { Scenario } from "../search/scenario.ts";
 import { realNow } from "../search/seeds.ts";
 import { shrink, shrunkStoryLines } from "../search/shrink.ts";
 
-/** How long a stretch is. A test may have stopped the clock, so its runs are counted, too. */
+/** How long a stretch lasts. Its runs are limited too, since a test may have frozen the clock. */
 const stretchMs = 50;
 const stretchRunsMax = 100;
 
@@ -23,7 +24,10 @@ export class Stretches implements Disposable {
     this.#isMuted = isMuted;
   }
 
-  /** Await this before each run. */
+  /**
+   * Await this before each run. If the stretch is over, it yields to the event loop and begins the
+   * next.
+   */
   async next(): Promise<void> {
     if (this.#end !== undefined && ++this.#runs < stretchRunsMax && realNow() < this.#endAt) return;
     this[Symbol.dispose]();
@@ -41,7 +45,10 @@ export class Stretches implements Disposable {
     this.#runs = 0;
   }
 
-  /** Shrinks a failure for at most `msMax`. It tries no other seeds, so that the seed told is the one that has failed. */
+  /**
+   * Shrinks a failure for at most `msMax`. It tries no other seeds, so that the reported seed is
+   * the one that failed.
+   */
   async shrink(
     scenario: Scenario,
     trial: Trial,

@@ -1,5 +1,5 @@
-// How `simulate` runs the modules that a grid names. Deno imports TypeScript itself. The npm package has another file in
-// place of this one: tools/npm/node/user_modules.ts.
+// How `simulate` runs the modules that a grid names. Deno imports TypeScript itself. The npm
+// package has another file in place of this one: tools/npm/node/user_modules.ts.
 
 import { importFromProject } from "../../box/plugins/import.ts";
 import type { LoadOptions } from "../../box/plugins/load.ts";
@@ -8,15 +8,18 @@ import type { ModuleCopies } from "./lines/module_copies.ts";
 
 /** The user's modules, for one search. */
 export interface UserModules extends Disposable {
-  /** Runs one. */
+  /** Imports one of the modules. */
   readonly importModule: LoadOptions["importModule"];
   /** Whether Ovid is a package of the user's project, whose command is not on the path. */
   readonly needsNpx?: boolean;
-  /** Replaces each place in the code that was run by that in the user's file. */
+  /** Rewrites the code locations in `text` to point into the user's source files. */
   inOwnFiles(text: string): string;
 }
 
-/** @param needsLines Whether a rewriter goes before the runtime's own coverage, which does not see copies. */
+/**
+ * @param needsLines Whether to count lines even while the runtime measures its own coverage, which
+ * does not see the instrumented copies.
+ */
 export function openUserModules(needsLines = false): UserModules {
   let copies: ModuleCopies | undefined;
   return {

@@ -1,5 +1,6 @@
-// Adds to a module the code that notes which of its lines run. V8's precise coverage would need no such code, but it
-// slows the whole simulator, and it has one set of counts, which a test runner's coverage needs for itself.
+// Instruments a module with probes that record which of its lines run. V8's precise coverage would
+// need no probes, but it slows the whole simulator, and it has one set of counts, which a test
+// runner's coverage needs for itself.
 
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
@@ -15,7 +16,7 @@ export interface Place {
   readonly column: number;
 }
 
-/** A place whose run is noted. */
+/** The place of a probe in the user's file. */
 export interface Site extends Place {
   /** Identifies the function that has this site, within its module. */
   readonly owner: number;
@@ -24,7 +25,7 @@ export interface Site extends Place {
 /** A module with its probes. */
 export interface Instrumented {
   readonly code: string;
-  /** Its source map, by which errors have the same lines and columns as without probes. */
+  /** The source map, which gives errors the same lines and columns as without probes. */
   readonly map: string;
   readonly sites: readonly Site[];
   /** The specifiers of its static imports. */
@@ -44,7 +45,7 @@ interface Insertion {
 }
 
 /**
- * @param noteOf The expression that notes the run of the site with this index.
+ * @param noteOf Returns the expression that records a hit of the site with this index.
  * @throws {SyntaxError} if the code is no ES module.
  */
 export function instrument(script: Script, noteOf: (index: number) => string): Instrumented {
@@ -68,7 +69,7 @@ export function instrument(script: Script, noteOf: (index: number) => string): I
   const ends: Insertion[] = [];
   for (const probe of findProbes(program)) {
     const { node, owner, left } = probe;
-    // The compiler's own code has no place.
+    // Skip code that the compiler generated, which has no place in the source.
     const place = placeOf(node);
     if (place === undefined || (left && placeOf(left)?.line === place.line) || !node.loc) continue;
     const [before, after] = wrapping(probe, noteOf(sites.length));
@@ -116,7 +117,7 @@ function shifted(
   );
 }
 
-/** The map of a file that needs no compiler: each word and sign stands for itself. */
+/** The source map of a file that is not compiled: each token maps to itself. */
 function identityMap({ file, code }: Script): SourceMap {
   const lines = code.split(/\r\n|[\n\r\u2028\u2029]/).map((text, line) =>
     Array.from(text.matchAll(/\w+|\S/g), ({ index }): SourceMapSegment => [index, 0, line, index])

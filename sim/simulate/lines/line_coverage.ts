@@ -1,5 +1,6 @@
-// Counts the lines of the user's agents that runs reach. It rewrites their modules as they load, so that each statement
-// sets a flag in one global array. No run can see that array, so a seed does the same with and without it.
+// Measures the line coverage of the user's agents. It rewrites their modules as they load, so that
+// each statement sets a flag in one global array. No run can see that array, so a seed behaves the
+// same with and without coverage.
 
 import type { Loaded } from "../../../box/start/loader.ts";
 import { realPath } from "../../../box/plugins/project.ts";
@@ -8,26 +9,32 @@ import type { Rewriter, Rewritten, Script } from "../../../box/plugins/rewriter.
 import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { instrument, type Site } from "./instrument.ts";
 
-/** Whether each line of handlers ran, by the path of its file and its number, both in order. */
+/** Whether each line of handler code ran, by file path and line number, both sorted. */
 export type Lines = ReadonlyMap<string, ReadonlyMap<number, boolean>>;
 
-/** Who ran each site, as a sum of the flags below, by the key of the site. */
+/**
+ * By the key of a site, which kinds of code ran it: a bit mask of `byHandlers`, `byOthers` and
+ * `byLoading`.
+ */
 export type Hits = readonly (readonly [key: string, by: number])[];
 
 const byHandlers = 1;
-/** Invariants and stand-ins. */
+/** The site was run by an invariant or a stand-in. */
 const byOthers = 2;
-/** Code that runs at import, such as a function that makes a definition. */
+/** The site was run at import, as in a function that makes a definition. */
 const byLoading = 4;
 
-/** The name of the global array. Its first element says who runs now, and each other one who has run a site. */
+/**
+ * The name of the global array. Element 0 is the flag of the code that is running, and each other
+ * element has the flags of one site.
+ */
 const flagsName = "__ovidLines";
 
 interface Module {
-  /** The index of its first site in the global array. */
+  /** The index of the module's first site in the global array. */
   readonly first: number;
   readonly sites: readonly Site[];
-  /** The user's files that it imports. */
+  /** The user's files that the module imports. */
   readonly imports: readonly string[];
 }
 
@@ -37,14 +44,17 @@ let loadings = 0;
 const givenAsValue = "the grid has values in place of paths";
 const notRewritten = 'the runtime took it for CommonJS; set "type": "module" in package.json';
 
-/** The lines of one grid's handlers. Load the grid by its `load`, and then run seeds by its `during`. */
+/**
+ * The line coverage of one grid's handlers. Load the grid with `load`, then run seeds within
+ * `during`.
+ */
 export class LineCoverage implements Rewriter {
   /** Why the lines of a file or of an agent type are not counted, by its path or its name. */
   readonly uncounted = new Map<string, string>();
   readonly #flags = globalFlags();
   readonly #resolver = new Resolver();
   readonly #wanted = new Set<string>();
-  /** By file. A string says why one has no probes. */
+  /** The instrumented modules by file. A string says why a file has no probes. */
   readonly #rewritten = new Map<string, Module | string>();
   readonly #modules: Module[] = [];
   readonly #hits = new Map<string, number>();
@@ -107,7 +117,10 @@ export class LineCoverage implements Rewriter {
     }
   }
 
-  /** A copy of an object whose functions are no handlers: the lines that they call do not count as run. */
+  /**
+   * Wraps the functions of an invariant or a stand-in, so that the lines that they run do not count
+   * as covered.
+   */
   apart<T extends object>(part: T): T {
     const apply = (act: () => unknown, self: unknown, args: unknown[]) =>
       this.#runAs(byOthers, () => Reflect.apply(act, self, args));
@@ -141,7 +154,10 @@ export class LineCoverage implements Rewriter {
     return [...new Set(files)].filter((file) => this.#isUsers(file));
   }
 
-  /** A line ran if handlers ran each of its sites. A function that ran, but never for a handler, does not count. */
+  /**
+   * The coverage so far. A line is covered if handlers ran all its sites. A function that ran, but
+   * never for a handler, is omitted.
+   */
   get lines(): Lines {
     const hitsOf = (site: Site) => this.#hits.get(keyOf(site)) ?? 0;
     const counted = this.#modules

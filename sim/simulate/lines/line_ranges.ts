@@ -1,6 +1,6 @@
-// Writes the numbers of lines compactly, such as `listing.ts:52, 60-62`.
+// Formats line numbers as ranges, such as `listing.ts:52, 60-62`.
 
-/** A range spans at most so many lines in a row that have no code of handlers. */
+/** A range may bridge up to this many consecutive lines that have no handler code. */
 const gapMax = 3;
 
 /**

@@ -1,6 +1,6 @@
-// Rewritten copies of the user's modules, for `simulate` in Deno. The originals cannot be rewritten there: the test may
-// have imported them already, and to the test runner a load hook looks like a leak. A copy stands in for its original
-// only if the test cannot tell them apart.
+// Rewritten copies of the user's modules, for `simulate` in Deno. The originals cannot be rewritten
+// there: the test may have imported them already, and to the test runner a load hook looks like a
+// leak. A copy stands in for its original only if the test cannot tell them apart.
 
 import { registerHooks, type ResolveHookSync } from "node:module";
 import { parse } from "@babel/parser";
@@ -24,7 +24,10 @@ interface Copy {
   readonly specifiers: readonly string[];
 }
 
-/** For a `blob:` module, Deno asks the hooks only about URLs whose scheme it does not know. */
+/**
+ * A private URL scheme for imports. In a `blob:` module, Deno calls the hooks only for schemes that
+ * it does not know.
+ */
 const scheme = "ovid-import:";
 
 /** How deep the exports of a copy are compared with those of its original. */
@@ -34,18 +37,21 @@ const depthMax = 4;
 export class ModuleCopies implements Disposable {
   readonly #rewriter: Rewriter;
   readonly #resolver = new Resolver();
-  /** By the files of their originals. */
+  /** The copies, by the paths of their originals. */
   readonly #copies = new Map<string, Copy>();
   /** The files whose copies are not rewritten. */
   readonly #others = new Set<string>();
-  /** Hooks are those of the whole process, so imports take turns. */
+  /** Serializes the imports, since module hooks are global to the process. */
   #imports: Promise<unknown> = Promise.resolve();
 
   constructor(rewriter: Rewriter) {
     this.#rewriter = rewriter;
   }
 
-  /** The rewritten copy of an agent's file, which has been imported. If it can have none, the rewriter is told why. */
+  /**
+   * Imports an instrumented copy of an agent's module, whose original is already imported. If no
+   * copy is possible, tells the rewriter why.
+   */
   ofAgent(file: string): Promise<Module | undefined> {
     return this.#inTurn(file).catch((error) => {
       const [why] = messageOf(error).split("\n", 1);
@@ -54,8 +60,8 @@ export class ModuleCopies implements Disposable {
   }
 
   /**
-   * The copy of another file, such as an invariant, if it imports one of the copies. The functions that only it calls
-   * are then known to be no part of a handler.
+   * Imports a copy of another module, such as an invariant, if it imports a module that was copied.
+   * Functions that only this module calls are then known not to be handler code.
    */
   async ofOther(file: string): Promise<Module | undefined> {
     const specifiers = importsIn(Deno.readTextFileSync(file));
@@ -79,7 +85,8 @@ export class ModuleCopies implements Disposable {
     for (const copy of needed) {
       for (const file of this.#copiedImports(copy)) needed.add(this.#copyOf(file));
     }
-    // Beside a load hook, Deno loads only those `blob:` modules that an import names.
+    // While a load hook is registered, Deno loads only the `blob:` modules that the import names,
+    // so name them all.
     const all = Array.from(needed, ({ url }) => `import "${url}";`).join("");
     const hooks = registerHooks({ resolve: this.#resolveHook });
     await importBlob(`data:text/javascript,${all}`).finally(() => hooks.deregister());
@@ -100,7 +107,8 @@ export class ModuleCopies implements Disposable {
     try {
       return next(specifier, { ...context, parentURL: urlOf(file) });
     } catch (error) {
-      // Other hooks take the place of the original, but the runtime keeps that of the copy.
+      // Other hooks accept the original's URL as the parent, but the runtime still resolves against
+      // the copy's. So resolve the import here.
       const url = module === undefined ? external && import.meta.resolve(external) : urlOf(module);
       if (!url) throw error;
       return { url, shortCircuit: true };
@@ -112,7 +120,7 @@ export class ModuleCopies implements Disposable {
     return unlessThrown(resolve) ?? {};
   }
 
-  /** The files that a module imports, as far as they get copies. */
+  /** Those imports of a module that get copies too. */
   #copiedImports({ file, specifiers }: Omit<Copy, "url">): string[] {
     return specifiers.flatMap((specifier) => this.#resolve(specifier, file).module ?? [])
       .filter((each) => this.#rewriter.wants(each) || this.#copies.has(each));
@@ -150,13 +158,16 @@ export class ModuleCopies implements Disposable {
   }
 }
 
-/** Code in which one specifier has our scheme. */
+/** Prefixes one import specifier in `code` with the private scheme. */
 function withScheme(code: string, { start, end, value }: StringLiteral): string {
   const marked = JSON.stringify(scheme + encodeURIComponent(value));
   return code.slice(0, start ?? 0) + marked + code.slice(end ?? 0);
 }
 
-/** Whether two values have the same plain data, and functions of the same names. Instances of classes are alike. */
+/**
+ * Whether two values have the same plain data, and functions of the same names. Instances of
+ * classes are alike.
+ */
 function isAlike(a: unknown, b: unknown, depth: number): boolean {
   if (typeof a === "function" && typeof b === "function") return a.name === b.name;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) {

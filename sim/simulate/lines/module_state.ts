@@ -1,5 +1,5 @@
-// Whether a module seems to keep state, which a copy of it would not share with those who import the original. Only
-// names are compared, so in doubt it does.
+// Guesses whether a module has mutable state, which a copy would not share with importers of the
+// original. It compares only names, not scopes, so it errs towards yes.
 
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
@@ -43,7 +43,7 @@ function rootOf(node: Node | undefined): string | undefined {
   return node?.type === "Identifier" ? node.name : undefined;
 }
 
-/** An empty collection is there to be filled. */
+/** Whether a node creates an empty collection, which suggests that it is filled later. */
 function isEmpty(node: Node): boolean {
   if (node.type === "ArrayExpression") return node.elements.length === 0;
   if (node.type === "ObjectExpression") return node.properties.length === 0;

@@ -1,16 +1,23 @@
-// Finds the places in a module whose run is noted: in its functions, each statement and each branch of an expression.
+// Finds where a module needs coverage probes: at each statement and each branch of an expression
+// within its functions.
 
 import type { Node, Program } from "@babel/types";
 import { childrenOf, isFunction } from "../../../box/plugins/compile/syntax.ts";
 
-/** A place whose run is noted. */
+/** A node that gets a coverage probe. */
 export interface Probe {
   readonly node: Node;
-  /** A `statement` stands in a list of them, and a `body` alone after `if` or a loop. */
+  /**
+   * A `statement` is one in a list of statements; a `body` is the single statement after `if` or a
+   * loop.
+   */
   readonly kind: "statement" | "body" | "expression";
-  /** The innermost function around it. */
+  /** The innermost function around the node. */
   readonly owner: Node;
-  /** For the right operand of `&&`, `||` or `??`: the left one. The probe counts only if they begin on different lines. */
+  /**
+   * For the right operand of `&&`, `||` or `??`: the left one. The probe counts only if they begin
+   * on different lines.
+   */
   readonly left?: Node;
 }
 
@@ -68,7 +75,10 @@ function kindOf(
   }
 }
 
-/** Whether an error such as "a ?? b is not iterable" may quote a node. A probe in it would change the error. */
+/**
+ * Whether an error such as "a ?? b is not iterable" may quote a node. A probe in it would change
+ * the error.
+ */
 function mayBeQuoted(role: string, parent: Node, isParentQuoted: boolean): boolean {
   if (role === "callee" || role === "tag") return true;
   switch (parent.type) {
@@ -88,7 +98,10 @@ function mayBeQuoted(role: string, parent: Node, isParentQuoted: boolean): boole
   }
 }
 
-/** No handler can wait for an async function, and the functions of a schema also judge generated values. */
+/**
+ * Whether a function may be handler code. An async function is not, since no handler can await it.
+ * Nor is a schema's callback, which also validates generated values.
+ */
 function mayBeOfHandler(node: Node, parent: Node, owner: Node | undefined): boolean {
   if ("async" in node && node.async) return false;
   if (owner !== undefined || parent.type !== "CallExpression") return true;
