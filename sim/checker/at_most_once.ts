@@ -1,12 +1,15 @@
-// Finds operations that were executed more often than requested. A history shows this only if a client reads at the
-// right time; the list of what a store has executed always shows it. Any scenario can check such a list.
+// Finds operations that were executed more often than requested. A history shows this only if a
+// client reads at the right time; the list of what a store has executed always shows it. Any
+// scenario can check such a list.
 
 /**
- * Says which operation was the first to be executed more often than requested, and as which of all; undefined if none
- * was.
+ * Describes the first operation that was executed more often than requested, with its positions in
+ * `executed`; undefined if there is none.
  *
- * @param executed What one log or store has executed, in order, under names that the scenario chooses.
- * @param timesAsked How often the operation with a name was requested; default once, for unique names.
+ * @param executed What one log or store has executed, in order, under names that the scenario
+ * chooses.
+ * @param timesAsked How often the operation with a name was requested; default once, for unique
+ * names.
  */
 export function excessIn(
   executed: Iterable<string>,

@@ -1,16 +1,16 @@
 // Why a history is not linearizable: a few calls whose answers contradict each other.
 //
-// Not every part of such a history proves anything: without the write, a read of what it wrote cannot be explained
-// either. Only things whose removal makes the history easier to explain may be removed. Then, if the rest has no
-// explanation, the whole has none:
+// Not every subset of such a history proves anything: without a write, a read of its value cannot
+// be explained either. So only removals that make a history easier to explain are allowed. Then, if
+// the rest has no explanation, the whole has none. These may be removed:
 // - everything after some answer: the beginning of a linearizable history is linearizable;
 // - a read-only operation: an explanation stays valid without it;
-// - the answer of any other operation: it then may have happened at any time after its invocation, or never. It stays
-//   in view, as one of the others that do not help;
+// - the answer of any other operation: the operation may then have happened at any time after its
+//   invocation, or never. The report still lists it among the other calls;
 // - only the result of such an answer: the operation then happened while the call was under way;
-// - everything before some moment, if any state may have come of it. Suppose that the whole history can be explained. All
-//   calls answered before the moment come before all calls invoked after it, and leave some state behind. From that
-//   state, the later calls can be explained.
+// - everything before some moment, if the rest may start from any state. In an explanation of the
+//   whole history, all calls answered before that moment precede all calls invoked after it, and
+//   leave some state, from which the later calls can be explained.
 
 import { anyResult, byAnswer, type Call } from "./history.ts";
 import { isInert, type Model } from "./model.ts";
@@ -22,11 +22,11 @@ import type { Budget, Finding } from "./search.ts";
  * What a contradiction relies on besides its own answers:
  * - "nothing": it holds from any state, and whenever the other calls happened;
  * - "initial state": it holds whenever the other calls happened;
- * - "times": also that the other calls happened while they were under way.
+ * - "times": it also needs each other call to have happened between its invocation and its answer.
  */
 export type Premise = "nothing" | "initial state" | "times";
 
-/** What a failure comes down to; see `Verdict`. */
+/** The few calls that show why a history is not linearizable. `Verdict` explains the fields. */
 export interface Clash {
   readonly premise: Premise;
   readonly clash: readonly Call[];
@@ -34,15 +34,18 @@ export interface Clash {
   readonly isSmallest: boolean;
 }
 
-/** An explanation with more answers than this is tried again with a stronger premise. */
+/**
+ * If a contradiction has more answers than this, a shorter one is sought with a stronger premise.
+ */
 const clashLengthWanted = 3;
 
 /**
- * Finds a short contradiction in a part of a history that the search could not explain, with the weakest premise that
- * gives one. Returns undefined only if the finding was "unknown", and stays so.
+ * Finds a short contradiction in a part of a history that the search could not explain, with the
+ * weakest premise that gives one. Returns undefined only if the finding was "unknown", and stays
+ * so.
  *
- * @param budget Its steps are counted down.
- * @param attemptStepsMax How many of them each premise may take.
+ * @param budget The search counts down its steps.
+ * @param attemptStepsMax The most steps to spend on each premise.
  */
 export function findClash<S>(
   calls: readonly Call[],
@@ -69,11 +72,12 @@ export function findClash<S>(
 const lengthOf = (found: Clash | undefined): number => found?.clash.length ?? Infinity;
 
 /**
- * Makes an unexplainable part of a history small.
+ * Shrinks a part of a history that has no explanation.
  *
  * @param calls In the order of invocation.
  * @param explained How many answers, in the order in which they came, can be explained together.
- * @param budget All searches share its steps, which are counted down; its configurations are for each search.
+ * @param budget Its steps are shared by all searches, and counted down; its limit of configurations
+ * applies to each search.
  */
 function smallestClash<S>(
   calls: readonly Call[],
@@ -102,13 +106,14 @@ function smallestClash<S>(
 const windowSizes = [32, 128];
 
 /**
- * Looks for calls that contradict each other whatever happened before them. Such a contradiction is easy to understand
- * and easy to find, because the search looks only at these calls, and not at everything that led to them. Returns
- * undefined if it finds none: within the budget, in windows of limited size, and only for models that tell which states
- * each call leads from and to.
+ * Looks for calls that contradict each other whatever happened before them. Such a contradiction is
+ * easy to understand and easy to find, because the search looks only at these calls, and not at
+ * everything that led to them. Returns undefined if it finds none: within the budget, in windows of
+ * limited size, and only for models that tell which states each call leads from and to.
  *
  * @param calls In the order of invocation.
- * @param explained How many answers, in the order in which they came, can be explained together. The search begins there.
+ * @param explained How many answers, in the order in which they came, can be explained together.
+ * The search begins there.
  */
 function latestClash<S>(
   calls: readonly Call[],
@@ -131,20 +136,26 @@ function latestClash<S>(
   return undefined;
 }
 
-/** The answers of most calls are left out, and then the model must still tell what the calls do. */
+/**
+ * Whether the model gives a call's passage even without its result. The search needs that, since it
+ * drops most answers.
+ */
 function isToldWithoutAnswer<S>({ operation }: Call, model: Model<S>): boolean {
   const { from, to } = model.passage?.(operation, undefined) ?? { from: "some" };
   return from !== "some" && to !== undefined;
 }
 
-/** Calls that follow each other, and those near them that may have taken effect among them. */
+/**
+ * Yields overlapping windows of consecutive calls, each with the earlier calls that may have taken
+ * effect within it.
+ */
 function* windowsOf(calls: readonly Call[], size: number, first: number) {
   let pending = calls.slice(0, first);
   for (let start = first; start < calls.length; start += size / 2) {
     const from = calls[start]?.invokeUs ?? 0;
     pending = pending.filter(({ returnUs = from }) => returnUs >= from);
     const inside = calls.slice(start, start + size);
-    // Calls after the window may have taken effect before an answer that comes later.
+    // Ignore answers that come after the window ends, since later calls may have affected them.
     const until = calls[start + size]?.invokeUs ?? Infinity;
     const answered = inside.filter(({ returnUs = Infinity }) => returnUs < until);
     if (answered.length > 0) yield { near: [...pending, ...inside], answered };
@@ -153,14 +164,18 @@ function* windowsOf(calls: readonly Call[], size: number, first: number) {
 }
 
 /**
- * A search may cost this many times as much as the last one that found no explanation, plus this many steps. Some
- * histories with few answers left are far harder than the full one; they are not worth the time.
+ * A search may cost `costFactor` times as much as the last one that found no explanation, plus
+ * `costMin` steps. Some histories with few answers left are far harder than the full one; they are
+ * not worth the time.
  */
 const costFactor = 8;
 const costMin = 100_000;
 
 class Shrinking<S> {
-  /** The calls that matter for the last answers without an explanation, and for fewer. */
+  /**
+   * The calls that mattered in the last attempt that found no explanation. Smaller attempts need no
+   * others.
+   */
   #calls: readonly Call[];
   readonly #model: Model<S>;
   readonly #budget: Budget;
@@ -203,12 +218,16 @@ class Shrinking<S> {
     return explained;
   }
 
-  /** Removes answers that are not needed, the first ones if there is a choice. The given ones have no explanation. */
+  /**
+   * Removes answers that the contradiction does not need, the earliest first. `answers` must have
+   * no explanation.
+   */
   shrink(answers: readonly Call[]): Clash {
     let clash = answers;
     let isSmallest = true;
-    // Many at a time first. Once a later call is the first, fewer of the others may have taken effect after it, and an
-    // answer that was needed before may not be any more. So the single answers are tried until all are needed.
+    // Remove large chunks first, then single answers until none can go. One pass is not enough:
+    // once the earliest answer is gone, fewer other calls overlap the rest, so an answer that was
+    // needed may become unneeded.
     for (let size = (clash.length + 1) >> 1; size >= 1;) {
       const { length } = clash;
       isSmallest = true;
@@ -233,8 +252,8 @@ class Shrinking<S> {
   }
 
   /**
-   * The given answers, and without theirs all other calls that may have taken effect among them; each with its
-   * original.
+   * A weaker history, in which only `answers` keep their results, and the other calls that may have
+   * taken effect among them lose theirs. Maps each of its calls to the original.
    */
   #weaken(answers: readonly Call[]): Map<Call, Call> {
     const bound = new Set(answers);

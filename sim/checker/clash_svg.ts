@@ -1,11 +1,12 @@
-// Draws the calls that contradict each other as an SVG: a line for each call, and on it a bar from its invocation to its
-// answer. Time runs to the right, not to scale: each invocation and each answer gets a place of its own.
+// Draws the calls that contradict each other as an SVG: a row for each call, with a bar from its
+// invocation to its answer. Time runs to the right, not to scale: the invocations and answers are
+// evenly spaced.
 
 import type { Call } from "./history.ts";
 import { formatMs } from "../world/event.ts";
 import { element, escapeXml, svgPicture } from "../../core/text/xml.ts";
 
-/** How many calls are drawn that do not help to explain the others. */
+/** How many calls outside the contradiction are drawn at most. */
 const othersMax = 10;
 
 const rowHeight = 34;

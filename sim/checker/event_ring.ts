@@ -1,8 +1,12 @@
-// The invocations and returns that lie ahead of a search, as a linked list from which it takes steps and puts them back.
+// The invocations and returns that a search has not placed yet, as a circular linked list. The
+// search removes steps from it, and restores them when it backtracks.
 
 import { nowhere, type Step } from "./part.ts";
 
-/** Invocations and returns by their places; `end` stands before the first and after the last. */
+/**
+ * Events are identified by their place in time order. The sentinel `end` is before the first and
+ * after the last.
+ */
 export class EventRing {
   readonly end: number;
   readonly #following: Int32Array;
@@ -27,7 +31,7 @@ export class EventRing {
     }
   }
 
-  /** The place after this one; after the end the first one. */
+  /** The next place in the list; for `end`, the first one. */
   after(place: number): number {
     return this.#following[place] ?? this.end;
   }
@@ -37,7 +41,7 @@ export class EventRing {
     return this.#stepAt[place] ?? nowhere;
   }
 
-  /** Removes a step. An iteration that stands at its invocation can still continue. */
+  /** Removes a step's two events. An iteration that is at its invocation can still continue. */
   remove({ invokedAt, returnedAt }: Step): void {
     for (const place of [returnedAt, invokedAt]) {
       this.#join(this.#preceding[place] ?? this.end, this.after(place));

@@ -1,6 +1,7 @@
-// What a wrong answer should have been. The checker only proves that no order of the calls gives all answers. This file
-// follows every order at once, answer by answer, up to the first answer that none gives: what the model would have
-// answered there is what was expected. It needs nothing of a model but `apply`, so it holds for any.
+// Finds what a wrong answer should have been. The checker only proves that no order of the calls
+// gives all answers. This file follows every order at once, answer by answer, up to the first
+// answer that no order gives. What the model would have answered there is the expected answer. It
+// needs only `apply`, so it works for any model.
 
 import type { Json } from "../../core/data/data.ts";
 import { type Cut, shortenerOf } from "../report/narrative/abbreviations.ts";
@@ -10,20 +11,20 @@ import { isEqual } from "../../core/data/equal.ts";
 
 /** What should have happened, and what did, in words. */
 export interface Mismatch {
-  /** Completes "expected": `total to be at least 6`. */
+  /** The text after "expected", such as `total to be at least 6`. */
   readonly expected: string;
-  /** Completes "got": `4`. */
+  /** The text after "got", such as `4`. */
   readonly seen: string;
 }
 
 /** An answer that cannot follow those before it. */
 export interface WrongAnswer extends Mismatch {
   readonly call: Call;
-  /** Every answer that could have; empty if there were too many orders to try. */
+  /** Every answer that would have been right; empty if there were too many orders to try. */
   readonly possible: readonly Json[];
 }
 
-/** How often a model is asked at most: about a fifth of a second. */
+/** The limit on calls of the model's `apply`, which take about a fifth of a second in all. */
 const stepsMaxDefault = 100_000;
 
 /** How many possible answers are listed, and how long each may be. */
@@ -50,10 +51,10 @@ export function findWrongAnswer<S>(
   return { call, possible, ...compareAnswers(possible, call.result ?? null) };
 }
 
-/** What some order of the calls so far has led to. */
+/** The outcome of one order of the calls so far. */
 interface Order<S> {
   readonly state: S;
-  /** The calls that have taken effect and get their answers later, by index, with what those must be. */
+  /** By index, the results of calls that have taken effect but are not answered yet. */
   readonly owed: ReadonlyMap<number, Json>;
   /** The calls that have taken effect and never get an answer: a bit for each index. */
   readonly spent: bigint;
@@ -68,7 +69,9 @@ class Orders<S> {
     this.#stepsLeft = stepsMax;
   }
 
-  /** Undefined if the steps run out first. */
+  /**
+   * Finds the first answer that no order gives; undefined if there is none, or the steps run out.
+   */
   follow(calls: readonly Call[]): Pick<WrongAnswer, "call" | "possible"> | undefined {
     const model = this.#model;
     const waiting = calls.filter(({ returnUs, operation }) =>
@@ -95,7 +98,7 @@ class Orders<S> {
     return undefined;
   }
 
-  /** Lets open calls take effect in every order, until the one with this index has. */
+  /** Applies the open calls in every order, until the call with this index has taken effect. */
   #extend(
     orders: readonly Order<S>[],
     open: ReadonlyMap<number, Call>,
@@ -119,7 +122,10 @@ class Orders<S> {
     return queue.filter(({ owed }) => owed.has(index));
   }
 
-  /** An order adds nothing if another has got as far with only some of its unanswered calls. Those may never happen. */
+  /**
+   * Whether an order is worth following. It is not if another reached the same state with a subset
+   * of its unanswered calls, since those need never happen.
+   */
   #isNew({ state, owed, spent }: Order<S>, known: Map<string, bigint[]>): boolean {
     const key = JSON.stringify([this.#model.encode(state), [...owed].sort(([a], [b]) => a - b)]);
     const others = known.getOrInsertComputed(key, () => []);
@@ -188,7 +194,7 @@ function listValues(values: readonly Json[], seen: Json): string {
   return listed.length === 0 ? `${last}` : `${listed.join(", ")} or ${last}`;
 }
 
-/** A value as short JSON, which differs from that of each other value among `all`. */
+/** Formats a value as abridged JSON that still differs from that of the other values in `all`. */
 function show(value: Json, all: readonly Json[] = [value]): string {
   return shortenerOf(all.map((each) => JSON.stringify(each)), valueCut)(JSON.stringify(value));
 }

@@ -1,16 +1,17 @@
-// Decides how to search one part of a history. Nearly all histories yield to the plain search at once. It gets lost among
-// calls without an answer if the model does not tell what they lead to: each subset of them is a configuration. Such a
-// history gets searches that know of sums, and hasty ones, which skip most subsets. An explanation that a hasty search
-// finds is as good as any; if it finds none, that proves nothing.
+// Decides how to search one part of a history. The plain search solves nearly all histories at
+// once. But if the model does not say what unanswered calls lead to, each subset of them is a
+// configuration, and the search blows up. Such a history also gets searches that prune by a
+// counter's sums, and incomplete ("hasty") ones that skip most subsets. An explanation that a hasty
+// search finds is valid; if it finds none, that proves nothing.
 
 import type { Part } from "./part.ts";
 import { type Budget, type Finding, type Haste, Search } from "./search.ts";
 import { findSummands, hasGap } from "./sums.ts";
 
-/** The share of the steps that are left for each attempt but the last. */
+/** The share of the remaining steps that each attempt but the last may use. */
 const attemptShare = 1 / 12;
 
-/** The share of the steps for trying whether a model is a counter. */
+/** The share of the steps for testing whether the model is a counter. */
 const surveyShare = 1 / 8;
 
 const hastes: readonly Haste[] = [
@@ -43,7 +44,10 @@ export function explain<S>(part: Part<S>, budget: Budget): Finding {
   return farthest(thorough.run(), first);
 }
 
-/** A search that sees a contradiction from afar explains fewer answers than there are before it. */
+/**
+ * The last finding, with the higher count of explained answers. A search that prunes by looking
+ * ahead stops short of the contradiction, so its own count is too low.
+ */
 function farthest(last: Finding, first: Finding): Finding {
   return { ...last, answers: Math.max(last.answers, first.answers) };
 }

@@ -1,5 +1,6 @@
-// The history of a run as its clients saw it: each request, its answer, and when. A linearizability checker may look at
-// nothing else. It is written as JSON lines, so that other checkers can read it.
+// The history of a run as its clients saw it: each request, its answer, and when. A linearizability
+// checker may look at nothing else. It is written as JSON lines, so that other checkers can read
+// it.
 
 import { assert, messageOf } from "../../core/error.ts";
 import { copyJson, type Json } from "../../core/data/data.ts";
@@ -16,7 +17,7 @@ export interface Call {
   readonly operation: Json;
   /** What the client was told; undefined without an answer. */
   readonly result: Json | undefined;
-  /** When it was asked, in microseconds of virtual time. */
+  /** When the client asked, in microseconds of virtual time. */
   readonly invokeUs: number;
   /**
    * When the answer came; undefined if none did. The operation may then have happened at any time
@@ -30,7 +31,7 @@ export const byAnswer = (calls: readonly Call[]): Call[] =>
   calls.filter(({ returnUs }) => returnUs !== undefined)
     .sort((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
 
-/** In the place of a result: the call took effect before it returned, and any result is right. */
+/** A wildcard result: the call took effect before it returned, and any result is right. */
 export const anyResult: Json = Object.freeze({});
 
 /** How many calls a history holds by default. */
@@ -70,7 +71,7 @@ export class History {
     this.#callsMax = callsMax;
   }
 
-  /** How many calls it holds. */
+  /** How many calls the history holds. */
   get size(): number {
     return this.#entries.size;
   }
@@ -126,7 +127,10 @@ export class History {
   }
 }
 
-/** The lines of a written history, each with its line end: one JSON object per call, in the order of invocation. */
+/**
+ * The lines of a written history, each with its line end: one JSON object per call, in the order of
+ * invocation.
+ */
 export function* historyLines(calls: Iterable<Call>): Generator<string> {
   for (const { client, operation, result, invokeUs, returnUs } of calls) {
     yield JSON.stringify({ client, operation, result, invokeUs, returnUs }) + "\n";
@@ -177,7 +181,7 @@ export function parseHistory(text: string, name: string, callsMax = callsMaxDefa
   return calls;
 }
 
-/** The call in a value that was read from this JSON text. */
+/** Validates a parsed value as a call. `text` is its JSON, which is checked for rounded numbers. */
 export function readCall(found: Json, text: string, refuse: (problem: string) => never): Call {
   const verdict = validate(callSchema, found);
   if (!verdict.ok) return refuse(`is not a call: ${describeIssues(verdict.issues)}`);
@@ -187,10 +191,13 @@ export function readCall(found: Json, text: string, refuse: (problem: string) =>
   return { result: undefined, returnUs: undefined, ...verdict.value };
 }
 
-/** Texts, and whole numbers so long that they may be rounded when they are read. */
+/** Matches JSON strings, so as to skip them, and integers so long that parsing may round them. */
 const longNumbers = /"(?:[^"\\]|\\.)*"|(?<![\d.])-?\d{16,}(?![\d.eE])/g;
 
-/** Whether a whole number in a JSON text is rounded when it is read: two different ones may then be equal. */
+/**
+ * Whether a whole number in a JSON text is rounded when it is read: two different ones may then be
+ * equal.
+ */
 function losesDigits(text: string): boolean {
   const found = text.match(longNumbers) ?? [];
   return found.some((each) => !each.startsWith('"') && String(Number(each)) !== each);

@@ -1,4 +1,5 @@
-// Reads a history in any of the formats that `ovid judge` takes. The content tells the format, never the file's name.
+// Reads a history in any of the formats that `ovid judge` takes. The format is detected from the
+// content, never from the file's name.
 
 import type { Json } from "../../core/data/data.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -7,7 +8,7 @@ import { type FileHistory, hasLostDigits, pairEvents, readColumns } from "./jeps
 import { type Entry, readMaps, type Refuse } from "./maps.ts";
 
 /**
- * Reads events as Jepsen writes them, calls as Ovid does, or operations as Porcupine has them.
+ * Reads a history of Jepsen's events, Ovid's calls, or Porcupine's operations.
  *
  * @param name The name of the text in errors, such as its file name.
  * @throws {SyntaxError} with the line, what was found there, and what to do.
@@ -32,7 +33,7 @@ export function parseHistoryFile(text: string, name: string): FileHistory {
   return { lines: new Map(calls), failed: 0 };
 }
 
-/** Porcupine's `Operation`, as Go writes it in JSON. */
+/** Reads Porcupine's `Operation` records, as Go writes them in JSON. */
 function readOperations(entries: readonly Entry[], refuse: Refuse): FileHistory {
   const operations = entries.map(({ line, map }) => {
     const { ClientId: client = 0, Input: input, Output: output = null, Call: from, Return: to } =
@@ -54,7 +55,7 @@ function readOperations(entries: readonly Entry[], refuse: Refuse): FileHistory 
       ...operationAndResultOf(input, output),
     };
   });
-  // Times are mostly nanoseconds. Different ones stay different.
+  // Convert the times, usually nanoseconds, to microseconds, keeping distinct times distinct.
   const times = [...new Set(operations.flatMap(({ from, to }) => [from, to]))].sort((a, b) =>
     a - b
   );
@@ -70,7 +71,10 @@ function readOperations(entries: readonly Entry[], refuse: Refuse): FileHistory 
   return { lines: new Map(calls), failed: 0 };
 }
 
-/** The key-value model of Porcupine and MIT 6.824 numbers its operations. Any other input stays as it is. */
+/**
+ * Translates the numbered operations of the key-value model of Porcupine and MIT 6.824. Any other
+ * input stays as it is.
+ */
 function operationAndResultOf(input: Json, output: Json): Pick<Call, "operation" | "result"> {
   const { Op: code, Key: key, Value: value, ...rest } = isObject(input) ? input : {};
   const { Value: result, ...more } = isObject(output) ? output : {};

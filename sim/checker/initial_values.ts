@@ -1,5 +1,6 @@
-// Finds out whether a history fails only because its system does not begin empty, as a register
-// that begins at 0. No history states its initial values, so those that its first calls saw are tried.
+// Finds out whether a history fails only because its system does not start empty, such as a
+// register that starts at 0. No history states its initial values, so the values that its first
+// calls saw are tried.
 
 import type { Call } from "./history.ts";
 import { checkLinearizable, stepsMaxDefault } from "./linearizable.ts";
@@ -35,7 +36,7 @@ export function findInitialValues(
       return checkLinearizable(calls, { ...model, initial }, limits).kind === "linearizable";
     });
     if (found === undefined) return new Map();
-    // The values of `kvModel` are texts already.
+    // The states of `kvModel` hold values that are already JSON text, so decode one layer.
     if (found !== empty) values.set(key, model === kvModel ? JSON.parse(found) : found);
   }
   return values;

@@ -1,5 +1,5 @@
-// Turns the events that Jepsen, Maelstrom and Knossos write into calls. They come as maps, in `history.edn` or as JSON,
-// or as columns, in `history.txt` and `jepsen.log`.
+// Turns the events that Jepsen, Maelstrom and Knossos write into calls. They come as maps, in
+// `history.edn` or as JSON, or as columns, in `history.txt` and `jepsen.log`.
 
 import type { Json } from "../../core/data/data.ts";
 import type { Call, JsonObject } from "./history.ts";
@@ -9,19 +9,23 @@ import { isEqual } from "../../core/data/equal.ts";
 /** The calls of a file, in the order of invocation, each with the line in which it begins. */
 export interface FileHistory {
   readonly lines: ReadonlyMap<Call, number>;
-  /** How many more calls certainly did not happen. */
+  /** How many calls were dropped because they certainly did not happen. */
   readonly failed: number;
-  /** The first line that invokes a call at a time before that of an answer above it. */
+  /** The first line whose invocation has an earlier time than an answer above it. */
   readonly unsortedLine?: number | undefined;
 }
 
-/** Names that a program may give to the value of an event. Such an event must not pass for one whose value is nil. */
+/**
+ * Other names that a program may give to the field `value`. An event with one is refused, so that
+ * its value is not mistaken for nil.
+ */
 const valueNames = ["result", "output", "val", "ret", "return", "values"];
 
 /**
- * The operation of a call is `{ f, key, value }` as it was invoked, without a value that is nil; its result is the value
- * with which it ended. A call that ended with `:fail` certainly did not happen, and is left out; one that ended with
- * `:info` has no answer. Only the order of the events counts: events in the same microsecond are moved apart.
+ * Pairs invocations with completions. A call's operation is `{ f, key, value }` as invoked,
+ * omitting a nil value; its result is the completion's value. A call that ended with `:fail`
+ * certainly did not happen, and is dropped; one that ended with `:info` has no answer. Only the
+ * order of the events counts: events in the same microsecond are moved apart.
  */
 export function pairEvents(entries: Iterable<Entry>, refuse: Refuse): FileHistory {
   const lines = new Map<Call, number>();
@@ -35,7 +39,7 @@ export function pairEvents(entries: Iterable<Entry>, refuse: Refuse): FileHistor
     const { type, process, f, key, value, time } = event;
     const name = typeof process === "string" ? process : JSON.stringify(process);
     const { call, event: invoked } = open.get(name) ?? {};
-    // A fault injector says what it does, and invokes nothing.
+    // Skip the events of a fault injector (Jepsen's nemesis), which are no calls.
     if (/^:?nemesis$/i.test(name) || (typeof process !== "number" && type === "info" && !call)) {
       continue;
     }
@@ -118,7 +122,10 @@ function asEvent(map: JsonObject, refuse: (problem: string) => never): JepsenEve
   return { type: plain(type), process, f: f.replace(/^:/, ""), key, value, time };
 }
 
-/** Numbers beyond 2^53 are rounded when they are read, and two different ones may then be equal. */
+/**
+ * Whether a value has an integer beyond 2^53. Parsing rounds those, so two different ones may be
+ * equal.
+ */
 export function hasLostDigits(value: Json | undefined): boolean {
   if (typeof value === "number") return Number.isInteger(value) && !Number.isSafeInteger(value);
   return typeof value === "object" && value !== null && Object.values(value).some(hasLostDigits);
@@ -126,12 +133,18 @@ export function hasLostDigits(value: Json | undefined): boolean {
 
 /** What the logger writes before an event, in any of Jepsen's versions. */
 const logger = /^(?![ \t]*[{;])[^\n"]{0,200}?\bjepsen\.(?:util|print|core)\b[-: \t]*/;
-/** Some forks of Jepsen write an event's time before it, in nanoseconds: `[ 4875494987 ] 9 :ok :read 0`. */
+/**
+ * Some forks of Jepsen write an event's time before it, in nanoseconds:
+ * `[ 4875494987 ] 9 :ok :read 0`.
+ */
 const stamp = /^[ \t]*\[[ \t]*(\d+)[ \t]*\][ \t]*/;
 const columns =
   /^[ \t]*(\d+|:[\w-]+)[ \t]+:(invoke|ok|fail|info)[ \t]+:?([^\s:]\S*)(?:[ \t]+(.*))?$/is;
 
-/** The events of a text that has them in columns: process, type, f and value. Undefined for any other text. */
+/**
+ * The events of a text that has them in columns: process, type, f and value. Undefined for any
+ * other text.
+ */
 export function readColumns(text: string, refuse: Refuse): Iterable<Entry> | undefined {
   if (/^\s*(?:[[(]\s*)?(?:#[\w.]+\s*)?\{/.test(text)) return undefined;
   const stamped = text.split("\n").map((row) => row.replace(logger, ""));
@@ -143,7 +156,7 @@ export function readColumns(text: string, refuse: Refuse): Iterable<Entry> | und
     const line = index + 1;
     const [, process, type = "", f, rest = ""] = columns.exec(row) ?? [];
     if (process === undefined) {
-      // A log has much else to say. What begins like an event is never passed over.
+      // Skip the other lines of a log, but refuse any line that begins like an event.
       const isOther = isLog ? !/^\s*\d+\s+:/.test(row) : /^\s*(?:$|;|#|\/\/)/.test(row);
       if (isOther) return [];
       refuse(line, `is ${excerpt(row)}, expected process, type, f and value, as in 0 :ok :read 5`);

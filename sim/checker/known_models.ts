@@ -1,5 +1,6 @@
-// The models by which `ovid judge` knows the histories of other programs, and how their calls read in the words of a
-// model. An operation is one of Ovid's own machines, or `{ f, value }`, as Jepsen writes it.
+// The models with which `ovid judge` checks the histories of other programs, and the translation of
+// their calls into each model's operations. An operation is that of a built-in machine, or
+// `{ f, value }`, as Jepsen writes it.
 
 import type { z } from "zod";
 import type { Json } from "../../core/data/data.ts";
@@ -16,20 +17,29 @@ import { isEqual } from "../../core/data/equal.ts";
 
 /** The part of a call that a model looks at. */
 type ModelCall = Pick<Call, "operation" | "result"> & {
-  /** For a call that tells nothing: without an answer, a read may have happened at any time, or never. */
+  /**
+   * Present to erase the answer's time of a call that says nothing about the state, which makes it
+   * an unanswered read.
+   */
   readonly returnUs?: undefined;
 };
 
 interface Reader {
   readonly name: string;
   readonly model: Model<unknown> | ((translated: readonly Call[]) => Model<unknown>);
-  /** Whether it takes calls that another model would read differently, so that it must be asked for. */
+  /**
+   * Whether the reader is used only if its model is named, since another model would read the same
+   * calls differently.
+   */
   readonly isOnlyByName?: boolean;
-  /** Translates a call; undefined if the model does not know the operation, or the form of its result. */
+  /**
+   * Translates a call; undefined if the model does not know the operation, or the form of its
+   * result.
+   */
   read(operation: Json, result: Json | undefined): ModelCall | undefined;
 }
 
-/** A history in the words of a model. */
+/** A history translated into a model's operations. */
 export interface Translation {
   readonly model: Model<unknown>;
   /** The translated calls, each with its original. */
@@ -37,7 +47,8 @@ export interface Translation {
 }
 
 /**
- * Translates a history for the model with this name; without a name, for the first that knows all operations.
+ * Translates a history for the model with this name; without a name, for the first that knows all
+ * operations.
  *
  * @param whereIs Names the place of a call in its file.
  * @throws {SyntaxError} if the model does not know an operation, with the call.
@@ -86,7 +97,9 @@ export function translate(
   ));
 }
 
-/** The same JSON with sorted keys. Two maps are equal in whatever order a program writes their keys. */
+/**
+ * The same JSON with sorted keys. Two maps are equal in whatever order a program writes their keys.
+ */
 export function inKeyOrder(value: Json): Json {
   if (Array.isArray(value)) return value.map(inKeyOrder);
   if (!isObject(value) || JSON.isRawJSON(value)) return value;
@@ -99,7 +112,8 @@ export function inKeyOrder(value: Json): Json {
 export function inOriginal(verdict: Verdict, calls: Translation["calls"]): Verdict {
   if (verdict.kind !== "not linearizable") return verdict;
   const originals = (some: readonly Call[]) => some.map((call) => calls.get(call) ?? call);
-  // A key is text in the words of a model: "x" in quotes, so that it is not taken for a number.
+  // A translated key is JSON text, so that the string "1" differs from the number 1. Strip its
+  // quotes.
   const part = verdict.part.replace(/^"(.*)"$/, "$1");
   return { ...verdict, part, clash: originals(verdict.clash), others: originals(verdict.others) };
 }
@@ -125,11 +139,12 @@ const readers: readonly Reader[] = [
     model: counterModel,
     read: readOwn(counterOperation, counterResult),
   },
-  // Before the registers, for which the empty text is not the initial value.
+  // These come before the register readers, whose initial value is not the empty string.
   ...textReaders({ get: "get", put: "put", append: "append" }),
   { name: "register", model: kvModel, read: readOneRegister((value) => value === null) },
   { name: "kv", model: kvModel, read: readKeyed },
-  // A read may be invoked with a placeholder, or with its answer. A pair is more likely a key and one of those.
+  // A read may be invoked with a placeholder, or with its answer. But a pair is more likely
+  // `[key, value]`, so it counts as a register's value only if that model is named.
   { name: "register", model: kvModel, read: readOneRegister((value) => !isPair(value)) },
   { name: "register", model: kvModel, read: readOneRegister(() => true), isOnlyByName: true },
   { name: "kv", model: kvModel, read: readMaelstrom },
@@ -137,7 +152,7 @@ const readers: readonly Reader[] = [
     verb: "add",
     initial: 0,
     add: (total, amount) => total + Number(amount),
-    // Sums of fractions depend on the order of the additions.
+    // Accept only integers, since a sum of fractions depends on the order of the additions.
     fits: (_verb, value) => Number.isSafeInteger(value),
   }),
   gathering<readonly Json[]>("log", {
@@ -180,7 +195,10 @@ function readKeyed(operation: Json, result: Json | undefined): ModelCall | undef
   return keyed && readRegister(keyed.key, jepsenOperationOf(keyed.operation), keyed.result);
 }
 
-/** Takes the key out of a call: it is a field, or with Jepsen's independent keys the first half of each value. */
+/**
+ * Splits the key from a call. The key is a field, or with Jepsen's independent keys the first half
+ * of each value.
+ */
 function withoutKey(
   operation: Json,
   result: Json | undefined,
@@ -201,7 +219,10 @@ function withoutKey(
   };
 }
 
-/** Reads calls on texts, with or without a key. Programs answer a get of a missing key with "" or with null. */
+/**
+ * Readers for calls on strings, with and without a key. Programs answer a get of a missing key with
+ * "" or with null.
+ */
 function textReaders(verbs: Readonly<Record<string, TextOperation["verb"]>>): Reader[] {
   const known = new Map(Object.entries(verbs));
   const read = (hasKeys: boolean): Reader["read"] => (whole, answer) => {
@@ -233,7 +254,10 @@ function readOwn(operations: z.ZodType, results: z.ZodType): Reader["read"] {
   };
 }
 
-/** An operation as Jepsen writes it. One with other fields is unknown: they could matter. */
+/**
+ * Parses an operation as Jepsen writes it. One with extra fields counts as unknown, since they
+ * could matter.
+ */
 function jepsenOperationOf(
   operation: Json | JsonObject,
 ): { readonly f: Json; readonly value: Json } {
@@ -251,7 +275,7 @@ const synonyms: ReadonlyMap<string, string> = new Map([
   ["unlock", "release"],
 ]);
 
-/** A call whose result is `done` in the words of the model, if it has one. */
+/** A translated call, whose result is `done` if the original has any result. */
 function answered(operation: Json, result: Json | undefined, done: Json): ModelCall {
   return { operation, result: result === undefined ? undefined : done };
 }
@@ -265,7 +289,7 @@ function readRegister(
   if (f === "write" && value !== null) {
     return answered({ kind: "put", key, value: JSON.stringify(value) }, result, stored);
   }
-  // A swap that failed should have been left out.
+  // A cas with the result false is not accepted: a failed one should have ended with `:fail`.
   if (f === "cas" && result !== false && Array.isArray(value) && value.length === 2) {
     const [expected, next] = value.map((each) => each === null ? null : JSON.stringify(each));
     if (expected === undefined || typeof next !== "string") return undefined;
@@ -285,7 +309,8 @@ function readMaelstrom(operation: Json, result: Json | undefined): ModelCall | u
   const name = JSON.stringify(key);
   if (answer?.["type"] === "error" && type !== undefined) {
     const isMissing = answer["code"] === 20 && type !== "write";
-    // Any other error says that nothing has happened, and nothing of the value.
+    // Any other error means that nothing happened, and says nothing about the value, so it becomes
+    // an unanswered read.
     return isMissing
       ? readRegister(name, { f: "read", value: null }, null)
       : { operation: { kind: "get", key: name }, result: undefined, returnUs: undefined };
@@ -299,14 +324,17 @@ function readMaelstrom(operation: Json, result: Json | undefined): ModelCall | u
     : undefined;
 }
 
-/** A machine that gathers values, with an operation that adds one and answers nothing, and one that reads it all. */
+/**
+ * A reader for a machine that accumulates values: `verb` adds one and returns nothing, and `read`
+ * returns the whole state.
+ */
 function gathering<S extends Json>(
   name: string,
   { verb, initial, add, fits }: {
     readonly verb: string;
     readonly initial: S;
     readonly add: (state: S, value: Json) => S;
-    /** Whether it can add this value, or answer it to a read. */
+    /** Whether the value is valid as the argument of `verb`, or as the result of a read. */
     readonly fits: (verb: string, value: Json) => boolean;
   },
 ): Reader {

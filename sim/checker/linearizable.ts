@@ -1,6 +1,6 @@
-// Checks whether a history is linearizable: whether all answers can be explained by operations that happened one
-// after the other, each at some moment between its invocation and its answer. The search is bounded; if it ends
-// without an answer, it says so.
+// Checks whether a history is linearizable: whether all answers can be explained by operations that
+// happened one after the other, each at some moment between its invocation and its answer. The
+// search is bounded; if it ends without an answer, it says so.
 
 import { plural } from "../../core/text/wording.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -20,8 +20,8 @@ export interface CheckLimits {
   /** How many configurations are remembered for one part of the history. This bounds the memory. */
   readonly configurationsMax?: number;
   /**
-   * Like `stepsMax`, for making a failure small. Default: in proportion to what the search has cost; 0 leaves it as it
-   * was found.
+   * Like `stepsMax`, for shrinking a failure. Default: in proportion to what the search has cost; 0
+   * turns shrinking off.
    */
   readonly shrinkStepsMax?: number;
 }
@@ -32,7 +32,10 @@ export const stepsMaxDefault = 100_000_000;
 /** About half a gigabyte. */
 export const configurationsMaxDefault = 3_000_000;
 
-/** Each attempt to explain a failure may cost so many steps, and this share of what it has cost to find it. */
+/**
+ * Each attempt to shrink a failure may cost `shrinkStepsMin` steps, plus `shrinkShare` of the steps
+ * that it took to find.
+ */
 const shrinkStepsMin = 2_000_000;
 const shrinkShare = 0.5;
 
@@ -45,18 +48,22 @@ export type Verdict =
     readonly part: string;
     /** How many calls concern the part. */
     readonly calls: number;
-    /** At least so many of their answers, in the order in which they came, can be explained together. */
+    /**
+     * At least this many of the part's answers, in the order in which they came, can be explained
+     * together.
+     */
     readonly explainedAnswers: number;
     /** What the contradiction relies on besides the answers in `clash`. */
     readonly premise: Premise;
     /**
-     * The calls whose answers contradict each other, in the order of invocation. If `isSmallest`, the answers can be
-     * explained once any one of them is dropped.
+     * The calls whose answers contradict each other, in the order of invocation. If `isSmallest`,
+     * the answers can be explained once any one of them is dropped.
      */
     readonly clash: readonly Call[];
     /**
-     * Other calls that were considered. The contradiction remains whatever they answered. Unless the premise is
-     * "times", it also remains if each of them happened at any time after its invocation, or never.
+     * Other calls that were considered. The contradiction remains whatever they answered. Unless
+     * the premise is "times", it also remains if each of them happened at any time after its
+     * invocation, or never.
      */
     readonly others: readonly Call[];
     /** Whether the contradiction was made as small as possible within the limits. */
@@ -135,7 +142,10 @@ export function checkLinearizable<S>(
   return unknown ?? { kind: "linearizable" };
 }
 
-/** The parts of a history, the small ones first, so that a hard one does not use up the budget of the others. */
+/**
+ * The parts of a history, the small ones first, so that a hard one does not use up the budget of
+ * the others.
+ */
 function partsOf<S>(history: readonly Call[], model: Model<S>): [string, Call[]][] {
   history.forEach(requireTimes);
   const parts = Map.groupBy(history, ({ operation }) => model.partition?.(operation) ?? "");
@@ -155,14 +165,14 @@ function requireTimes({ client, invokeUs, returnUs, result }: Call): void {
   assert((result === undefined) === (returnUs === undefined), "an answer has a result and a time");
 }
 
-/** How many calls each list of an explanation has. */
+/** How many calls are shown in each list of a verdict. */
 const shownMax = 10;
 
 export function shownOthers(verdict: Verdict): readonly Call[] {
   return verdict.kind === "not linearizable" ? verdict.others.slice(-shownMax) : [];
 }
 
-/** Describes a verdict for people, as lines without their ends. */
+/** Describes a verdict for people, as lines without line breaks. */
 export function verdictLines(verdict: Verdict): string[] {
   if (verdict.kind === "linearizable") return ["The history is linearizable"];
   const { part, calls } = verdict;
@@ -193,7 +203,7 @@ export function verdictLines(verdict: Verdict): string[] {
   return lines;
 }
 
-/** The latest calls of a list. */
+/** Formats the last `shownMax` calls of a list. */
 function callLines(calls: readonly Call[]): string[] {
   const hidden = calls.length - shownMax;
   const lines = calls.slice(-shownMax).map((call) => callLine(call));
@@ -206,7 +216,7 @@ function clashTitle(count: number, isSmallest: boolean): string {
   return `These ${count} answers cannot ${count === 2 ? "both" : "all"} be right`;
 }
 
-// In the milliseconds that stories use, so that the call can be found there.
+// Formats a call, with times in milliseconds as in a story, so that the call can be found there.
 export function callLine(call: Call, show: (value: Json) => string = JSON.stringify): string {
   const { client, operation, result, invokeUs, returnUs } = call;
   const answer = result === undefined

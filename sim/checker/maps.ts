@@ -1,5 +1,6 @@
-// Splits a text of EDN or JSON into its maps, whether they are on a line each, spread over lines, or in one list. The
-// package that reads EDN passes over mistakes such as a key without a value, so the structure is checked here first.
+// Splits a text of EDN or JSON into its maps, whether they are on a line each, spread over lines,
+// or in one list. The EDN library ignores mistakes such as a key without a value, so the structure
+// is checked here first.
 
 import { parseEDNString } from "edn-data";
 import { copyJson, type Json } from "../../core/data/data.ts";
@@ -7,18 +8,21 @@ import { messageOf } from "../../core/error.ts";
 import { readJson } from "../../core/data/json.ts";
 import { isObject, type JsonObject } from "./history.ts";
 
-/** Ends the reading of a history, with what is wrong in this line. */
+/** Throws an error for a problem in this line of a history. */
 export type Refuse = (line: number, problem: string) => never;
 
 /** A map, and the line in which it begins. */
 export interface Entry {
   readonly line: number;
   readonly map: JsonObject;
-  /** The JSON that it was read from; undefined if it was not. */
+  /** The map's source text; undefined unless it was JSON. */
   readonly json?: string;
 }
 
-/** Strings, comments, characters, brackets, and words. A quote that is not closed is a token of its own. */
+/**
+ * Strings, comments, characters, brackets, and words. A quote that is not closed is a token of its
+ * own.
+ */
 const tokens =
   /"[^"\\]*(?:\\.[^"\\]*)*"|"|(?:;|\/\/|#+(?=\s|$))[^\n]*|\\.\w*|#_|#?\{|[[(\])}]|[^\s,";[\](){}]+/gs;
 const comment = /^(?:;|\/\/|#+(?:\s|$))/;
@@ -66,7 +70,7 @@ export function* readMaps(text: string, refuse: Refuse): Generator<Entry> {
 
 const cutOff = "add what is missing, or check whether the file was cut off";
 
-/** The value of EDN in the first column of a text. A tab begins the next column. */
+/** Parses the EDN value in the first column of a text. A tab begins the next column. */
 export function readValue(text: string, refuse: (problem: string) => never): Json {
   const scanner = new Scanner(text, (_index, problem) => refuse(problem));
   const value = readEdn(scanner.form(scanner.next()), refuse);
@@ -121,7 +125,7 @@ class Scanner {
     let text = "";
     for (let token = first, end = begin;; token = this.next()) {
       if (token === undefined || token === '"') this.#refuse(begin, `is not complete; ${cutOff}`);
-      // Commas matter in JSON alone.
+      // Keep the separators only for JSON, where commas matter.
       if (isJson) text += this.#text.slice(end, this.start).replace(/(?:;|\/\/|#).*/g, "") + token;
       else text += ` ${asPackageReads(token)}`;
       end = this.start + token.length;
@@ -142,7 +146,7 @@ class Scanner {
           );
         }
       }
-      // A tag belongs to the next value, and #_ drops it.
+      // A tag is part of the next value, and `#_` discards the next value.
       const count = token === "#_" ? -1 : /^#[^#]/.test(token) ? 0 : 1;
       const inner = open.at(-1);
       if (inner !== undefined) inner.values += count;
@@ -151,7 +155,10 @@ class Scanner {
   }
 }
 
-/** The package takes the character `\(` for a bracket, and `##Inf` for a tag. */
+/**
+ * Quotes the tokens that the EDN library misreads: it takes the character `\(` for a bracket, and
+ * `##Inf` for a tag.
+ */
 function asPackageReads(token: string): string {
   if (token.startsWith("##")) return JSON.stringify(token);
   return token.length === 2 && token.startsWith("\\") ? JSON.stringify(token[1]) : token;
@@ -171,9 +178,9 @@ function parse(format: string, read: () => unknown, refuse: (problem: string) =>
   }
 }
 
-/** Equal values of EDN become equal JSON. */
+/** Converts parsed EDN to JSON, so that equal values give equal JSON. */
 function asJson(value: unknown): unknown {
-  // Databases count in large integers: Clojure writes 5 as 5N then, and takes both for equal.
+  // Databases often return big integers. Clojure writes those as 5N, and treats 5N and 5 as equal.
   if (typeof value === "bigint") return Number(value);
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(asJson);

@@ -1,5 +1,6 @@
-// What a linearizability checker must know of a replicated machine, and models of Ovid's own machines. A model may tell
-// more than it must: `passage` is what keeps a history with a busy key decidable.
+// The sequential model that a linearizability checker needs of a replicated machine, and the models
+// of Ovid's own machines. Of the optional methods, `passage` keeps a history with many concurrent
+// calls on one key decidable.
 
 import { counter, type CounterOperation } from "../../agents/machine/counter.ts";
 import { kv, type KvOperation } from "../../agents/machine/kv.ts";
@@ -10,43 +11,51 @@ import { decodeData, encodeData, type Json } from "../../core/data/data.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
 /**
- * A sequential machine: what operations do and answer, one after the other. It must be deterministic and must not
- * change a state in place.
+ * A sequential machine: what operations do and answer, one after the other. It must be
+ * deterministic and must not change a state in place.
  */
 export interface Model<S> {
   /** The state before the first operation. */
   initial(): S;
   /** Carries out one operation: the next state, and what the client must be told. */
   apply(state: S, operation: Json): { readonly state: S; readonly result: Json };
-  /** Equal texts for equal states, and different ones for states that any operation can tell apart. */
+  /**
+   * Encodes a state. Equal states must give equal texts, and states that any operation can tell
+   * apart must give different ones.
+   */
   encode(state: S): string;
   /**
-   * The only part of the state that the operation concerns. A history is linearizable if that of each part is (Herlihy
-   * and Wing call it locality), so parts are checked one by one, each from the initial state.
+   * The only part of the state that the operation concerns. A history is linearizable if that of
+   * each part is (Herlihy and Wing call it locality), so parts are checked one by one, each from
+   * the initial state.
    */
   partition?(operation: Json): string;
   /** Whether the operation is read-only. */
   isRead?(operation: Json): boolean;
-  /** What an operation with this result tells about the states before and after it; see {@linkcode Passage}. */
+  /**
+   * What an operation with this result tells about the states before and after it; see
+   * {@linkcode Passage}.
+   */
   passage?(operation: Json, result: Json | undefined): Passage;
   /**
-   * Whether it is a counter: a state is encoded as a whole number, and an operation adds the same amount to every state.
-   * With small amounts, the checker finds that out by itself.
+   * Whether the model is a counter: a state is encoded as a whole number, and an operation adds the
+   * same amount to every state. With small amounts, the checker detects this by itself.
    */
   readonly isSum?: boolean;
 }
 
 /**
- * What an operation and its result tell about the state, by encodings. It must be true; `{ from: "some" }` always is.
- * Without an answer the result is undefined, and this describes the states that the operation would change.
+ * The precondition and postcondition of an operation with a given result, as encoded states. It
+ * must be true; `{ from: "some" }` always is. For an unanswered operation the result is undefined,
+ * and `from` describes the states that the operation would change.
  */
 export interface Passage {
   /**
-   * The states in which the operation can have this result: any state, none, exactly one, any but one, or some
-   * that are hard to describe.
+   * The states in which the operation can have this result: any state, none, exactly one, any but
+   * one, or some that are hard to describe.
    */
   readonly from: "any" | "none" | "some" | { readonly only: string } | { readonly but: string };
-  /** The only state that it can leave behind; undefined if there are several. */
+  /** The state after the operation; undefined if several are possible. */
   readonly to?: string;
 }
 
@@ -64,22 +73,26 @@ export function validateModel(value: unknown): string | undefined {
 
 export function passageOf<S>({ operation, result }: Call, model: Model<S>): Passage {
   if (result !== anyResult) return model.passage?.(operation, result) ?? some;
-  // The passage of a call without an answer leaves out the states that the call would not change.
+  // With a wildcard result, the unanswered call's passage holds only if it is from "any": otherwise
+  // it omits the states that the call would not change.
   const unanswered = model.passage?.(operation, undefined);
   return unanswered?.from === "any" ? unanswered : some;
 }
 
-/** The only state from which a passage leads, if it names one. */
+/** The one state that a passage requires, if it names one. */
 export function onlyIn({ from }: Passage): string | undefined {
   return typeof from === "object" && "only" in from ? from.only : undefined;
 }
 
-/** The only state from which a passage does not lead, if it names one. */
+/** The one state that a passage excludes, if it names one. */
 export function barredBy({ from }: Passage): string | undefined {
   return typeof from === "object" && "but" in from ? from.but : undefined;
 }
 
-/** Whether a call leaves the state unchanged whenever it can have its result, as far as the model tells. */
+/**
+ * Whether a call leaves the state unchanged whenever it can have its result, as far as the model
+ * tells.
+ */
 export function isInert<S>(call: Call, model: Model<S>, passage = passageOf(call, model)): boolean {
   if (model.isRead?.(call.operation) === true) return true;
   return passage.to !== undefined && onlyIn(passage) === passage.to;
@@ -88,7 +101,7 @@ export function isInert<S>(call: Call, model: Model<S>, passage = passageOf(call
 const some: Passage = { from: "some" };
 const none: Passage = { from: "none" };
 
-/** The best model of a replicated machine: for the built-in machines, the models that tell more. */
+/** The best model of a replicated machine. The built-in machines have their own, with `passage`. */
 export function modelOf(machine: AnyMachine): Model<string> {
   if (machine === kv) return kvModel;
   if (machine === counter) return counterModel;
@@ -172,8 +185,9 @@ function stays(value: Value | undefined, isAnswerAt: (value: Value) => boolean):
 }
 
 /**
- * The key-value machine, key by key: each key is a register with put, delete and compare-and-swap. The model does not
- * cover the answers of a full store. Checking is quick if each value is put only once.
+ * The key-value machine, key by key: each key is a register with put, delete and compare-and-swap.
+ * The model does not cover the answers of a full store. Checking is quick if each value is put only
+ * once.
  */
 export const kvModel: Model<string> = {
   initial: () => encodeValue(null),

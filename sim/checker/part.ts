@@ -1,14 +1,14 @@
-// One part of a history, prepared for the search: its calls in the order of events, what the model tells of each, and
-// the states that are known so far.
+// One part of a history, prepared for the search: its calls in the order of events, the model's
+// passage for each, and the states that are known so far.
 
 import type { Json } from "../../core/data/data.ts";
 import { anyResult, type Call } from "./history.ts";
 import { barredBy, isInert, type Model, onlyIn, type Passage, passageOf } from "./model.ts";
 
-/** No state: "unknown", or "none is named". */
+/** In place of a state's number: the state is unknown, or none is named. */
 export const nowhere = -1;
 
-/** When an operation that has no answer returns. */
+/** The `returnedAt` of an unanswered call, which is later than all events. */
 export const never = 2 ** 31 - 1;
 
 /** A call as the search sees it. States are identified by their number in {@linkcode States}. */
@@ -16,26 +16,37 @@ export interface Step {
   readonly operation: Json;
   readonly result: Json | undefined;
   readonly answered: boolean;
-  /** Equal for calls with the same operation and the same answer, or the same operation and none. */
+  /**
+   * Equal for calls with the same operation and the same answer, or the same operation and none.
+   */
   readonly likeness: number;
-  /** Whether it leaves the state unchanged whenever it can have its result. */
+  /** Whether the step leaves the state unchanged whenever it can have its result. */
   readonly inert: boolean;
   readonly from: "any" | "none" | "some" | "only" | "but";
   /** The state that `from` names. */
   readonly named: number;
-  /** The only state that it leaves behind, or {@linkcode nowhere} if there are several. */
+  /** The state after the step, or {@linkcode nowhere} if several are possible. */
   readonly to: number;
-  /** Places in the order of all events; {@linkcode never} without an answer. */
+  /**
+   * The places of the step's two events in time order; `returnedAt` is {@linkcode never} without an
+   * answer.
+   */
   readonly invokedAt: number;
   readonly returnedAt: number;
   readonly returnUs: number | undefined;
-  /** Steps that come before this one although the order of events does not say so; see {@linkcode orderEvents}. */
+  /**
+   * Steps that come before this one although the order of events does not say so; see
+   * {@linkcode orderEvents}.
+   */
   readonly awaits: readonly number[];
 }
 
 /** States by number: those that a passage names, and those that the search finds. */
 export class States<S> {
-  /** How many characters all encodings that are remembered have, and all that were made: memory and time. */
+  /**
+   * The total length of the stored encodings, a measure of memory. `encoded` counts all encodings
+   * made, a measure of time.
+   */
   remembered = 0;
   encoded = 0;
   readonly #model: Model<S>;
@@ -58,7 +69,7 @@ export class States<S> {
     return number;
   }
 
-  /** Empty for a state that no step names. */
+  /** The encoding of a state; empty for one from `addOther`. */
   encodingOf(number: number): string {
     return this.#encodings[number] ?? "";
   }
@@ -71,12 +82,12 @@ export class States<S> {
     return number;
   }
 
-  /** The number of a state that no step names. */
+  /** Adds a placeholder for the states that no step names, and returns its number. */
   addOther(): number {
     return this.#states.push(undefined) - 1;
   }
 
-  /** The state itself; undefined while it is only named. */
+  /** The state's value; undefined while only its encoding is known. */
   get(number: number): { readonly state: S } | undefined {
     return this.#states[number];
   }
@@ -95,9 +106,15 @@ export interface Part<S> {
   readonly steps: readonly Step[];
   /** How many places the order of events has. */
   readonly places: number;
-  /** Whether the model tells for each step from which states it is possible, and which one it leaves behind. */
+  /**
+   * Whether the model gives each step's full passage: the states in which it is possible, and the
+   * state after it.
+   */
   readonly isTold: boolean;
-  /** States of which one explains the steps if any state does: those that a step looks for, and one of the others. */
+  /**
+   * Initial states that stand for all others: each state that a step names, and one that none
+   * names.
+   */
   beginnings(): readonly number[];
 }
 
@@ -148,11 +165,11 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
 }
 
 /**
- * The order of invocations and answers. The order of two events in the same microsecond is unknown, so invocations are
- * taken to come before answers: calls that touch overlap, and no order is claimed that may not have been. Calls of one
- * client are different: it makes its next request after it has its answer, often in the very same microsecond. The
- * later call must come after the earlier one; it `awaits` it. This is seen within a part only: waits that contradict
- * each other across parts go unnoticed.
+ * Orders the invocations and answers. The order of two events in the same microsecond is unknown,
+ * so invocations are put before answers: such calls count as overlapping, and no false order is
+ * claimed. The calls of one client are an exception, since it makes its next request after its
+ * answer, often in the same microsecond. The later call then `awaits` the earlier one. This holds
+ * within a part only: such orders that contradict each other across parts go unnoticed.
  *
  * @param calls In the order of invocation.
  */
@@ -192,35 +209,39 @@ function touchingCalls(calls: readonly Call[]): number[][] {
   });
 }
 
-// Finds the calls without an answer that can help to explain the answers of others. The rest are dropped, since each
-// would double the search space.
+// Finds the calls without an answer that can help to explain the answers of others. The rest are
+// dropped, since each would double the search space.
 //
-// Why this hides no explanation: take an explanation with the fewest unanswered calls, and in it an unanswered call U
-// that leads to a state X that is not wanted (see `wantedStates`). After U comes a call C that could not follow without
-// U; otherwise U could be left out. Which states can C follow?
+// Why this hides no explanation: take an explanation with the fewest unanswered calls, and in it an
+// unanswered call U that leads to a state X that is not wanted (see `wantedStates`). After U comes
+// a call C that could not follow without U; otherwise U could be left out. Which states can C
+// follow?
 // - All states: then C would not need U.
-// - Only X: then X would be wanted, unless C is itself a call like U. In that case both can be left out, or U alone.
-// - All states but one, Y. Such a C is called a stranger. The state before U was Y, and X is not Y.
-// So U leads from Y, or from any state, to a state other than Y. Each stranger needs at most one such call before it. Of
-// those that lead from any state, each is as good as the others if it was invoked by then.
+// - Only X: then X would be wanted, unless C is itself a call like U. In that case both can be left
+//   out, or U alone.
+// - All states but one, Y. Such a C is called an excluder. The state before U was Y, and X is not
+//   Y.
+// So U leads from Y, or from any state, to a state other than Y. Each excluder needs at most one
+// such call before it. Of those that lead from any state, each is as good as the others if it was
+// invoked by then.
 
-/** A call and what the model tells of it. */
+/** A call and its passage in the model. */
 interface Draft {
   readonly call: Call;
   readonly passage: Passage;
-  /** Whether it leaves the state unchanged whenever it can have its result. */
+  /** Whether the call leaves the state unchanged whenever it can have its result. */
   readonly inert: boolean;
 }
 
 /**
- * The drafts that can matter, in their order: all that have answers, and those without that can lead to a state in
- * which some answer is possible that would not be otherwise.
+ * The drafts that can matter, in their order: all that have answers, and those without that can
+ * lead to a state in which some answer is possible that would not be otherwise.
  */
 function usefulDrafts(drafts: readonly Draft[]): Draft[] {
   const effective = drafts.filter(({ call, inert }) => isAnswered(call) || !inert);
   const strangers = effective.filter(({ passage }) => barredBy(passage) !== undefined);
   const barred = new Set(strangers.map(({ passage }) => barredBy(passage)));
-  // If the model does not tell enough, any call may help.
+  // If the passages are too vague, any unanswered call may help, so keep all.
   if (barred.size > 1 || effective.some(isVague)) return effective;
 
   const wanted = wantedStates(effective);
@@ -228,11 +249,13 @@ function usefulDrafts(drafts: readonly Draft[]): Draft[] {
   let lastInvokeUs = 0;
   return effective.filter(({ call, passage: { from, to } }) => {
     if (isAnswered(call) || wanted.has(to)) return true;
-    // No call looks for its state, so it can only help a stranger out of the state that the stranger bars.
+    // No call requires this call's state, so it can only help a call that excludes one state, by
+    // leaving that state.
     if (barred.size === 0 || barred.has(to)) return false;
     if (from !== "any") return barred.has(onlyIn({ from }));
-    // If several can do so from every state, any of them will do. So the first ones, as many as there are strangers,
-    // are enough. The order of two in the same microsecond is unknown.
+    // Calls that do so from every state are interchangeable, so keep only the first ones, one for
+    // each call that excludes a state. Keep ties too, since the order within a microsecond is
+    // unknown.
     if (helpers >= strangers.length) return call.invokeUs === lastInvokeUs;
     helpers++;
     lastInvokeUs = call.invokeUs;
@@ -249,7 +272,10 @@ function isVague({ call, passage }: Draft): boolean {
     (!isAnswered(call) && barredBy(passage) !== undefined);
 }
 
-/** The states that an answered step must find, and those from which unanswered ones can lead to such a state. */
+/**
+ * The states that an answered call requires, and those from which unanswered calls can lead to such
+ * a state.
+ */
 function wantedStates(drafts: readonly Draft[]): ReadonlySet<string | undefined> {
   const wanted = new Set<string>();
   const sources = new Map<string, string[]>();

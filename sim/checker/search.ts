@@ -1,17 +1,20 @@
-// Whether one part of a history can be explained: the search of Wing and Gong, "Testing and Verifying Concurrent
-// Objects" (1993), with the memory that Lowe gave it in "Testing for Linearizability" (2017), and without recursion.
+// Searches for an order of calls that explains one part of a history. This is the search of Wing
+// and Gong, "Testing and Verifying Concurrent Objects" (1993), with the memoization of Lowe,
+// "Testing for Linearizability" (2017), and without recursion.
 //
-// A configuration is the steps that are placed and the state that they lead to. The next step must have been invoked
-// before the first answer to a step that is not placed. Configurations that were seen are not tried again. That alone
-// is exponential in the number of steps that overlap. The rules that keep it small are explained where they are, each
-// with the reason why it hides no explanation.
+// A step is placed once the order has it. A configuration is the placed steps and the state that
+// they lead to. The next step must have been invoked before the first answer to an unplaced step.
+// No configuration is tried twice. That alone is exponential in the number of overlapping steps, so
+// rules prune the search. Each rule's comment says why it hides no explanation.
 //
-// Together, the rules hide no explanation either, although one rule may cut off a branch that another relies on. Some
-// rules cut off only branches without an explanation. The others cut off a branch only if there is a lesser explanation:
-// one with fewer unanswered steps; or with as many, from a configuration with fewer of them placed; or with as many from
-// here, by a step that comes earlier in a fixed order. Suppose that all explanations were cut off. Of the expanded
-// configurations that have one, take the one with the fewest answers left, then the fewest unanswered steps to come, then
-// the fewest placed. The rule that cut off its explanation points to a lesser one: a contradiction.
+// Together, the rules hide no explanation either, although one rule may cut off a branch that
+// another relies on. Some rules cut off only branches without an explanation. The others cut off a
+// branch only if there is a lesser explanation: one with fewer unanswered steps; or with as many,
+// from a configuration with fewer of them placed; or with as many from here, by a step that comes
+// earlier in a fixed order. Suppose that all explanations were cut off. Of the expanded
+// configurations that have one, take the one with the fewest answers left, then the fewest
+// unanswered steps to come, then the fewest placed. The rule that cut off its explanation points to
+// a lesser one: a contradiction.
 
 import type { Json } from "../../core/data/data.ts";
 import { assert, OvidError } from "../../core/error.ts";
@@ -27,7 +30,9 @@ import { isEqual } from "../../core/data/equal.ts";
 export interface Budget {
   /** How often the search may still look at a step in a configuration. */
   steps: number;
-  /** How many configurations and states may still be remembered: they take nearly all of the memory. */
+  /**
+   * How many configurations and states may still be remembered: they take nearly all of the memory.
+   */
   configurations: number;
 }
 
@@ -38,27 +43,39 @@ export interface Finding {
   readonly answers: number;
 }
 
-/** How many transitions are cached. When the cache is full, it is cleared, and the model is asked again. */
+/**
+ * How many transitions are cached. When the cache is full, it is cleared, and the model is asked
+ * again.
+ */
 const transitionsMax = 1_000_000;
 
-/** A configuration costs one more for each so many steps that it records, since a long one takes more memory. */
+/**
+ * A configuration costs one more unit of the budget for every this many steps that it records,
+ * since a long one takes more memory.
+ */
 const stepsInConfiguration = 1024;
 
-/** A state costs as much as a configuration for each so many characters, and its encoding as much as a step for each. */
+/**
+ * The cost of a state's encoding: one configuration per `charactersInConfiguration` characters
+ * stored, and one step per `charactersInStep` characters encoded.
+ */
 const charactersInConfiguration = 64;
 const charactersInStep = 8;
 
-/** For how many invocations and returns the search looks ahead whether their totals can be reached. */
+/**
+ * How many invocations and returns the search looks ahead, to see whether a counter can reach their
+ * totals.
+ */
 const eventsAheadMax = 128;
 
 /** Looking ahead at this many events costs as much as one step. */
 const eventsInStep = 8;
 
-/** What a search may skip. Its "no" then proves nothing. */
+/** Limits that make a search faster but incomplete: its "no" then proves nothing. */
 export interface Haste {
   /** How many unanswered steps may follow each other. */
   readonly inRowMax?: number;
-  /** With how many choices of unanswered steps it goes on from the same state and the same answered steps. */
+  /** How many sets of unanswered steps are tried for the same state and the same answered steps. */
   readonly waysMax?: number;
 }
 
@@ -89,7 +106,10 @@ export class Search<S> {
   /** The key of a configuration: the state, the first return, and the window's bits. */
   readonly #key: Uint16Array;
   readonly #window: number[] = [];
-  /** For a state, how many read-only steps in the window look for it, and where the first of them returns. */
+  /**
+   * By state: how many read-only steps in the window require it, and the place of their first
+   * return.
+   */
   readonly #ready = new Map<number, { count: number; returnedAt: number }>();
   readonly #unanswered: readonly number[];
   /** The cost of a configuration. */
@@ -107,7 +127,7 @@ export class Search<S> {
   #taken = 0n;
   #firstReturn = 0;
   #farthestReturn = 0;
-  /** What the configurations that were seen have cost. */
+  /** How much of the budget's `configurations` the entries of `#seen` have used up. */
   #remembered = 0;
 
   constructor(part: Part<S>, budget: Budget, { summands, ...haste }: SearchOptions = {}) {
@@ -135,7 +155,10 @@ export class Search<S> {
     this.#weight = 1 + Math.floor(told / stepsInConfiguration);
   }
 
-  /** Gives each answered step its own slot while it is under way, so that a few bits identify the steps in a window. */
+  /**
+   * Gives each answered step its own slot while it is under way, so that a few bits identify the
+   * steps in a window.
+   */
   #assignSlots(): number {
     const free: number[] = [];
     let slots = 0;
@@ -148,7 +171,10 @@ export class Search<S> {
     return (slots + 15) >> 4;
   }
 
-  /** Searches with this share of the budget that is left. After "unknown", it can go on where it was. */
+  /**
+   * Searches with this share of the remaining budget. After "unknown", another call resumes the
+   * search.
+   */
   run(share = 1): Finding {
     const budget = this.#budget;
     const stepsKept = (1 - share) * Math.max(0, budget.steps);
@@ -234,7 +260,10 @@ export class Search<S> {
     this.#ring.restore(step);
   }
 
-  /** The state that the step leads to from `state`; {@linkcode nowhere} if it cannot have had its result there. */
+  /**
+   * The state that the step leads to from `state`; {@linkcode nowhere} if it cannot have had its
+   * result there.
+   */
   #stateAfter(index: number, state: number): number {
     const step = this.#stepOf(index);
     const { from, named, to, likeness } = step;
@@ -252,7 +281,7 @@ export class Search<S> {
     return next;
   }
 
-  /** Asks the model, at the expense of the budget. */
+  /** Applies a step in the model, and charges the budget for it. */
   readonly outcome: Transition = (step, state) => {
     this.#budget.steps--;
     return this.#apply(step, state, true);
@@ -277,7 +306,10 @@ export class Search<S> {
     return { next, fits };
   }
 
-  /** Whether each of the next answers can still find its total, if the model is a counter. If not, nothing explains it. */
+  /**
+   * For a counter, whether the totals of the next answers are still reachable. If not, this
+   * configuration has no explanation.
+   */
   #isInReach(): boolean {
     const reach = this.#reach;
     const ring = this.#ring;
@@ -309,8 +341,8 @@ export class Search<S> {
   }
 
   /**
-   * Places all steps that are possible now and never change a state. No alternative needs to be tried: in an
-   * explanation that has such a step later, it may as well stand here.
+   * Places all steps that are possible now and never change a state. No alternative needs to be
+   * tried: in an explanation that has such a step later, it may as well stand here.
    */
   #placeInert(): void {
     const ring = this.#ring;
@@ -325,9 +357,10 @@ export class Search<S> {
   }
 
   /**
-   * Fills the window with the answered steps that may come next. Returns whether it is worthwhile to continue from
-   * here: not if the same state with the same answered steps was seen before, with the same or fewer of the unanswered
-   * ones placed. Unanswered steps that are left are optional, so more of them can only help.
+   * Fills the window with the answered steps that may come next. Returns whether it is worthwhile
+   * to continue from here: not if the same state with the same answered steps was seen before, with
+   * the same or fewer of the unanswered ones placed. Unanswered steps that are left are optional,
+   * so more of them can only help.
    */
   #isNew(): boolean {
     const key = this.#key.fill(0);
@@ -369,7 +402,7 @@ export class Search<S> {
     return true;
   }
 
-  /** What to try next from here, the most promising first. */
+  /** The steps to try next from this configuration, the most promising first. */
   #children(): number[] {
     const needs = this.#needs;
     let answered = this.#window.filter((index) => this.#isOffered(index));
@@ -379,8 +412,8 @@ export class Search<S> {
     let unanswered = optional.filter((index) => this.#isOffered(index, missed));
     this.#budget.steps -= optional.length;
     if (needs.letOverwrittenGoFirst) {
-      // A step that follows all states may as well be preceded by a step that it overwrites. So among the steps that
-      // follow all states, this one is the only choice.
+      // A step whose state nothing else needs may as well go before any other step that is possible
+      // in all states, which overwrites it. So among such steps, try only this one.
       const first = answered.find((index) => {
         const step = this.#stepOf(index);
         return needs.isOverwritten(step, this.#ready.get(step.to)?.count);
@@ -394,7 +427,8 @@ export class Search<S> {
     const deadlines = new Map(
       children.map((index) => [index, this.#deadlineOf(this.#stepOf(index))]),
     );
-    // An amount that closes a gap first, then large ones: small ones fit into more of the gaps that are left.
+    // Break ties by amount: first one that leads to a needed total, then large ones, since small
+    // ones fit more of the remaining gaps.
     const sizeOf = (index: number) => {
       const amount = this.#reach?.amountOf(index) ?? 0;
       return this.#reach?.isLacking(amount) ? Number.MAX_SAFE_INTEGER : Math.abs(amount);
@@ -404,21 +438,26 @@ export class Search<S> {
     );
   }
 
-  /** Whether as many unanswered steps were placed last as a hasty search allows. */
+  /**
+   * Whether the last `inRowMax` placed steps are all unanswered, so that no further one may follow.
+   */
   #isRowFull(): boolean {
     const { inRowMax = Infinity } = this.#haste;
     return this.#placed.length >= inRowMax &&
       this.#placed.slice(-inRowMax).every((index) => !this.#stepOf(index).answered);
   }
 
-  /** The place by which the step should be placed: where it returns, or where a read of its state returns. */
+  /**
+   * The place by which a step should be in the order: its own return, or that of a read of its
+   * state.
+   */
   #deadlineOf({ to, returnedAt }: Step): number {
     return Math.min(returnedAt, this.#ready.get(to)?.returnedAt ?? never);
   }
 
   /**
-   * The states in which some step could come next that cannot come here; {@linkcode nowhere} stands for all states but
-   * this one.
+   * The states that would enable some step that is not possible in the present state;
+   * {@linkcode nowhere} stands for all states but the present one.
    */
   #missedStates(): ReadonlySet<number> {
     const missed = new Set<number>();
@@ -432,7 +471,10 @@ export class Search<S> {
     return missed;
   }
 
-  /** @param missed If it is known, the result of {@linkcode Search.#missedStates}. */
+  /**
+   * @param missed The result of {@linkcode Search.#missedStates}, if the model's passages allow
+   * one.
+   */
   #isOffered(index: number, missed?: ReadonlySet<number>): boolean {
     const step = this.#stepOf(index);
     if (this.#isPlaced[index] === 1 || step.invokedAt > this.#firstReturn) return false;
@@ -443,15 +485,16 @@ export class Search<S> {
     const needs = this.#needs;
     if (next !== this.#state && needs.forbidLeaving(this.#state, step)) return false;
     if (step.answered) return true;
-    // Without an answer and without an effect there is no reason to place it.
+    // An unanswered step that changes nothing is never worth placing.
     if (next === this.#state) return false;
     // In an explanation with the fewest unanswered steps, each is followed by a step that needs it.
     return missed === undefined || missed.has(next) || missed.has(nowhere);
   }
 
   /**
-   * Of steps that do the same, keeps the one that returns first: if an explanation has another one here and that one
-   * later, they can change places. Only a step that awaits the other one may stand in between and prevent that.
+   * Of equivalent steps, keeps the one that returns first: in an explanation with another one here
+   * and that one later, the two can be swapped. Only a step in between that awaits the other one
+   * can prevent that.
    */
   #withoutTwins(indexes: readonly number[]): number[] {
     const firsts = new Map<number, Step>();
@@ -465,19 +508,30 @@ export class Search<S> {
   }
 }
 
-/** Counts over the steps that are not placed yet. The search removes steps and puts them back. */
+/**
+ * For each state, counts the unplaced steps that require, exclude or produce it. The search prunes
+ * by these counts.
+ */
 class Needs {
-  /** For each state, the answered steps that must find it, and those among them that then leave it. */
+  /**
+   * By state, the answered steps that require it. `#leavers` counts those of them that change it.
+   */
   readonly #finders: Int32Array;
   readonly #leavers: Int32Array;
-  /** For each state, all steps that have an effect in it alone, and those that have one in all states but it. */
+  /**
+   * By state, all steps that are possible only in it. `#excluders` counts those possible in all
+   * states but it.
+   */
   readonly #friends: Int32Array;
   readonly #strangers: Int32Array;
-  /** For each state, the steps that can leave it behind. */
+  /** By state, the steps that produce it. */
   readonly #makers: Int32Array;
-  /** Steps that can leave an unknown state behind. */
+  /** The steps that produce a state which the model does not name. */
   #anyMakers = 0;
-  /** Steps for which the model does not tell in which states they are possible, or what they leave behind. */
+  /**
+   * The steps for which the model does not say in which states they are possible, or which state
+   * they produce.
+   */
   #vague = 0;
   #allStrangers = 0;
 
@@ -511,7 +565,7 @@ class Needs {
     if (from === "some" || to === nowhere) this.#vague += by;
   }
 
-  /** Whether some state must be found more often than it can occur, so that a search is pointless. */
+  /** Whether some state is required more often than it can occur, so that a search is pointless. */
   areHopeless(initial: number): boolean {
     return this.#finders.some((finders, state) => {
       const visits = (this.#makers[state] ?? 0) + this.#anyMakers + (state === initial ? 1 : 0);
@@ -519,18 +573,21 @@ class Needs {
     });
   }
 
-  /** Whether the search is hopeless once `step` leaves `state`: a later step must find it, and it cannot come again. */
+  /**
+   * Whether `step` must not leave `state`, because a later step requires that state and too few
+   * steps can produce it again.
+   */
   forbidLeaving(state: number, step: Step): boolean {
     const mine = step.answered && step.from === "only" && step.named === state ? 1 : 0;
     const makers = (this.#makers[state] ?? 0) + this.#anyMakers - (step.to === nowhere ? 1 : 0);
-    // Each step that leaves the state needs it to be made once more.
+    // Each other step that leaves the state needs it to be produced once more.
     if ((this.#leavers[state] ?? 0) - mine > makers) return true;
     return makers === 0 && (this.#finders[state] ?? 0) - mine > 0;
   }
 
   /**
-   * Whether no step looks for this state, and none has an effect in all states but it. All such states are equivalent:
-   * the same steps lead from them to the same states from here on.
+   * Whether no unplaced step requires or excludes this state. All such states are equivalent from
+   * here on: the same steps lead from them to the same states.
    */
   isForgotten(state: number): boolean {
     return this.#vague === 0 && (this.#friends[state] ?? 0) === 0 &&
@@ -538,22 +595,25 @@ class Needs {
   }
 
   /**
-   * Whether the step can follow all states, and only `ready` read-only steps look for the state that it leaves behind.
-   * If these can be placed right after it, the state is forgotten then.
+   * Whether the step is possible in all states, and only `ready` read-only steps require the state
+   * that it produces. If those are placed right after it, nothing needs that state any more.
    */
   isOverwritten(step: Step, ready = 0): boolean {
     return step.from === "any" && step.to !== nowhere && this.#vague === 0 &&
       (this.#friends[step.to] ?? 0) === ready && (this.#strangers[step.to] ?? 0) === 0;
   }
 
-  /** Whether the model tells for each step in which states it is possible, and what it leaves behind. */
+  /**
+   * Whether the model says for each unplaced step in which states it is possible, and which state
+   * it produces.
+   */
   get areTold(): boolean {
     return this.#vague === 0;
   }
 
   /**
-   * Whether an overwritten step, with the reads that are ready for it, can move before any other step that follows all
-   * states. Where it stood, only such a step can come next.
+   * Whether a step that `isOverwritten` can move, with its reads, before any other step that is
+   * possible in all states. That holds if only such a step could follow it in its old position.
    */
   get letOverwrittenGoFirst(): boolean {
     return this.#vague === 0 && this.#allStrangers === 0;
@@ -564,7 +624,10 @@ function add(counts: Int32Array, index: number, by: number): void {
   counts[index] = (counts[index] ?? 0) + by;
 }
 
-/** Names the model in its errors, which would otherwise look like errors of what it judges. */
+/**
+ * Calls the model's `apply`, and blames the model for any error, which would otherwise look like
+ * one of the system under test.
+ */
 function applyModel<S>(model: Model<S>, state: S, operation: Json): Applied<S> {
   try {
     return model.apply(state, operation);

@@ -1,6 +1,6 @@
-// Histories of a counter: each step adds its amount to a total, and an answer tells which total it has found. Which of
-// the calls without an answer have happened is then a question of subset sums, and a search that does not know this tries
-// every subset after it has passed a total that it needs.
+// Prunes the search for histories of a counter, in which each step adds its amount to a total, and
+// an answer reveals the total. Which unanswered calls have happened is then a subset-sum problem. A
+// search that ignores this tries every subset even after it has passed a total that it needs.
 
 import type { Part, Step } from "./part.ts";
 
@@ -11,15 +11,16 @@ export interface Summand {
   readonly most: number;
 }
 
-/** The state that a step leads to from a state, and whether it has its result there. */
+/** Gives the state after a step, and whether the step's result fits the state before it. */
 export type Transition = (step: Step, state: number) => { next: number; fits: boolean };
 
-/** How many totals are listed, at most. */
+/** The limit on the number of subset sums that are computed. */
 const totalsMax = 20_000;
 
 /**
- * The summand of each step, counted from the initial state; undefined unless the model is certain to be a counter for
- * this history. Either it says so, or it is tried in every total that the steps can add up to.
+ * The summand of each step, relative to the initial state; undefined unless the model is certainly
+ * a counter for this history. Either it has `isSum`, or it is tested at every total that the steps
+ * can add up to.
  *
  * @param triesMax How often `outcome` may be called.
  */
@@ -48,12 +49,13 @@ export function findSummands<S>(
   const totals = subsetSums(steps.map(amountOf), Math.min(totalsMax, triesMax / kinds.size));
   if (totals === undefined) return undefined;
   const found = new Map<number, Summand>();
-  // A map also iterates over what is added meanwhile. Every order of steps stays among these states, by induction.
+  // A map also iterates over what is added meanwhile. Every order of steps stays among these
+  // states, by induction.
   const stateAt = new Map([[0, initial]]);
   for (const [total, state] of stateAt) {
     for (const [kind, step] of kinds) {
       const amount = amountOf(step);
-      // The step itself is needed to make this total.
+      // This total already includes the step, which cannot happen twice.
       if (!totals.has(total + amount)) continue;
       const { next, fits } = outcome(step, state);
       if (stateAt.getOrInsert(total + amount, next) !== next) return undefined;
@@ -64,7 +66,8 @@ export function findSummands<S>(
   }
   return steps.map((step) => {
     const amount = amountOf(step);
-    // It may never have happened, so it names no total, even if there is only one that it can find.
+    // An unanswered step may never have happened, so it requires no total, even if only one would
+    // fit.
     if (!step.answered) return { amount, least: -Infinity, most: Infinity };
     return found.get(step.likeness) ?? { amount, least: Infinity, most: -Infinity };
   });
@@ -76,7 +79,7 @@ function numberIn(encoding: string): number {
   return numbers.reduce((sum, each) => sum + Number(each), 0);
 }
 
-/** Undefined if there are more than `sizeMax`. */
+/** All sums of subsets of `amounts`; undefined if there are more than `sizeMax`. */
 function subsetSums(amounts: readonly number[], sizeMax: number): Set<number> | undefined {
   const sums = new Set([0]);
   for (const amount of amounts) {
@@ -87,9 +90,9 @@ function subsetSums(amounts: readonly number[], sizeMax: number): Set<number> | 
 }
 
 /**
- * Whether the totals that the answers name leave a gap that the other steps cannot fill. If the total only grows, or only
- * falls, those answers come in the order of their totals. The search would notice a late gap only after it has tried all
- * ways to fill the earlier ones.
+ * Whether the totals that the answers name leave a gap that the other steps cannot fill. If the
+ * total only grows, or only falls, those answers come in the order of their totals. The search
+ * would notice a late gap only after it has tried all ways to fill the earlier ones.
  */
 export function hasGap(summands: readonly Summand[]): boolean {
   if (summands.some(({ least, most }) => least > most)) return true;
@@ -107,21 +110,21 @@ export function hasGap(summands: readonly Summand[]): boolean {
   });
 }
 
-/** How many of the steps that name their totals leave a total, arrive at it, and look at it. */
+/** Among the steps with an exact total: how many start at one total, end at it, or only read it. */
 interface Visits {
   leaving: number;
   arriving: number;
   looking: number;
 }
 
-/** How often a total must be reached by a step that names none. */
+/** How often a total must be reached by a step that has no exact total. */
 const lackOf = ({ leaving, arriving, looking }: Visits): number =>
   Math.max(0, Math.max(leaving, Math.sign(looking)) - arriving);
 
-/** The total of a search, and the totals that it can still reach along the events that lie ahead. */
+/** Tracks a counter's total during a search, and which totals the coming events can still reach. */
 export class Reach {
   #total = 0;
-  /** For the steps that are not placed. */
+  /** By total, the visits of the unplaced steps. */
   readonly #visits = new Map<number, Visits>();
   #lack = 0;
   #unnamed = 0;
@@ -142,7 +145,7 @@ export class Reach {
     this.#total = 0;
   }
 
-  /** Takes a step back with 1, places it with -1. */
+  /** Updates the counts: -1 when a step is placed, 1 when the search backtracks. */
   count(step: number, by: 1 | -1): void {
     const { amount = 0, least = 0, most = 0 } = this.#summands[step] ?? {};
     this.#total -= by * amount;
@@ -162,13 +165,16 @@ export class Reach {
     this.#lack += lackOf(visits);
   }
 
-  /** Whether only a step that names no total can lead to the total that is `amount` from here, and must. */
+  /** Whether the present total plus `amount` must be reached by a step that has no exact total. */
   isLacking(amount: number): boolean {
     const visits = this.#visits.get(this.#total + amount);
     return visits !== undefined && lackOf(visits) > 0;
   }
 
-  /** Whether enough steps are left to lead to the totals that no answer leads to. */
+  /**
+   * Whether enough steps without an exact total are left to reach the totals that no answer leads
+   * to.
+   */
   get hasEnough(): boolean {
     return this.#lack - Number(this.isLacking(0)) <= this.#unnamed;
   }
@@ -177,13 +183,13 @@ export class Reach {
     return this.#summands[step]?.amount ?? 0;
   }
 
-  /** Begins a look ahead, which goes on by `invoke` and `answer` in the order of events. */
+  /** Begins a look-ahead. Then call `invoke` and `answer` in the order of events. */
   begin(): void {
     this.#least = this.#most = this.#total;
     this.#added = this.#subtracted = 0;
   }
 
-  /** From here on, the step may have happened. */
+  /** Notes a step's invocation: from here on, the step may have happened. */
   invoke(step: number): void {
     const amount = this.amountOf(step);
     if (amount < 0) this.#least += amount;
@@ -192,7 +198,10 @@ export class Reach {
     this.#subtractedBefore[step] = this.#subtracted;
   }
 
-  /** From here on, the step has happened. Returns whether it can have found a total that fits its result. */
+  /**
+   * Notes a step's answer: from here on, it has happened. Returns whether a total that fits its
+   * result was reachable.
+   */
   answer(step: number): boolean {
     const { amount = 0, least = 0, most = 0 } = this.#summands[step] ?? {};
     if (amount < 0) this.#subtracted += amount;

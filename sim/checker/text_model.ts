@@ -1,5 +1,5 @@
-// The model of the key-value labs of MIT 6.824 and of Porcupine: each key holds a text, empty at first, with get, put
-// and append.
+// The model of the key-value labs of MIT 6.824 and of Porcupine: each key holds a text, empty at
+// first, with get, put and append.
 
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -15,8 +15,8 @@ export type TextOperation = {
 const operationOf = (operation: Json) => operation as TextOperation;
 
 /**
- * The model for these calls. Concurrent appends make a state for each of their orders. But no get can tell apart the
- * texts with which no answer begins, so those are all one state, null.
+ * The model for these calls. Concurrent appends give a state for each of their orders. But no get
+ * can tell apart the texts that are no prefix of any answer, so those all become one state, null.
  */
 export function textModel(calls: readonly Call[]): Model<string | null> {
   const answers = new Map<string, string[]>();
