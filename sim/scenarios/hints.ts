@@ -1,15 +1,16 @@
-// What `ovid play` says of each built-in scenario, with sizes that a reader can follow.
+// The title and hint that `ovid play` shows for each built-in scenario, with sizes that are small
+// enough to follow.
 
 interface Hint {
   readonly title: string;
-  /** What to try. */
+  /** What the user should try. */
   readonly hint: string;
-  /** The script that does it. */
+  /** A script of faults that does what the hint suggests. */
   readonly answer: string;
   readonly sizes: { readonly [size: string]: number };
 }
 
-/** Sizes of a group that one can follow. */
+/** Sizes that keep a run of a group simple enough to follow. */
 const shownGroup = {
   spares: 0,
   clients: 2,

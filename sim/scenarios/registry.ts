@@ -34,18 +34,21 @@ export const builtInScenarios: ReadonlyMap<string, Scenario> = byName([
   vrScenario,
 ]);
 
-/** The built-in scenario for replicas of this type, with this one; undefined for other types. */
+/**
+ * The built-in scenario for this replica's type, run with this definition; undefined for other
+ * types.
+ */
 export function scenarioOfVariant(replica: AgentDefinition): Scenario | undefined {
   if (replica.type === paxosMember.type) return paxosScenarioOf(replica);
   return replica.type === vrReplica.type ? vrScenarioOf(replica) : undefined;
 }
 
-/** Scenarios that are one exact case each, by their names. */
+/** The scenarios that each play one fixed case, by their names. */
 export const caseScenarios: ReadonlyMap<string, Scenario> = byName(
   [...gobbyCases, ...leaseCases, ...paxosCases],
 );
 
-/** What can be explored, by its name. */
+/** The built-in subjects of `ovid explore`, by their names. */
 export const subjects: ReadonlyMap<string, Subject> = byName(
   [kvsSubject, leaseSubject, paxosSubject, vrSubject],
 );

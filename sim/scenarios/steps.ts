@@ -1,23 +1,23 @@
-// The steps of exact cases, and of what must happen after the faults: generators of things that each have to come
-// about in time.
+// Runs scripted steps, for the fixed cases and for liveness checks after the faults. A script is a
+// generator of conditions, each of which must become true within a time limit.
 
 import type { World } from "../world/world.ts";
 import { RunFailure, timedOut } from "../world/failure.ts";
 
-/** Something that has to come about within so many virtual milliseconds. */
+/** A condition that must become true within `withinMs` of virtual time. */
 export interface Awaited {
   readonly what: string;
   readonly withinMs: number;
   readonly reached: () => boolean;
 }
 
-/** Goes on whenever the last thing that it awaits has come about. */
+/** A script, which resumes when the condition that it has yielded becomes true. */
 export type Steps = Generator<Awaited, void, void>;
 
 /**
- * Goes through the steps, and looks for what they await every so many virtual milliseconds.
+ * Runs the steps, polling each one's condition every `everyMs` of virtual time.
  *
- * @returns Whether they have come to their end.
+ * @returns A function that tells whether all steps are done.
  */
 export function runSteps(world: World, everyMs: number, steps: Steps): () => boolean {
   let ended = false;
@@ -37,7 +37,7 @@ export function runSteps(world: World, everyMs: number, steps: Steps): () => boo
   return () => ended;
 }
 
-/** The error for something that has not come about in time. */
+/** The failure for a condition that has not become true in time. */
 export function late({ what, withinMs }: Awaited): RunFailure {
   return new RunFailure("liveness", timedOut(withinMs, what));
 }

@@ -1,4 +1,4 @@
-// What the suites of all protocols share: the names of agents and boxes, and the marks of faults.
+// What the built-in scenarios share: the names of agents and boxes, and the marks of faults.
 
 import type { Grid } from "../../core/grid/grid.ts";
 import { type PlainAgent, plainGrid } from "../world/plain_grid.ts";
@@ -8,7 +8,7 @@ export function faultMarks(...kinds: readonly string[]): string[] {
   return kinds.map((kind) => `fault.${kind}`);
 }
 
-/** Those that every protocol without a disk of its own meets. */
+/** The marks of the faults that every scenario must reach, even one that stores nothing on disk. */
 export const commonFaults: readonly string[] = faultMarks(
   "kill",
   "powerCut",
@@ -22,12 +22,12 @@ export const commonFaults: readonly string[] = faultMarks(
   "reorder",
 );
 
-/** The names of so many agents: `r1`, `r2` and so on. */
+/** The names of `count` agents: `r1`, `r2` and so on. */
 export function namesOf(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
 }
 
-/** The box of the agent or the user so called. */
+/** The name of the box of an agent or a user. */
 export const boxOf = (name: string): string => `box_${name}`;
 
 /** A grid with an agent for each id. */

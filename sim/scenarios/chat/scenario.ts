@@ -1,5 +1,5 @@
-// People in a chat. Each of them reads the lines of another person in order, and each line at most once. Once no more
-// messages are lost, they read all lines.
+// The scenario `chat`. Each person must read another person's lines in order, and each line at most
+// once. Once no more messages are lost, all new lines must arrive.
 
 import { chat } from "../../../agents/course/goovid/chat.ts";
 import { boxOf, gridOf, namesOf } from "../suite.ts";
@@ -29,7 +29,10 @@ export const chatScenario = defineScenario({
   spares: ["duplicate", "reorder"],
   play({ world, sizes, random, count, violated }) {
     const people = namesOf("p", sizes.people);
-    /** The last line of each person that each other person has read, as `reader speaker`. */
+    /**
+     * The number of the last line that each reader has read from each speaker, keyed by
+     * `reader speaker`.
+     */
     const read = new Map<string, number>();
     let talking = new Set(people);
     let lines = 0;
@@ -68,7 +71,8 @@ export const chatScenario = defineScenario({
       done: () => last > 0 && hasReadAll(),
       healed(core) {
         talking = new Set(people.filter((name) => core.includes(boxOf(name))));
-        // One more line from each person, now that nothing is lost, after all planned lines.
+        // After all planned lines, each person says one more, which must arrive since the faults
+        // are over.
         last = sizes.lines + 1;
         for (const speaker of talking) {
           world.at(Math.max(world.now + 1, at + 1), () => say(speaker, last));

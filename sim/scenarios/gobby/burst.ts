@@ -1,5 +1,6 @@
-// Checks concurrent calls of one client, which share requests. They take effect once each, in the order in which they
-// were made, and one that is refused or given up changes nothing for its neighbours.
+// Checks concurrent calls of one Gobby client, which are batched into shared requests. They must
+// take effect once each, in the order in which they were made, and one that is refused or abandoned
+// must not affect the others.
 
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { randomInteger } from "../../../core/random.ts";

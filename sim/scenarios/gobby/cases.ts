@@ -1,6 +1,6 @@
-// The cases in which the original Gobby was checked by eye: one client on one server and on three, and
-// clients that increase a number under a lock so many times, without faults, with late mail, and with lost
-// mail. Each has an exact verdict.
+// The test cases of the original Gobby, which were checked by eye there and have exact verdicts
+// here: one client on one server and on three, and clients that increment a counter under a lock,
+// without faults, with late messages, and with lost ones.
 
 import { gobbyLimits } from "../../../agents/gobby/machine/limits.ts";
 import type { GobbyOutcome, GobbyResult } from "../../../agents/gobby/machine/result.ts";
@@ -16,7 +16,7 @@ import { GobbyLog } from "./log.ts";
 import { type GobbyStage, gobbyStage } from "./stage.ts";
 import { GobbyUser } from "./user.ts";
 
-/** How often each client increases the number, which is 1 at first. */
+/** How often each client increments the counter, which starts at 1. */
 const increments = 50;
 
 interface Case {
@@ -25,7 +25,7 @@ interface Case {
   readonly doc: string;
   /** The share of mail that is lost in each direction. */
   readonly loss?: number;
-  /** The share of mail that is late, by more than any client waits for an answer. */
+  /** The share of mail that arrives later than any client waits for an answer. */
   readonly late?: number;
 }
 
@@ -88,7 +88,7 @@ function useAll({ world, judge, violated }: JudgedStage): Play {
     heard: (news) => heard.push(news),
     crashed: () => violated("the client's box crashes"),
   });
-  /** Asks, and returns the result, which must be of this kind. */
+  /** Makes a request, and returns its result, which must be of this kind. */
   function* call<K extends GobbyResult["kind"]>(what: string, kind: K, asking: Asking) {
     const outcome: AskOutcome | undefined = yield asking;
     asked++;
@@ -149,7 +149,8 @@ function gobbyCaseOf([name, { servers, clients, doc, loss, late }]: [string, Cas
     // Only the faults that the case names happen.
     spares: loss === undefined ? faultNames : faultNames.filter((kind) => kind !== "loss"),
     ...loss === undefined ? {} : { loss },
-    // As in the original, each call is late by itself, and by more than its client waits.
+    // As in the original Gobby's tests, each message is delayed independently, and for longer than
+    // a client waits.
     ...late === undefined ? {} : { late: { share: late, minUs: 1_200_000, maxUs: 2_000_000 } },
     safetyMs: [1_800_000, 1_800_000],
     play(stage) {

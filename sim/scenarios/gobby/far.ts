@@ -15,7 +15,7 @@ import { gobbyStage } from "./stage.ts";
 import { GobbyUser } from "./user.ts";
 
 const sizes = {
-  /** 3 servers, or 5. */
+  /** 0 for 3 servers, 1 for 5. */
   wide: [0, 1],
   regions: [2, 5],
   /** The round trip between two regions, in tenths of the longest. */

@@ -1,4 +1,5 @@
-// The grid of Gobby's scenarios: servers, each with a replica of the group and its client, and users.
+// The grid of Gobby's scenarios: servers, each with a replica of the group and its client, and
+// users.
 
 import { type GobbyLimits, gobbyLimitsOf } from "../../../agents/gobby/machine/limits.ts";
 import { makeGobbyClient } from "../../../agents/gobby/client/client.ts";
@@ -30,14 +31,14 @@ import { VrWatch } from "../vr/judge.ts";
 
 export interface GobbyGridOptions {
   readonly servers: number;
-  /** How many of them have a replica that is a spare at first; default 0. */
+  /** How many of the servers have a replica that is a spare at first; default 0. */
   readonly spares?: number;
-  /** How many of the servers the others know of. That many vote for the lease; default all. */
+  /** How many of the servers are in the configured list of voters for the lease; default all. */
   readonly seated?: number;
   /** Whether there is an administrator that may change the group; default false. */
   readonly hasAdministrator?: boolean;
   readonly clients: number;
-  /** What keeps the state: `vr_replica` or `paxos_member`. */
+  /** The type of the replicas: `vr_replica` or `paxos_member`. */
   readonly engine: string;
   /** Whether it is the very first start of the group. */
   readonly isFirst: boolean;
@@ -101,18 +102,18 @@ export function gobbyGrid(options: GobbyGridOptions) {
 /** What a test may break, to check that it is caught; default: nothing. */
 export interface GobbyParts {
   readonly rules?: GobbyRules;
-  /** What is replicated, made with the rules and limits. */
+  /** Wraps the replicated machine, which was made with `rules` and the limits. */
   readonly service?: (service: AnyMachine) => AnyMachine;
   readonly vr?: VrRules;
   readonly paxos?: PaxosRules;
   readonly group?: VrClientRules;
-  /** The users' gobby_client. */
+  /** Wraps the definition of the users' gobby_client. */
   readonly client?: (client: AgentDefinition) => AgentDefinition;
-  /** How many servers are seated or unseated by one change of the grid; default 1. */
+  /** How many voters for the lease one change of the grid adds or removes; default 1. */
   readonly reseated?: number;
 }
 
-/** The agents of such a grid. */
+/** The definitions of the agents in a `gobbyGrid`. */
 export function gobbyAgents(
   {
     rules = gobbyRules,
@@ -143,7 +144,10 @@ export function gobbyAgents(
 /** The sizes that shape the group. The scenario `gobby` explains them. */
 type GroupSize = "wide" | "spares" | "engine" | "reconfigurations";
 
-/** A group of one decides in memory, and a crash undoes that, so what really happened would be unknown. */
+/**
+ * The smallest group. A group of one decides in memory, and a crash undoes that, so the judges
+ * could not know what really happened.
+ */
 const membersMin = 2;
 
 /** The boxes of the founders, and how many of them a quorum has. */
@@ -151,7 +155,10 @@ export function foundersOf({ wide }: Sizes<"wide">): Quorum {
   return mostOf(namesOf("s", 3 + 2 * wide).map(boxOf));
 }
 
-/** The group of a run, and its replicas and spares. Each is on the box of a server. */
+/**
+ * Sets up the replica group of a run, and its judge. Each replica or spare is on the box of a
+ * server.
+ */
 export function gobbyGroup(stage: Stage<GroupSize>) {
   const { world, sizes, count } = stage;
   const founders = foundersOf(sizes);

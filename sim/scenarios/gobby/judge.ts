@@ -1,5 +1,6 @@
-// Judges a run in true time, which no box in the grid knows: which server answers as the master, which clients believe
-// that they have a session or a lock, and whether writes to a fenced store come from the right one.
+// Judges a run of Gobby by the simulator's true time, which no box knows: which server answers as
+// the master, which clients believe that they have a session or a lock, and whether writes to a
+// fenced store come from the lock's holder.
 
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { ClientSession } from "../../../agents/gobby/client/state.ts";
@@ -17,7 +18,7 @@ import type { GobbyStage } from "./stage.ts";
 
 export interface GobbyJudgeOptions extends GobbyStage {
   readonly maxLeaseMs: number;
-  /** The rules of the clients, which say what they believe; default: the true ones. */
+  /** The rules by which clients decide what they still hold; default: the unmodified ones. */
   readonly rules?: GobbyRules | undefined;
 }
 
@@ -35,13 +36,13 @@ interface Speaker {
   answers: number;
 }
 
-/** Something that lasts this long by any master's clock. */
+/** The lifetime of a session, key or lock-delay: it must last `ms` by any master's clock. */
 interface Lasting {
   readonly sinceUs: number;
   readonly ms: number;
 }
 
-/** A store outside Gobby that knows nothing of it but tokens. */
+/** A store outside Gobby, which refuses any fencing token below the highest that it has seen. */
 interface FencedStore {
   highest: number;
   value: number;
@@ -53,7 +54,7 @@ export class GobbyJudge {
   readonly #speakers: readonly Speaker[];
   /** The server that has answered as the master of each term, in the order of the terms. */
   readonly #masters = new Map<number, string>();
-  /** By session, until when its client has counted on it, in true microseconds. */
+  /** By session, until when its client has relied on it, in microseconds of true time. */
   readonly #believed = new Map<number, { readonly box: string; untilUs: number }>();
   /** The sessions that have expired. */
   readonly #over = new Set<number>();
@@ -61,11 +62,14 @@ export class GobbyJudge {
   readonly #expired = new Set<string>();
   readonly #stores = new Map<string, FencedStore>();
   readonly #counters = new Map<string, { readonly count: number; readonly token: number }>();
-  /** Sessions, keys and lock-delays: how long each lasts, and the earliest moment from which that counts. */
+  /**
+   * The lifetime of each session, key and lock-delay, with the earliest moment at which it can have
+   * begun.
+   */
   readonly #lasting = new Map<string, Lasting>();
   readonly #order: GobbyOrder;
   readonly #leases: LeaseWatch;
-  /** By server, the latest end of a lease that it has had, in true microseconds. */
+  /** By server, when its latest lease ends, in microseconds of true time. */
   readonly #leasedUntil = new Map<string, number>();
   #term = 0;
   #master: string | undefined;
@@ -76,7 +80,8 @@ export class GobbyJudge {
     this.#order = new GobbyOrder(options.violated);
     const { world, servers } = options;
     this.#speakers = servers.map((server) => ({ server, probe: world.probe(server), answers: 0 }));
-    // Some servers may know of one server less than the others.
+    // Half of the servers may suffice for a lease, since some may be configured with one server
+    // fewer.
     this.#leases = new LeaseWatch(options, {
       nodes: servers,
       maxLeaseMs: options.maxLeaseMs,
@@ -125,7 +130,7 @@ export class GobbyJudge {
     );
   }
 
-  /** Whether a client still counts on a lock, by its own clock. */
+  /** Whether a client still relies on a lock, by its own clock. */
   #believes({ box, session }: Hold): boolean {
     const { world } = this.#options;
     if (!world.isUp(box)) return false;
@@ -133,11 +138,12 @@ export class GobbyJudge {
     return known?.number === session && this.#endOf(box, known) > world.nowUs;
   }
 
-  /** Until when the client on a box counts on its session, in true microseconds. */
+  /** Until when the client on a box relies on its session, in microseconds of true time. */
   #endOf(box: string, { until }: ClientSession): number {
     const { world, rules = gobbyRules } = this.#options;
     const clock = world.clock(box);
-    // The two clocks do not tick together, so each is asked by itself.
+    // The monotonic and the wall clock do not tick together, so compute the end for each, and take
+    // the earlier.
     const now = clock.now(world.nowUs);
     const wallNow = clock.wallNow(world.nowUs);
     return Math.min(
@@ -146,7 +152,7 @@ export class GobbyJudge {
     );
   }
 
-  /** A replica has carried out an event. */
+  /** Judges an event that a replica has applied. */
   happened({ event, sinceUs, atUs }: Happened): void {
     const { count, violated } = this.#options;
     this.#order.happened(event);
@@ -169,7 +175,7 @@ export class GobbyJudge {
         return count("session renewed by the log");
       case "termBegun":
         this.#term = event.term;
-        // Everything but a key has its full time again.
+        // A new term restarts the lifetimes of sessions and lock-delays, but not those of keys.
         for (const [what, { ms }] of this.#lasting) {
           if (!what.startsWith("key ")) this.#lasting.set(what, { sinceUs, ms });
         }
@@ -201,13 +207,16 @@ export class GobbyJudge {
     }
   }
 
-  /** A crash has undone an event. What the master of such a term has said has never left its box. */
+  /**
+   * Forgets an event that a crash has undone. If it began a term, no answer of that term's master
+   * has left its box.
+   */
   undone(event: GobbyEvent): void {
     this.#options.count("event undone by a crash");
     if (event.kind === "termBegun") this.#masters.delete(event.term);
   }
 
-  /** Nothing expires too early, however fast the master's clock is. */
+  /** Fails if `what` expires too early, even allowing for a fast clock on the master. */
   #requireTime(what: string, atUs: number): void {
     const { violated, driftPpm } = this.#options;
     const lasting = this.#lasting.get(what);
@@ -216,7 +225,10 @@ export class GobbyJudge {
     if (atUs < leastUs) violated(`${what} expires ${leastUs - atUs} us too early`);
   }
 
-  /** A master may extend a session only if no expiry that it has requested before can still end it. */
+  /**
+   * Fails if a session expires before the time to which the master has extended it. A master must
+   * not extend a session that an expiry already under way can still end.
+   */
   #requireNoPromise(session: number, atUs: number): void {
     const { world, servers, violated } = this.#options;
     for (const server of servers) {
@@ -229,8 +241,8 @@ export class GobbyJudge {
   }
 
   /**
-   * From now on judges sessions while they last: the master gives each at least the time that its client counts on. This
-   * fails long before a session expires too early. `log` says which sessions there are.
+   * Starts checking live sessions: the master must give each at least the time that its client
+   * relies on. This fails long before a session expires too early. `log` says which sessions exist.
    */
   watchSessions(log: GobbyLog): void {
     const { world, clients } = this.#options;
@@ -246,7 +258,8 @@ export class GobbyJudge {
     const { world, clients, violated } = this.#options;
     const { nowUs } = world;
     const state = world.stateOf(master) as ServerState | undefined;
-    // A master that has missed events, or the beginning of a later term, ends no sessions now.
+    // Skip a master that has missed events or the start of a later term, since it expires no
+    // sessions.
     if (state?.phase !== "serving" || state.behind || state.term !== term) return;
     const { revision, clock } = state;
     for (const [box, client] of clients) {
@@ -297,7 +310,10 @@ export class GobbyJudge {
     this.#believe(event.box, event.kind === "crash" ? event.atUs : undefined);
   }
 
-  /** After each of its steps a server is the master only if it owns the lease; and only the master reads alone. */
+  /**
+   * Checks that a server acts as the master, or answers a read locally, only while it owns the
+   * lease.
+   */
   #requireLease(server: string, note: string, atUs: number): void {
     const { world, servers, violated } = this.#options;
     if (!servers.includes(server)) return;
@@ -307,7 +323,8 @@ export class GobbyJudge {
     const latestUs = Math.max(untilUs, this.#leasedUntil.get(server) ?? 0);
     this.#leasedUntil.set(server, latestUs);
     if (state.phase !== "none" && untilUs < atUs) violated(`${server} is master without the lease`);
-    // It may have released the lease after the read, in the same step.
+    // Use the latest end ever seen: the server may have released the lease after the read, in the
+    // same step.
     if (note === "gobby.lease_read" && latestUs < atUs) {
       violated(`${server} answers a read alone, ${atUs - latestUs} us after the end of its lease`);
     }
@@ -323,11 +340,14 @@ export class GobbyJudge {
     }
   }
 
-  /** A client counts on its session until the session ends or the client crashes. */
+  /**
+   * Records until when the client on a box relies on its session, and fails if that session has
+   * already expired.
+   */
   #believe(box: string, crashedUs: number | undefined): void {
     const session = this.#options.clientOn(box)?.session;
     if (crashedUs !== undefined) {
-      // A client that has crashed no longer counts on anything.
+      // A client that has crashed relies on nothing.
       for (const belief of this.#believed.values()) {
         if (belief.box === box) belief.untilUs = Math.min(belief.untilUs, crashedUs);
       }
@@ -344,8 +364,9 @@ export class GobbyJudge {
   }
 
   /**
-   * Checks who speaks as the master, by the servers' own counts of their answers: their mail leaves later, when their
-   * box has synced what came before.
+   * Checks that each term has one master, and that no master answers after a later one has. It
+   * watches the servers' counters of answers, since their messages leave only after their box has
+   * synced.
    */
   #listen(speaker: Speaker): void {
     const state = speaker.probe.state as ServerState | undefined;

@@ -1,6 +1,6 @@
-// Gobby's locks as a history that must be linearizable: what users were told when they acquired, released or looked,
-// and the events that no user was told of, such as the end of a session. Each such event is an operation without a
-// client, between the last moment before which it had not happened and the first at which it had.
+// Builds a history of Gobby's locks, which must be linearizable. It has the users' acquires,
+// releases and reads, and the events that no user was told of, such as the end of a session. Each
+// such event counts as an operation that spans the interval in which it is known to have happened.
 
 import type { GobbyResult } from "../../../agents/gobby/machine/result.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -31,15 +31,18 @@ export type LockOperation =
 
 /** An operation of the model. */
 type Step =
-  /** Grants the lock under a token, which is larger than all before. */
+  /** Grants the lock under a token, which must be larger than all earlier ones. */
   | { readonly kind: "grant"; readonly lock: string; readonly token: number; readonly mode: string }
   /** Ends the hold under this token. */
   | { readonly kind: "end"; readonly lock: string; readonly token: number }
-  /** Whether it is held under the token. */
+  /** Reads whether the lock is held under the token. */
   | { readonly kind: "isHeld"; readonly lock: string; readonly token: number }
-  /** How many hold it, and the tokens of the oldest of them: an answer may have room for only `listed`. */
+  /**
+   * Reads the number of holders, and the tokens of the oldest `listed` ones, which are all that fit
+   * in the answer.
+   */
   | { readonly kind: "holders"; readonly lock: string; readonly listed: number }
-  /** The token of the hold that came first. */
+  /** Reads the token of the oldest holder. */
   | { readonly kind: "first"; readonly lock: string };
 
 interface LockState {
@@ -50,7 +53,7 @@ interface LockState {
 
 const isRead = ({ kind }: Step) => kind === "isHeld" || kind === "holders" || kind === "first";
 
-// All operations are made below, so the type is right.
+// The cast is safe, since this file makes all the operations.
 const stepOf = (operation: Json): Step => operation as Step;
 
 /** The sequential model of a lock. */
@@ -89,7 +92,7 @@ export const lockModel: Model<LockState> = {
 
 export class GobbyLocks {
   readonly #told: LockCall[] = [];
-  /** By lock and token, each as a call of its own. */
+  /** The grants, keyed by lock and token, each as a call of its own. `#ends` has the releases. */
   readonly #grants = new Map<string, Call>();
   readonly #ends = new Map<string, Call>();
 
@@ -111,7 +114,7 @@ export class GobbyLocks {
 
   /** The whole history, to be checked against {@linkcode lockModel}. */
   calls(): Call[] {
-    /** Grants and ends that belong to a user's call. */
+    /** The grants and releases that a user's call already stands for. */
     const known = new Set<Call | undefined>();
     const calls = this.#told.flatMap((told) => this.#asCall(told, known) ?? []);
     const events = [...this.#grants.values(), ...this.#ends.values()];
@@ -132,7 +135,8 @@ export class GobbyLocks {
       if (result.kind !== "acquired") return undefined;
       const { token } = result;
       const grant = this.#grants.get(named);
-      // A client that missed its first answer asks again for the lock that it has, and gets the same answer.
+      // A client that missed its first answer asks again for the lock that it has, and gets the
+      // same answer.
       const isOlder = grant !== undefined && (known.has(grant) || (grant.returnUs ?? 0) < invokeUs);
       if (isOlder) return call({ kind: "isHeld", lock, token }, true);
       known.add(grant);

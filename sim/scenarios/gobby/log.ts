@@ -1,6 +1,6 @@
-// What has really happened to Gobby: every event in order, and when the first replica carried it out. Clients know
-// only what they are told, and their answers are checked against this log. Events that a crash has undone before they
-// could leave their box are taken out again, so a client that is told of one fails the run.
+// The true log of Gobby's events, with the time at which the first replica applied each. The
+// clients' answers are checked against it. Events that a crash has undone before they could leave
+// their box are removed again, so a client that is told of one fails the run.
 
 import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 import { isOf } from "../../../agents/gobby/machine/history.ts";
@@ -34,21 +34,21 @@ interface Replica {
 interface Watched {
   readonly box: string;
   readonly probe: { readonly state: Replica | undefined };
-  /** The latest revision that it has reached since its box started. */
+  /** The latest revision that the replica has reached since its box started. */
   revision: number;
 }
 
 export class GobbyLog {
   readonly #options: GobbyLogOptions;
   readonly #events: GobbyEvent[] = [];
-  /** The last of the events, which a crash could still undo. */
+  /** The latest events, which a crash could still undo. */
   readonly #tentative: Happened[] = [];
   #revision = 0;
   /** No crash can undo the revisions up to this one. */
   #keptRevision = 0;
-  /** The state of the first replica that has reached this revision. */
+  /** The state of the first replica that reached `#revision`. */
   #state: GobbyView = initialState();
-  /** Whether that state has events that were undone. */
+  /** Whether `#state` includes events that were undone. */
   #isStateUndone = false;
   #lookedUs = 0;
   readonly #replicas: readonly Watched[];
@@ -60,7 +60,8 @@ export class GobbyLog {
       { box: world.boxOf(replica), probe: world.probe(replica), revision: 0 }
     ));
     world.observe((event) => {
-      // A step tells its notes first. Those who judge them need to know what it has done.
+      // A step reports its notes before its appends, and the judges of those notes need the step's
+      // events.
       if (event.kind === "note") this.catchUp();
       else if (event.kind === "append") this.#lookAtEach(event.atUs);
       else if (event.kind === "crash") {
@@ -70,7 +71,10 @@ export class GobbyLog {
     });
   }
 
-  /** Looks at all replicas as they are now. Call it after each event, so that no crash erases what was not seen yet. */
+  /**
+   * Reads new events from all replicas. Call it after each event of the world, so that no crash
+   * erases any unseen.
+   */
   catchUp(): void {
     const { nowUs } = this.#options.world;
     this.#lookAtEach(nowUs);
@@ -89,13 +93,13 @@ export class GobbyLog {
     return this.#state;
   }
 
-  /** The state of a replica after the log so far; undefined while it is down or has none. */
+  /** A replica's present state of the service; undefined while the replica is down or has none. */
   service(replica: string): ServiceState | undefined {
     const state: Replica | undefined = this.#options.world.stateOf(replica);
     return state?.application?.state;
   }
 
-  /** The events of a target from a revision on, up to but not including another. */
+  /** The events of a target from revision `from` up to, but not including, `next`. */
   of(target: EventTarget, from: number, next: number): GobbyEvent[] {
     this.catchUp();
     return this.#events.slice(this.#indexOf(from), this.#indexOf(next)).filter((event) =>
@@ -103,7 +107,7 @@ export class GobbyLog {
     );
   }
 
-  /** Where the events of a revision begin. */
+  /** The index in `#events` of the first event of a revision. */
   #indexOf(revision: number): number {
     return countBefore(this.#events.length, (at) => (this.#events[at]?.revision ?? 0) < revision);
   }
@@ -151,7 +155,7 @@ export class GobbyLog {
     for (const happened of kept) this.#options.happened(happened);
   }
 
-  /** Takes out the events that no replica has any more. */
+  /** Removes the events that no replica has any more. */
   #undo(): void {
     const left = Math.max(this.#keptRevision, ...this.#replicas.map(({ revision }) => revision));
     if (left >= this.#revision) return;

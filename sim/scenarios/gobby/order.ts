@@ -1,5 +1,6 @@
-// Judges the order of Gobby's events by what the documentation promises, without any code of Gobby's: a lock goes to
-// the session that has waited longest, a closed lock goes to no session, and a session takes its locks and keys with it.
+// Checks the order of Gobby's events against the documentation, without using Gobby's code: a lock
+// goes to the session that has waited longest, no lock is granted during its lock-delay, and a
+// session's locks and keys end with it.
 
 import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 
@@ -7,9 +8,9 @@ import type { GobbyEvent } from "../../../agents/gobby/machine/event.ts";
 export const lockDelayMsOf = (lock: string): number => lock === "lock1" ? 200 : 0;
 
 interface LockOrder {
-  /** The tickets of those that wait, the oldest first. */
+  /** The tickets of the waiting sessions, the oldest first. */
   readonly queue: Set<number>;
-  /** By token, the sessions that hold it. */
+  /** By token, the sessions that hold the lock. */
   readonly holders: Map<number, number>;
   isClosed: boolean;
 }
@@ -17,7 +18,7 @@ interface LockOrder {
 export class GobbyOrder {
   readonly #violated: (what: string) => never;
   readonly #locks = new Map<string, LockOrder>();
-  /** The session that each ephemeral key ends with. */
+  /** By ephemeral key, the session that owns it. */
   readonly #keys = new Map<string, number>();
 
   constructor(violated: (what: string) => never) {

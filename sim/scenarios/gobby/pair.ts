@@ -1,6 +1,6 @@
-// Checks Gobby's conditional writes and transactions from the client's side. Two keys are only ever written and deleted
-// together, so every read must find them alike. A write on the condition that a key is unchanged must succeed exactly if
-// it is.
+// Checks Gobby's conditional writes and transactions from the client's side. Two keys are only ever
+// written and deleted together, so every read must find them alike. A write on the condition that a
+// key is unchanged must succeed exactly if it is.
 
 import type { KeyEntry } from "../../../agents/gobby/machine/event.ts";
 import type { Comparison } from "../../../agents/gobby/machine/operation.ts";
@@ -14,7 +14,9 @@ const key = `${prefix}a`;
 const keys = [key, `${prefix}b`];
 const gets = keys.map((key) => ({ kind: "get", key }));
 
-/** Reads the pair, writes it twice on the same condition, and perhaps deletes it. `value` is unique. */
+/**
+ * Reads the pair, writes it twice on the same condition, and perhaps deletes it. `value` is unique.
+ */
 export function* changePair(stage: Stage<never>, value: string): Steps<void> {
   const { random, violated } = stage;
   const read = resultOf(yield { ask: { kind: "transaction", if: [], then: gets, else: [] } });
@@ -57,7 +59,7 @@ export function* changeSingle({ random, violated }: Stage<never>, value: string)
   }
 }
 
-/** Whether a put has made the version right after that of this entry. */
+/** Whether a put has stored the version right after that of `entry`. */
 function follows(put: StepResult, entry: KeyEntry | null): boolean {
   return put.kind === "stored" && put.version === (entry?.version ?? 0) + 1;
 }
@@ -70,7 +72,7 @@ function entryOfPair({ violated }: Stage<never>, results: readonly StepResult[])
   return violated(`the keys of a pair differ: ${JSON.stringify(results)}`);
 }
 
-/** One of several ways to say that the first key still has this entry. */
+/** Draws one of several equivalent conditions that the first key still has this entry. */
 function drawComparisons({ random }: Stage<never>, entry: KeyEntry | null): Comparison[] {
   if (entry === null) return [{ target: "version", key, is: "less", number: 1 }];
   const ways: Comparison[][] = [

@@ -1,6 +1,7 @@
-// Judges what Gobby's users read, in true time and by revisions, which say more than values do. No read sees less than
-// what any user had been told before the request, unless it states its age; then it sees what had been told that long
-// ago. A read at a revision sees exactly the state at that revision.
+// Checks the reads of Gobby's users by true time and by revisions, which reveal more than values
+// do. A read must see every revision that any user had been told of before the request. A stale
+// read that states its age must see those that had been told that long ago. A read at a revision
+// must see exactly the state at that revision.
 
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Evidence, ServerState } from "../../../agents/gobby/server/state.ts";
@@ -22,17 +23,23 @@ interface Asked extends UserRequest {
 
 export class GobbyReads {
   readonly #options: GobbyReadsOptions;
-  /** By their boxes. */
+  /** The servers by their boxes. */
   readonly #servers: ReadonlyMap<string, string>;
   /** What each server last knew about the age of its replica's copy. */
   readonly #evidence = new Map<string, Evidence>();
-  /** What each server knew before its present step: the place in the log that its next read from the copy must have. */
+  /**
+   * By server, the position in the log that it knew of before its present step. Its next local read
+   * must include that position.
+   */
   readonly #known = new Map<string, number>();
-  /** The answer to an old read that came last, and how old its state was then, at least. */
+  /**
+   * The latest reply to a stale read: the box that it reached, when, and the least age of its state
+   * by then.
+   */
   #aged = { box: "", atUs: 0, ms: 0 };
-  /** Each time a master knew of a later place in the log than any before: which, and when. */
+  /** Each new highest position in the log that a master has known of, and when. */
   #places: { readonly place: number; readonly atUs: number }[] = [];
-  /** Each time a user was told of a later revision than any user before: which, and when. */
+  /** Each new highest revision that a user was told of, and when. */
   readonly #told: { readonly revision: number; readonly atUs: number }[] = [];
   readonly #unsynced = new Unsynced();
 
@@ -93,7 +100,8 @@ export class GobbyReads {
       }
       return this.#judgeAge(user, revision, ageMs);
     }
-    // Reads that may be old do not count as told: the master, which measures ages, may not know their revision yet.
+    // A stale read is not recorded as told: the master, which measures ages, may not know its
+    // revision yet.
     if (revision < asked.told) {
       this.#options.violated(
         `${user} is told of revision ${revision}, and asked after revision ${asked.told} was told`,
@@ -118,7 +126,10 @@ export class GobbyReads {
     );
   }
 
-  /** A page begins right after the key that the user named, leaves out no entry, and says whether there are more. */
+  /**
+   * Checks that a page begins right after the key that the user named, omits no entry, and says
+   * whether there are more.
+   */
   #judgePage(user: string, asked: Gobby<"range">, page: GobbyOutcome<"entries" | "keys">): void {
     const { log, violated } = this.#options;
     const { range, after = "", limit, keysOnly } = asked;
@@ -147,7 +158,10 @@ export class GobbyReads {
     );
   }
 
-  /** The copy that the master reads alone has all that the master knew when it asked for it. */
+  /**
+   * Checks that the local replica from which the master reads has every position in the log that
+   * the master knew of when it asked.
+   */
   #judgeCopy(server: string): void {
     const { log, violated } = this.#options;
     const { place = Infinity } = log.service(server.replace(/^s/, "r")) ?? {};
@@ -158,7 +172,10 @@ export class GobbyReads {
     );
   }
 
-  /** @param isAfterStep Whether a step of its box has just ended, and the next one has not begun. */
+  /**
+   * @param isAfterStep Whether a step of the server's box has just ended, and the next one has not
+   * begun.
+   */
   #inspectServer(server: string, isAfterStep: boolean): void {
     const state = this.#options.world.stateOf(server) as ServerState | undefined;
     if (state === undefined) return;
@@ -175,7 +192,10 @@ export class GobbyReads {
     this.#judgeEvidence(server, state);
   }
 
-  /** If a server believes that a copy was current at some moment, it has all that the master knew by then. */
+  /**
+   * If a server believes that its replica was current at some moment, checks that the replica had
+   * all that the master knew by then.
+   */
   #judgeEvidence(server: string, { evidence }: ServerState): void {
     const { world, violated } = this.#options;
     const latest = evidence.at(-1);
@@ -191,17 +211,20 @@ export class GobbyReads {
     );
   }
 
-  /** The age that a server states is enough even if its clock is as slow as it may be. */
+  /**
+   * Checks that the age which a server states is large enough even if its clock is as slow as
+   * allowed.
+   */
   #judgeClock(server: string, ageMs: number, atUs: number): void {
     const { world, driftPpm, violated } = this.#options;
     const state = world.stateOf(server) as ServerState | undefined;
-    // What the server knows now is what it answered by, or something later.
+    // The server answered by this evidence or by an earlier one, so this check is never too strict.
     const at = state?.evidence[0]?.at;
     if (at === undefined) return;
     const clock = world.clock(world.boxOf(server));
     const passedMs = Math.max(clock.now(atUs) - at.now, clock.wallNow(atUs) - at.wallNow);
     const mostMs = 1e6 * passedMs / (1e6 - driftPpm);
-    // The times of a drifting clock are rounded.
+    // Allow 0.01 ms for the rounding of a drifting clock.
     if (mostMs > ageMs + 0.01) {
       violated(`${server} says ${ageMs} ms of what may be ${mostMs} ms old`);
     }
@@ -210,7 +233,7 @@ export class GobbyReads {
   #momentOf(server: string, { at }: Evidence): number {
     const { world } = this.#options;
     const clock = world.clock(world.boxOf(server));
-    // While its machine is suspended, only its wall clock goes on.
+    // While a machine is suspended, only its wall clock advances.
     const suspendedMs = clock.wallNow(world.nowUs) - clock.now(world.nowUs);
     const sinceMs = suspendedMs - (at.wallNow - at.now);
     // A wall clock shows whole milliseconds, so a suspension may have lasted up to one more.

@@ -1,6 +1,7 @@
-// Gobby: servers, one of which is the master at a time, on a group that keeps the durable state and is changed
-// meanwhile, and users who lock, count, put, get and watch. Anything may go wrong, except that clocks do not jump and
-// that a quorum of the group keeps its disks.
+// The scenario `gobby`: servers, of which one at a time is the master; a replica group that keeps
+// their state and is reconfigured during the run; and users who lock, count, put, get and watch.
+// Anything may go wrong, except that clocks do not jump and that a quorum of the group keeps its
+// disks.
 
 import { gobbyLimits } from "../../../agents/gobby/machine/limits.ts";
 import { driftClocks, driftsPpm } from "../lease/scenario.ts";
@@ -39,11 +40,14 @@ import { groupTimes } from "../group/scenario.ts";
 import { paceOf } from "../../workload/typist.ts";
 
 const sizes = {
-  /** 3 servers, or 5, without those of the spares. */
+  /** 0 for 3 servers, 1 for 5, not counting those of the spares. */
   wide: [0, 1],
   spares: [0, 2],
   reconfigurations: [0, 3],
-  /** Boxes restart with the same servers to vote for the lease, with one more that is a spare, or with one fewer. */
+  /**
+   * How the voters for the lease change when a box restarts: 0 not at all, 1 a spare is added, 2
+   * one is removed.
+   */
   seats: [0, 2],
   /** 0 for Viewstamped Replication, 1 for Multi-Paxos. */
   engine: [0, 1],
@@ -58,15 +62,21 @@ const sizes = {
   refresh: [20, 300],
   checkpoint: [5, 60],
   drift: [0, 3],
-  /** 0: every read goes through the log. */
+  /** With 0, every read goes through the log; otherwise the master reads its local replica. */
   reads: [0, 7],
   fresh: [5, 100],
   line: lineSizes,
-  /** 0: clients give up during outages that their sessions survive. */
+  /**
+   * With 0, deadlines are short and sessions long, so that clients give up during outages that
+   * their sessions survive.
+   */
   patience: [0, 3],
-  /** How often a user's machine is suspended. From 2 on, each pause of any machine is a suspension, too. */
+  /**
+   * How often a user's machine is suspended. From 2 on, each pause of any machine is a suspension,
+   * too.
+   */
   suspensions: [0, 3],
-  /** How many more clients the servers remember than there are; 0: all of them. */
+  /** The servers remember this many clients more than the grid has; 0 leaves the default limit. */
   remembered: [0, 2],
 } as const;
 
@@ -75,7 +85,9 @@ type GobbySizes = Sizes<keyof typeof sizes>;
 /** How many increments each user must get done once the faults are over. */
 const incrementsAfterFaults = 2;
 
-/** What users can ask for. Their clients and the master send the other operations. */
+/**
+ * The operations that users can request. The others are sent by their clients and by the master.
+ */
 const operations: readonly GobbyOperation["kind"][] = [
   "get",
   "range",
@@ -93,12 +105,15 @@ const operations: readonly GobbyOperation["kind"][] = [
   "status",
 ];
 
-/** So few events are kept that slow watches come too late. */
+/** A short history of events, so that slow watches find theirs compacted. */
 const limits = { ...gobbyLimits, historyEvents: 96 };
 
 const serversOf = ({ wide, spares }: GobbySizes) => namesOf("s", 3 + 2 * wide + spares);
 
-/** How many servers vote for the lease, according to a box that starts for the first time, or restarts. */
+/**
+ * How many servers vote for the lease, according to a box that starts for the first time, or
+ * restarts.
+ */
 function seatedOf(sizes: GobbySizes, isFirst: boolean, reseated: number): number {
   const all = serversOf(sizes).length;
   const isFewer = sizes.seats !== 0 && isFirst === (sizes.seats === 1);
@@ -159,7 +174,8 @@ function exposure(sizes: GobbySizes): Exposure {
   return {
     victims: [...servers, ...servers, ...users],
     disks: { boxes: founders.boxes, max: founders.boxes.length - founders.size },
-    // With all spares it is a majority of the servers as well, who grant the lease.
+    // With all spares added, this quorum is also a majority of the servers, which vote for the
+    // lease.
     quorum: founders,
     ambushes: [
       "append",
@@ -176,7 +192,8 @@ function exposure(sizes: GobbySizes): Exposure {
       "vr.epoch_learned",
       "paxos.reconfigured",
     ],
-    // A master that only clients reach must not answer them once its lease is over.
+    // Cut each new master off from the servers but not from clients, which it must not answer once
+    // its lease is over.
     chase: { at: "gobby.serves", from: servers },
     suspends: sizes.suspensions > 1,
   };
@@ -203,7 +220,7 @@ function suspendUsers(
   }
 }
 
-/** Lets all judges watch the world. Returns those that the users and the end of the run need. */
+/** Starts all judges, and returns those that the users and the final checks need. */
 function startJudges(stage: GobbyStage, sizes: GobbySizes, rules: GobbyRules | undefined) {
   const judge = new GobbyJudge({ ...stage, maxLeaseMs: sizes.lease, rules });
   const locking = new GobbyLocks();
@@ -225,7 +242,7 @@ function startJudges(stage: GobbyStage, sizes: GobbySizes, rules: GobbyRules | u
   return { judge, locking, log };
 }
 
-/** Each increment that was confirmed has happened, and none that was not asked for. */
+/** Checks that every confirmed increment has happened, and none that was not requested. */
 function judgeCounters(
   { sizes, violated }: Stage<keyof GobbySizes>,
   judge: GobbyJudge,
@@ -284,7 +301,7 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
       group.healed(core);
       for (const name of servers) {
         const box = boxOf(name);
-        // A server that is paused forever counts as dead.
+        // Crash a server that would stay paused for ever, so that it counts as dead.
         if (!core.includes(box) && world.isUp(box) && world.isPaused(box)) world.crash(box);
       }
       for (const user of users) user.want(incrementsAfterFaults);
@@ -306,8 +323,8 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
 }
 
 /**
- * Whether everything is over that must end by itself: locks whose users have released them or given up, lock-delays,
- * keys with a time, and sessions that no client counts on.
+ * Whether everything that must end by itself has ended: locks whose users have released them or
+ * given up, lock-delays, keys with a time to live, and sessions that no client relies on.
  */
 function isCalm(
   { locks, entries, sessions }: GobbyView,
@@ -317,7 +334,7 @@ function isCalm(
     [...entries.values()].every(({ ttlMs }) => ttlMs === null);
 }
 
-/** What judging the locks of one run may cost: much less than a second. */
+/** Limits the check of one run's locks to much less than a second. */
 const lockLimits = { stepsMax: 1_000_000, configurationsMax: 100_000, shrinkStepsMax: 100_000 };
 
 function judgeLocks(
@@ -333,12 +350,12 @@ function judgeLocks(
 }
 
 /**
- * The scenario `gobby`, with what it is about.
+ * Makes the scenario `gobby` from the given parts.
  *
  * @param parts Tests break one of them, to check that it is caught.
  */
 export function gobbyScenarioOf(parts: GobbyParts): Scenario {
-  // Runs share their definitions: the engine would have to compile and optimize new ones for each run.
+  // Runs share their definitions, or V8 would have to compile and optimize new ones for each run.
   const made = new Map<string, AgentDefinition[]>();
   return defineScenario({
     name: "gobby",
@@ -353,7 +370,8 @@ export function gobbyScenarioOf(parts: GobbyParts): Scenario {
       return made.getOrInsertComputed(`${line} ${own.clients}`, make);
     },
     exposure,
-    // The lease and the sessions assume that clocks only drift; by how much is a size here.
+    // Leases and sessions assume that clocks never jump. The size `drift` sets the drift, in place
+    // of the fault.
     spares: ["jump", "drift"],
     ...groupTimes,
     play: (stage) => play(stage, parts.rules),

@@ -1,5 +1,5 @@
-// A user of Gobby behind a gobby_client: an agent that passes on what is typed, and a runner that types what a script
-// wants, one thing after another, and starts over when its box restarts.
+// Drives a user of Gobby: an agent that forwards typed lines to a gobby_client, and a runner that
+// types a script's requests one by one, and starts the script again when its box restarts.
 
 import { z } from "zod";
 import type { GobbyResult } from "../../../agents/gobby/machine/result.ts";
@@ -52,7 +52,7 @@ export interface Asking {
   readonly deadlineMs?: number;
 }
 
-/** What a script does next. It gets the outcome of its request. */
+/** What a script yields: a request, whose outcome it is resumed with, or a pause. */
 export type Move =
   | Asking
   | { readonly pauseMs: number }
@@ -81,10 +81,10 @@ export type Told =
 
 export interface ScriptRunnerOptions {
   readonly world: World;
-  /** The gobby_asker. */
+  /** The id of the gobby_asker. */
   readonly agent: string;
   readonly box: string;
-  /** What it does after each start, and again when there is more to do. */
+  /** Creates the script to run after each start of the box, and on `wake`. */
   readonly script: () => Script;
   readonly heard: (news: News) => void;
   readonly answered?: (asked: Asking, outcome: AskOutcome) => void;
@@ -106,12 +106,12 @@ export class ScriptRunner {
     options.world.observe((event) => this.#onEvent(event));
   }
 
-  /** Whether it has nothing left to do. */
+  /** Whether the script has ended, or its box is down. */
   get done(): boolean {
     return this.#script === undefined;
   }
 
-  /** There is more to do. */
+  /** Starts the script again if it has ended. */
   wake(): void {
     if (this.#script === undefined && this.#options.world.isUp(this.#options.box)) this.#begin();
   }
@@ -147,7 +147,7 @@ export class ScriptRunner {
 
   #begin(): void {
     this.#script = this.#options.script();
-    // Not while the box is still starting.
+    // Defer the first move, since the box may still be starting.
     this.#later(0);
   }
 

@@ -10,7 +10,7 @@ import type { Asking, News, Told } from "./script_runner.ts";
 export interface GobbyStage extends Stage<never> {
   readonly servers: readonly string[];
   readonly replicas: readonly string[];
-  /** The gobby_askers. */
+  /** The ids of the gobby_askers. */
   readonly users: readonly string[];
   /** The gobby_clients by their boxes. */
   readonly clients: ReadonlyMap<string, string>;
@@ -39,7 +39,10 @@ export function gobbyStage(
 
 export type UserRequest = Omit<Asking, "ask"> & { readonly operation: GobbyOperation };
 
-/** Follows the terminals of the users. `onRequest` returns the function that gets the request's outcome. */
+/**
+ * Follows the terminals of the users. `onRequest` returns the function that gets the request's
+ * outcome.
+ */
 export function watchUsers(
   { world, users }: GobbyStage,
   onRequest: (user: string, request: UserRequest) => (outcome: AskOutcome) => void,

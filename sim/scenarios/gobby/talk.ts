@@ -1,5 +1,6 @@
-// Judges what Gobby's clients and servers tell each other by what they know: a watch goes on exactly where it was, and
-// an answered write is remembered. So a mistake shows at once, and not only once an event or a repeated request is lost.
+// Checks the messages between Gobby's clients and servers against their states: a watch resumes
+// exactly where it was, and an answered write is remembered. So a bug shows at once, and not only
+// when it loses an event or repeats a request.
 
 import type { ClientMessage } from "../../../agents/gobby/protocol.ts";
 import type { Mail, WorldEvent } from "../../world/event.ts";
@@ -10,7 +11,7 @@ type GobbyTalkOptions = GobbyStage & { readonly log: GobbyLog };
 
 export class GobbyTalk {
   readonly #options: GobbyTalkOptions;
-  /** By client and watch, the first revision whose events it did not have, and since when. */
+  /** By client and watch: each value of the next revision that the watch needed, and since when. */
   readonly #watches = new Map<string, { readonly next: number; readonly atUs: number }[]>();
 
   constructor(options: GobbyTalkOptions) {
@@ -24,7 +25,7 @@ export class GobbyTalk {
     const { clients } = this.#options;
     const { from, to, envelope: { message: { type } } } = event;
     this.#inspectClient(to, event.atUs);
-    // A message that a server forwards has left its client earlier.
+    // Check a `follow` only as it comes from a client: a forwarded one was sent earlier.
     if (type === "follow" && clients.has(from)) this.#judgeFollow(event);
     else if (type === "reply" && clients.has(to)) this.#judgeReply(event);
   }
@@ -38,7 +39,7 @@ export class GobbyTalk {
     }
   }
 
-  /** A client asks for no event that it has, and for each that it does not have. */
+  /** Checks that a client resumes a watch at exactly the first event that it lacks. */
   #judgeFollow({ from, sentAtUs, envelope: { message } }: Mail): void {
     // A gobby_client sent this message, so its schema has checked it.
     const { client, watch, next } = message as ClientMessage<"follow">;
@@ -52,7 +53,10 @@ export class GobbyTalk {
     );
   }
 
-  /** Each replica that has carried out a write remembers that, or the write could be repeated. */
+  /**
+   * Checks that each replica which has applied a write remembers the request, or the write could be
+   * repeated.
+   */
   #judgeReply({ envelope: { message } }: Mail): void {
     const { client, request, outcome } = message as ClientMessage<"reply">;
     if (outcome.kind !== "done") return;
@@ -62,7 +66,7 @@ export class GobbyTalk {
     for (const replica of replicas) {
       const { clients, gobby } = log.service(replica) ?? {};
       const known = clients?.get(client)?.request ?? 0;
-      // A client that was forgotten, and has a new seat, begins with 0.
+      // A client that the service forgot and has registered again starts from request 0.
       if (gobby === undefined || gobby.revision < result.revision || known === 0) continue;
       if (known < request) {
         violated(`${replica} has done request ${request} of ${client}, and remembers ${known}`);

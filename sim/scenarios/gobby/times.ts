@@ -1,5 +1,6 @@
-// Judges, by what users see, whether they are told in time: each request is answered by its deadline, and no session
-// expires while its user takes it for safe. A box that was suspended, slow or down meanwhile is excused.
+// Checks that users are told in time: each request is answered by its deadline, and no session
+// expires while its user believes it safe. A box that was suspended, slow or down meanwhile is
+// excused.
 
 import type { WorldEvent } from "../../world/event.ts";
 import { type GobbyStage, type UserRequest, watchUsers } from "./stage.ts";
@@ -14,14 +15,17 @@ export interface GobbyTimesOptions extends GobbyStage {
 /** How late an answer may be: timers wait for whole milliseconds. */
 const slackMs = 5;
 
-/** A client looks at its clocks once a second, and its second may be longer than a true one. */
+/**
+ * How long a client may take to notice that its session is in danger: it checks once a second, by a
+ * clock that may be slow.
+ */
 const noticeMs = 1200;
 
 export class GobbyTimes {
   readonly #options: GobbyTimesOptions;
   /** By session, its user's box and the last state that the user was told. */
   readonly #told = new Map<number, { readonly box: string; readonly state: string }>();
-  /** When each box was last held up, or went on, in virtual milliseconds. */
+  /** When each box last started, resumed or changed its speed, in virtual milliseconds. */
   readonly #heldUpAt = new Map<string, number>();
   readonly #slow = new Set<string>();
   /** By box, since when its client has had watches without a refresh under way. */
@@ -36,7 +40,7 @@ export class GobbyTimes {
     });
   }
 
-  /** The master has ended a session that it had not heard of for its time. */
+  /** Called when the master has expired a session. Fails if its user still believed it safe. */
   expired(session: number): void {
     const { world, violated } = this.#options;
     const { box = "", state } = this.#told.get(session) ?? {};
@@ -50,7 +54,10 @@ export class GobbyTimes {
       (this.#heldUpAt.get(box) ?? 0) >= sinceMs;
   }
 
-  /** A master that has forgotten a watch, or whose last events were lost, learns of that at the next refresh. */
+  /**
+   * Checks that a client refreshes its watches regularly. Only a refresh makes up for a watch that
+   * the master forgot, or for lost events.
+   */
   #judgeRefresh(box: string): void {
     const { world, refreshMs, clientOn, violated } = this.#options;
     const { watches, isRefreshing = true } = clientOn(box) ?? {};
@@ -60,7 +67,7 @@ export class GobbyTimes {
     }
     const sinceMs = this.#restsSince.getOrInsert(box, world.now);
     const restsMs = world.now - sinceMs;
-    // A client that gives up its last watch for another one begins to count anew.
+    // Allow two intervals, since a client that replaces its last watch restarts its timer.
     if (restsMs <= 2 * refreshMs + slackMs || this.#wasHeldUp(box, sinceMs)) return;
     violated(`the client on ${box} has not refreshed its watches for ${restsMs} ms`);
   }
@@ -86,7 +93,7 @@ export class GobbyTimes {
     }
   }
 
-  /** Returns the check for the moment at which the request is answered. */
+  /** Starts timing a request, and returns the check to call when it is answered. */
   #timeRequest(user: string, { operation, deadlineMs }: UserRequest): () => void {
     const { world, violated } = this.#options;
     const waitMs = operation.kind === "acquire" ? operation.waitMs : 0;

@@ -1,4 +1,5 @@
-// A user of Gobby in the scenarios: increases counters under locks, puts and gets, watches, and checks each answer.
+// A user of Gobby in the scenarios: increases counters under locks, puts and gets, watches, and
+// checks each answer.
 
 import { lateWhy } from "../../../agents/gobby/client/asks.ts";
 import type { GobbyOutcome, GobbyResult } from "../../../agents/gobby/machine/result.ts";
@@ -31,12 +32,12 @@ export interface GobbyUserOptions extends GobbyStage {
   readonly judge: GobbyJudge;
   readonly locks: number;
   readonly keys: number;
-  /** How many things it does while there are faults. */
+  /** How many actions the user takes while there are faults. */
   readonly turns: number;
   readonly think: () => number;
   /** Records the answers about locks, if these are judged. */
   readonly locking?: GobbyLocks;
-  /** Whether it only increases counters. */
+  /** Whether the user only increments counters. */
   readonly onlyCounts: boolean;
 }
 
@@ -46,20 +47,26 @@ const patientMs = 600_000;
 interface Watching {
   readonly id: number;
   readonly target: EventTarget;
-  /** Whether it ends after one revision. */
+  /** Whether the watch ends after one revision. */
   readonly oneShot: boolean;
-  /** The first revision whose events it has not received; undefined until it is told where the watch begins. */
+  /**
+   * The first revision whose events the watch has not received; undefined until the user is told
+   * where it begins.
+   */
   next: number | undefined;
-  /** How often it received events. */
+  /** How many batches of events the watch has received. */
   told: number;
 }
 
 export class GobbyUser {
   readonly runner: ScriptRunner;
-  /** How many of its increments were answered, and how many have an unknown outcome. */
+  /**
+   * How many of the user's increments were confirmed. `unsure` counts those with an unknown
+   * outcome.
+   */
   incremented = 0;
   unsure = 0;
-  /** How many were under way, or of unknown outcome, when the box crashed. */
+  /** How many increments were under way, or of unknown outcome, when the box crashed. */
   lostWrites = 0;
   committed = 0;
   readonly #options: GobbyUserOptions;
@@ -70,7 +77,10 @@ export class GobbyUser {
   #watches = 0;
   #watching: Watching | undefined;
   #isWriting = false;
-  /** The session in which a call has passed its deadline, until another call is answered; 0 for none. */
+  /**
+   * The session in which a call has passed its deadline, until another call is answered; otherwise
+   * 0.
+   */
   #gaveUpIn = 0;
 
   constructor(options: GobbyUserOptions) {
@@ -94,7 +104,7 @@ export class GobbyUser {
     });
   }
 
-  /** Whether it has nothing left to do. */
+  /** Whether the user has nothing left to do. */
   get done(): boolean {
     return this.runner.done && this.#wanted <= 0;
   }
@@ -105,7 +115,7 @@ export class GobbyUser {
     this.runner.wake();
   }
 
-  /** Whether it has received all events that it watches. */
+  /** Whether the user has received all events that it watches. */
   get caughtUp(): boolean {
     const watching = this.#watching;
     const { world, box, log } = this.#options;
@@ -138,7 +148,7 @@ export class GobbyUser {
     }
   }
 
-  /** When a client has nothing left to do, it holds no lock: each was released, or its call has failed. */
+  /** Checks that an idle client holds no lock: each was released, or its call has failed. */
   #judgeClaims(): void {
     const { clientOn, box, log, name, violated } = this.#options;
     const client = clientOn(box);
@@ -151,14 +161,17 @@ export class GobbyUser {
     );
   }
 
-  /** A watch for one revision is over once its user has that revision. */
+  /** Checks that a one-shot watch has ended once its user has received a revision. */
   judgeEnded(): void {
     const { name, violated } = this.#options;
     const { oneShot = false, told = 0 } = this.#watching ?? {};
     if (oneShot && told > 0) violated(`a watch of ${name} for one revision goes on after it`);
   }
 
-  /** Locks, reads, adds one, writes under the token, releases. Returns whether the write was answered. */
+  /**
+   * Locks, reads, adds one, writes under the token, releases. Returns whether the write was
+   * answered.
+   */
   *#increment(lock: string, counter: string): Steps<boolean> {
     const { random, judge, box, count, onlyCounts } = this.#options;
     const isTry = !onlyCounts && random() < 0.2;
@@ -169,7 +182,7 @@ export class GobbyUser {
       waitMs: isTry ? 0 : onlyCounts ? patientMs : randomInteger(random, 100, 3000),
       lockDelayMs: lockDelayMsOf(lock),
     };
-    // Now and then it gives up, most often while it waits for the lock.
+    // Sometimes set a short deadline, which most often passes during the wait for the lock.
     const deadlineMs = !onlyCounts && random() < 0.15 ? randomInteger(random, 1, 100) : undefined;
     const acquired = yield* this.#askLock(acquire, true, deadlineMs);
     if (acquired?.kind !== "acquired") {
@@ -212,11 +225,11 @@ export class GobbyUser {
 
   *#write(lock: string, counter: string, token: number): Steps<boolean> {
     const { random, judge, count, onlyCounts } = this.#options;
-    // Writes also to a store outside Gobby that knows nothing but tokens.
+    // Also increment a store outside Gobby, which is protected only by fencing tokens.
     const beside = judge.read(lock, token);
     const got = resultOf(yield { ask: { kind: "get", key: counter } });
     if (got?.kind !== "entry") return false;
-    // Now and then, pauses for so long that the session ends.
+    // Sometimes pause for so long that the session may end.
     if (!onlyCounts && random() < 0.3) {
       yield { pauseMs: randomInteger(random, 0, random() < 0.5 ? 2000 : 20) };
     }
@@ -244,8 +257,9 @@ export class GobbyUser {
   }
 
   /**
-   * Whether a write over `before` that got no answer has happened: the value names its token. A read may miss a write
-   * that is still under way; but once a later write of this client is done, the earlier one cannot happen any more.
+   * Finds out whether an unanswered write over `before` has happened, by the token in the stored
+   * value. A read could miss a write that is still under way, so this first makes another write:
+   * after that, the earlier one cannot happen any more.
    */
   *#hasWritten(counter: string, before: number, token: number): Steps<boolean> {
     const { name, count } = this.#options;
@@ -284,7 +298,7 @@ export class GobbyUser {
     if (isCertain(outcome)) history.fail(call);
   }
 
-  /** Reads so many times; some reads may be old. */
+  /** Makes `times` reads, some of which accept stale answers. */
   *#read(times: number): Steps<void> {
     const { random, keys, locks } = this.#options;
     const isOld = random();
@@ -308,7 +322,7 @@ export class GobbyUser {
     }
   }
 
-  /** Writes on conditions, or asks for past events, for its session and for the status. */
+  /** Makes conditional writes, or requests past events, the session and the status. */
   *#other(): Steps<void> {
     const { random, name, log, violated } = this.#options;
     const turn = random();
@@ -323,11 +337,11 @@ export class GobbyUser {
     if (session?.kind === "session" && !session.client.startsWith(name)) {
       violated(`${name} has the session of ${session.client}`);
     }
-    // Like every answer, it must not be of an earlier revision than users know.
+    // The judge of reads checks that this answer, like any other, has no stale revision.
     yield { ask: { kind: "status" } };
   }
 
-  /** The events that it is told must be all of the target's between two revisions. */
+  /** Checks that `events` are exactly the target's events from revision `from` up to `next`. */
   #requireEvents(
     target: EventTarget,
     from: number,
@@ -342,13 +356,13 @@ export class GobbyUser {
     );
   }
 
-  /** Makes keys that end by themselves. */
+  /** Puts an ephemeral key or one with a time to live, or compacts the history. */
   *#passing(): Steps<void> {
     const { random, name } = this.#options;
     const value = `${name}.${++this.#values}`;
     const turn = random();
     if (turn < 0.1) {
-      // Watches from earlier revisions now come too late.
+      // After this, a watch from an earlier revision ends as compacted.
       yield { ask: { kind: "compact", revision: this.#options.log.revision } };
     } else if (turn < 0.4) {
       yield { ask: { kind: "put", key: `alive.${value}`, value }, session: true };
@@ -356,14 +370,17 @@ export class GobbyUser {
       const ttlMs = randomInteger(random, 1, 600);
       const put = { ask: { kind: "put", key: `passing.${value}`, value, ttlMs } };
       yield put;
-      // Puts it again just when its time is over.
+      // Half of the time, put the key again just as it expires.
       if (random() < 0.5) return;
       yield { pauseMs: Math.max(0, ttlMs - randomInteger(random, 0, 5)) };
       yield put;
     }
   }
 
-  /** Holds a lock that others may share; or gives up while it waits. Others may need the same lock for themselves. */
+  /**
+   * Acquires a lock, shared or exclusive, holds it for a while and releases it. It may give up
+   * while it waits.
+   */
   *#share(): Steps<void> {
     const { random, locks } = this.#options;
     const mode = random() < 0.5 ? "shared" : "exclusive";
@@ -380,7 +397,7 @@ export class GobbyUser {
     else yield* this.#askLock({ kind: "release", key, token: acquired.token });
   }
 
-  /** Begins to watch, or stops. */
+  /** Ends the current watch, starts a new one, or both. */
   #watch(): void {
     const { random, log } = this.#options;
     const before = this.#watching;
@@ -407,11 +424,15 @@ export class GobbyUser {
     this.runner.say({ type: "watch", id, target: { ...target }, from, oneShot });
   }
 
-  /** Counts the operations by kind, and the outages that were longer than a call's deadline and shorter than a session. */
+  /**
+   * Counts the answered operations by kind, and the outages that outlast a call's deadline but not
+   * its session.
+   */
   #answered({ ask, maxAgeMs, deadlineMs }: Asking, outcome: AskOutcome): void {
     const { clientOn, box, count } = this.#options;
     if (outcome.kind === "done" && outcome.result.kind !== "refused") count(`answered.${ask.kind}`);
-    // Old reads are answered during outages, and some calls are given up without one.
+    // Ignore stale reads, which are answered during outages, and calls with their own short
+    // deadline, which fail without one.
     if (maxAgeMs !== undefined || deadlineMs !== undefined) return;
     const session = clientOn(box)?.session.number ?? 0;
     if (outcome.kind === "failed") {
@@ -452,7 +473,7 @@ export class GobbyUser {
     } else violated(`the watch of ${name} ends: ${news.end.why}`);
   }
 
-  /** A watch for one revision receives that one, and nothing else. */
+  /** Checks that a one-shot watch receives exactly one revision, once. */
   #judgeOneShot({ told }: Watching, events: readonly GobbyEvent[]): void {
     const { violated, name } = this.#options;
     const revisions = new Set(events.map(({ revision }) => revision));
@@ -468,7 +489,7 @@ function isCertain(outcome: AskOutcome | undefined): boolean {
   return outcome?.kind === "failed" && outcome.certain;
 }
 
-/** An operation in the words of the model, and as Gobby is asked for it. */
+/** Draws an operation, in the form of `kvModel` and as a request to Gobby. */
 export function drawCall(
   random: Random,
   key: string,

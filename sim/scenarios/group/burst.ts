@@ -1,5 +1,6 @@
-// A simulated client that makes several calls at once, which share requests. The history shows whether each took effect
-// once. It does not know their order, so that is checked here.
+// A simulated client that makes bursts of concurrent calls, which are batched into shared requests.
+// The history shows whether each call took effect once, but not whether they kept their order, so
+// that is checked here.
 
 import type { CallOutcome } from "../../../agents/group/protocol.ts";
 import { validateRequest } from "../../../agents/group/requests.ts";
@@ -11,14 +12,14 @@ import { type Random, randomInteger } from "../../../core/random.ts";
 import { Caller } from "../../workload/typist.ts";
 import type { Stage } from "../../search/scenario.ts";
 
-/** The agent whose terminal the client has. */
+/** The agent at whose terminal the bursts are typed. */
 export const burstAgent = "burst";
 
-/** What the counter and the store are asked, and what they answer. */
+/** The fields of the counter's and the store's operations, and below those of their results. */
 type BurstOperation = { readonly kind: string; readonly amount?: number; readonly value?: string };
 type BurstResult = { readonly total?: number; readonly value?: string | null };
 
-/** No machine takes this operation. */
+/** An invalid operation, which every machine refuses. */
 const refused = { kind: "none" };
 
 /** The operations of a burst. No other client uses their key. */
@@ -32,7 +33,10 @@ function drawOperations(random: Random, isCounter: boolean, name: string): Json[
   });
 }
 
-/** What is wrong with the outcomes of a burst, if anything. Only `refused` may get its `refusal`. */
+/**
+ * What is wrong with the outcomes of a burst, if anything. Only the invalid operation may fail with
+ * `refusal`.
+ */
 function validateBurst(
   operations: readonly Json[],
   outcomes: readonly CallOutcome[],
@@ -65,7 +69,7 @@ export function burstCaller(stage: Stage<"machine" | "requests">, box: string): 
   const refusal = validateRequest({ machine, lengths }, { kind: "apply", operation: refused }, 0);
   let bursts = 0;
   let operations: Json[] = [];
-  /** The calls in the history. The Caller keeps the first one itself. */
+  /** The ids of the burst's calls in the history. The Caller records the first call itself. */
   let calls: (number | undefined)[] = [];
   return new Caller({
     ...stage,

@@ -1,4 +1,5 @@
-// Compares protocols: the same grid except for one word, the same clients and the same faults.
+// Compares replication protocols: each gets the same grid but for the replicas' type, the same
+// clients and the same faults.
 
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { vrClient } from "../../../agents/group/client/client.ts";
@@ -69,13 +70,14 @@ export function comparedScenario(name: string, definition: AgentDefinition): Sce
   });
 }
 
-/** How many steps an operation takes this protocol. */
+/** How many sequential messages and syncs one operation takes in this protocol. */
 export function stepsOf(definition: AgentDefinition): Steps {
   return { delays: latencyMs(definition, 1000, 0), syncs: latencyMs(definition, 0, 1000) };
 }
 
 /**
- * Latency of one operation with three members, if messages and syncs take this long and everything else takes no time.
+ * Latency of one operation with three members, if messages and syncs take this long and everything
+ * else takes no time.
  */
 function latencyMs(definition: AgentDefinition, messageUs: number, syncUs: number): number {
   const world = new World({

@@ -8,7 +8,7 @@ import { vrAsker } from "./asker.ts";
 
 export const replicas: readonly string[] = ["r1", "r2", "r3"];
 
-/** The subject of a protocol with this replica, which explores one timer. */
+/** Makes the subject of a protocol from its replica. One timer may fire on each path. */
 export function groupSubject<J>(
   replica: AgentDefinition,
   own: Pick<Subject<J>, "name" | "doc" | "seen" | "judge">,

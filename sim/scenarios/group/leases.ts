@@ -1,6 +1,7 @@
-// Judges the leases of a replicated group in true time, which no replica knows: as long as a leader may read alone, a
-// quorum keeps its promise to help no other leader. This fails long before a read returns old data. Each promise is
-// judged too: a leader that misses one of them seldom misses a quorum.
+// Checks the leases of a replicated group by the simulator's true time, which no replica knows. As
+// long as a leader may serve reads locally, a quorum must keep its promise to support no other
+// leader. This fails long before a read returns stale data. Each single promise is checked too,
+// since one broken promise seldom breaks the quorum.
 
 import { promisedMs } from "../../../agents/group/lease.ts";
 import { groupRules } from "../../../agents/group/rules.ts";
@@ -14,18 +15,21 @@ export interface Leadership<S> {
   leads(state: S, agent: string): Configuration | undefined;
   /** The leader to whom the replica makes its promises; undefined if it makes none. */
   follows(state: S): string | undefined;
-  /** Whether a replica helps a later leader than this one. */
+  /** Whether the replica in `state` supports a later leader than `leader`. */
   hasLeft(state: S, leader: S): boolean;
   /** The latest epoch that the replica knows. */
   epochOf(state: S): number;
-  /** Whether a quorum has voted for it, though it does not lead yet. Default: it leads at once then. */
+  /**
+   * Whether a quorum has voted for the replica, though it may not lead yet. Omit it if an elected
+   * replica leads at once.
+   */
   isElected?(state: S): boolean;
 }
 
-/** A replica's promise to help no other leader. */
+/** A replica's promise to support no other leader. */
 interface Promised {
   readonly to: string;
-  /** When it is over, by the replica's clock, and in microseconds of the world. */
+  /** When the promise ends, by the replica's clock. `untilUs` is the same in true time. */
   readonly untilMs: number;
   readonly untilUs: number;
 }
@@ -38,15 +42,15 @@ export class LeaseWatch<S extends GroupState> {
   readonly #leadership: Leadership<S>;
   readonly #world: World;
   readonly #violated: (what: string) => never;
-  /** By leader, until when it may read alone, in microseconds of the world. */
+  /** By leader, until when it may serve reads locally, in microseconds of true time. */
   readonly #ends = new Map<string, number>();
-  /** Who leads, each by its own account. */
+  /** The replicas that believe that they lead. */
   readonly #leaders = new Set<string>();
   /** Leaders that a later one has replaced, without their knowledge. */
   readonly #replaced = new Set<string>();
   /** By replica, its promise to a leader that still leads. */
   readonly #promises = new Map<string, Promised>();
-  /** The promises that leaders count on, as far as they were judged. */
+  /** The grants that have been checked already. */
   readonly #judged = new WeakSet<Grant>();
   #epoch = 0;
 
@@ -56,7 +60,7 @@ export class LeaseWatch<S extends GroupState> {
     this.#violated = violated;
   }
 
-  /** Looks at all leaders, after something has happened to `agent`. */
+  /** Checks the leases of all leaders after an event at `agent`. */
   judgeLeaders(agent: string, nowUs: number): void {
     const state = this.#member(agent);
     if (state !== undefined) this.#lookAt(agent, state, nowUs);
@@ -94,13 +98,13 @@ export class LeaseWatch<S extends GroupState> {
     const { epochOf, hasLeft } = this.#leadership;
     for (const other of this.#leaders) {
       const leader = other === agent ? undefined : this.#member(other);
-      // A leader of an earlier epoch does not help the present one, but has not replaced it either.
+      // `hasLeft` may be true for a leader of an earlier epoch, but that one has replaced nobody.
       if (leader === undefined || epochOf(state) < epochOf(leader)) continue;
       if (hasLeft(state, leader)) this.#replaced.add(other);
     }
   }
 
-  /** What a leader counts on was promised, and for as long. */
+  /** Checks that no new grant that a leader relies on outlasts the follower's promise. */
   #judgeGrants(agent: string, state: S, { members }: Configuration, nowUs: number): void {
     for (const [helper, grant] of state.grants) {
       if (this.#judged.has(grant)) continue;
@@ -121,14 +125,15 @@ export class LeaseWatch<S extends GroupState> {
   }
 
   /**
-   * A replica that has promised its help votes for no other leader, unless the first one has given up, or others have
-   * replaced it.
+   * Checks that a replica which has promised its support votes for no other leader, unless the
+   * first one has given up, or others have replaced it.
    */
   #judgePromise(agent: string, state: S, nowUs: number): void {
     const { follows, leads, hasLeft, epochOf } = this.#leadership;
     const to = follows(state);
     let promise = this.#promises.get(agent);
-    // A promise from an earlier epoch does not count: its leader counts only those of the epoch that it leads.
+    // Ignore a promise from an earlier epoch: a leader relies only on those of the epoch that it
+    // leads.
     const isCurrent = epochOf(state) === this.#epoch;
     if (to !== undefined && to !== agent && isCurrent && this.#leaders.has(to)) {
       const untilMs = state.promisedUntil;
@@ -141,7 +146,7 @@ export class LeaseWatch<S extends GroupState> {
     if (promise === undefined || promise.untilUs <= nowUs || this.#replaced.has(promise.to)) return;
     const leader = this.#member(promise.to);
     if (leader === undefined || leads(leader, promise.to) === undefined) return;
-    // A later epoch follows from what the group has decided.
+    // Moving to a later epoch breaks no promise, since the group has decided on it.
     if (epochOf(leader) !== this.#epoch || !hasLeft(state, leader)) return;
     this.#violated(
       `${agent} votes against ${promise.to}, which leads, and has promised not to for another ` +
@@ -149,12 +154,12 @@ export class LeaseWatch<S extends GroupState> {
     );
   }
 
-  /** When a quorum's promises to a leader are over, by the leader's own count; 0 if it has none. */
+  /** When a leader's lease ends, by the grants that it holds from a quorum; 0 if it has none. */
   #endOf(agent: string, state: S): number {
     if (state.grants.size === 0) return 0;
     const configuration = this.#leadership.leads(state, agent);
     if (configuration === undefined) return 0;
-    // The latest first. Sorted by insertion, since `sort` takes longer to start than that.
+    // Sort the ends, the latest first. For so few, an insertion sort is faster than `sort`.
     const ends: number[] = [];
     const clock = this.#clock(agent);
     for (const grant of state.grants.values()) {
@@ -175,7 +180,8 @@ export class LeaseWatch<S extends GroupState> {
     const helpers = members.filter(({ agent, incarnation }) => {
       if (agent === leader) return true;
       const other = this.#member(agent);
-      // One that is down promises again when it starts, and one that has lost its disk has no vote.
+      // Count a replica that is down, since it promises again when it starts, and one that has lost
+      // its disk, since it has no vote.
       if (other === undefined || other.durable.incarnation !== incarnation) return true;
       return !this.#leadership.hasLeft(other, state as S) &&
         this.#votesAt(agent, other, nowUs) >= endUs;
@@ -188,7 +194,9 @@ export class LeaseWatch<S extends GroupState> {
     );
   }
 
-  /** When a replica will help another leader, as it says itself; 0 if it would do so now. */
+  /**
+   * When a replica will be free to support another leader, by its own state; 0 if it is free now.
+   */
   #votesAt(agent: string, state: S, nowUs: number): number {
     const clock = this.#clock(agent);
     const now = clock.now(nowUs);
@@ -200,7 +208,7 @@ export class LeaseWatch<S extends GroupState> {
     return this.#world.clock(this.#world.boxOf(agent));
   }
 
-  /** The state of a replica that runs. */
+  /** The state of a replica; undefined while it is down. */
   #member(agent: string): S | undefined {
     return this.#world.stateOf(agent) as S | undefined;
   }

@@ -1,5 +1,6 @@
-// Short lines: in half of all runs messages may have only some hundred characters, so that parts, pages and batches
-// often reach their limits. Every message is then measured, as a link would.
+// Runs with short lines: in half of all runs, a message may have only some hundred characters, so
+// that parts, pages and batches often reach their limits. This file checks the length of every
+// message then, as a real link would.
 
 import { jsonLength, type Lengths, lengths, lengthsOf } from "../../../core/data/lengths.ts";
 import type { Stage } from "../../search/scenario.ts";
@@ -11,8 +12,9 @@ export const lineSizes = [0, 1] as const;
 const shortLineBytes = 3000;
 
 /**
- * A fifth of a real line is far more than the other fields of a message need. A fifth of a short one is 200 characters,
- * and those of a checkpoint's part can have a few more.
+ * Extra bytes allowed for a message with a checkpoint's part. A fifth of a line is reserved for a
+ * message's other fields. That is ample in a real line, but in a short one it is 200 characters,
+ * and a part's fields can take a few more.
  */
 const partFieldsBytes = 60;
 
@@ -30,7 +32,8 @@ export function watchLines({ world, sizes, violated }: Stage<"line">): void {
     const { from, to, message } = event.envelope;
     const { part } = message;
     const text = (part as { readonly text?: string } | undefined)?.text ?? "";
-    // The text of a snapshot is escaped once more, but those characters take one byte each.
+    // Do not count the escapes in a snapshot's text, since those characters take only one byte
+    // each.
     const length = "mail   ".length + from.length + to.length + jsonLength(message) -
       (text === "" ? '""'.length : jsonLength(text) - text.length);
     if (3 * length > shortLineBytes + (text === "" ? 0 : partFieldsBytes)) {

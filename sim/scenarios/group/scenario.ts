@@ -1,5 +1,5 @@
-// What the scenarios of replicated machines share, whichever protocol replicates them: the grid, what faults may hit,
-// clients, and an administrator who changes the group while they work.
+// What the scenarios of replicated machines share, whichever protocol replicates them: the grid,
+// what faults may hit, clients, and an administrator who changes the group while they work.
 
 import { boxOf, faultMarks, namesOf } from "../suite.ts";
 import { z } from "zod";
@@ -25,29 +25,31 @@ export const groupSizes = {
   spares: [0, 2],
   clients: [1, 10],
   requests: [1, 60],
-  /** Whether the first client also gets several calls at once. */
+  /** Whether the first client also makes bursts of concurrent calls. */
   burst: [0, 1],
   keys: [1, 3],
   reconfigurations: [0, 3],
   /** 0 for the key-value machine, 1 for the counter. */
   machine: [0, 1],
   /**
-   * Reads go through the log, or are answered under a lease: a short one, or one that outlasts the
-   * election timeout.
+   * 0: reads go through the log. 1: they are answered under a short lease. 2: under a lease that
+   * outlasts the election timeout.
    */
   lease: [0, 2],
-  /** How often an agent wants a certain replica to lead, as the master of Gobby does. */
+  /** How often a random replica is told to take the lead, as Gobby's master tells its own. */
   leads: [0, 8],
   batch: [1, 8],
   prepares: [1, 4],
   checkpoint: [1, 30],
   keep: [0, 20],
-  /** How many characters a message carries of a log or a checkpoint. */
+  /** How many characters of a log or a checkpoint one message carries. */
   part: [100, 500],
   /** How many characters each value is padded with, so that a checkpoint takes many parts. */
   padding: [0, 2000],
   line: lineSizes,
-  /** Whether ambushes wait for the moments that matter most, and pauses suspend machines. */
+  /**
+   * Whether extra faults are timed to the protocol's critical moments, and pauses suspend machines.
+   */
   aimed: [0, 1],
   /** How long a client waits for an answer before it asks all replicas, in ms. */
   retry: [4, 60],
@@ -57,7 +59,7 @@ export const groupSizes = {
 
 export type GroupSizes = Sizes<keyof typeof groupSizes>;
 
-/** How long leases last, by the size `lease`. */
+/** The duration of a lease in ms, indexed by the size `lease`. */
 const leasesMs = [0, 60, 300] as const;
 
 /** How many operations of each client must be carried out once the faults are over. */
@@ -118,8 +120,8 @@ export function groupGrid(sizes: GroupSizes, isFirst: boolean, engine: Engine) {
 type Ambushes = NonNullable<Exposure["ambushes"]>;
 
 /**
- * What faults may hit. A quorum keeps its disks. Runs of the size `aimed` have the ambushes of `aims`, too. Each new
- * leader notes `ledAt`.
+ * What faults may hit. A quorum keeps its disks. The ambushes in `aims` are added if the size
+ * `aimed` is 1. `ledAt` is the note of a new leader.
  */
 export function groupExposure(
   sizes: GroupSizes,
@@ -131,11 +133,12 @@ export function groupExposure(
   const boxes = replicasOf(sizes).all.map(boxOf);
   const clients = namesOf("c", sizes.clients).map(boxOf);
   return {
-    // Clients fail too, but less often.
+    // Clients fail too, but replicas are listed twice, so that they fail more often.
     victims: [...boxes, ...boxes, ...clients],
     disks: { boxes: quorum.boxes, max: quorum.boxes.length - quorum.size },
     quorum,
-    // Right after an append or a sync, others may have heard of more than the disk has, or of less.
+    // Strike right after an append or a sync, when other boxes may have heard of more than the disk
+    // has, or of less.
     ambushes: [
       ...Array(3).fill("append"),
       ...Array(3).fill("sync"),
@@ -144,7 +147,7 @@ export function groupExposure(
     ],
     chase: { at: ledAt, from: boxes },
     groups: { replicas: [replicasOf(sizes).all], boxes, elected: [ledAt] },
-    // Leases assume that clocks drift only so much. They do survive that a machine is suspended.
+    // Leases assume that clocks do not jump. They do survive the suspension of a machine.
     spares: sizes.lease > 0 ? ["jump"] : [],
     suspends: sizes.aimed === 1,
   };
@@ -152,7 +155,10 @@ export function groupExposure(
 
 /** How long the phases of a run last. */
 export const groupTimes = {
-  /** Longer than the first sync on a slow disk: until then, a founder does not know that it is one. */
+  /**
+   * The time before the first fault. It exceeds the first sync on a slow disk, which tells a
+   * founder that it is one.
+   */
   calmMs: 60,
   safetyMs: [500, 4000],
   livenessMs: 120_000,
@@ -174,7 +180,7 @@ function drawOperation(
 
 const partSchema = z.object({ part: z.object({ offset: z.number(), text: z.string() }) });
 
-/** Counts the checkpoints of which ten parts arrive. */
+/** Counts the checkpoints whose tenth part arrives. */
 function countLongCheckpoints({ world, count }: Stage<keyof GroupSizes>): void {
   world.observe((event) => {
     if (event.kind !== "mail" || event.fate !== "delivered") return;
@@ -192,8 +198,8 @@ export function callToLead(world: World, replica: string): void {
 }
 
 /**
- * Tells replicas to lead, so that leaders change far more often than they fail. Now and then two replicas take turns
- * so quickly that mail of an earlier leadership arrives in a later one.
+ * Tells replicas to lead, so that leaders change far more often than they fail. Now and then two
+ * replicas take turns so quickly that mail of an earlier leadership arrives in a later one.
  */
 function moveLeaders({ world, sizes, safetyMs, random }: Stage<keyof GroupSizes>): void {
   const { all } = replicasOf(sizes);
@@ -209,7 +215,9 @@ function moveLeaders({ world, sizes, safetyMs, random }: Stage<keyof GroupSizes>
   }
 }
 
-/** A client that makes one request after another, until enough were carried out after the faults. */
+/**
+ * A client that makes one request after another, until enough were carried out after the faults.
+ */
 export function callerOf(name: string, stage: Stage<keyof GroupSizes>): Caller {
   const { random, sizes } = stage;
   let asked = 0;
@@ -235,7 +243,7 @@ export function replicaBoxes(sizes: GroupSizes): ReadonlyMap<string, string> {
   return new Map(replicasOf(sizes).all.map((agent) => [agent, boxOf(agent)]));
 }
 
-/** What a group in a run consists of. */
+/** What a {@linkcode Group} needs to manage the replicas of a run. */
 export interface GroupOptions extends Stage<never> {
   readonly judge: Judge;
   /** The box of each replica and spare. */
@@ -244,13 +252,13 @@ export interface GroupOptions extends Stage<never> {
   readonly founders: Quorum;
   /** How often the group is changed, in addition to once for each lost disk. */
   readonly changes: number;
-  /** The smallest group; default 1. */
+  /** The fewest members that a change may leave; default 1. */
   readonly least?: number;
 }
 
 export class Group {
   readonly #options: GroupOptions;
-  /** Types at the agent `admin`, a vr_asker on a box of its own. */
+  /** Types the reconfigurations at the agent `admin`, a vr_asker on a box of its own. */
   readonly #administrator: Typist;
   #changesLeft: number;
   #changesAsked = 0;
@@ -278,7 +286,8 @@ export class Group {
 
   #nextChange(): string | undefined {
     const { world, random, boxes, least = 1 } = this.#options;
-    // A replica that is down cannot say whether it has lost its disk, and would be named by its old incarnation.
+    // Choose only among running replicas: one that is down cannot say whether it has lost its disk,
+    // and would be named by its old incarnation.
     const up = [...boxes].flatMap(([agent, box]) => world.isUp(box) ? [agent] : []);
     if (this.#changesLeft <= 0 || up.length < least) return undefined;
     this.#changesLeft--;
@@ -292,7 +301,10 @@ export class Group {
     return this.#core !== undefined && this.#administrator.done;
   }
 
-  /** Whether the disk of a box may be lost without losing anything that the group has promised to keep. */
+  /**
+   * Whether the disk of a box may be lost without losing anything that the group has promised to
+   * keep.
+   */
   mayLose(box: string): boolean {
     const { judge } = this.#options;
     const replica = judge.agentOn(box);
@@ -304,8 +316,8 @@ export class Group {
   }
 
   /**
-   * The boxes to heal. Once the group has changed, it needs more than its founders, and boxes that are down cannot be
-   * asked who is a member.
+   * The boxes to heal when the faults end. After a reconfiguration or a lost disk that is all of
+   * them: the founders may not suffice, and a box that is down cannot say who is a member.
    */
   core(random: Random): readonly string[] {
     const { world: { grid: { boxes } }, founders } = this.#options;
@@ -313,21 +325,24 @@ export class Group {
     return drawCore(random, boxes, founders);
   }
 
-  /** The faults are over for these boxes. */
+  /** Called when the faults have ended for the boxes in `core`. */
   healed(core: readonly string[]): void {
     this.#core = core;
-    // A new group might need boxes that stay away forever.
+    // Stop reconfiguring if some boxes stay cut off, since a new group might need them.
     if (core.length < this.#options.world.grid.boxes.length) this.#changesLeft = 0;
   }
 
-  /** Boxes of which two may lose their link for good. The group does not change any more. */
+  /**
+   * The boxes among which one link may be cut for good. If it returns any, no more reconfigurations
+   * follow.
+   */
   bridged(): readonly string[] {
     if (this.#administrator.waits || this.#lost > 0) return [];
     this.#changesLeft = 0;
     return this.members().map((replica) => this.#boxOf(replica));
   }
 
-  /** Whether all members that are present know the same. */
+  /** Whether all members on healed boxes agree. */
   get agrees(): boolean {
     return this.#options.judge.agree(this.members());
   }
@@ -350,7 +365,7 @@ export interface GroupPlay {
   readonly conclude?: (members: readonly string[], machine: AnyMachine) => void;
 }
 
-/** Clients of a group that is changed while they work. */
+/** Runs the clients of a group, and an administrator who reconfigures it meanwhile. */
 export function playGroup(
   stage: Stage<keyof GroupSizes>,
   { judge, afterwards = true, conclude }: GroupPlay,
@@ -359,7 +374,8 @@ export function playGroup(
   watchLines(stage);
   countLongCheckpoints(stage);
   moveLeaders(stage);
-  // If clients stop after the faults, they finish early, so that faults also hit the last decisions.
+  // If clients stop after the faults, they finish early, so that faults also hit the last
+  // decisions.
   const safetyMs = afterwards ? stage.safetyMs : Math.ceil(stage.safetyMs / 3);
   const callers = namesOf("c", sizes.clients)
     .map((name) => callerOf(name, { ...stage, safetyMs }));
@@ -383,7 +399,8 @@ export function playGroup(
     model: modelOf(machine),
     bridged() {
       const members = group.bridged();
-      // A client that has lost a link is served through another member.
+      // With three members or more, a client may lose a link too, since another member can serve
+      // it.
       return members.length < 3 ? members : [...members, boxOf("c1")];
     },
     converged: () => group.agrees,

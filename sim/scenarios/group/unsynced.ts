@@ -1,14 +1,15 @@
-// Follows what judges have seen in the memory of a box while it had unsynced records. A primary counts itself into a
-// quorum before its own disk has the entry. Nothing of such a step leaves its box before the sync, and a crash undoes it.
+// Tracks whether what a judge saw in a box's memory survives, if the box had unsynced records then.
+// For example, a primary counts itself into a quorum before its own disk has the entry. Nothing of
+// such a step leaves its box before the sync, and a crash undoes it.
 
 import type { WorldEvent } from "../../world/event.ts";
 import { addCount } from "../../../agents/maps.ts";
 
-/** What becomes of something that was seen on a box. One of the two is called, once. */
+/** Callbacks for an observation on a box. Exactly one of the two is called, once. */
 export interface SyncCallbacks {
-  /** The records before it are on disk, so other boxes may hear of it. */
+  /** The records before the observation are on disk, so other boxes may hear of it. */
   kept?(): void;
-  /** The box has crashed before that. */
+  /** The box has crashed before those records were synced. */
   undone?(): void;
 }
 
@@ -19,11 +20,14 @@ interface Held {
 }
 
 export class Unsynced {
-  /** By box, how many records a crash could still take. */
+  /** By box, how many records a crash could still lose. */
   readonly #records = new Map<string, number>();
   readonly #held = new Map<string, Held[]>();
 
-  /** Waits for the records that `see` has got so far. What a step sends need not wait for the step's own appends. */
+  /**
+   * Calls back once the box's records that `see` has counted so far are synced or lost. A step's
+   * messages need not wait for that step's own appends.
+   */
   follow(box: string, outcome: SyncCallbacks): void {
     const records = this.#records.get(box) ?? 0;
     if (records === 0) outcome.kept?.();
@@ -35,7 +39,7 @@ export class Unsynced {
     return (this.#records.get(box) ?? 0) > 0;
   }
 
-  /** Call it with every event. */
+  /** Tracks appends, syncs and crashes. Call it with every event. */
   see(event: WorldEvent): void {
     if (event.kind === "append") addCount(this.#records, event.box, 1);
     else if (event.kind === "sync") {

@@ -1,5 +1,5 @@
-// The key-value store in golden transcripts: one durable replica, `store`, and clients c1, c2 and so on, each on a box
-// of its own name. At the terminal of client c1 sits c1_user.
+// The key-value store in golden transcripts: one durable replica, `store`, and clients c1, c2 and
+// so on, each on a box of its own name. The terminal of client c1 is the agent c1_user.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { Json } from "../../../core/data/data.ts";
@@ -8,7 +8,7 @@ import { type Cast, defineCast, formatFields, formatKind } from "../../stories/c
 import { namesOf } from "../suite.ts";
 import { kvsAgents, kvsGrid } from "./scenario.ts";
 
-/** The part of a session's number below 2^24 is random. */
+/** The low 24 bits of a session's number are random, so transcripts divide it by this. */
 const lots = 2 ** 24;
 
 /** The built-in cast `kvs`. */
@@ -33,7 +33,7 @@ function formatMessage(
   return [mark, key, value].filter((word) => word !== undefined).join(" ");
 }
 
-/** A put of the replica, or else a new session of a client. */
+/** A record of a put at the replica, or of a client's new session. */
 type ShownRecord = {
   readonly key?: string;
   readonly value?: string;

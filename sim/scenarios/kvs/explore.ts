@@ -1,9 +1,12 @@
-// The key-value store, explored: a small grid, and its judge.
+// The subject `kvs` of `ovid explore`: a small grid of the key-value store, and its judge.
 
 import type { Subject } from "../../explore/explore.ts";
 import { kvsAgents, kvsGrid } from "./scenario.ts";
 
-/** The subject `kvs`: one put at a store that crashes. It is executed at most once, and is durable when it is answered. */
+/**
+ * The subject `kvs`: one put at a store that crashes. It is executed at most once, and is durable
+ * when it is answered.
+ */
 export const kvsSubject: Subject<number> = {
   name: "kvs",
   doc: "One durable store and one client, one put, one crash of either",

@@ -1,5 +1,5 @@
-// The key-value store on one durable replica, and people who put and get. A store without faults could have given every
-// answer, and no put is executed twice.
+// The scenario `kvs`: a key-value store on one durable replica, and users who put and get. The
+// answers must be linearizable, and no put may be executed twice.
 
 import { faultMarks, namesOf } from "../suite.ts";
 import { kvsClient } from "../../../agents/course/goovid/kvs/client.ts";
@@ -17,7 +17,9 @@ import { defineScenario, type Scenario } from "../../search/scenario.ts";
 import { Caller } from "../../workload/typist.ts";
 import { playOf } from "../../workload/workload.ts";
 
-/** Someone who uses the store: the agents `tty` and `client` on `box`, by an id that the store has for them. */
+/**
+ * A user of the store: the agents `tty` and `client` on `box`. The store knows the user by `id`.
+ */
 interface KvsUser {
   readonly tty: string;
   readonly client: string;
@@ -41,7 +43,7 @@ export function kvsGrid(users: readonly KvsUser[]): Grid {
   return plainGrid(agents);
 }
 
-/** The replica, with a durable list of everything that it has executed. */
+/** Wraps the replica so that it keeps a durable list of everything that it has executed. */
 function watched(replica: AgentDefinition): AgentDefinition {
   return {
     ...replica,
@@ -53,14 +55,14 @@ function watched(replica: AgentDefinition): AgentDefinition {
   };
 }
 
-/** Translates a line of the terminal into the words of the model. */
+/** Translates a printed line into a result of `kvModel`. */
 function resultOf(text: string): Json {
   if (text === "ok") return { kind: "stored" };
   return { kind: "value", value: text === "No such entry" ? null : text };
 }
 
 /**
- * The scenario `kvs`, with the agents that it is made of.
+ * Makes the scenario `kvs` with the given replica.
  *
  * @param replica The store; tests pass a broken one, to check that it is caught.
  */

@@ -1,6 +1,6 @@
-// A lease of three, five and seven nodes in four cases that do not depend on the seed: there are no faults; the
-// owner is killed; it is killed and restarts; and the same while one in five messages is lost in each direction.
-// Each has an exact verdict.
+// A lease of three, five and seven nodes in four cases that do not depend on the seed: there are no
+// faults; the owner is killed; it is killed and restarts; and the same while one in five messages
+// is lost in each direction. Each has an exact verdict.
 
 import { leaseNode } from "../../../agents/lease/node.ts";
 import { mostOf } from "../../workload/replicated.ts";
@@ -20,12 +20,12 @@ const times = {
 };
 
 /**
- * How many rounds a takeover may take; a round is the longest attempt, once all nodes have had their turn to ask. With
- * this much loss most attempts fail.
+ * How many rounds a takeover may take. A round is the longest attempt, plus the time until every
+ * node has had its turn. In the lossy case most attempts fail.
  */
 const rounds = { lossless: 1, lossy: 20 } as const;
 
-/** For how long nothing must change once there is an owner. */
+/** How long the owner must stay the same at the end of a case. */
 const quietMs = 10 * times.leaseMs;
 
 interface Case {
@@ -52,7 +52,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
 };
 
-/** What happens in a case, one thing after the other, on the clock of the world. */
+/** The steps of a case, in order, with their time limits in true time. */
 function* stepsOfCase(
   { world, violated }: Stage<"nodes">,
   { kills, restarts, loss = 0 }: Case,
@@ -73,7 +73,7 @@ function* stepsOfCase(
       world.start(boxOf(killed));
       yield {
         what: "the killed one to vote again",
-        // It waits out one maximum lease, and is asked again within the time between two renewals.
+        // The restarted node waits out one maximum lease, and then votes at the next renewal.
         withinMs: times.maxLeaseMs + times.renewMs + slackMs,
         reached: () => watch.takesPart(killed),
       };
@@ -84,7 +84,7 @@ function* stepsOfCase(
   const last = owner();
   const endUs = world.nowUs + 1000 * quietMs;
   yield { what: "silence", withinMs: Infinity, reached: () => world.nowUs >= endUs };
-  // With losses an owner may fail to renew in time, and any node may be next.
+  // With losses an owner may fail to renew in time, so the owners are checked only without them.
   if (loss === 0 && watch.acquired !== owners) {
     violated(`the lease got an owner ${watch.acquired} times, expected ${owners}`);
   }
@@ -92,7 +92,7 @@ function* stepsOfCase(
   if (watch.renewed < owners) violated("the lease was never renewed");
 }
 
-/** A case of the lease with so many nodes: `lease-3-drop` and the like. */
+/** Makes one case for this number of nodes, such as `lease-3-drop`. */
 function leaseCaseOf(nodes: number, name: string, told: Case): Scenario {
   const agents = namesOf("n", nodes);
   const attrs = { nodes: agents, ...times };

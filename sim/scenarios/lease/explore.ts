@@ -1,5 +1,5 @@
-// The subject `lease` of `ovid explore`: three nodes, two of which want the lease, in every order of messages, timers
-// and crashes, with clocks that are as wrong as allowed.
+// The subject `lease` of `ovid explore`: three nodes, two of which want the lease, in every order
+// of messages, timers and crashes, with clocks that are as wrong as allowed.
 
 import { leaseNode } from "../../../agents/lease/node.ts";
 import type { LeaseState } from "../../../agents/lease/state.ts";
@@ -8,7 +8,10 @@ import { Clock } from "../../world/clock.ts";
 import type { BoxStep } from "../../explore/state.ts";
 import { gridOf } from "../suite.ts";
 
-/** When each node that believes it owns the lease will stop believing so, in microseconds of true time. */
+/**
+ * When each node that believes it owns the lease will stop believing so, in microseconds of true
+ * time.
+ */
 type LeaseSeen = Readonly<Record<string, number>>;
 
 const clockDriftPpm = 100_000;
@@ -17,7 +20,8 @@ const attrs = {
   nodes: ["n1", "n2", "n3"],
   leaseMs: 100,
   maxLeaseMs: 100,
-  // No node asks again, and none gives up an attempt: this explores the end of a lease.
+  // These times are so long that no node renews or abandons an attempt: the subject explores the
+  // end of a lease.
   renewMs: 1000,
   roundMs: 300,
   retryMs: 10,
@@ -26,8 +30,8 @@ const attrs = {
 };
 
 /**
- * The first node to ask has a slow clock, and those that vote and wait have fast ones: so leases
- * overlap if they ever do.
+ * The first node to ask has a slow clock, and the others have fast ones. That is the worst case for
+ * overlapping leases.
  */
 const clocks: ReadonlyMap<string, Clock> = new Map([
   ["n1", new Clock(() => 0, 0, -clockDriftPpm)],
@@ -42,7 +46,7 @@ export const leaseSubject: Subject<LeaseSeen> = {
   grid: gridOf(attrs.nodes, (id) => ({ type: "lease_node", box: id, attrs })),
   definitions: [leaseNode],
   clocks,
-  // By then all nodes have waited out a maximum lease, even the one with the slow clock.
+  // By this time all nodes have waited out a maximum lease, even the one with the slow clock.
   typedAtMs: 120,
   victims: attrs.nodes,
   lines: [["n1", "acquire"], ["n2", "acquire"]],
@@ -60,7 +64,8 @@ function judgeLease(
   const nowUs = reachedUs(now);
   const owners: Record<string, number> = {};
   for (const [agent, endUs] of Object.entries(seen)) {
-    // A crash is not a step in time, and expired owners are forgotten, so that more states are equal.
+    // Drop expired owners, so that more states are equal. A crash does not advance time, so it
+    // expires none.
     if (agent !== box && (!up || endUs > nowUs)) owners[agent] = endUs;
   }
   for (const [agent, { state }] of agents) {

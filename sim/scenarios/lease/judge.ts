@@ -1,6 +1,7 @@
-// Checks every node of a lease after every event that concerns it, in true time, which no node knows: which nodes
-// believe that they own the lease by their own clocks, whether a majority backs them for as long, and whether an
-// acceptor breaks a promise.
+// Checks the nodes of a lease after every event, by the simulator's true time, which no node knows:
+// which nodes believe that they own the lease by their own clocks, whether a majority backs them
+// for as long, and whether an acceptor breaks a promise. Sections are those of the PaxosLease
+// paper.
 
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { Ballot } from "../../../agents/lease/protocol.ts";
@@ -20,7 +21,7 @@ import { boxOf } from "../suite.ts";
 interface Belief {
   readonly agent: string;
   readonly ballot: Ballot;
-  /** The moment of the world at which the node's own clock ends the lease. */
+  /** The true time at which the lease ends by the node's own clock. */
   readonly endUs: number;
 }
 
@@ -30,21 +31,24 @@ interface Answer {
   readonly atUs: number;
 }
 
-/** What an acceptor has said in one life, in the order of time. The judge hears it in the order of arrival. */
+/**
+ * An acceptor's answers between two restarts, sorted by when they were sent. The judge sees them in
+ * the order of arrival.
+ */
 interface Answers {
-  /** Only promises that are higher than all before them. */
+  /** The promises, but only those that are higher than all earlier ones. */
   readonly open: Answer[];
   readonly accepted: Answer[];
 }
 
-/** The messages that ask for a vote with a time, or give one. */
+/** The message types that carry a vote, or propose a lease. */
 const votingTypes: ReadonlySet<string> = new Set([
   "prepareResponse",
   "proposeRequest",
   "proposeResponse",
 ]);
 
-/** How wrong the clock of any node is, at most. */
+/** The largest drift of any node's clock, as a fraction. */
 const driftMax = 0.1;
 
 /** The attrs of the nodes that the judge needs. */
@@ -52,9 +56,15 @@ export interface LeaseWatchOptions {
   readonly nodes: readonly string[];
   readonly maxLeaseMs: number;
   readonly clockDriftPpm: number;
-  /** Whether a roll call may end the silence of an acceptor early. Every owner needs its majority all the same. */
+  /**
+   * Whether a roll call may end an acceptor's wait after its start early. An owner still needs a
+   * majority.
+   */
   readonly bootstrap?: boolean;
-  /** How many acceptors must back an owner, so that the others cannot elect one; default: a majority. */
+  /**
+   * How many acceptors must back an owner, so that the others cannot elect one; default: a
+   * majority.
+   */
   readonly least?: number;
 }
 
@@ -67,15 +77,20 @@ export class LeaseWatch {
   readonly #least: number;
   /** The nodes by their boxes. */
   readonly agents: ReadonlyMap<string, string>;
-  /** By box. Between two events a node acquires no new belief; the ones that it has can only end. */
+  /** The beliefs by box. Between two events they can only end, so checking at events is enough. */
   readonly #beliefs = new Map<string, Belief>();
   readonly #starts = new Map<string, number[]>();
   readonly #cut = new Set<string>();
-  /** By acceptor and life. */
+  /** The answers by acceptor, and then by how often it had started. */
   readonly #answers = new Map<string, Answers[]>();
-  /** By ballot, until when its owner may count on it at the latest, by its own clock. */
+  /**
+   * By ballot, the latest time until which its owner may rely on the lease, by the owner's clock.
+   */
   readonly #limits = new Map<string, number>();
-  /** The acceptor that is hearing of something that must not end the lease it holds. */
+  /**
+   * An acceptor that is receiving a message which must not end the lease it has accepted. The next
+   * event checks that.
+   */
   #mustKeep: { readonly agent: string; readonly accepted: AcceptedLease } | undefined;
   /** How often the lease was acquired and renewed. */
   acquired = 0;
@@ -101,7 +116,7 @@ export class LeaseWatch {
     return state?.lease;
   }
 
-  /** The one of these nodes that owns the lease at this moment of the world. */
+  /** The node in `among` that owns the lease now, in true time. */
   owner(among: readonly string[]): string | undefined {
     const { nowUs } = this.#world;
     return [...this.#beliefs.values()].find(({ agent, endUs }) =>
@@ -142,8 +157,8 @@ export class LeaseWatch {
   }
 
   /**
-   * The moment of the world at which a node's lease is over by the node's own clock, whatever its state says; 0 if it has
-   * none.
+   * The true time at which a node's lease ends by the node's own clocks, even if the node has not
+   * noticed; 0 if it has none.
    */
   endOf(agent: string): number {
     const owned = this.lease(agent)?.proposer.owned;
@@ -152,7 +167,10 @@ export class LeaseWatch {
     return Math.min(clock.reaches(owned.until), clock.wallReaches(owned.wallUntil));
   }
 
-  /** At most one owner at any true time; and section 3: a majority is one of acceptors, not of answers. */
+  /**
+   * Checks that there is at most one owner at any true time, and that no acceptor is counted twice
+   * towards a majority (section 3).
+   */
   #judgeOwner(box: string, agent: string, nowUs: number): void {
     const { owned, attempt } = this.lease(agent)?.proposer ?? {};
     if (attempt !== undefined) {
@@ -165,7 +183,7 @@ export class LeaseWatch {
       return;
     }
     const overMs = owned.until - (this.#limits.get(keyOf(owned.ballot)) ?? Infinity);
-    // The times of a drifting clock are rounded.
+    // Allow 0.01 ms for the rounding of a drifting clock.
     if (overMs > 0.01) this.#violated(`${agent} counts on its lease for ${overMs} ms too long`);
     this.#beliefs.set(box, { agent, ballot: owned.ballot, endUs });
     for (const [other, belief] of this.#beliefs) {
@@ -183,8 +201,9 @@ export class LeaseWatch {
   }
 
   /**
-   * Why there cannot be two owners: as long as a node owns the lease, a majority of acceptors holds it for that node,
-   * or is silent. This check fails long before there is a second owner.
+   * Checks the reason why there cannot be two owners: as long as a node owns the lease, a majority
+   * of acceptors holds it for that node, or does not vote at all. This fails long before there is a
+   * second owner.
    */
   #judgeSupport(nowUs: number): void {
     for (const belief of this.#beliefs.values()) {
@@ -205,7 +224,7 @@ export class LeaseWatch {
 
   #supports(box: string, agent: string, { ballot, endUs }: Belief): boolean {
     const acceptor = this.lease(agent)?.acceptor;
-    // An acceptor that is down will be silent after its restart, and is judged then.
+    // An acceptor that is down will not vote for a while after its restart, and is checked then.
     if (acceptor === undefined) return true;
     const { votesAt, accepted } = acceptor;
     const isHeld = accepted !== undefined && isSameProposer(accepted.ballot, ballot);
@@ -270,23 +289,28 @@ export class LeaseWatch {
   }
 
   /**
-   * Section 3, step 3: the owner's timer runs before any acceptor can have started its own. It also ends first if the
-   * owner's clock is as slow as it may be, and the acceptor's as fast.
+   * Records the latest end of a proposed lease. Section 3, step 3: the owner starts its timer
+   * before any acceptor can, and the timer must end first even if the owner's clock is slow and the
+   * acceptor's is fast.
    */
   #limit(box: string, ballot: Ballot, leaseMs: number, atUs: number): void {
     const countedMs = leaseMs * (1 - this.#drift) / (1 + this.#drift);
     this.#limits.getOrInsert(keyOf(ballot), this.#world.clock(box).now(atUs) + countedMs);
   }
 
-  /** Section 3: an acceptor that has started says nothing until all leases are over that it may have forgotten. */
+  /**
+   * Section 3: after a start, an acceptor must not vote until all leases that it may have forgotten
+   * are over.
+   */
   #judgeSilence(agent: string, sinceStartUs: number): void {
     if (sinceStartUs >= 1000 * this.#maxLeaseMs / (1 + driftMax)) return;
     this.#violated(`${agent} votes ${sinceStartUs / 1000} ms after its start`);
   }
 
   /**
-   * Section 7: a release frees what its proposer has let go, and nothing that it got later. Section 3: until a lease is
-   * over by the acceptor's clock, it accepts no other node's.
+   * Notes whether an acceptor must keep its lease despite this message. Section 7: a release frees
+   * only the lease that its proposer gave up, not a later one. Section 3: until a lease is over by
+   * the acceptor's clock, it accepts no other node's.
    */
   #expectKept(box: string, ballot: Ballot, isReleased: boolean, atUs: number): void {
     const agent = this.agents.get(box);
@@ -314,8 +338,8 @@ export class LeaseWatch {
   }
 
   /**
-   * Section 3, step 2: an acceptor that has answered that it is open for a ballot accepts no
-   * lower one in the same life.
+   * Section 3, step 2: an acceptor that has promised a ballot must accept no lower one until it
+   * restarts.
    */
   #compare(acceptor: string, open: Answer, accepted: Answer): void {
     if (accepted.atUs <= open.atUs || !isHigher(open.ballot, accepted.ballot)) return;
@@ -325,7 +349,10 @@ export class LeaseWatch {
     );
   }
 
-  /** Counts proposals that an acceptor ignores because it may have forgotten what it accepted before a crash. */
+  /**
+   * Counts proposals that an acceptor ignores because it may have forgotten what it accepted before
+   * a crash.
+   */
   #countSilence(box: string, atUs: number): void {
     const agent = this.agents.get(box);
     if (agent === undefined || this.#startsOf(box).length < 2) return;

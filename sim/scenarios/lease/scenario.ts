@@ -1,5 +1,6 @@
-// Nodes that compete for a lease, and people who make them acquire and release it. There is at most one owner at any
-// true time, whatever goes wrong, as long as clocks do not jump.
+// The scenario `lease`: nodes compete for a lease, and users make them acquire and release it.
+// There must be at most one owner at any true time, whatever goes wrong, as long as clocks do not
+// jump.
 
 import { mostOf } from "../../workload/replicated.ts";
 import { boxOf, commonFaults, gridOf, namesOf } from "../suite.ts";
@@ -20,7 +21,10 @@ import { LeaseWatch } from "./judge.ts";
 import { pauseMsMax } from "../../../agents/lease/proposer.ts";
 import { type Awaited, late, type Steps } from "../steps.ts";
 
-/** How wrong clocks may be, by the size `drift`. The maximum is far more than that of real clocks, so that it shows. */
+/**
+ * The drift of clocks, indexed by the size `drift`. The maximum is far more than that of real
+ * clocks, to expose bugs.
+ */
 export const driftsPpm = [0, 10_000, 50_000, 100_000] as const;
 
 const sizes = {
@@ -30,10 +34,16 @@ const sizes = {
   lease: [20, 200],
   /** By how much the maximum lease is longer than the lease. */
   spare: [0, 50],
-  /** When the owner renews, in hundredths of the lease: in some runs that is too late, and all compete each time. */
+  /**
+   * When the owner renews, in percent of the lease. In some runs that is too late, so all nodes
+   * compete for each lease.
+   */
   renew: [20, 110],
   round: [10, 300],
-  /** Longer than a round on healthy links; otherwise rivals block each other again and again. */
+  /**
+   * The pause before a retry, in ms. It must exceed a round on healthy links, or rivals block each
+   * other again and again.
+   */
   retry: [8, 30],
   requests: [0, 60],
   drift: [0, 3],
@@ -46,7 +56,9 @@ type LeaseSizes = Sizes<keyof typeof sizes>;
 /** The longest latency of mail in any fault profile. */
 const latencyMsMax = 4000;
 
-/** The times of a lease, in milliseconds of the nodes' clocks, and by how much those may be wrong. */
+/**
+ * The times of a lease, in milliseconds of the nodes' clocks, and by how much those may be wrong.
+ */
 function timesOf({ lease, spare, round, retry, drift }: LeaseSizes) {
   return {
     leaseMs: lease,
@@ -57,7 +69,10 @@ function timesOf({ lease, spare, round, retry, drift }: LeaseSizes) {
   };
 }
 
-/** In a quarter of all runs the nodes say at every start that it is their first, which must do no harm. */
+/**
+ * Whether the nodes claim at every start that it is their first. A quarter of all runs do so, and
+ * it must do no harm.
+ */
 const claimsNew = ({ spare }: LeaseSizes): boolean => spare % 4 === 3;
 
 function leaseGrid(sizes: LeaseSizes) {
@@ -84,7 +99,10 @@ function exposure(sizes: LeaseSizes): Exposure {
   };
 }
 
-/** People who make the owner release the lease and a node acquire it, now and then the same node at once. */
+/**
+ * Schedules pairs of requests: a node, mostly the owner, releases the lease, and after a pause asks
+ * for it again.
+ */
 function typeRequests(
   { world, random, sizes, safetyMs }: Stage<keyof LeaseSizes>,
   watch: LeaseWatch,
@@ -103,7 +121,10 @@ function typeRequests(
   }
 }
 
-/** Makes the rivals of a new owner give up and begin again. Their releases reach acceptors that hold its lease. */
+/**
+ * Makes the rivals of a new owner release and try again, so that their releases reach acceptors
+ * that hold the owner's lease.
+ */
 function withdrawRivals({ world, safetyMs }: Stage<keyof LeaseSizes>, watch: LeaseWatch): void {
   world.observe((event) => {
     if (event.kind !== "note" || event.note.event !== "lease.acquired") return;
@@ -130,7 +151,10 @@ export function driftClocks({ world, random }: Stage<never>, ppmMax: number): Ma
   return drifts;
 }
 
-/** Lets clocks drift, and counts when that matters most. */
+/**
+ * Lets clocks drift, and counts the worst case: an owner with the slowest clock while another clock
+ * is the fastest.
+ */
 function drift(stage: Stage<never>, ppmMax: number): void {
   const drifts = driftClocks(stage, ppmMax);
   stage.world.observe((event) => {
@@ -141,8 +165,8 @@ function drift(stage: Stage<never>, ppmMax: number): void {
 }
 
 /**
- * Calls `arrived` once all mail that is now in flight has arrived or was lost. It may be arbitrarily late, and later
- * mail on the same link comes after it.
+ * Calls `arrived` once every message that is now in flight has arrived or was lost. Such a message
+ * may be arbitrarily late, and delays later ones on its link.
  */
 function awaitMail({ world }: Pick<Stage<keyof LeaseSizes>, "world">, arrived: () => void): void {
   const { sent, delivered, lost, cut, down, unsent } = world.mail;
@@ -153,7 +177,8 @@ function awaitMail({ world }: Pick<Stage<keyof LeaseSizes>, "world">, arrived: (
     else if (event !== undefined) return;
     if (left !== 0) return;
     left = -1;
-    // Mail that a crash took back blocks its link for as long as it would have taken.
+    // A message that a crash kept from being sent still blocks its link for as long as it would
+    // have taken.
     if (unsent === 0) arrived();
     else world.at(Math.max(world.now, nowUs / 1000 + latencyMsMax), arrived);
   };
@@ -168,11 +193,11 @@ export const leaseScenario: Scenario = defineScenario({
   grid: leaseGrid,
   definitions: [leaseNode],
   exposure,
-  // The paper, like every lease, measures durations by clocks that only drift. An acceptor whose clock jumps forward
-  // ends a lease that its owner counts on, and no bound on the drift covers that. How much clocks drift is a size
-  // here, since the nodes are told of it.
+  // Like every lease, PaxosLease assumes that clocks do not jump. An acceptor whose clock jumps
+  // forward ends a lease that its owner relies on, and no bound on the drift covers that. The size
+  // `drift` sets the drift in place of the fault, since the nodes must be told its bound.
   spares: ["jump", "drift"],
-  // Some of it arrives only after its sender has got another lease.
+  // Some messages are so late that their sender has acquired another lease by then.
   late: { share: 0.05, minUs: 1_000, maxUs: 100_000 },
   play: playLease,
   sometimes: [
@@ -208,12 +233,14 @@ function playLease(stage: Stage<keyof LeaseSizes>): Play {
     committed: () => watch.acquired,
     done: () => isDone(),
     healed(core) {
-      // A node that is paused forever counts as dead, and so does the mail that waits for it.
+      // Crash a node that would stay paused for ever, so that messages to it no longer count as in
+      // flight.
       for (const box of agents.keys()) {
         if (!core.includes(box) && world.isUp(box) && world.isPaused(box)) world.crash(box);
       }
       const nodes = [...agents].filter(([box]) => core.includes(box)).map(([, agent]) => agent);
-      // Boxes that start now send at this very moment, and their mail cannot be told from earlier mail.
+      // Wait a moment first: boxes that restart now send at this very time, and their messages
+      // would pass for earlier ones.
       const steps = stepsAfterFaults(world, watch, times, sizes.nodes, nodes);
       const beginSteps = () => {
         isDone = runStepsByEvents(stage, steps);
@@ -224,17 +251,17 @@ function playLease(stage: Stage<keyof LeaseSizes>): Play {
 }
 
 /**
- * How many rounds may pass before a node wins that no lease hinders. A round is the longest attempt, once all nodes
- * have had their turn to ask. One is enough if nodes begin undisturbed, as the exact cases show; after the faults they
- * may begin in each other's way, and only chance separates them.
+ * How many rounds a node may need to win a free lease. A round is the longest attempt, plus the
+ * time until every node has had its turn. One is enough from a clean start, as cases.ts shows;
+ * after the faults, nodes may begin in each other's way, and only chance separates them.
  */
 const roundsMax = 2;
 
 /**
- * What a lease must do once the faults are over: have an owner; have another one when it is killed; let the killed node
- * vote again after its restart; have another owner after a release.
+ * What a lease must do once the faults are over: have an owner; have another one when it is killed;
+ * let the killed node vote again after its restart; have another owner after a release.
  *
- * @param agents The nodes that are there, out of `nodes`.
+ * @param agents The nodes on healed boxes. `nodes` is the number of all nodes.
  */
 function* stepsAfterFaults(
   world: World,
@@ -243,7 +270,7 @@ function* stepsAfterFaults(
   nodes: number,
   agents: readonly string[],
 ): Steps {
-  // The true time in which the slowest clocks have shown `ms`, including the rounds in which any node may win.
+  // The true time that the slowest clock takes for `ms`, plus the rounds that a node needs to win.
   const within = (ms: number) =>
     (ms + roundsMax * (roundMs + nodes * retryMs)) / (1 - clockDriftPpm / 1_000_000);
   const owner = () => watch.owner(agents);
@@ -259,7 +286,7 @@ function* stepsAfterFaults(
   const killed = owner();
   if (killed !== undefined) {
     world.crash(boxOf(killed), "written");
-    // Its acceptor has forgotten everything, and its proposer is a new one.
+    // Restart the killed node at once if the majority needs it. It has forgotten everything.
     if (!isSpare) world.at(world.now + 1, () => world.start(boxOf(killed)));
   }
   yield {
@@ -286,11 +313,15 @@ function* stepsAfterFaults(
   };
 }
 
-/** Goes through the steps, and looks for what they await after every event. Returns whether they have all come about. */
+/**
+ * Runs the steps, testing each one's condition after every event. Returns a function that tells
+ * whether all are done.
+ */
 function runStepsByEvents({ world, count }: Stage<keyof LeaseSizes>, steps: Steps): () => boolean {
   let awaited: Awaited | undefined;
   let ended = false;
-  // In its own event, since an observer may be called in the middle of a step.
+  // Take the next step in an event of its own, since an observer may be called in the middle of a
+  // box's step.
   const goOn = () =>
     world.at(world.now, () => {
       const next = awaited = steps.next().value ?? undefined;

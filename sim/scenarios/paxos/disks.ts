@@ -1,5 +1,6 @@
-// The contents of the members' disks, by what they append and what of that is synced: the acceptors of the paper,
-// without anything that a crash could undo. This shows which value was chosen in a slot, even if no member knows it.
+// Mirrors the members' disks from their appends and syncs. These are the paper's acceptors, without
+// anything that a crash could undo. They show which value was chosen in a slot, even if no member
+// knows it.
 
 import type { Count } from "../../faults/injector.ts";
 import { type Ballot, bottom, compareBallots } from "../../../agents/paxos/ballot.ts";
@@ -20,13 +21,16 @@ export interface Accepted {
 interface Disk {
   incarnation: number;
   starts: number;
-  /** The latest epoch in which it has promised or accepted. */
+  /** The latest epoch in which the acceptor has promised or accepted. */
   epoch: number;
   readonly accepted: Map<number, Accepted>;
   decided: number;
-  /** Undefined for a record of another agent on the box, which is synced with the others. */
+  /**
+   * The unsynced records. Undefined stands for a record of another agent on the box, which is
+   * synced with these.
+   */
   pending: (PaxosRecord | undefined)[];
-  /** Whether it has crashed. Its next start shows which of the pending records it kept. */
+  /** Whether the box has crashed. Its next start shows which of the pending records survived. */
   crashed: boolean;
 }
 
@@ -41,9 +45,9 @@ export class PaxosDisks {
   readonly #disks = new Map<string, Disk>();
   /** By epoch, slot and ballot: the proposed value, and who has accepted it. */
   readonly #accepted = new Map<string, { readonly value: string; readonly by: Set<string> }>();
-  /** By agent, incarnation and epoch. */
+  /** The promised ballots, keyed by agent, incarnation and epoch. */
   readonly #promises = new Map<string, Ballot>();
-  /** Agents, as they were before their disks were lost. */
+  /** The agents and incarnations whose disks were lost. */
   readonly #lost = new Set<string>();
   readonly #lostAtUs = new Map<string, number>();
   /** By slot: the last value that was proposed in it. */
@@ -71,45 +75,54 @@ export class PaxosDisks {
   /** Section 2.1: a configuration begins WINDOW slots after the one that decides it. */
   #judgeBeginning(start: number, slot: number): void {
     const chosen = this.chosen.get(slot)?.value;
-    // What a group of one decides in memory is not on its disk yet.
+    // No value may be chosen yet, since a group of one decides in memory before its disk has the
+    // record.
     if (chosen === undefined && slot > 0) return;
     const value = valueSchema.parse(JSON.parse(chosen ?? "[]"));
     if (value.some(({ command }) => command?.kind === "reconfigure")) return;
     this.#violated(`A configuration begins with slot ${start}, and was not decided in ${slot}`);
   }
 
-  /** Section 2.1: a configuration begins at a slot where the previous one has never proposed anything. */
+  /**
+   * Section 2.1: a configuration begins at a slot where the previous one has never proposed
+   * anything.
+   */
   #judgeEnd(epoch: number): void {
     const next = this.#configurations.get(epoch + 1);
     const end = this.#ends.get(epoch) ?? 0;
     if (next === undefined || end < next.start) return;
-    // A group of one decides in memory when the next configuration begins, and a crash may undo that.
+    // A group of one decides in memory when the next configuration begins, and a crash may undo
+    // that.
     if (this.#configurations.get(epoch)?.members.length === 1) return;
     this.#violated(
       `Configuration ${next.epoch} begins with slot ${next.start}, and the one before has proposed in ${end}`,
     );
   }
 
-  /** By slot: what an acceptor has accepted without knowing whether it was decided. */
+  /** By slot, the values that an acceptor has accepted and does not know to be decided. */
   acceptedBy(agent: string): ReadonlyMap<number, Accepted> {
     const { accepted, pending } = this.#disk(agent);
     const all = new Map(accepted);
     for (const record of pending) {
-      // Its own report needs no sync, since nothing leaves the box before that.
+      // Include unsynced records: an acceptor reports to its own leader without a sync, since
+      // nothing leaves the box before one.
       if (record?.kind !== "accept") continue;
       all.set(record.slot, { ballot: record.ballot, value: textOf(record.value) });
     }
     return all;
   }
 
-  /** Whether the disk of an acceptor shows that it has accepted in a ballot, or knows what was decided there. */
+  /**
+   * Whether the disk of an acceptor shows that it has accepted in a ballot, or knows what was
+   * decided there.
+   */
   holds(agent: string, slot: number, ballot: Ballot): boolean {
     const { accepted, decided } = this.#disk(agent);
     if (decided >= slot || this.#lostAtUs.has(agent)) return true;
     return compareBallots(accepted.get(slot)?.ballot ?? bottom, ballot) >= 0;
   }
 
-  /** Something was appended on an agent's box: a record of its own, or another agent's. */
+  /** Notes an append on an agent's box. `record` is undefined if another agent appended it. */
   appended(agent: string, record: PaxosRecord | undefined): void {
     this.#disk(agent).pending.push(record);
   }
@@ -125,7 +138,7 @@ export class PaxosDisks {
     this.#disk(agent).crashed = true;
   }
 
-  /** The agent has a new disk, which is empty. */
+  /** Notes that an agent's disk was replaced by an empty one. */
   lost(agent: string, atUs: number): void {
     const disk = this.#disk(agent);
     if (disk.incarnation >= 0) this.#lost.add(`${agent} ${disk.incarnation}`);
@@ -133,13 +146,17 @@ export class PaxosDisks {
     this.#disks.delete(agent);
   }
 
-  /** An agent has started with this state. Its disk may have kept some of what it had appended before it crashed. */
+  /**
+   * Called when an agent has started. Works out from its state which unsynced records survived the
+   * crash.
+   */
   started(agent: string, { durable }: PaxosState): void {
     const disk = this.#disk(agent);
     if (!disk.crashed) return;
     const decided = logEnd(durable);
     let kept = 0;
-    // The values that it would have, had it kept everything.
+    // The count of starts and the decided slot that the agent would have if each record so far had
+    // survived.
     let { starts, decided: known } = disk;
     for (const [index, record] of disk.pending.entries()) {
       if (record === undefined) continue;
@@ -177,7 +194,8 @@ export class PaxosDisks {
         case "snapshot":
           return decided >= known;
         case "part":
-          // A part is not a vote, and decides nothing.
+          // A checkpoint's part is no vote and decides nothing, so whether it survived does not
+          // matter.
           return false;
         case "checkpoint":
           return durable.checkpoint.slot >= record.slot;
@@ -185,7 +203,10 @@ export class PaxosDisks {
     }
   }
 
-  /** Section 4.3: an acceptor has told a leader that it promises a ballot. The promise is on its disk by then. */
+  /**
+   * Section 4.3: checks that a promise which an acceptor has sent to a leader is on the acceptor's
+   * disk.
+   */
   heardPromise(agent: string, epoch: number, ballot: Ballot, sentAtUs: number): void {
     if (sentAtUs <= (this.#lostAtUs.get(agent) ?? -1)) return;
     const promised = this.#promised(agent, epoch);
@@ -211,7 +232,7 @@ export class PaxosDisks {
     return this.#promises.get(`${agent} ${this.#disk(agent).incarnation} ${epoch}`) ?? bottom;
   }
 
-  /** A record is on the disk for good. */
+  /** Applies a record that has become durable, and checks it. */
   #keep(agent: string, record: PaxosRecord): void {
     const disk = this.#disk(agent);
     switch (record.kind) {

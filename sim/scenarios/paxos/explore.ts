@@ -8,7 +8,10 @@ import type { Subject } from "../../explore/explore.ts";
 import type { BoxStep } from "../../explore/state.ts";
 import { groupSubject, replicas as members } from "../group/explore.ts";
 
-/** What the judge of `paxos` remembers: the contents of the disks, which the state of a box may have forgotten. */
+/**
+ * The memory of the judge of `paxos`: what the disks have ever held, which a box's state may have
+ * dropped.
+ */
 export interface PaxosSeen {
   /** By slot and ballot: the accepted value, and who accepted it. */
   readonly accepted: Readonly<Record<string, { readonly value: string; readonly by: string }>>;
@@ -18,13 +21,15 @@ export interface PaxosSeen {
 
 const quorum = 2;
 
-/** Rules without pre-votes. Safety does not depend on pre-votes, and they would add too many states. */
+/**
+ * Rules without pre-votes. Safety does not depend on pre-votes, and they would add too many states.
+ */
 export const impatientPaxos: PaxosRules = { ...paxosRules, isMissedByQuorum: () => true };
 const member = makePaxosMember({ rules: impatientPaxos });
 
 /**
- * The subject `paxos`: one operation of one client at three members. One value is chosen in each slot, only chosen
- * values are decided, and answered operations were chosen.
+ * The subject `paxos`: one operation of one client at three members. One value is chosen in each
+ * slot, only chosen values are decided, and answered operations were chosen.
  */
 export const paxosSubject: Subject<PaxosSeen> = groupSubject(member, {
   name: "paxos",
@@ -59,7 +64,7 @@ function judgePaxosStep(
   }
   for (const [agent, { state }] of step.to.agents) {
     if (!members.includes(agent) || !("durable" in state)) continue;
-    // The agents of this box are of the types that the subject names.
+    // The cast is safe, since the members of this grid are Paxos members.
     judgeMember(agent, state as unknown as PaxosState, chosen, violated);
   }
   const isAnswered = step.outputs.some(({ output }) => JSON.stringify(output).includes("applied"));

@@ -1,6 +1,7 @@
-// Checks every member of a group after every event that concerns it, against what the paper promises: one value a slot,
-// promises that are kept, ballots that are used once, and leaders that give way only to later ones. Slots are numbered
-// across epochs, but each epoch has its own ballots: two ballots can be compared only if their epochs are the same.
+// Checks the members of a Paxos group after every event, against the paper's guarantees: each slot
+// has one value, promises are kept, ballots are used once, and leaders give way only to later ones.
+// Slots are numbered across epochs, but each epoch has its own ballots, so only ballots of the same
+// epoch can be compared.
 
 import {
   type Ballot,
@@ -23,7 +24,7 @@ import { GroupJudge, paxosGroup } from "../../workload/replicated.ts";
 import { type Leadership, LeaseWatch } from "../group/leases.ts";
 import { type Accepted, PaxosDisks, show } from "./disks.ts";
 
-/** What the answers of acceptors have in common; `slot` only if a commander asked. */
+/** The fields that p1b and p2b share; only a p2b has `slot`. */
 const answerSchema = z.object({
   epoch: z.int(),
   ballot: ballotSchema,
@@ -35,10 +36,10 @@ const readAnswer = quickParse(answerSchema);
 const readPing = quickParse(paxosProtocol.ping);
 const readRecord = quickParse(recordSchema);
 
-/** What the judge of leases asks the state of a member. */
+/** How `LeaseWatch` reads the state of a Paxos member. */
 const leadership: Leadership<PaxosState> = {
   leads({ leader, executed, application }) {
-    // It answers no reads before it has executed what it has adopted.
+    // A leader answers no reads before it has executed the slots that it has adopted.
     const isCurrent = leader?.scout === undefined && executed >= (leader?.adoptedTop ?? Infinity);
     return isCurrent ? application?.configuration : undefined;
   },
@@ -54,7 +55,10 @@ const leadership: Leadership<PaxosState> = {
   epochOf: ({ application }) => application?.configuration.epoch ?? 0,
 };
 
-/** Whether a group has, or had lately, only one member. It decides in memory, and a crash may undo that. */
+/**
+ * Whether a group has only one member, or had before its last change. Such a group decides in
+ * memory, and a crash may undo that.
+ */
 function isAlone({ configuration, old }: DeepReadonly<Application>): boolean {
   return configuration.members.length === 1 || old.length === 1;
 }
@@ -73,7 +77,7 @@ function showStamp({ epoch, ballot }: Stamp): string {
   return `${show(ballot)} of epoch ${epoch}`;
 }
 
-/** Whether an answer agrees to the ballot of this leader, and not to an equal one of another epoch. */
+/** Whether an answer grants this leader's ballot, and not an equal ballot of another epoch. */
 function isConsent(
   { leader, application }: PaxosState,
   { epoch, ballot, asked }: Stamp & { readonly asked: Ballot },
@@ -89,21 +93,27 @@ export class PaxosWatch {
   readonly #leases: LeaseWatch<PaxosState>;
   readonly #count: Count;
   readonly #violated: (what: string) => never;
-  /** Each ballot that was adopted, and the latest of them; and by member, its latest one. */
+  /**
+   * Every ballot that was adopted. `#lastAdopted` has each member's last one, and `#latest` the
+   * highest of all.
+   */
   readonly #adopted = new Set<string>();
   readonly #lastAdopted = new Map<string, Stamp>();
   #latest: Stamp | undefined;
   readonly #leaders = new Set<string>();
   /** The state after each slot with a checkpoint. */
   readonly #states = new Map<number, string>();
-  /** The latest decision that any member knows, and when it was first known. */
+  /**
+   * The highest slot that any member knows to be decided. `#decidedAtUs` is when that was first
+   * known.
+   */
   #decided = 0;
   #decidedAtUs = 0;
-  /** Since when members that know less than others are known to be behind. */
+  /** By member, when it noted that it is behind the others. */
   readonly #behind = new Map<string, number>();
   /** By leader, what to check once it has handled the answer that it has just received. */
   readonly #checks = new Map<string, () => void>();
-  /** By epoch and ballot, up to which slot its leader has last said that all are decided, and when. */
+  /** By epoch and ballot, the decided slot in the leader's latest ping, and when that was sent. */
   readonly #announced = new Map<string, { readonly decided: number; readonly sentAtUs: number }>();
 
   /** @param boxes The box of each member. */
@@ -190,7 +200,10 @@ export class PaxosWatch {
     if (to !== undefined) this.#expectLatest(to, from, report);
   }
 
-  /** Section 2.1: what is decided stays so. A leader repeats it, since each ping may be lost. */
+  /**
+   * Section 2.1: checks that the decided slot in a leader's pings never falls. Each ping repeats
+   * it, since any may be lost.
+   */
   #hearPing({ epoch, ballot, decided }: Omit<Paxos<"ping">, "type">, sentAtUs: number): void {
     const key = showStamp({ epoch, ballot });
     const last = this.#announced.get(key);
@@ -202,7 +215,10 @@ export class PaxosWatch {
     );
   }
 
-  /** Sections 2.3 and 2.4: a poll counts an acceptor only if it has promised its ballot, or accepted in it. */
+  /**
+   * Sections 2.3 and 2.4: checks that a scout or commander counts an acceptor only if that has
+   * promised its ballot, or accepted in it.
+   */
   #expectRefusal(
     agent: string,
     acceptor: AgentId,
@@ -221,14 +237,17 @@ export class PaxosWatch {
     if (mayCount) return;
     if (isOfEpoch && isSameBallot(ballot, leader.ballot)) this.#count("late refusal");
     const why = isOfEpoch ? "has refused what it was asked" : `has answered in epoch ${epoch}`;
-    // Only the next event shows what the leader has made of the answer.
+    // Defer the check: only the next event shows how the leader has handled the answer.
     this.#checks.set(agent, () => {
       if (!poll.answered.has(acceptor)) return;
       this.#violated(`${agent} counts ${acceptor}, which ${why}`);
     });
   }
 
-  /** Section 2.2, pmax: in each slot, a scout keeps the value of the latest ballot that it has heard of. */
+  /**
+   * Section 2.2, pmax: in each slot, a scout keeps the value of the latest ballot that it has heard
+   * of.
+   */
   #expectLatest(
     agent: string,
     acceptor: AgentId,
@@ -236,7 +255,7 @@ export class PaxosWatch {
   ): void {
     const state = this.group.member(agent);
     const scout = state?.leader?.scout;
-    // The scout ignores all other answers, and `#expectRefusal` has set the check for that.
+    // The scout ignores any other answer, which `#expectRefusal` checks.
     if (state === undefined || scout === undefined || !isConsent(state, report)) return;
     const { until, pvalues } = report;
     const wanted = pvalues.map(({ slot, ballot }) => {
@@ -244,7 +263,7 @@ export class PaxosWatch {
       return { slot, ballot: compareBallots(known, ballot) > 0 ? known : ballot };
     });
     this.#checks.set(agent, () => {
-      // It needs the part of the report before this one first.
+      // The scout may have skipped this part of the report, if an earlier part is missing.
       if ((scout.reported.get(acceptor) ?? 0) < until) return;
       for (const { slot, ballot } of wanted) {
         const kept = scout.pvalues.get(slot)?.ballot ?? bottom;
@@ -291,7 +310,7 @@ export class PaxosWatch {
     this.#violated(`${agent} has another state after slot ${slot} than others`);
   }
 
-  /** Each part of a checkpoint that travels is a part of that state. */
+  /** Checks that a part of a checkpoint in a message matches the known state after its slot. */
   #hearPart(agent: string, message: unknown): void {
     const part = paxosProtocol.decisions.shape.part.parse(message);
     if (part === undefined) return;
@@ -301,8 +320,9 @@ export class PaxosWatch {
   }
 
   /**
-   * A member that has promised another leader its help cannot promise its own ballot before a quorum has. If it crashes
-   * right after that, before its disk has the promise, nothing was proposed in that ballot, and it may be used again.
+   * Forgets an adopted ballot whose promise a crash has lost. A member that has promised its
+   * support to another leader promises its own ballot only after a quorum has. If it crashes before
+   * that promise is synced, nothing was proposed in the ballot, which may be used again.
    */
   #forgetUnsynced(agent: string, { durable: { promise } }: PaxosState): void {
     const last = this.#lastAdopted.get(agent);
@@ -313,7 +333,8 @@ export class PaxosWatch {
   #judgeLeader(agent: string, { epoch, round }: { epoch: number; round: number }): void {
     const stamp = { epoch, ballot: { round, leader: agentId(agent) } };
     const key = showStamp(stamp);
-    // The only member of a group adopts a ballot in memory, and a crash may undo that before any other box knows.
+    // The only member of a group adopts a ballot in memory, and a crash may undo that before any
+    // other box knows.
     if (this.#disks.configuration(epoch)?.members.length === 1) return;
     if (this.#adopted.has(key)) this.#violated(`${agent} has ${key} adopted a second time`);
     this.#adopted.add(key);
@@ -336,8 +357,8 @@ export class PaxosWatch {
   }
 
   /**
-   * Section 4.5: no later ballot is adopted while a leader may read alone, in true time, which no member knows; and what
-   * it reads has everything that is decided.
+   * Section 4.5: checks that no later ballot is adopted while a leader may serve reads locally, in
+   * true time, and that such a read includes everything that is decided.
    */
   #judgeRead(agent: string, atUs: number): void {
     this.#leases.read(agent, atUs);
@@ -357,20 +378,23 @@ export class PaxosWatch {
   }
 }
 
-// What acceptors have reported to each scout, according to the mail, and what its leader then proposes: in each slot
-// the value of the latest ballot. A wrong choice seldom does harm, since what was reported from earlier ballots has
-// seldom been chosen; so the choice itself is checked.
+// `PaxosReports` collects the acceptors' reports to each scout from the messages, and checks that
+// the new leader proposes the value of the latest ballot in each slot. A wrong choice seldom does
+// visible harm, since a reported value has seldom been chosen, so the choice itself is checked.
 
 const nothing = JSON.stringify([]);
 
 interface Report {
-  /** The latest slot up to which an acceptor knows all decisions. It reports no values there. */
+  /**
+   * The latest slot up to which some acceptor knows all decisions. That acceptor reports no values
+   * up to there.
+   */
   decided: number;
   readonly pvalues: Map<number, Accepted>;
 }
 
 export class PaxosReports {
-  /** By configuration and ballot. */
+  /** The merged reports, keyed by epoch and ballot. */
   readonly #reports = new Map<string, Report>();
   readonly #count: Count;
   readonly #violated: (what: string) => never;
@@ -380,9 +404,9 @@ export class PaxosReports {
     this.#violated = violated;
   }
 
-  /** A scout has received an answer. */
+  /** Records a p1b that a scout has received. */
   heard({ epoch, ballot, asked, decided, pvalues }: Omit<Paxos<"p1b">, "type">): void {
-    // It refuses an earlier ballot, and reports nothing to this one.
+    // A p1b with another ballot than was asked is a refusal, and reports nothing.
     if (!isSameBallot(asked, ballot)) return;
     const report = this.#reportOf(epoch, ballot);
     report.decided = Math.max(report.decided, decided);
@@ -394,7 +418,10 @@ export class PaxosReports {
     }
   }
 
-  /** Sections 2.4 and 4.2: checks the proposals of a leader that begins. Its own acceptor had accepted `own`. */
+  /**
+   * Sections 2.4 and 4.2: checks the first proposals of a new leader. `own` is what its own
+   * acceptor had accepted.
+   */
   judge(
     agent: string,
     { leader, decided, application }: PaxosState,

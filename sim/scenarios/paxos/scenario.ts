@@ -1,5 +1,5 @@
-// A machine replicated by Multi-Paxos, its clients, and an administrator who changes the group while they work. The
-// requirements are those of a group under Viewstamped Replication.
+// The scenario `paxos`: a machine replicated by Multi-Paxos, its clients, and an administrator who
+// changes the group while they work. The requirements are the same as in the scenario `vr`.
 
 import { makePaxosMember, paxosMember } from "../../../agents/built_in_replicas.ts";
 import { vrClient } from "../../../agents/group/client/client.ts";
@@ -26,11 +26,14 @@ import { vrAsker } from "../group/asker.ts";
 const sizes = {
   ...groupSizes,
   prepares: [1, 8],
-  /** WINDOW. */
+  /** The paper's WINDOW: how many slots a leader may propose ahead. */
   window: [1, 12],
   /** How long members wait for a silent leader, in ms. */
   patience: [10, 150],
-  /** Whether clients continue after the faults; if not, members that are behind must catch up without requests. */
+  /**
+   * Whether clients continue after the faults; if not, members that are behind must catch up
+   * without requests.
+   */
   afterwards: [0, 1],
 } as const;
 
@@ -43,7 +46,7 @@ const engineOf = ({ patience, window }: PaxosSizes): Engine => ({
 
 const ambushes = [
   "paxos.scout",
-  // A leader that has just begun has proposals under way that others will have to sort out.
+  // Often strike a new leader, whose proposals in flight the next leader then has to recover.
   ...Array(6).fill("paxos.leads"),
   "paxos.preempted",
   "paxos.behind",
@@ -55,16 +58,17 @@ const ambushes = [
 ];
 
 const aims = [
-  // A leader has just asked for promises, or proposed what it has adopted.
+  // Strike when a leader has just asked for promises, or proposed what it has adopted.
   ...Array(8).fill("sync after paxos.scout"),
   ...Array(8).fill("sync after paxos.leads"),
-  // The others replace a leader that goes on, while its lease ends.
+  // Isolate a leader that has just served a read, so that the others replace it while it runs on
+  // and its lease ends.
   ...Array(8).fill({ isolatedAt: "paxos.lease_read" }),
 ];
 
 /**
- * Tells another member to lead as soon as one has begun to, and mostly goes on so for some turns. So the proposals of
- * several ballots meet, and a slot has often more than one value before it is decided.
+ * Whenever a member becomes the leader, mostly tells another one to lead at once. So the proposals
+ * of several ballots compete, and a slot often has more than one value before it is decided.
  */
 function duel({ world, safetyMs, random }: Stage<never>, judge: Judge): void {
   world.observe((event) => {
@@ -78,10 +82,11 @@ function duel({ world, safetyMs, random }: Stage<never>, judge: Judge): void {
 }
 
 /**
- * The scenario `paxos`, with the member that it is about.
+ * Makes the scenario `paxos` with the given definition of a member.
  *
  * @param member Tests pass a broken one, to check that it is caught.
- * @param forShortLines The member of the runs with short lines; if omitted, the scenario has no such runs.
+ * @param forShortLines The member of the runs with short lines; if omitted, the scenario has no
+ * such runs.
  */
 export function paxosScenarioOf(
   member: AgentDefinition,
@@ -97,7 +102,7 @@ export function paxosScenarioOf(
     definitionsFor: ({ line }) => [line === 1 && forShortLines || member, vrClient, vrAsker],
     exposure: (sizes) => groupExposure(sizes, ambushes, aims, "paxos.leads"),
     ...groupTimes,
-    // Some of it arrives only after the leader has changed.
+    // Some messages are so late that the leader has changed by then.
     late: { share: 0.05, minUs: 1_000, maxUs: 100_000 },
     play(stage) {
       const { sizes } = stage;

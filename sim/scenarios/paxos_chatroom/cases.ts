@@ -1,6 +1,6 @@
-// Multi-Paxos in cases that do not depend on the seed. Each is a grid of GoOvid's agents with a replica and a client
-// on every node. After the named faults, every replica writes a dump, which must have the exact number of commands,
-// each once and all in the same order.
+// Multi-Paxos in cases that do not depend on the seed. Each is a grid of GoOvid's agents with a
+// replica and a client on every node. After the named faults, every replica writes a dump, which
+// must have the exact number of commands, each once and all in the same order.
 
 import { paxosClient } from "../../../agents/course/goovid/paxos_chatroom/client.ts";
 import { paxosController } from "../../../agents/course/goovid/paxos_chatroom/controller.ts";
@@ -14,7 +14,7 @@ import { defineScenario, type Scenario, type Stage } from "../../search/scenario
 import type { Climate } from "../../faults/schedule.ts";
 import { commandsOf, committedOf, type DumpPlace, readDumps, validateDumps } from "./scenario.ts";
 
-/** A case, with so many nodes. */
+/** One test case, for a given number of nodes. */
 interface Case {
   readonly doc: string;
   readonly climate?: Climate;
@@ -23,13 +23,16 @@ interface Case {
   /** The time limit, in virtual milliseconds. */
   readonly withinMs: number;
   readonly steps?: readonly CaseStep[];
-  /** A node that is never there. */
+  /** A node that is down throughout. */
   readonly absent?: number;
 }
 
-/** What happens, one after the other. */
+/** One step of a case. */
 type CaseStep =
-  /** The other nodes cannot reach these nodes, though these can reach the others. */
+  /**
+   * Cuts the links to these nodes one way: the other nodes cannot reach them, though they can reach
+   * the others.
+   */
   | { readonly pause: readonly number[] }
   | { readonly resume: readonly number[] }
   /** Each of these nodes issues this many commands, and all are committed. */
@@ -37,7 +40,10 @@ type CaseStep =
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-/** Node 1, the first leader, is paused while the others issue two commands each; then `last` issues two. */
+/**
+ * Node 1, the first leader, is paused while the others issue two commands each; then `last` issues
+ * two.
+ */
 const pause = (nodes: number, last: number): readonly CaseStep[] => [
   { pause: [1] },
   { issue: upTo(nodes).slice(1), each: 2 },
@@ -129,7 +135,10 @@ function caseGrid(nodes: number, { script }: Case) {
   return plainGrid(agents);
 }
 
-/** What happens in a case. `issued` is how many commands each node has issued so far, and all must be decided. */
+/**
+ * The steps of a case. `issued` counts the commands that each node has issued so far, all of which
+ * must be decided.
+ */
 function* stepsOfCase(
   { world, sizes, count, violated }: Stage<"nodes">,
   { absent, script, steps = [], withinMs }: Case,
@@ -172,7 +181,7 @@ function* stepsOfCase(
   yield {
     what: `${total} commands in all dumps`,
     withinMs,
-    /** Requests dumps until all are there and have all commands. */
+    /** Requests dumps until every replica has written one with all commands. */
     reached() {
       if (world.now - askedAt >= 100) {
         askedAt = world.now;
@@ -192,7 +201,7 @@ function* stepsOfCase(
 const sumOf = (issued: ReadonlyMap<number, number>) =>
   [...issued.values()].reduce((sum, count) => sum + count, 0);
 
-/** A case of Multi-Paxos with so many nodes: `paxos-3-normal` and the like. */
+/** Makes one case for this number of nodes, such as `paxos-3-normal`. */
 function paxosCaseOf(nodes: number, name: keyof typeof cases): Scenario {
   const told: Case = cases[name](nodes);
   return defineScenario({

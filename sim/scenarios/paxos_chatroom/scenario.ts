@@ -1,5 +1,6 @@
-// GoOvid's paxos grid, as its generator writes it, under all kinds of faults. Every dump of every replica is the
-// beginning of one order, which has each client's commands once each, in the client's own order.
+// The scenario `paxos_chatroom`: GoOvid's paxos grid, as its generator writes it, under all kinds
+// of faults. All dumps must be prefixes of one sequence, which has each client's commands once
+// each, in that client's order.
 
 import { faultMarks } from "../suite.ts";
 import { paxosClient } from "../../../agents/course/goovid/paxos_chatroom/client.ts";
@@ -30,7 +31,7 @@ import {
 const sizes = {
   failures: [1, 2],
   clients: [1, 3],
-  /** How many commands each client issues, and how often. */
+  /** How many commands each client issues. `every` is the interval between them, in ms. */
   requests: [1, 25],
   every: [1, 60],
   retry: [40, 200],
@@ -184,8 +185,8 @@ export function commandsOf({ text }: Dump): number {
 }
 
 /**
- * What is wrong with dumps: two of them differ, or one has a client's commands in a different order than the client
- * issued them, or has one of them twice, or not at all.
+ * What is wrong with dumps: two of them differ, or one has a client's commands in a different order
+ * than the client issued them, or has one of them twice, or not at all.
  */
 export function validateDumps(dumps: readonly Dump[]): string | undefined {
   const difference = findDifference(dumps);

@@ -1,5 +1,6 @@
-// Viewstamped Replication in golden transcripts: replicas r0, r1 and so on, the spares after them, and clients c1, c2
-// and so on, each on a box of its own name. Next to client c1 is c1_user, who makes the requests of the story.
+// Viewstamped Replication in golden transcripts: replicas r0, r1 and so on, the spares after them,
+// and clients c1, c2 and so on, each on a box of its own name. The agent c1_user, on the box of c1,
+// makes that client's requests.
 
 import { lengths } from "../../../core/data/lengths.ts";
 import { z } from "zod";
@@ -31,7 +32,10 @@ const options = {
   patience: 120,
   /** How long a backup promises not to vote for another primary, in ms; 0 for no leases. */
   lease: 0,
-  /** How many operations between two checkpoints, and how many before one stay in the log. */
+  /**
+   * The number of operations between two checkpoints. `keep` is how many before a checkpoint stay
+   * in the log.
+   */
   checkpoint: 1000,
   keep: 1000,
   /** How many characters of a checkpoint one message carries. */
@@ -40,7 +44,7 @@ const options = {
   prepares: 1,
 };
 
-/** How many entries of a longer suffix are shown: those that the other replicas may lack. */
+/** How many of a log's last entries are shown, which are those that other replicas may lack. */
 const entriesMax = 4;
 
 const entries = z.array(entrySchema);
@@ -111,7 +115,10 @@ function userOf(client: string): string {
   return `${client}_user`;
 }
 
-/** What a client can be asked for: operations of the two machines, and administrative commands. */
+/**
+ * Parses the words of a `client` command: an operation of either machine, or an administrative
+ * command.
+ */
 function requestOf(client: string, [verb = "", ...words]: readonly string[]): Typed {
   const [key = "", value = "", next = ""] = words;
   const calls: { readonly [verb: string]: readonly [count: number, call: () => Json] } = {
@@ -142,7 +149,7 @@ function apply(operation: Json): Json {
 function formatMessage({ type, ...message }: AnyMessage): string {
   const { epoch, view, client: _, command, outcome, lease, replicas, incarnation, ...more } =
     message;
-  // Audits, reports and idleness are no part of the paper.
+  // Hide the fields for audits, reports and idleness, which the paper does not have.
   const { audit: _audit, report: _report, quiet: _quiet, patient: _patient, ...shown } = more;
   const { after, entries: suffix, part, old: __, ...rest } = shown;
   const list = suffix === undefined ? undefined : entries.parse(suffix);
@@ -150,7 +157,8 @@ function formatMessage({ type, ...message }: AnyMessage): string {
   return join([
     epoch === 0 ? "" : formatFields({ epoch }),
     formatFields({ view }),
-    // PREPARE of section 4.1 has one op-number; ours may carry several operations, and says where they begin.
+    // PREPARE of section 4.1 has one op-number; ours may carry several operations, and says where
+    // they begin.
     isPrepare ? formatFields({ op: Number(after) + list.length }) : "",
     formatFields(rest),
     command === undefined ? "" : formatCommand(commandSchema.parse(command)),
@@ -175,7 +183,7 @@ function formatRecord(record: Json): string {
     formatKind(rest),
     formatIncarnation(Number(incarnation ?? 0)),
     checkpoint === undefined ? "" : formatFields({ checkpoint: fieldsOf(checkpoint).op }),
-    // Entries appended to the end of the log do not say where that is.
+    // A record that appends to the end of the log has no `after`, so its op-numbers are unknown.
     after === undefined
       ? list?.map(formatEntry).join("; ") ?? ""
       : formatSuffix(Number(after), list ?? []),
@@ -196,7 +204,7 @@ function join(words: readonly string[]): string {
   return words.filter((text) => text !== "").join(" ");
 }
 
-/** The last few entries by their op-numbers and, unless `stamped` is false, the views that make them viewstamps. */
+/** Formats the last few entries of a log with their op-numbers and, if `stamped`, their views. */
 function formatSuffix(
   after: number,
   list: readonly DeepReadonly<Entry>[],
@@ -241,7 +249,7 @@ function formatOutcome(
   return outcome.kind === "applied" ? formatKind(fieldsOf(outcome.result)) : formatKind(outcome);
 }
 
-/** A replica by its id; one that has not founded the group also by its incarnation. */
+/** Formats a list of replicas by their ids, with the incarnation of any that is no founder. */
 function formatMembers(value: unknown): string {
   const words = members.parse(value).map(({ agent, incarnation }) =>
     agent + formatIncarnation(incarnation)
@@ -256,7 +264,7 @@ function formatIncarnation(incarnation: number): string {
 
 function formatPart(part: unknown): string {
   const { op, offset, length, text } = fieldsOf(part);
-  // A question has no text.
+  // A request for a part has no text.
   if (typeof text !== "string") return formatFields({ checkpoint: op, offset });
   return formatFields({ checkpoint: op }) + (text.length === length ? "" : ` from ${offset}`);
 }

@@ -1,4 +1,4 @@
-// Viewstamped Replication, explored: a small grid, and its judge.
+// The subject `vr` of `ovid explore`: a small grid of Viewstamped Replication, and its judge.
 
 import { makeVrReplica } from "../../../agents/built_in_replicas.ts";
 import { type VrRules, vrRules } from "../../../agents/vr/rules.ts";
@@ -8,14 +8,17 @@ import type { BoxStep } from "../../explore/state.ts";
 import { groupSubject } from "../group/explore.ts";
 
 /**
- * Rules without pre-votes: a replica replaces its primary as soon as it misses it. Safety does not depend on pre-votes,
- * and they would add too many states.
+ * Rules without pre-votes: a replica replaces its primary as soon as it misses it. Safety does not
+ * depend on pre-votes, and they would add too many states.
  */
 export const impatientVr: VrRules = { ...vrRules, isMissedByQuorum: () => true };
 
 /** What the judge of `vr` remembers. */
 interface VrSeen {
-  /** By op-number less 1: each entry as the first replica to commit it had it, and the view of that replica. */
+  /**
+   * The committed entries by op-number minus 1, each as the first replica committed it, with that
+   * replica's view.
+   */
   readonly committed: readonly { readonly entry: string; readonly view: number }[];
   /** The primary that began each view, and its log at that time. */
   readonly begun: Readonly<
@@ -24,8 +27,9 @@ interface VrSeen {
 }
 
 /**
- * The subject `vr`: one operation of one client at three replicas. All replicas commit the same, no view has two
- * primaries or begins without what was committed before it, and answered operations were committed.
+ * The subject `vr`: one operation of one client at three replicas. All replicas commit the same, no
+ * view has two primaries or begins without what was committed before it, and answered operations
+ * were committed.
  */
 export const vrSubject: Subject<VrSeen> = groupSubject(makeVrReplica({ rules: impatientVr }), {
   name: "vr",
@@ -39,7 +43,7 @@ function judgeVr(seen: VrSeen, step: BoxStep, violated: (what: string) => never)
   const begun = { ...seen.begun };
   for (const [agent, { state }] of step.to.agents) {
     if (!("durable" in state) || !("commit" in state)) continue;
-    // The agents of this box are of the types that the subject names: one with both is a replica.
+    // The cast is safe: in this grid only a replica has both `durable` and `commit`.
     const { durable, commit, view, status } = state as ReplicaState;
     const log = durable.log.map((entry) => JSON.stringify(entry));
     for (const [index, entry] of log.slice(0, commit).entries()) {
@@ -53,7 +57,8 @@ function judgeVr(seen: VrSeen, step: BoxStep, violated: (what: string) => never)
       violated(`${agent} and ${first.agent} are both primary in view ${view}`);
     }
   }
-  // Section 4.2: what was committed in an earlier view is in the log of every later one, whichever is seen first.
+  // Section 4.2: what was committed in an earlier view is in the log of every later one, whichever
+  // is seen first.
   for (const [view, { agent, log }] of Object.entries(begun)) {
     const lost = committed.findIndex((known, index) =>
       known.view < Number(view) && log[index] !== known.entry

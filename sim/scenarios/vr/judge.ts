@@ -1,5 +1,6 @@
-// Checks every replica of a group after every event that concerns it, against what the paper promises: one log, of
-// which all replicas have committed a prefix, and which no new primary lacks; one primary in a view.
+// Checks the replicas of a Viewstamped Replication group after every event, against the paper's
+// guarantees: all replicas commit a prefix of one log, no new primary lacks a committed entry, and
+// each view has one primary.
 
 import type { AnyMachine } from "../../../agents/machine/machine.ts";
 import { type Entry, entrySchema, vrProtocol } from "../../../agents/vr/protocol.ts";
@@ -31,22 +32,22 @@ const isLater = (a: Term, b: Term) => (a.epoch - b.epoch || a.view - b.view) > 0
 
 interface Committed extends Term {
   readonly entry: string;
-  /** Whether only one replica has committed it so far. */
+  /** Whether only one replica has committed the entry so far. */
   isAlone: boolean;
 }
 
 interface Seen {
   commit: number;
   isPrimary: boolean;
-  /** Whether it will be the primary of the view that it is changing to. */
+  /** Whether the replica will be the primary of the view that it is changing to. */
   isElected: boolean;
-  /** The epoch and the view that it takes part in. */
+  /** The epoch and the view that the replica takes part in. */
   place: string;
-  /** How many of the latest ones a crash could still undo. */
+  /** How many of the latest changes of `place` a crash could still undo. */
   unsyncedPlaces: number;
 }
 
-/** What the judge of leases asks the state of a replica. */
+/** How `LeaseWatch` reads the state of a VR replica. */
 const leadership: Leadership<ReplicaState> = {
   leads({ status, view, durable: { epoch, replicas } }, agent) {
     const isPrimary = status === "normal" && vrRules.primaryOf(replicas, view) === agent;
@@ -61,14 +62,14 @@ const leadership: Leadership<ReplicaState> = {
 
 export class VrWatch {
   readonly group: GroupJudge<ReplicaState>;
-  /** By op-number, as the first replica to commit each entry had it. */
+  /** The committed entries by op-number, each as the first replica committed it. */
   readonly #committed: (Committed | undefined)[] = [];
   readonly #primaries = new Map<string, string>();
   /** By replica, the latest epoch that it has begun. */
   readonly #begun = new Map<string, number>();
-  /** By replica, the epoch and the latest vote that its disk had when it started. */
+  /** By replica, the epoch and the view that its disk had when it started. */
   readonly #started = new Map<string, Term>();
-  /** The replica that is being told of this epoch. */
+  /** The replica that has just received a `startEpoch`, and that epoch. */
   #told: { readonly agent: string; readonly epoch: number } | undefined;
   readonly #seen = new Map<string, Seen>();
   readonly #unsynced = new Unsynced();
@@ -111,7 +112,8 @@ export class VrWatch {
       this.#logs.crashed(agent);
       return;
     }
-    // The notes of a step come before its appends, so the count of unsynced records would be too low here.
+    // The notes of a step come before its appends, so the count of unsynced records would be too
+    // low here.
     if (event.kind === "note") {
       if (event.note.event === "vr.lease_read") this.#judgeRead(agent, event.atUs);
       if (event.note.event === "vr.replaced") this.#judgeRetirement(agent);
@@ -141,8 +143,8 @@ export class VrWatch {
   }
 
   /**
-   * A primary counts itself into a quorum before its disk has the entry. Nothing that follows from the commit leaves its
-   * box until then, so a crash undoes it unseen.
+   * Forgets a commit that a crash has undone. A primary counts itself into a quorum before its disk
+   * has the entry, and nothing that follows from the commit leaves its box until then.
    */
   #undoCommit(op: number): void {
     const committed = this.#committed;
@@ -159,20 +161,26 @@ export class VrWatch {
     this.#logs.voted(from, vrProtocol.doViewChange.parse(message));
   }
 
-  /** Section 7.1.1: a replica that is told of a later epoch leaves its own. Only the next event shows whether it has. */
+  /**
+   * Section 7.1.1: checks that a replica which was told of a later epoch has left its own. This
+   * runs at the next event, when it has handled the message.
+   */
   #judgeTold(): void {
     if (this.#told === undefined) return;
     const { agent, epoch } = this.#told;
     this.#told = undefined;
     const state = this.group.member(agent);
     const own = state?.durable.epoch ?? epoch;
-    // The entry that ends its epoch may wait for a later step.
+    // A replica with entries still to execute is excused, since one of them may end its epoch.
     if (own < epoch && state?.toExecute === 0) {
       this.#violated(`${agent} is told of epoch ${epoch}, and stays in epoch ${own}`);
     }
   }
 
-  /** Section 4.3, with a journal: a replica recovers into no view before the one that it has voted for. */
+  /**
+   * Section 4.3, with a journal: a replica must not recover into a view before the one that it has
+   * voted for.
+   */
   #judgeRecovery(agent: string, detail: unknown): void {
     const { epoch, view } = detail as Term;
     const started = this.#started.get(agent);
@@ -180,7 +188,7 @@ export class VrWatch {
     this.#violated(`${agent} recovers into view ${view}, and has voted for view ${started.view}`);
   }
 
-  /** Looks at all replicas as they are now. */
+  /** Checks all replicas in their present states. */
   judgeAll(): void {
     for (const agent of this.group.agents) {
       const state = this.group.member(agent);
@@ -201,7 +209,8 @@ export class VrWatch {
     seen.isElected = chosen && state.status === "viewChange";
     seen.isPrimary = chosen && state.status === "normal";
     this.#logs.judgeLog(agent, state);
-    // A group of one is its own quorum: a crash may undo what it commits in memory before any other box knows.
+    // A group of one is its own quorum: a crash may undo what it commits in memory before any other
+    // box knows.
     const alone = durable.replicas.length === 1 || durable.old.length === 1;
     if (alone && this.#unsynced.has(this.#world.boxOf(agent))) return;
     this.#compareLog(agent, state, seen);
@@ -209,7 +218,8 @@ export class VrWatch {
       this.#judgePrimary(agent, state);
       this.#judgeAcknowledged(agent, state);
     }
-    // A primary that crashes before its disk knows of the view may begin it again, with another log.
+    // A primary that crashes before its disk knows of the view may begin it again, with another
+    // log.
     if (seen.unsyncedPlaces > 0) return;
     if (seen.isPrimary) this.#logs.leads(agent, state);
     this.#logs.compare(agent, state);
@@ -230,15 +240,15 @@ export class VrWatch {
     seen.commit = Math.max(seen.commit, commit);
   }
 
-  /** Section 4.1: a quorum has what is committed in its logs. */
+  /** Section 4.1: checks that a quorum has the latest committed entry in its logs. */
   #judgeCommit(agent: string, { durable, commit }: ReplicaState): void {
     const { epoch, epochOp, replicas } = durable;
     const entry = entryAt(durable, commit);
-    // The epoch before had other replicas.
+    // Skip an entry of an earlier epoch, which other replicas committed.
     if (entry === undefined || commit <= epochOp) return;
     const without = replicas.filter(({ agent, incarnation }) => {
       const log = this.group.member(agent)?.durable;
-      // One that is down, or has lost its disk since, may have had it.
+      // A replica that is down, or has lost its disk since, may have had the entry.
       if (log?.incarnation !== incarnation || log.epoch > epoch || log.base >= commit) return false;
       return log.epoch < epoch || entryAt(log, commit)?.view !== entry.view;
     });
@@ -252,7 +262,7 @@ export class VrWatch {
   #judgeStart(agent: string, detail: unknown): void {
     this.#begun.set(agent, (detail as { epoch: number }).epoch);
     const durable = this.group.member(agent)?.durable;
-    // One whose box stops may have ended in the same step.
+    // A replica whose box is stopping may have ended in the same step.
     if (durable === undefined) return;
     for (let op = durable.base + 1; op <= durable.epochOp; op++) {
       const known = this.#committed[op];
@@ -281,8 +291,9 @@ export class VrWatch {
   }
 
   /**
-   * Section 4.1: what a primary takes for acknowledged is in the log of that backup, also after a crash. A wrong count
-   * does harm only if others fail as well, so the count itself is checked.
+   * Section 4.1: checks that each entry which a primary counts as acknowledged is in that backup's
+   * log, also after a crash. A wrong count does harm only if others fail as well, so the count
+   * itself is checked.
    */
   #judgeAcknowledged(agent: string, primary: ReplicaState): void {
     const { durable: { epoch, replicas }, view, acknowledged } = primary;
@@ -290,7 +301,8 @@ export class VrWatch {
       const op = acknowledged.get(backup) ?? 0;
       const durable = op === 0 ? undefined : this.group.member(backup)?.durable;
       if (durable?.incarnation !== incarnation || durable.epoch > epoch) continue;
-      // A later view has replaced its log. The views of an earlier epoch are not later, whatever their numbers.
+      // Skip a backup whose log a later view has replaced. Views can be compared only within one
+      // epoch.
       if (durable.epoch === epoch && durable.lastNormal > view) continue;
       const isHeld = durable.epoch === epoch && durable.lastNormal === view &&
         opNumber(durable) >= op;
@@ -303,8 +315,8 @@ export class VrWatch {
   }
 
   /**
-   * Section 6.3: no later view begins while a primary may read alone, in true time, which no replica knows; and what it
-   * reads has everything that is committed.
+   * Section 6.3: checks that no later view begins while a primary may serve reads locally, in true
+   * time, and that such a read includes everything that is committed.
    */
   #judgeRead(agent: string, atUs: number): void {
     this.#leases.read(agent, atUs);
@@ -326,7 +338,9 @@ export class VrWatch {
     }
   }
 
-  /** Section 7.1.2: a replaced replica has the only log until a quorum of the new ones has it. */
+  /**
+   * Section 7.1.2: a replaced replica must not retire before a quorum of the new ones has the log.
+   */
   #judgeRetirement(agent: string): void {
     const durable = this.group.member(agent)?.durable;
     if (durable === undefined) return;
@@ -339,7 +353,10 @@ export class VrWatch {
     );
   }
 
-  /** Fails if one of these replicas has executed a request twice. Returns whether that could be judged. */
+  /**
+   * Fails if one of these replicas has executed a request twice. Returns whether that could be
+   * judged.
+   */
   requireOnce(agents: readonly string[], machine: AnyMachine): boolean {
     const [agent = ""] = agents;
     const replica = this.group.member(agent);
@@ -347,7 +364,7 @@ export class VrWatch {
     const log: Entry[] = [];
     for (let op = 1; op <= replica.commit; op++) {
       const known = this.#committed[op];
-      // No replica was seen when this was committed.
+      // The judge did not see this entry being committed, so it cannot rebuild the log.
       if (known === undefined) return false;
       log.push(entrySchema.parse(JSON.parse(known.entry)));
     }
@@ -362,23 +379,25 @@ function placeOf({ durable: { complete, epoch, lastNormal } }: ReplicaState): st
   return complete ? `epoch ${epoch} view ${lastNormal}` : "";
 }
 
-// A replica that votes for a view promises to acknowledge nothing more in earlier ones: section 4.2. The mail, and
-// what the replica has on its disk by then, show whether that promise survives every crash, long before a
-// forgotten promise causes a loss.
+// `VrPromises` checks section 4.2: a replica that votes for a view must acknowledge nothing more in
+// earlier ones. Its messages, and its disk when it sends them, show whether that promise survives
+// every crash, long before a forgotten promise loses data.
 
 interface SentPromises {
   /** When the replica first voted for each view. */
   readonly votes: Map<number, number>;
-  /** When it last acknowledged something in each view. */
+  /** When the replica last acknowledged an entry in each view. */
   readonly acknowledgements: Map<number, number>;
 }
 
-/** Listens to the replicas' mail, which arrives in a different order than it was sent in. */
+/** Checks the replicas' messages by their send times, since they may arrive in another order. */
 export class VrPromises {
   readonly #sent = new Map<string, SentPromises>();
-  /** When the disk of a replica was lost. Before that it was a different replica. */
+  /** By replica, when its disk was lost. Its earlier messages belong to another incarnation. */
   readonly #since = new Map<string, number>();
-  /** The incarnation of each replica, and those whose disks were lost. */
+  /**
+   * The present incarnation of each replica. `#lost` has the incarnations whose disks were lost.
+   */
   readonly #incarnations = new Map<string, number>();
   readonly #lost = new Set<string>();
   /** Since when the disk of a replica shows that it takes part in a view. */
@@ -394,7 +413,10 @@ export class VrPromises {
     this.#violated = violated;
   }
 
-  /** A replica has started. One that has lost its disk does not know what it has promised, and passes for a new one. */
+  /**
+   * Called when a replica has started. One that has lost its disk has forgotten its promises, so it
+   * must have a new incarnation.
+   */
   starts(agent: string, state: ReplicaState, atUs: number): void {
     const { incarnation } = state.durable;
     this.#incarnations.set(agent, incarnation);
@@ -404,7 +426,7 @@ export class VrPromises {
     this.takesPart(agent, placeOf(state), atUs);
   }
 
-  /** The disk of a replica shows that it takes part in a view. */
+  /** Records that a replica's disk shows it to take part in a view. */
   takesPart(agent: string, place: string, atUs: number): void {
     this.#places.getOrInsert(`${agent} ${place}`, atUs);
   }
@@ -423,7 +445,8 @@ export class VrPromises {
     if (fate === "unsent" || sentAtUs <= (this.#since.get(from) ?? -1)) return;
     if (typeof view !== "number") return;
     if (type === "prepare") {
-      // PREPARE need not wait for its own entries. But a primary that forgets its view gives their op-numbers away.
+      // A PREPARE may leave before its entries are synced, but not before its view is: a primary
+      // that forgot its view could reuse their op-numbers.
       const place = `epoch ${epoch} view ${view}`;
       if ((this.#places.get(`${from} ${place}`) ?? Infinity) <= sentAtUs) return;
       this.#violated(`${from} sends PREPARE in ${place}, which was not on its disk yet`);
@@ -460,10 +483,12 @@ export class VrPromises {
 // Checks that a replica has executed each request at most once: section 4.1.
 
 /**
- * Describes a request that a replica has executed twice; undefined if it executed each request once.
+ * Describes a request that a replica has executed twice; undefined if it executed each request
+ * once.
  *
- * A log may hold a request twice, and the client table keeps the second one from having an effect. Such a log is
- * replayed by the correct rules, and only a replica with a different state has executed the request twice.
+ * A log may hold a request twice, and the client table keeps the second one from having an effect.
+ * Such a log is replayed by the correct rules, and only a replica with a different state has
+ * executed the request twice.
  *
  * @param log Everything that the replica has executed.
  * @param state Its state after that.

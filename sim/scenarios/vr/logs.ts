@@ -1,6 +1,7 @@
-// The logs of all replicas by their viewstamps: section 4. A viewstamp, an op-number with its view, names one entry, and
-// so the whole log before it. And a view has one log: the latest of a quorum's, and then what its primary adds. A replica
-// with the log of another view seldom does harm at once, so the logs themselves are judged.
+// Checks the logs of all replicas by their viewstamps (section 4). A viewstamp, an op-number with
+// its view, identifies one entry, and so the whole log before it. Each view has one log: the latest
+// among a quorum's, plus what its primary adds. A replica with another view's log seldom does harm
+// at once, so the logs themselves are checked.
 
 import type { Entry, Vr } from "../../../agents/vr/protocol.ts";
 import { vrRules } from "../../../agents/vr/rules.ts";
@@ -11,11 +12,14 @@ type Vote = Pick<Log, "lastNormal" | "op">;
 
 interface Known {
   readonly name: string;
-  /** The view of the entry before; undefined if the log that was seen first began here. */
+  /**
+   * The view of the preceding entry; undefined if the first log that was seen began with this
+   * entry.
+   */
   before: number | undefined;
 }
 
-/** What the log of a replica is: that of the view `lastNormal`, up to `op`. */
+/** Identifies a replica's log: that of the view `lastNormal`, up to `op`. */
 interface Log {
   readonly epoch: number;
   readonly lastNormal: number;
@@ -23,15 +27,15 @@ interface Log {
 }
 
 export class VrLogs {
-  /** By epoch, view and op-number. */
+  /** The known entries, keyed by epoch, view and op-number. */
   readonly #entries = new Map<string, Known>();
-  /** By epoch and view, how long the log was with which the view began. */
+  /** By epoch and view, the length of the log with which the view began. */
   readonly #begun = new Map<string, number>();
   /** By replica, its log when it was last compared. */
   readonly #compared = new Map<string, Log>();
   /** By replica, its log as it is now, and the one that it had in the view before. */
   readonly #logs = new Map<string, { readonly now: Log; readonly before: Log | undefined }>();
-  /** By epoch and view, what its primary has heard of the logs of others. */
+  /** By epoch and view, the logs that other replicas have reported to its primary. */
   readonly #votes = new Map<string, Map<string, Vote>>();
   readonly #violated: (what: string) => never;
 
@@ -39,12 +43,12 @@ export class VrLogs {
     this.#violated = violated;
   }
 
-  /** A crash may have cut off the end of a log. */
+  /** Forgets what was compared of a replica's log, since a crash may have cut off its end. */
   crashed(agent: string): void {
     this.#compared.delete(agent);
   }
 
-  /** The primary of a view has received a vote for it. */
+  /** Records a `doViewChange` that the primary of a view has received. */
   voted(agent: string, { epoch, view, lastNormal, op }: Omit<Vr<"doViewChange">, "type">): void {
     this.#votes.getOrInsertComputed(`${epoch} ${view}`, () => new Map())
       .set(agent, { lastNormal, op });
@@ -58,17 +62,22 @@ export class VrLogs {
     else this.#logs.set(agent, { now: logOf(durable), before: known?.now });
   }
 
-  /** A replica leads a view. Section 4.2, step 3: the view has begun with the latest log of a quorum. */
+  /**
+   * Called when a replica leads a view. Section 4.2, step 3: the view must have begun with the
+   * latest log of a quorum.
+   */
   leads(agent: string, { durable, view, viewOp }: ReplicaState): void {
     const { epoch, replicas, old } = durable;
     const key = `${epoch} ${view}`;
     if (this.#begun.has(key)) return;
-    // A group of one goes on in its first view after a restart, with whatever it has logged since.
+    // View 0 begins at `epochOp`, even if a group of one resumes it after a restart with a longer
+    // log.
     this.#begun.set(key, view === 0 ? durable.epochOp : viewOp);
-    // An epoch begins without votes. What was a group of one may have lost what it had logged.
+    // View 0 needs no votes. And a former group of one may have lost what it had logged.
     if (view === 0 || old.length === 1) return;
     const before = this.#logs.get(agent)?.before;
-    // Views begin at 0 in each epoch. A replica that was last seen in an earlier one votes with the log that ended it.
+    // Views begin at 0 in each epoch. A replica last seen in an earlier epoch votes with the log
+    // that ended that epoch.
     const own = before !== undefined && before.epoch < epoch
       ? { lastNormal: 0, op: durable.epochOp }
       : before;
@@ -84,10 +93,10 @@ export class VrLogs {
     );
   }
 
-  /** Compares what is new in the log of a replica with all others. */
+  /** Compares the new entries of a replica's log with those of all other replicas. */
   compare(agent: string, { durable }: ReplicaState): void {
     const { epoch, epochOp, lastNormal, complete, base } = durable;
-    // It still has the log of the epoch before, or a part of it.
+    // Skip a replica that still has the previous epoch's log, or only a part of it.
     if (!complete) return;
     const before = this.#compared.get(agent);
     const top = opNumber(durable);
@@ -99,7 +108,7 @@ export class VrLogs {
     if (begun !== undefined && top < begun) {
       this.#violated(`${agent} has op ${top} of view ${lastNormal}, which began with op ${begun}`);
     }
-    // The epoch before had views of its own.
+    // Skip the entries of earlier epochs, whose views are numbered separately.
     for (let op = Math.max(from, epochOp, base) + 1; op <= top; op++) {
       const entry = entryAt(durable, op);
       if (entry === undefined) continue;

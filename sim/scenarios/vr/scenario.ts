@@ -1,5 +1,6 @@
-// A machine replicated by Viewstamped Replication, its clients, and an administrator who changes the group while they
-// work. A quorum of the group keeps its disks; everything else may go wrong.
+// The scenario `vr`: a machine replicated by Viewstamped Replication, its clients, and an
+// administrator who changes the group while they work. A quorum of the group keeps its disks;
+// everything else may go wrong.
 
 import { vrClient } from "../../../agents/group/client/client.ts";
 import { makeVrReplica, vrReplica } from "../../../agents/built_in_replicas.ts";
@@ -34,17 +35,19 @@ const ambushes = [
 ];
 
 const aims = [
-  // A replica has just voted.
+  // Strike when a replica has just voted.
   ...Array(8).fill("sync after vr.view_change.started"),
-  // The others replace a primary that goes on, while its lease ends.
+  // Isolate a primary that has just served a read, so that the others replace it while it runs on
+  // and its lease ends.
   ...Array(8).fill({ isolatedAt: "vr.lease_read" }),
 ];
 
 /**
- * The scenario `vr`, with the replica that it is about.
+ * Makes the scenario `vr` with the given definition of a replica.
  *
  * @param replica Tests pass a broken one, to check that it is caught.
- * @param forShortLines The replica of the runs with short lines; if omitted, the scenario has no such runs.
+ * @param forShortLines The replica of the runs with short lines; if omitted, the scenario has no
+ * such runs.
  */
 export function vrScenarioOf(
   replica: AgentDefinition,
