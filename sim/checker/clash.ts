@@ -121,7 +121,7 @@ function latestClash<S>(
   explained: number,
   budget: Budget,
 ): Clash | undefined {
-  if (!calls.every((call) => isInert(call, model) || isToldWithoutAnswer(call, model))) return;
+  if (!calls.every((call) => isInert(call, model) || isDescribedWithoutAnswer(call, model))) return;
   const fromUs = byAnswer(calls)[explained]?.returnUs ?? 0;
   const middle = calls.findIndex(({ invokeUs }) => invokeUs >= fromUs);
   for (const size of windowSizes) {
@@ -140,7 +140,7 @@ function latestClash<S>(
  * Whether the model gives a call's passage even without its result. The search needs that, since it
  * drops most answers.
  */
-function isToldWithoutAnswer<S>({ operation }: Call, model: Model<S>): boolean {
+function isDescribedWithoutAnswer<S>({ operation }: Call, model: Model<S>): boolean {
   const { from, to } = model.passage?.(operation, undefined) ?? { from: "some" };
   return from !== "some" && to !== undefined;
 }
@@ -200,11 +200,11 @@ class Shrinking<S> {
     const weaker = this.#weaken(answers);
     const part = preparePart([...weaker.keys()], this.#model);
     const isFromAny = this.#premise === "nothing";
-    if (isFromAny && !part.isTold) return "unknown";
+    if (isFromAny && !part.isFullyDescribed) return "unknown";
     const steps = Math.min(this.#budget.steps, this.#costMax);
     const budget = { ...this.#budget, steps };
     let explained: Finding["explained"] = "no";
-    for (const initial of isFromAny ? part.beginnings() : [part.initial]) {
+    for (const initial of isFromAny ? part.initialCandidates() : [part.initial]) {
       budget.configurations = this.#budget.configurations;
       ({ explained } = explain({ ...part, initial }, budget));
       if (explained !== "no") break;

@@ -39,11 +39,11 @@ export function callsSvg({ title, subtitle, clash, others }: ShownCalls): string
   ]);
 }
 
-function row(call: Call, y: number, isGuilty: boolean, xOf: (us: number) => number): string {
+function row(call: Call, y: number, isInClash: boolean, xOf: (us: number) => number): string {
   const { client, operation, result, invokeUs, returnUs } = call;
   const left = xOf(invokeUs);
   const right = returnUs === undefined ? barsLeft + barsWidth : xOf(returnUs);
-  const [stroke, fill] = isGuilty ? ["#c0272d", "#fdebec"] : ["#66727f", "#f4f6f8"];
+  const [stroke, fill] = isInClash ? ["#c0272d", "#fdebec"] : ["#66727f", "#f4f6f8"];
   const answer = result === undefined ? "no answer" : JSON.stringify(result);
   const text = `${JSON.stringify(operation)} → ${answer}`;
   const shown = text.length > textLengthMax ? `${text.slice(0, textLengthMax - 1)}…` : text;

@@ -26,7 +26,7 @@ const hastes: readonly Haste[] = [
 /** Searches for an order of the part's steps that explains all answers. */
 export function explain<S>(part: Part<S>, budget: Budget): Finding {
   const plain = new Search(part, budget);
-  if (part.isTold) return plain.run();
+  if (part.isFullyDescribed) return plain.run();
   const first = plain.run(attemptShare);
   if (first.explained !== "unknown") return first;
   const summands = findSummands(part, plain.outcome, surveyShare * budget.steps);

@@ -148,14 +148,14 @@ const readers: readonly Reader[] = [
   { name: "register", model: kvModel, read: readOneRegister((value) => !isPair(value)) },
   { name: "register", model: kvModel, read: readOneRegister(() => true), isOnlyByName: true },
   { name: "kv", model: kvModel, read: readMaelstrom },
-  gathering<number>("counter", {
+  accumulatorReader<number>("counter", {
     verb: "add",
     initial: 0,
     add: (total, amount) => total + Number(amount),
     // Accept only integers, since a sum of fractions depends on the order of the additions.
     fits: (_verb, value) => Number.isSafeInteger(value),
   }),
-  gathering<readonly Json[]>("log", {
+  accumulatorReader<readonly Json[]>("log", {
     verb: "append",
     initial: [],
     add: (list, value) => [...list, value],
@@ -328,7 +328,7 @@ function readMaelstrom(operation: Json, result: Json | undefined): ModelCall | u
  * A reader for a machine that accumulates values: `verb` adds one and returns nothing, and `read`
  * returns the whole state.
  */
-function gathering<S extends Json>(
+function accumulatorReader<S extends Json>(
   name: string,
   { verb, initial, add, fits }: {
     readonly verb: string;

@@ -127,7 +127,7 @@ class Scanner {
       if (token === undefined || token === '"') this.#refuse(begin, `is not complete; ${cutOff}`);
       // Keep the separators only for JSON, where commas matter.
       if (isJson) text += this.#text.slice(end, this.start).replace(/(?:;|\/\/|#).*/g, "") + token;
-      else text += ` ${asPackageReads(token)}`;
+      else text += ` ${quoteIfMisread(token)}`;
       end = this.start + token.length;
       if (closers.has(token)) {
         open.push({ opener: token, values: 0 });
@@ -159,7 +159,7 @@ class Scanner {
  * Quotes the tokens that the EDN library misreads: it takes the character `\(` for a bracket, and
  * `##Inf` for a tag.
  */
-function asPackageReads(token: string): string {
+function quoteIfMisread(token: string): string {
   if (token.startsWith("##")) return JSON.stringify(token);
   return token.length === 2 && token.startsWith("\\") ? JSON.stringify(token[1]) : token;
 }

@@ -157,16 +157,16 @@ function kvPassage(call: KvOperation, result: Json | undefined): Passage {
   const absent = encodeValue(null);
   switch (call.kind) {
     case "get":
-      return result === undefined ? some : stays(valueIn(result), isAnswerAt);
+      return result === undefined ? some : readPassage(valueIn(result), isAnswerAt);
     case "put":
       if (result !== undefined && !isAnswerAt(null)) return none;
       return { from: "any", to: encodeValue(call.value) };
     case "delete":
       if (result === undefined) return { from: "any", to: absent };
-      return isAnswerAt("") ? { from: { but: absent }, to: absent } : stays(null, isAnswerAt);
+      return isAnswerAt("") ? { from: { but: absent }, to: absent } : readPassage(null, isAnswerAt);
     case "cas":
       if (result !== undefined && !isAnswerAt(call.expected)) {
-        return stays(valueIn(result), isAnswerAt);
+        return readPassage(valueIn(result), isAnswerAt);
       }
       return { from: { only: encodeValue(call.expected) }, to: encodeValue(call.value) };
   }
@@ -178,7 +178,7 @@ function valueIn(result: Json): Value | undefined {
 }
 
 /** The passage of a read-only operation that saw `value`. */
-function stays(value: Value | undefined, isAnswerAt: (value: Value) => boolean): Passage {
+function readPassage(value: Value | undefined, isAnswerAt: (value: Value) => boolean): Passage {
   if (value === undefined || !isAnswerAt(value)) return none;
   const state = encodeValue(value);
   return { from: { only: state }, to: state };

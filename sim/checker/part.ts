@@ -19,7 +19,7 @@ export interface Step {
   /**
    * Equal for calls with the same operation and the same answer, or the same operation and none.
    */
-  readonly likeness: number;
+  readonly signature: number;
   /** Whether the step leaves the state unchanged whenever it can have its result. */
   readonly inert: boolean;
   readonly from: "any" | "none" | "some" | "only" | "but";
@@ -110,18 +110,18 @@ export interface Part<S> {
    * Whether the model gives each step's full passage: the states in which it is possible, and the
    * state after it.
    */
-  readonly isTold: boolean;
+  readonly isFullyDescribed: boolean;
   /**
    * Initial states that stand for all others: each state that a step names, and one that none
    * names.
    */
-  beginnings(): readonly number[];
+  initialCandidates(): readonly number[];
 }
 
 export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S> {
   const states = new States(model);
   const initial = states.add(model.initial());
-  const likenesses = new Map<string, number>();
+  const signatures = new Map<string, number>();
   const drafts = usefulDrafts(calls.map((call) => {
     const passage = passageOf(call, model);
     return { call, passage, inert: isInert(call, model, passage) };
@@ -139,7 +139,7 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
       operation,
       result,
       answered: returnUs !== undefined,
-      likeness: likenesses.getOrInsert(text, likenesses.size),
+      signature: signatures.getOrInsert(text, signatures.size),
       inert,
       from: typeof from !== "object" ? from : "only" in from ? "only" : "but",
       named: named === undefined ? nowhere : states.numberOf(named),
@@ -157,8 +157,10 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
     calls: useful,
     steps,
     places: events.places,
-    isTold: steps.every(({ from, to }) => from === "none" || (from !== "some" && to !== nowhere)),
-    beginnings: () =>
+    isFullyDescribed: steps.every(({ from, to }) =>
+      from === "none" || (from !== "some" && to !== nowhere)
+    ),
+    initialCandidates: () =>
       [...new Set([...steps.map(({ named }) => named), states.addOther()])]
         .filter((state) => state !== nowhere),
   };
@@ -239,8 +241,8 @@ interface Draft {
  */
 function usefulDrafts(drafts: readonly Draft[]): Draft[] {
   const effective = drafts.filter(({ call, inert }) => isAnswered(call) || !inert);
-  const strangers = effective.filter(({ passage }) => barredBy(passage) !== undefined);
-  const barred = new Set(strangers.map(({ passage }) => barredBy(passage)));
+  const excluders = effective.filter(({ passage }) => barredBy(passage) !== undefined);
+  const barred = new Set(excluders.map(({ passage }) => barredBy(passage)));
   // If the passages are too vague, any unanswered call may help, so keep all.
   if (barred.size > 1 || effective.some(isVague)) return effective;
 
@@ -256,7 +258,7 @@ function usefulDrafts(drafts: readonly Draft[]): Draft[] {
     // Calls that do so from every state are interchangeable, so keep only the first ones, one for
     // each call that excludes a state. Keep ties too, since the order within a microsecond is
     // unknown.
-    if (helpers >= strangers.length) return call.invokeUs === lastInvokeUs;
+    if (helpers >= excluders.length) return call.invokeUs === lastInvokeUs;
     helpers++;
     lastInvokeUs = call.invokeUs;
     return true;

@@ -266,13 +266,15 @@ export class Search<S> {
    */
   #stateAfter(index: number, state: number): number {
     const step = this.#stepOf(index);
-    const { from, named, to, likeness } = step;
+    const { from, named, to, signature } = step;
     if (from === "none") return nowhere;
     if (from === "only" && state !== named) return nowhere;
     if (from === "but" && state === named) return nowhere;
-    const { states, isTold } = this.#part;
-    if (isTold || (from !== "some" && to !== nowhere && states.get(to) !== undefined)) return to;
-    const key = likeness * 2 ** 32 + state;
+    const { states, isFullyDescribed } = this.#part;
+    if (isFullyDescribed || (from !== "some" && to !== nowhere && states.get(to) !== undefined)) {
+      return to;
+    }
+    const key = signature * 2 ** 32 + state;
     const remembered = this.#transitions.get(key);
     if (remembered !== undefined) return remembered;
     const { next } = this.#apply(step, state, false);
@@ -288,7 +290,7 @@ export class Search<S> {
   };
 
   /** @param keepsMisfit Whether the next state is wanted even if the result does not fit. */
-  #apply(step: Step, state: number, keepsMisfit: boolean): ReturnType<Transition> {
+  #apply(step: Step, state: number, keepsWrongResult: boolean): ReturnType<Transition> {
     const { model, states } = this.#part;
     const present = states.get(state);
     assert(present !== undefined, "a state that was reached is known");
@@ -296,7 +298,7 @@ export class Search<S> {
     const fits = !step.answered || step.result === anyResult ||
       isEqual(applied.result, step.result);
     const { size, remembered: rememberedBefore, encoded } = states;
-    const next = fits || keepsMisfit ? states.add(applied.state) : nowhere;
+    const next = fits || keepsWrongResult ? states.add(applied.state) : nowhere;
     if (fits && next !== state && applied.state === present.state) {
       throw modelError(step.operation, "it changed the state in place\nIt must return a new one");
     }
@@ -407,7 +409,7 @@ export class Search<S> {
     const needs = this.#needs;
     let answered = this.#window.filter((index) => this.#isOffered(index));
     answered.sort((a, b) => this.#stepOf(a).returnedAt - this.#stepOf(b).returnedAt);
-    const missed = needs.areTold ? this.#missedStates() : undefined;
+    const missed = needs.areFullyDescribed ? this.#missedStates() : undefined;
     const optional = this.#isRowFull() ? [] : this.#unanswered;
     let unanswered = optional.filter((index) => this.#isOffered(index, missed));
     this.#budget.steps -= optional.length;
@@ -423,7 +425,10 @@ export class Search<S> {
       answered = answered.filter(isChoice);
       unanswered = unanswered.filter(isChoice);
     }
-    const children = [...this.#withoutTwins(answered), ...this.#withoutTwins(unanswered)];
+    const children = [
+      ...this.#withoutEquivalents(answered),
+      ...this.#withoutEquivalents(unanswered),
+    ];
     const deadlines = new Map(
       children.map((index) => [index, this.#deadlineOf(this.#stepOf(index))]),
     );
@@ -496,12 +501,12 @@ export class Search<S> {
    * and that one later, the two can be swapped. Only a step in between that awaits the other one
    * can prevent that.
    */
-  #withoutTwins(indexes: readonly number[]): number[] {
+  #withoutEquivalents(indexes: readonly number[]): number[] {
     const firsts = new Map<number, Step>();
     return indexes.filter((index) => {
       const step = this.#stepOf(index);
-      const likeness = this.#needs.isOverwritten(step) ? nowhere : step.likeness;
-      const first = firsts.getOrInsertComputed(likeness, () => step);
+      const signature = this.#needs.isOverwritten(step) ? nowhere : step.signature;
+      const first = firsts.getOrInsertComputed(signature, () => step);
       return first === step ||
         (this.#isAwaited[index] === 1 && first.returnUs === step.returnUs);
     });
@@ -516,32 +521,32 @@ class Needs {
   /**
    * By state, the answered steps that require it. `#leavers` counts those of them that change it.
    */
-  readonly #finders: Int32Array;
+  readonly #answeredRequirers: Int32Array;
   readonly #leavers: Int32Array;
   /**
    * By state, all steps that are possible only in it. `#excluders` counts those possible in all
    * states but it.
    */
-  readonly #friends: Int32Array;
-  readonly #strangers: Int32Array;
+  readonly #requirers: Int32Array;
+  readonly #excluders: Int32Array;
   /** By state, the steps that produce it. */
-  readonly #makers: Int32Array;
+  readonly #producers: Int32Array;
   /** The steps that produce a state which the model does not name. */
-  #anyMakers = 0;
+  #anyProducers = 0;
   /**
    * The steps for which the model does not say in which states they are possible, or which state
    * they produce.
    */
   #vague = 0;
-  #allStrangers = 0;
+  #allExcluders = 0;
 
   constructor(part: Part<unknown>) {
     const { size } = part.states;
-    this.#finders = new Int32Array(size);
+    this.#answeredRequirers = new Int32Array(size);
     this.#leavers = new Int32Array(size);
-    this.#friends = new Int32Array(size);
-    this.#strangers = new Int32Array(size);
-    this.#makers = new Int32Array(size);
+    this.#requirers = new Int32Array(size);
+    this.#excluders = new Int32Array(size);
+    this.#producers = new Int32Array(size);
     for (const step of part.steps) this.count(step, 1);
   }
 
@@ -549,27 +554,28 @@ class Needs {
   count(step: Step, by: 1 | -1): void {
     const { from, named, to, answered, inert } = step;
     if (from === "only") {
-      add(this.#friends, named, by);
+      add(this.#requirers, named, by);
       if (answered) {
-        add(this.#finders, named, by);
+        add(this.#answeredRequirers, named, by);
         if (!inert) add(this.#leavers, named, by);
       }
     } else if (from === "but") {
-      add(this.#strangers, named, by);
-      this.#allStrangers += by;
+      add(this.#excluders, named, by);
+      this.#allExcluders += by;
     }
     if (!inert) {
-      if (to === nowhere) this.#anyMakers += by;
-      else add(this.#makers, to, by);
+      if (to === nowhere) this.#anyProducers += by;
+      else add(this.#producers, to, by);
     }
     if (from === "some" || to === nowhere) this.#vague += by;
   }
 
   /** Whether some state is required more often than it can occur, so that a search is pointless. */
   areHopeless(initial: number): boolean {
-    return this.#finders.some((finders, state) => {
-      const visits = (this.#makers[state] ?? 0) + this.#anyMakers + (state === initial ? 1 : 0);
-      return (this.#leavers[state] ?? 0) > visits || (finders > 0 && visits === 0);
+    return this.#answeredRequirers.some((requirers, state) => {
+      const visits = (this.#producers[state] ?? 0) + this.#anyProducers +
+        (state === initial ? 1 : 0);
+      return (this.#leavers[state] ?? 0) > visits || (requirers > 0 && visits === 0);
     });
   }
 
@@ -579,10 +585,11 @@ class Needs {
    */
   forbidLeaving(state: number, step: Step): boolean {
     const mine = step.answered && step.from === "only" && step.named === state ? 1 : 0;
-    const makers = (this.#makers[state] ?? 0) + this.#anyMakers - (step.to === nowhere ? 1 : 0);
+    const producers = (this.#producers[state] ?? 0) + this.#anyProducers -
+      (step.to === nowhere ? 1 : 0);
     // Each other step that leaves the state needs it to be produced once more.
-    if ((this.#leavers[state] ?? 0) - mine > makers) return true;
-    return makers === 0 && (this.#finders[state] ?? 0) - mine > 0;
+    if ((this.#leavers[state] ?? 0) - mine > producers) return true;
+    return producers === 0 && (this.#answeredRequirers[state] ?? 0) - mine > 0;
   }
 
   /**
@@ -590,8 +597,8 @@ class Needs {
    * here on: the same steps lead from them to the same states.
    */
   isForgotten(state: number): boolean {
-    return this.#vague === 0 && (this.#friends[state] ?? 0) === 0 &&
-      (this.#strangers[state] ?? 0) === 0;
+    return this.#vague === 0 && (this.#requirers[state] ?? 0) === 0 &&
+      (this.#excluders[state] ?? 0) === 0;
   }
 
   /**
@@ -600,14 +607,14 @@ class Needs {
    */
   isOverwritten(step: Step, ready = 0): boolean {
     return step.from === "any" && step.to !== nowhere && this.#vague === 0 &&
-      (this.#friends[step.to] ?? 0) === ready && (this.#strangers[step.to] ?? 0) === 0;
+      (this.#requirers[step.to] ?? 0) === ready && (this.#excluders[step.to] ?? 0) === 0;
   }
 
   /**
    * Whether the model says for each unplaced step in which states it is possible, and which state
    * it produces.
    */
-  get areTold(): boolean {
+  get areFullyDescribed(): boolean {
     return this.#vague === 0;
   }
 
@@ -616,7 +623,7 @@ class Needs {
    * possible in all states. That holds if only such a step could follow it in its old position.
    */
   get letOverwrittenGoFirst(): boolean {
-    return this.#vague === 0 && this.#allStrangers === 0;
+    return this.#vague === 0 && this.#allExcluders === 0;
   }
 }
 

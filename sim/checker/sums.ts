@@ -32,12 +32,12 @@ export function findSummands<S>(
   const { model, states, initial, steps } = part;
   const totalOf = (state: number) => numberIn(states.encodingOf(state));
   const start = totalOf(initial);
-  const kinds = new Map(steps.map((step) => [step.likeness, step]));
+  const kinds = new Map(steps.map((step) => [step.signature, step]));
   if (states.get(initial) === undefined || kinds.size > triesMax) return undefined;
   const amounts = new Map(
     Array.from(kinds, ([kind, step]) => [kind, totalOf(outcome(step, initial).next) - start]),
   );
-  const amountOf = ({ likeness }: Step) => amounts.get(likeness) ?? NaN;
+  const amountOf = ({ signature }: Step) => amounts.get(signature) ?? NaN;
   const reach = steps.reduce((sum, step) => sum + Math.abs(amountOf(step)), Math.abs(start));
   if (!Number.isSafeInteger(reach) || ![...amounts.values()].every(Number.isInteger)) return;
   if (model.isSum === true && steps.every(({ answered, from }) => !answered || from !== "some")) {
@@ -69,7 +69,7 @@ export function findSummands<S>(
     // An unanswered step may never have happened, so it requires no total, even if only one would
     // fit.
     if (!step.answered) return { amount, least: -Infinity, most: Infinity };
-    return found.get(step.likeness) ?? { amount, least: Infinity, most: -Infinity };
+    return found.get(step.signature) ?? { amount, least: Infinity, most: -Infinity };
   });
 }
 

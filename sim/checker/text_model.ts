@@ -24,7 +24,7 @@ export function textModel(calls: readonly Call[]): Model<string | null> {
     answers.set(key, some.flatMap(({ result }) => typeof result === "string" ? result : []).sort());
   }
   const stateOf = (key: string, text: string) =>
-    text === "" || beginsOne(answers.get(key) ?? [], text) ? text : null;
+    text === "" || isPrefixOfAny(answers.get(key) ?? [], text) ? text : null;
   const encode = (state: Json) => JSON.stringify(state);
   return {
     initial: () => "",
@@ -48,7 +48,7 @@ export function textModel(calls: readonly Call[]): Model<string | null> {
   };
 }
 
-function beginsOne(sorted: readonly string[], start: string): boolean {
+function isPrefixOfAny(sorted: readonly string[], start: string): boolean {
   const first = countBefore(sorted.length, (at) => (sorted[at] ?? "") < start);
   return sorted[first]?.startsWith(start) === true;
 }

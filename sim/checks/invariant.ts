@@ -165,7 +165,7 @@ type Placed = readonly [agent: Sighting, since: number];
 
 type When = "always" | "eventually" | "atEnd";
 
-interface Kept extends NamedInvariant {
+interface Tracked extends NamedInvariant {
   memory: unknown;
   /** The `PastViews.revision` from which `memory` was built. */
   revision: number;
@@ -211,7 +211,7 @@ export class InvariantWatch {
   readonly #world: Watched;
   readonly #grid: Grid;
   readonly #violated: (finding: Finding) => never;
-  readonly #kept: readonly Kept[];
+  readonly #tracked: readonly Tracked[];
   /** Undefined without invariants. */
   readonly #changes: StateChanges | undefined;
   /** What the running check has read so far, as a level of `reading`. */
@@ -257,7 +257,7 @@ export class InvariantWatch {
     this.#world = world;
     this.#grid = grid;
     this.#violated = violated;
-    this.#kept = invariants.map((each, index) => ({
+    this.#tracked = invariants.map((each, index) => ({
       ...each,
       memory: memories ? memories[index] : this.#run(each, () => each.invariant.memory?.()),
       revision: 0,
@@ -271,7 +271,7 @@ export class InvariantWatch {
 
   #watchHandlers(): void {
     const { handlers } = this.#world;
-    if (handlers && this.#kept.some(({ invariant }) => invariant.memory)) {
+    if (handlers && this.#tracked.some(({ invariant }) => invariant.memory)) {
       this.#past = new PastViews();
       this.#world.observe((event) =>
         event.kind === "output" && this.#printers.push(event.output.agent)
@@ -313,7 +313,7 @@ export class InvariantWatch {
   heal(core: readonly string[]): void {
     const entries = this.#grid.agents.values().filter(({ box }) => !core.includes(box));
     this.#leftOut = new Set(entries.map(({ id }) => id));
-    for (const { answers } of this.#kept) answers.eventually = undefined;
+    for (const { answers } of this.#tracked) answers.eventually = undefined;
   }
 
   /** Checks the grid after an event. */
@@ -331,13 +331,13 @@ export class InvariantWatch {
   /** The first invariant whose `eventually` is not true yet; undefined if all are true. */
   waitsFor(): string | undefined {
     let scene: Scene | undefined;
-    for (const kept of this.#kept) {
-      const { name, invariant } = kept;
+    for (const tracked of this.#tracked) {
+      const { name, invariant } = tracked;
       if (invariant.eventually === undefined) continue;
-      const known = this.#knownAnswer(kept, "eventually");
+      const known = this.#knownAnswer(tracked, "eventually");
       const found = known
         ? known.value
-        : this.#check(kept, "eventually", scene ??= this.#look("eventually"));
+        : this.#check(tracked, "eventually", scene ??= this.#capture("eventually"));
       if (found === true) continue;
       const missing = typeof found === "string" ? found : undefined;
       const text = `Invariant ${name} stays false with all work done: ${missing ?? invariant.doc}`;
@@ -360,34 +360,40 @@ export class InvariantWatch {
     if (this.#failure !== undefined) throw this.#failure.error;
     this.broken = undefined;
     let scene: Scene | undefined;
-    for (const kept of this.#kept) {
-      if (kept.invariant[when] === undefined || this.#knownAnswer(kept, when)) continue;
-      const result = this.#check(kept, when, scene ??= this.#look(when, stepping, actingAgent));
-      if (looksLikeFailure(result)) this.count(ignoredMark(kept.name, when));
+    for (const tracked of this.#tracked) {
+      if (tracked.invariant[when] === undefined || this.#knownAnswer(tracked, when)) continue;
+      const result = this.#check(
+        tracked,
+        when,
+        scene ??= this.#capture(when, stepping, actingAgent),
+      );
+      if (looksLikeFailure(result)) this.count(ignoredMark(tracked.name, when));
       // The check may have changed the memory, which outdates the cached `eventually`. A result
       // from the middle of a step saw nothing as synced, so it is not cached if it depends on
       // syncs.
-      if (kept.memory !== undefined) kept.answers.eventually = undefined;
-      if (stepping && kept.answers.always?.syncs !== undefined) kept.answers.always = undefined;
+      if (tracked.memory !== undefined) tracked.answers.eventually = undefined;
+      if (stepping && tracked.answers.always?.syncs !== undefined) {
+        tracked.answers.always = undefined;
+      }
     }
   }
 
   /** The cached result of a check, unless something that the check read has changed since. */
-  #knownAnswer({ answers }: Kept, when: When): Answer | undefined {
+  #knownAnswer({ answers }: Tracked, when: When): Answer | undefined {
     const answer = answers[when];
     if (answer === undefined || answer.states !== this.#changes?.states) return undefined;
     return answer.syncs === undefined || answer.syncs === this.#changes.syncs ? answer : undefined;
   }
 
-  #check(kept: Kept, when: When, scene: Scene): unknown {
-    kept.answers[when] = undefined;
+  #check(tracked: Tracked, when: When, scene: Scene): unknown {
+    tracked.answers[when] = undefined;
     this.#read = reading.nothing;
     const value = this.#run(
-      kept,
+      tracked,
       () =>
         when === "eventually"
-          ? this.#askSurvivors(kept, scene)
-          : this.#ask(kept, when, this.#view(scene)),
+          ? this.#callEventually(tracked, scene)
+          : this.#call(tracked, when, this.#view(scene)),
     );
     const read = this.#read;
     const changes = this.#changes;
@@ -398,7 +404,7 @@ export class InvariantWatch {
     }
     // `PastViews` learns from each check which steps are synced, so a sync must cause a new check.
     const syncs = read === reading.synced || this.#past ? changes.syncs : undefined;
-    if (when !== "atEnd") kept.answers[when] = { value, states: changes.states, syncs };
+    if (when !== "atEnd") tracked.answers[when] = { value, states: changes.states, syncs };
     return value;
   }
 
@@ -412,13 +418,13 @@ export class InvariantWatch {
    * Calls `eventually` without the agents that stay cut off, since no protocol can reach those. If
    * that fails, it tries with all agents, since the invariant may need to see one that is cut off.
    */
-  #askSurvivors(kept: Kept, scene: Scene): unknown {
-    const askAll = () => this.#ask(kept, "eventually", this.#view(scene));
+  #callEventually(tracked: Tracked, scene: Scene): unknown {
+    const askAll = () => this.#call(tracked, "eventually", this.#view(scene));
     if (this.#leftOut.size === 0) return askAll();
     const survivors = scene.agents().filter(({ id }) => !this.#leftOut.has(id));
     if (survivors.length === scene.agents().length) return askAll();
     const view = this.#view({ ...scene, agents: () => survivors });
-    const answer = unlessThrown(() => this.#ask(kept, "eventually", view));
+    const answer = unlessThrown(() => this.#call(tracked, "eventually", view));
     if (answer === true) return true;
     const ofAll = askAll();
     return ofAll === true ? true : answer ?? ofAll;
@@ -428,30 +434,30 @@ export class InvariantWatch {
    * Calls a check. If it fails and its memory includes steps that were undone, rebuilds the memory
    * and calls it again.
    */
-  #ask(kept: Kept, when: When, view: View): unknown {
+  #call(tracked: Tracked, when: When, view: View): unknown {
     try {
-      const answer = kept.invariant[when]?.(view, kept.memory);
-      if (when !== "eventually" || answer === true || !this.#forgetUndone(kept)) return answer;
+      const answer = tracked.invariant[when]?.(view, tracked.memory);
+      if (when !== "eventually" || answer === true || !this.#forgetUndone(tracked)) return answer;
     } catch (error) {
-      if (!this.#forgetUndone(kept)) throw error;
+      if (!this.#forgetUndone(tracked)) throw error;
     }
-    return kept.invariant[when]?.(view, kept.memory);
+    return tracked.invariant[when]?.(view, tracked.memory);
   }
 
   /**
    * Rebuilds an invariant's memory from the steps that were not undone. Returns whether it did so.
    */
-  #forgetUndone(kept: Kept): boolean {
-    const { invariant } = kept;
+  #forgetUndone(tracked: Tracked): boolean {
+    const { invariant } = tracked;
     const past = this.#past;
-    if (past === undefined || past.revision === kept.revision) return false;
+    if (past === undefined || past.revision === tracked.revision) return false;
     const { earlier, revision } = past;
-    kept.revision = revision;
+    tracked.revision = revision;
     if (earlier === undefined || invariant.memory === undefined) return false;
-    kept.memory = invariant.memory();
+    tracked.memory = invariant.memory();
     for (const [when, scene] of earlier) {
       try {
-        invariant[when]?.(this.#view(scene), kept.memory);
+        invariant[when]?.(this.#view(scene), tracked.memory);
       } catch {
         // The check passed when it first ran, so a failure during the replay is ignored.
       }
@@ -489,7 +495,7 @@ export class InvariantWatch {
   }
 
   /** Captures the present state of the grid, and adds it to the history of views. */
-  #look(when: When, stepping?: string, actingAgent?: string): Scene {
+  #capture(when: When, stepping?: string, actingAgent?: string): Scene {
     const world = this.#world;
     let agents: readonly Sighting[] | undefined;
     const scene: Scene = {

@@ -68,7 +68,7 @@ export class ListWatch {
   readonly #unique: readonly string[];
   readonly #changes: StateChanges;
   /** The value of `StateChanges.states` at the last call of `look`. */
-  #lookedAt: number | undefined;
+  #sampledAt: number | undefined;
   #reading: Reading | undefined;
   #phase: "faults" | "healed" | "finished" = "faults";
 
@@ -100,8 +100,8 @@ export class ListWatch {
 
   /** Samples each shard that has restarted during the current query. Call it after every event. */
   look(): void {
-    if (this.#reading === undefined || this.#lookedAt === this.#changes.states) return;
-    this.#lookedAt = this.#changes.states;
+    if (this.#reading === undefined || this.#sampledAt === this.#changes.states) return;
+    this.#sampledAt = this.#changes.states;
     const { samples, records } = this.#reading;
     for (const now of this.#runners()) {
       const isKnown = samples.some(({ runner }) =>
@@ -119,7 +119,7 @@ export class ListWatch {
     this.#phase = "healed";
     // Force a new sample: only the healed boxes count from here on, and one of them may run an
     // earlier term.
-    this.#lookedAt = undefined;
+    this.#sampledAt = undefined;
   }
 
   /** Begins the final list, and returns whether that list and the count after it have finished. */

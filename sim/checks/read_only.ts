@@ -20,7 +20,7 @@ const readers: ReadonlySet<PropertyKey> = new Set([
  * A shallow, unfrozen copy of frozen data. A proxy of a frozen target could not wrap its
  * properties, and the copy never goes stale.
  */
-function thawed(data: object): object {
+function unfrozen(data: object): object {
   if (
     !Object.isFrozen(data) || data instanceof Map || data instanceof Set || data instanceof Date
   ) return data;
@@ -55,7 +55,7 @@ export class ReadOnly {
   show(data: unknown): unknown {
     if (!isObject(data)) return data;
     return this.#shown.getOrInsertComputed(data, () => {
-      const view = new Proxy(thawed(data), this.#traps);
+      const view = new Proxy(unfrozen(data), this.#traps);
       this.#originals.set(view, data);
       return view;
     });

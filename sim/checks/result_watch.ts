@@ -29,7 +29,7 @@ export class ResultWatch {
   readonly #stage: Stage<string>;
   /** By id: the activities that have started, and have not had their result. */
   readonly #awaited = new Map<string, { readonly agent: string; readonly name: string }>();
-  readonly #taken = new Set<string>();
+  readonly #delivered = new Set<string>();
   readonly #uncommitted = new Set<Delivery>();
   readonly #committed = new Set<string>();
   /** By the name of an activity: when it last had a result. */
@@ -81,7 +81,7 @@ export class ResultWatch {
     this.#latestAt.set(String(fieldsOf(note.detail).name), this.#stage.world.now);
     const { id, name, shard } = note.detail as { id: string; name: string; shard: number };
     this.#awaited.delete(id);
-    this.#taken.add(id);
+    this.#delivered.add(id);
     // No handler got this failure, and an operator's retry brings another result.
     if (fieldsOf(note.detail).canRetry) return;
     const places = placesOf(this.#stage.world.grid, note.agent).flatMap((entry) => {
@@ -103,7 +103,7 @@ export class ResultWatch {
     } else if (event.kind === "output" && event.output.output.device === "activity") {
       const entry = agents.get(event.output.agent);
       const start = event.output.output.output;
-      if (entry === undefined || start.type !== "start" || this.#taken.has(start.id)) return;
+      if (entry === undefined || start.type !== "start" || this.#delivered.has(start.id)) return;
       this.#awaited.set(start.id, { agent: ownNameOf(entry), name: start.name });
     }
   }

@@ -12,7 +12,7 @@ import type { StepObserver } from "./purity/step_checks.ts";
 import { remark } from "./work_waits.ts";
 
 /** The kinds of handlers that run without a new request. */
-const lateParts = ["onResult", "onAnswer", "onTimeout", "onFailure", "onTimer"] as const;
+const followUpParts = ["onResult", "onAnswer", "onTimeout", "onFailure", "onTimer"] as const;
 
 const markOf = (agent: string, handler: string) => `revived.${agent}.${handler}`;
 
@@ -21,7 +21,7 @@ export class RevivalWatch {
   /** By agent and key, the entities that have ever been deleted. */
   readonly #deleted = new Set<string>();
   /** Remarks that wait to be added to the story, which cannot be done in the middle of a step. */
-  readonly #untold: AgentRemark[] = [];
+  readonly #pendingRemarks: AgentRemark[] = [];
 
   constructor(stage: Stage<string>) {
     this.#stage = stage;
@@ -30,9 +30,9 @@ export class RevivalWatch {
 
   /** Adds the waiting remarks to the story. Call it after every event. */
   look(): void {
-    if (this.#untold.length === 0) return;
+    if (this.#pendingRemarks.length === 0) return;
     const { world } = this.#stage;
-    for (const about of this.#untold.splice(0)) {
+    for (const about of this.#pendingRemarks.splice(0)) {
       const [home] = placesOf(world.grid, about.agent);
       if (home !== undefined) remark(world, home.box, about);
     }
@@ -52,7 +52,7 @@ export class RevivalWatch {
       if (!isGone || scope.isChanged !== true) return;
       this.#stage.count(markOf(self, name));
       const words = `${name} of ${key} ${revivalWords}`;
-      this.#untold.push({ agent: self, key, words, reviver: name });
+      this.#pendingRemarks.push({ agent: self, key, words, reviver: name });
     };
   }
 }
@@ -63,7 +63,7 @@ export function revivalsIn(
   isReached: (mark: string) => boolean,
 ): string[] {
   const handlers = [...agents].flatMap(([agent, definition]) =>
-    lateParts.flatMap((part) =>
+    followUpParts.flatMap((part) =>
       Object.keys(definition[part] ?? {}).map((name) => `${part}.${name}`)
     )
       .filter((handler) => isReached(markOf(agent, handler)))

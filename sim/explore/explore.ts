@@ -11,9 +11,23 @@ import { agentId, type BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
 import { at } from "./numbered.ts";
 import { RowSet } from "./row_set.ts";
-import { type BoxState, type BoxStep, ExploredBox, type Luck, lucks, nothing } from "./state.ts";
-import { Telling } from "./telling.ts";
-import { budgets, type Choice, choicesOf, type Letter, type Seen, Whole } from "./whole.ts";
+import {
+  type BoxState,
+  type BoxStep,
+  type DrawMode,
+  drawModes,
+  ExploredBox,
+  nothing,
+} from "./state.ts";
+import { Trace } from "./trace.ts";
+import {
+  budgets,
+  type Choice,
+  choicesOf,
+  GridState,
+  type Packet,
+  type Seen,
+} from "./grid_state.ts";
 import { definitionsOf } from "../world/definitions.ts";
 import type { WorldOptions } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
@@ -140,16 +154,16 @@ type Move = Choice | { readonly kind: "act"; readonly act: Act<unknown> };
 
 /** The cached effects of a box's step, which are the same in every state of the grid. */
 interface Effects {
-  readonly sends: readonly { readonly link: number; readonly letter: Letter }[];
+  readonly sends: readonly { readonly link: number; readonly packet: Packet }[];
   /** The judge's memory after the step, keyed by the memory and box states that the judge saw. */
   readonly judged: Map<number | string, Seen>;
 }
 
 /** The position of the search: a state, and the transition being tried from it. */
-interface Way {
+interface Cursor {
   state: number;
-  /** The transition being tried, encoded as `move * lucks.length + luck`. */
-  turn: number | undefined;
+  /** The transition being tried, encoded as `move * drawModes.length + drawMode`. */
+  transition: number | undefined;
 }
 
 /** The largest budget that fits in an Int32Array. No path is that long. */
@@ -178,16 +192,16 @@ class Explorer {
   readonly #bounds: Bounds;
   readonly #ids: readonly BoxId[];
   readonly #boxes: readonly ExploredBox[];
-  readonly #whole: Whole;
+  readonly #gridState: GridState;
   /** Interns inputs: each distinct message and typed line gets a number. */
   readonly #inputs = new Map<string, number>();
-  readonly #letters: Letter[] = [];
+  readonly #packets: Packet[] = [];
   /** The cached effects, by the index of a box and the id of its step. */
   readonly #effects: readonly Effects[][];
-  /** For each state but the first, its predecessor. `#turns` has the transition from there. */
-  readonly #befores = [0];
-  readonly #turns = [0];
-  #telling: Telling | undefined;
+  /** For each state but the first, its predecessor. `#transitions` has the move from there. */
+  readonly #predecessors = [0];
+  readonly #transitions = [0];
+  #trace: Trace | undefined;
   /** Whether agents have ever drawn a random number. `#hasDrawn` says so for the latest move. */
   #hasEverDrawn = false;
   #hasDrawn = false;
@@ -202,15 +216,15 @@ class Explorer {
       new ExploredBox(box, { grid, laterGrid, definitions, clock: clocks?.get(box) })
     );
     this.#effects = grid.boxes.map(() => []);
-    this.#whole = new Whole(this.#boxes);
+    this.#gridState = new GridState(this.#boxes);
   }
 
   *run(): Generator<Progress, Exploration, boolean> {
-    const { row } = this.#whole;
+    const { row } = this.#gridState;
     // States are numbered in the order of discovery, so counting up through them is the search's
     // queue.
     const known = new RowSet(row.length);
-    const way: Way = { state: 0, turn: undefined };
+    const cursor: Cursor = { state: 0, transition: undefined };
     let depth = 0;
     const report = (complete: boolean): Exploration => ({
       states: known.size,
@@ -222,44 +236,48 @@ class Explorer {
     try {
       this.#begin();
       known.add(row);
-      for (let deeper = 1; way.state < known.size; way.state++) {
-        if (way.state === deeper) {
+      for (let deeper = 1; cursor.state < known.size; cursor.state++) {
+        if (cursor.state === deeper) {
           depth++;
           deeper = known.size;
         }
         if (yield { states: known.size, depth }) return report(false);
-        if (!this.#expand(known, way, depth)) return report(false);
+        if (!this.#expand(known, cursor, depth)) return report(false);
       }
       return report(true);
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
       return {
         ...report(false),
-        violation: { what: error.message, ...error.mismatch, ...this.#replayCounterexample(way) },
+        violation: {
+          what: error.message,
+          ...error.mismatch,
+          ...this.#replayCounterexample(cursor),
+        },
       };
     }
   }
 
   /** Adds the successors of the current state. Returns false if a bound stops the search. */
-  #expand(known: RowSet, way: Way, depth: number): boolean {
-    const { row } = this.#whole;
+  #expand(known: RowSet, cursor: Cursor, depth: number): boolean {
+    const { row } = this.#gridState;
     const bounds = this.#bounds;
-    way.turn = undefined;
-    known.read(way.state, row);
-    const mayDraw = this.#whole.left("draws") > 0;
+    cursor.transition = undefined;
+    known.read(cursor.state, row);
+    const mayDraw = this.#gridState.left("draws") > 0;
     const moves = this.#moves();
     this.#requireEnd(moves);
     for (let move = 0; move < moves.length; move++) {
-      for (let luck = 0; luck < lucks.length; luck++) {
-        if (luck > 0 && (!mayDraw || !this.#hasDrawn)) break;
+      for (let drawMode = 0; drawMode < drawModes.length; drawMode++) {
+        if (drawMode > 0 && (!mayDraw || !this.#hasDrawn)) break;
         if (depth >= bounds.depth || known.size >= bounds.states) return false;
-        way.turn = move * lucks.length + luck;
+        cursor.transition = move * drawModes.length + drawMode;
         this.#hasDrawn = false;
-        known.read(way.state, row);
-        this.#make(at(moves, move), at(lucks, luck));
+        known.read(cursor.state, row);
+        this.#makeMove(at(moves, move), at(drawModes, drawMode));
         if (!known.add(row)) continue;
-        this.#befores.push(way.state);
-        this.#turns.push(way.turn);
+        this.#predecessors.push(cursor.state);
+        this.#transitions.push(cursor.transition);
       }
     }
     return true;
@@ -268,47 +286,47 @@ class Explorer {
   /** Goes to the state after all boxes have started and all lines were typed. */
   #begin(): void {
     const { lines, seen, clocks, typedAtMs = 0 } = this.#subject;
-    const whole = this.#whole;
-    whole.row.fill(0);
+    const gridState = this.#gridState;
+    gridState.row.fill(0);
     for (const name of ["losses", "timers", "crashes", "draws"] as const) {
-      whole.row[budgets[name]] = Math.min(this.#bounds[name] ?? 0, budgetMax);
+      gridState.row[budgets[name]] = Math.min(this.#bounds[name] ?? 0, budgetMax);
     }
-    whole.seen = this.#remember(seen);
-    if (clocks !== undefined) whole.us = 0;
-    for (const box of this.#boxes.keys()) this.#make({ kind: "start", box }, "usual");
-    if (clocks !== undefined) whole.us = 1000 * typedAtMs;
+    gridState.seen = this.#remember(seen);
+    if (clocks !== undefined) gridState.us = 0;
+    for (const box of this.#boxes.keys()) this.#makeMove({ kind: "start", box }, "usual");
+    if (clocks !== undefined) gridState.us = 1000 * typedAtMs;
     for (const [agent, text] of lines) this.#type(agent, text, "usual");
   }
 
-  #type(name: string, text: string, luck: Luck): void {
-    this.#tell(name, text, { device: "terminal", event: { type: "line", text } }, luck);
+  #type(name: string, text: string, drawMode: DrawMode): void {
+    this.#giveEvent(name, text, { device: "terminal", event: { type: "line", text } }, drawMode);
   }
 
   /**
    * Gives an agent a device event. Without an event the box takes no step, but the judge still
    * runs.
    */
-  #tell(name: string, text: string, event: DeviceEvent | undefined, luck: Luck): void {
+  #giveEvent(name: string, text: string, event: DeviceEvent | undefined, drawMode: DrawMode): void {
     const { grid } = this.#subject;
-    const whole = this.#whole;
+    const gridState = this.#gridState;
     const agent = agentId(name);
     const box = grid.boxes.findIndex((id) => id === grid.agents.get(agent)?.box);
-    const from = whole.box(box);
+    const from = gridState.box(box);
     if (event === undefined) {
       const note = { agent, event: text };
-      this.#telling?.say(`${agent} *  ${text}`, { kind: "note", box: from.box, note });
-      whole.seen = this.#judgeStep(whole.seen, { ...nothing, id: -1, to: from });
+      this.#trace?.say(`${agent} *  ${text}`, { kind: "note", box: from.box, note });
+      gridState.seen = this.#judgeStep(gridState.seen, { ...nothing, id: -1, to: from });
       return;
     }
     const input = { kind: "device", agent, event } as const;
-    this.#telling?.say(`${agent} <  ${text}`, { ...input, kind: "input", box: from.box });
+    this.#trace?.say(`${agent} <  ${text}`, { ...input, kind: "input", box: from.box });
     const id = this.#inputs.getOrInsert(JSON.stringify(input), this.#inputs.size);
-    this.#apply(box, at(this.#boxes, box).stepFrom(from, input, id, whole.us, luck));
+    this.#apply(box, at(this.#boxes, box).stepFrom(from, input, id, gridState.us, drawMode));
   }
 
   #moves(): readonly Move[] {
-    const choices = choicesOf(this.#whole, this.#subject.victims, this.#bounds.reorder);
-    const acts = this.#subject.acts?.(this.#whole.seen.value, this.#whole.boxes()) ?? [];
+    const choices = choicesOf(this.#gridState, this.#subject.victims, this.#bounds.reorder);
+    const acts = this.#subject.acts?.(this.#gridState.seen.value, this.#gridState.boxes()) ?? [];
     if (acts.length === 0) return choices;
     return [...acts.map((act) => ({ kind: "act", act } as const)), ...choices];
   }
@@ -317,95 +335,98 @@ class Explorer {
   #requireEnd(moves: readonly Move[]): void {
     const { once, losses, crashes } = this.#bounds;
     // A request that is never repeated may rightly get no answer.
-    if (once || this.#whole.left("losses") < Math.min(losses, budgetMax)) return;
-    if (this.#whole.left("crashes") < Math.min(crashes, budgetMax)) return;
-    if (this.#whole.boxes().some(({ wakeAt }) => wakeAt !== undefined)) return;
+    if (once || this.#gridState.left("losses") < Math.min(losses, budgetMax)) return;
+    if (this.#gridState.left("crashes") < Math.min(crashes, budgetMax)) return;
+    if (this.#gridState.boxes().some(({ wakeAt }) => wakeAt !== undefined)) return;
     if (moves.some(({ kind }) => kind !== "crash")) return;
-    const missing = this.#subject.missing?.(this.#whole.seen.value);
+    const missing = this.#subject.missing?.(this.#gridState.seen.value);
     if (missing !== undefined) throw new Violation(missing);
   }
 
   /** Goes to the state after a move. */
-  #make(move: Move, luck: Luck): void {
-    const whole = this.#whole;
-    if (luck !== "usual") whole.spend("draws");
-    if ("link" in move) return this.#pass(move, luck);
+  #makeMove(move: Move, drawMode: DrawMode): void {
+    const gridState = this.#gridState;
+    if (drawMode !== "usual") gridState.spend("draws");
+    if ("link" in move) return this.#deliverOrLose(move, drawMode);
     if (move.kind === "act") {
       const { agent, lines, again = [], outside, seen } = move.act;
-      whole.seen = this.#remember(seen);
-      if (outside !== undefined) this.#tell(agent, outside.what, outside.event, luck);
+      gridState.seen = this.#remember(seen);
+      if (outside !== undefined) this.#giveEvent(agent, outside.what, outside.event, drawMode);
       for (const line of this.#bounds.once ? lines : [...lines, ...again]) {
-        this.#type(agent, line, luck);
+        this.#type(agent, line, drawMode);
       }
       return;
     }
     const explored = at(this.#boxes, move.box);
-    const from = whole.box(move.box);
+    const from = gridState.box(move.box);
     switch (move.kind) {
       case "start":
-        this.#telling?.say(`${from.box} starts`, {
+        this.#trace?.say(`${from.box} starts`, {
           kind: "start",
           box: from.box,
           tornBytes: 0,
           records: Array.from(from.images.values(), ({ records }) => records.length)
             .reduce((sum, count) => sum + count, 0),
         });
-        return this.#apply(move.box, explored.start(from, whole.us, luck));
+        return this.#apply(move.box, explored.start(from, gridState.us, drawMode));
       case "crash":
-        this.#telling?.say(`${from.box} crashes`, { kind: "crash", box: from.box, why: "killed" });
-        whole.spend("crashes");
+        this.#trace?.say(`${from.box} crashes`, { kind: "crash", box: from.box, why: "killed" });
+        gridState.spend("crashes");
         return this.#apply(move.box, explored.crash(from));
       case "timer":
-        this.#telling?.say(`${from.box} wakes, its clock at ${from.wakeAt} ms`, {
+        this.#trace?.say(`${from.box} wakes, its clock at ${from.wakeAt} ms`, {
           kind: "wake",
           box: from.box,
         });
-        if (whole.us !== undefined) whole.us = Math.max(whole.us, from.dueUs ?? 0);
-        whole.spend("timers");
-        return this.#apply(move.box, explored.wake(from, whole.us, luck));
+        if (gridState.us !== undefined) gridState.us = Math.max(gridState.us, from.dueUs ?? 0);
+        gridState.spend("timers");
+        return this.#apply(move.box, explored.wake(from, gridState.us, drawMode));
     }
   }
 
   /** A message arrives or is lost. */
-  #pass({ kind, link, index }: Extract<Choice, { readonly link: number }>, luck: Luck): void {
-    const whole = this.#whole;
-    const { envelope, id } = whole.takeLetter(link, index);
+  #deliverOrLose(
+    { kind, link, index }: Extract<Choice, { readonly link: number }>,
+    drawMode: DrawMode,
+  ): void {
+    const gridState = this.#gridState;
+    const { envelope, id } = gridState.takePacket(link, index);
     const box = link % this.#ids.length;
-    const from = whole.box(box);
+    const from = gridState.box(box);
     const fate = kind === "lose" ? "lost" : from.up ? "delivered" : "down";
-    this.#telling?.pass(link, index, {
+    this.#trace?.pass(link, index, {
       envelope,
       fate,
       from: at(this.#ids, Math.floor(link / this.#ids.length)),
       to: from.box,
     });
-    if (fate === "lost") whole.spend("losses");
+    if (fate === "lost") gridState.spend("losses");
     if (fate !== "delivered") return;
     const input = { kind: "mail", envelope } as const;
-    this.#apply(box, at(this.#boxes, box).stepFrom(from, input, id, whole.us, luck));
+    this.#apply(box, at(this.#boxes, box).stepFrom(from, input, id, gridState.us, drawMode));
   }
 
   /** Applies a step of a box to the state of the whole grid. */
   #apply(box: number, step: BoxStep): void {
-    const whole = this.#whole;
+    const gridState = this.#gridState;
     this.#hasDrawn ||= step.hasDrawn;
     this.#hasEverDrawn ||= step.hasDrawn;
     const { sends, judged } = at(this.#effects, box)[step.id] ??= this.#effectsOf(box, step);
-    this.#telling?.step(step, sends.map(({ link }) => link));
-    for (const { link, letter } of sends) whole.post(link, letter);
-    whole.setBox(box, step.to);
-    const { seen } = whole;
+    this.#trace?.step(step, sends.map(({ link }) => link));
+    for (const { link, packet } of sends) gridState.post(link, packet);
+    gridState.setBox(box, step.to);
+    const { seen } = gridState;
     const key = this.#subject.looksAtAll
-      ? `${seen.id} ${whole.boxes().map(({ id }) => id)}`
+      ? `${seen.id} ${gridState.boxes().map(({ id }) => id)}`
       : seen.id;
-    whole.seen = judged.get(key) ?? judged.getOrInsert(key, this.#judgeStep(seen, step));
+    gridState.seen = judged.get(key) ?? judged.getOrInsert(key, this.#judgeStep(seen, step));
   }
 
   #effectsOf(box: number, step: BoxStep): Effects {
     const sends = step.sends.map((envelope) => {
       const id = this.#inputs.getOrInsert(JSON.stringify(envelope), this.#inputs.size);
       const link = box * this.#ids.length + this.#ids.indexOf(envelope.box);
-      return { link, letter: this.#letters[id] ??= { id, envelope } };
+      return { link, packet: this.#packets[id] ??= { id, envelope } };
     });
     return { sends, judged: new Map() };
   }
@@ -416,30 +437,30 @@ class Explorer {
     };
     const [fault] = step.faults;
     if (fault !== undefined) violated(`${fault.agent} faults: ${messageOf(fault.error)}`);
-    return this.#remember(this.#subject.judge(seen.value, step, violated, this.#whole.boxes()));
+    return this.#remember(this.#subject.judge(seen.value, step, violated, this.#gridState.boxes()));
   }
 
   #remember(value: unknown): Seen {
-    return this.#whole.memories.intern(encodeData(value), (id) => ({ id, value }));
+    return this.#gridState.memories.intern(encodeData(value), (id) => ({ id, value }));
   }
 
   /** Replays a path, and describes what happens on it. */
-  #replayCounterexample(way: Way): Counterexample {
-    const turns = way.turn === undefined ? [] : [way.turn];
-    for (let state = way.state; state > 0; state = at(this.#befores, state)) {
-      turns.unshift(at(this.#turns, state));
+  #replayCounterexample(cursor: Cursor): Counterexample {
+    const transitions = cursor.transition === undefined ? [] : [cursor.transition];
+    for (let state = cursor.state; state > 0; state = at(this.#predecessors, state)) {
+      transitions.unshift(at(this.#transitions, state));
     }
-    const telling = this.#telling = new Telling();
+    const trace = this.#trace = new Trace();
     try {
       this.#begin();
-      for (const turn of turns) {
-        const luck = at(lucks, turn % lucks.length);
-        telling.begin(luck);
-        this.#make(at(this.#moves(), Math.floor(turn / lucks.length)), luck);
+      for (const transition of transitions) {
+        const drawMode = at(drawModes, transition % drawModes.length);
+        trace.begin(drawMode);
+        this.#makeMove(at(this.#moves(), Math.floor(transition / drawModes.length)), drawMode);
       }
     } catch (error) {
       if (!(error instanceof Violation)) throw error;
     }
-    return { steps: turns.length, story: telling.lines, events: telling.events };
+    return { steps: transitions.length, story: trace.lines, events: trace.events };
   }
 }

@@ -55,7 +55,7 @@ interface GridSeen {
 type Script = readonly (readonly (readonly Asked[])[])[];
 
 /** The box of each client. */
-type Homes = readonly (string | undefined)[];
+type ClientBoxes = readonly (string | undefined)[];
 
 /** How many clients there are, and how many requests each makes. */
 export interface ScriptSizes {
@@ -63,7 +63,7 @@ export interface ScriptSizes {
   readonly requests: number;
 }
 
-const calm = { losses: 0, timers: 0, crashes: 0 };
+const noFaults = { losses: 0, timers: 0, crashes: 0 };
 
 /**
  * Makes the subject to explore from a grid file with a "simulation".
@@ -100,7 +100,7 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
   const laterGrid = withAskers(own, workload, sizes);
   const grid = withAskers(asNew(own, definitions), workload, sizes);
   const { victims = [] } = exposureOf(parts);
-  const homes = script.map(([first = []]) => {
+  const clientBoxes = script.map(([first = []]) => {
     const [asked] = first;
     return asked && grid.agents.get(agentId(asked.agent))?.box;
   });
@@ -126,10 +126,10 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
       printed: {},
       outside: firstOutside(standIns),
     },
-    judge: gridJudge(parts, script, homes, kept),
+    judge: gridJudge(parts, script, clientBoxes, kept),
     missing: ({ calls }) => describeUnanswered(script, calls),
     acts: (seen, boxes) => [
-      ...nextRequests(script, homes, seen, boxes),
+      ...nextRequests(script, clientBoxes, seen, boxes),
       ...nextAttempts(seen.outside, standIns, faults.spares, portsIn(grid, definitions, boxes))
         .map((act) => ({ ...act, seen: { ...seen, outside: act.seen } })),
     ],
@@ -145,10 +145,10 @@ function boundsOf(
   const losses = spares.includes("loss") ? 0 : 1;
   const crashes = spares.includes("kill") || victims.length === 0 ? 0 : 1;
   const simple = [
-    calm,
-    ...spares.includes("reorder") ? [] : [{ ...calm, reorder: true }],
-    ...losses === 0 ? [] : [{ ...calm, losses }],
-    ...crashes === 0 ? [] : [{ ...calm, crashes }],
+    noFaults,
+    ...spares.includes("reorder") ? [] : [{ ...noFaults, reorder: true }],
+    ...losses === 0 ? [] : [{ ...noFaults, losses }],
+    ...crashes === 0 ? [] : [{ ...noFaults, crashes }],
   ];
   const repeats = script.flat(2).some(({ again = [] }) => again.length > 0);
   return {
@@ -157,8 +157,8 @@ function boundsOf(
       // Repeated requests multiply the states, and most failures need none.
       ...repeats ? simple.map((bounds) => ({ ...bounds, once: true })) : [],
       ...simple,
-      { ...calm, timers: 3 },
-      { ...calm, crashes, draws: 1 },
+      { ...noFaults, timers: 3 },
+      { ...noFaults, crashes, draws: 1 },
     ],
   };
 }
@@ -167,13 +167,13 @@ function boundsOf(
 function gridJudge(
   parts: GridSimulation,
   script: Script,
-  homes: Homes,
+  clientBoxes: ClientBoxes,
   kept: GridSimulation["invariants"],
 ): Subject<GridSeen>["judge"] {
   const { grid: own, definitions } = parts;
   const model = modelOf(parts);
   return (seen, step, violated, boxes = []) => {
-    const calls = callsAfter(script, homes, seen.calls, step);
+    const calls = callsAfter(script, clientBoxes, seen.calls, step);
     if (model !== undefined && calls !== seen.calls) {
       const problem = validateHistory(historyOf(script, calls), model);
       if (problem !== undefined) violated(...problem);
@@ -219,14 +219,14 @@ function validateHistory(
 /** Updates the calls after a box's step, which may have answered some or crashed their clients. */
 function callsAfter(
   script: Script,
-  homes: Homes,
+  clientBoxes: ClientBoxes,
   before: GridSeen["calls"],
   step: BoxStep,
 ): GridSeen["calls"] {
   const { box, up } = step.to;
   let calls = before;
   for (const [client, own] of before.entries()) {
-    if (homes[client] !== box) continue;
+    if (clientBoxes[client] !== box) continue;
     const last = own.at(-1);
     const asked = last && script[client]?.[own.length - 1]?.[last.choice];
     if (asked === undefined || last?.ended !== false) continue;
@@ -256,14 +256,14 @@ function describeUnanswered(script: Script, calls: GridSeen["calls"]): string | 
 /** What each client may ask next, if its box is up and its last call has ended. */
 function nextRequests(
   script: Script,
-  homes: Homes,
+  clientBoxes: ClientBoxes,
   { calls, ...seen }: GridSeen,
   boxes: readonly BoxState[],
 ): Act<GridSeen>[] {
   return script.flatMap((own, client) => {
     const told = calls[client] ?? [];
     const next = own[told.length] ?? [];
-    const isUp = boxes.some(({ box, up }) => up && box === homes[client]);
+    const isUp = boxes.some(({ box, up }) => up && box === clientBoxes[client]);
     if (!isUp || told.some(({ ended }) => !ended)) return [];
     const since = calls.map((all) => all.filter(({ ended }) => ended).length);
     return next.map((asked, choice) => {

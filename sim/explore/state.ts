@@ -3,7 +3,7 @@
 // host cannot be copied, so a state is restored by replaying the inputs since the box started.
 // Equal states must behave equally, so there is no hidden random generator: between two starts a
 // box always draws the same number, unless the search picks a low or a high one for a step
-// (`Luck`).
+// (`DrawMode`).
 
 import { copyData, encodeData } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -64,13 +64,13 @@ export interface BoxStep extends Pick<Batch, "appends" | "sends" | "outputs" | "
  * Which random numbers a step draws: the usual one of its box, a very small one, or a very large
  * one.
  */
-export type Luck = "usual" | "low" | "high";
+export type DrawMode = "usual" | "low" | "high";
 
 /** An input, and the time on the box's clock; `now` is undefined if the boxes share no time. */
 interface TimedInput {
   readonly input: BoxInput;
   readonly now: number | undefined;
-  readonly luck: Luck;
+  readonly drawMode: DrawMode;
 }
 
 /** How a box reached a state: its latest start, and its inputs since. */
@@ -92,7 +92,7 @@ interface Known {
 interface Life {
   readonly down: BoxState;
   readonly now: number;
-  readonly luck: Luck;
+  readonly drawMode: DrawMode;
 }
 
 /** What all explored boxes have in common. */
@@ -123,7 +123,7 @@ const startKey = 1;
 const timerKey = 2;
 const firstKey = 3;
 
-export const lucks: readonly Luck[] = ["usual", "low", "high"];
+export const drawModes: readonly DrawMode[] = ["usual", "low", "high"];
 
 const noWake = { wakeAt: undefined, dueUs: undefined };
 
@@ -168,28 +168,34 @@ export class ExploredBox {
   }
 
   /** @param us The time that all boxes share, if they do. */
-  start(down: BoxState, us: number | undefined, luck: Luck): BoxStep {
+  start(down: BoxState, us: number | undefined, drawMode: DrawMode): BoxStep {
     assert(!down.up, "only a box that is down can start");
     const { steps } = this.#known.get(down.id);
-    const key = this.#keyOf(startKey, us, luck);
+    const key = this.#keyOf(startKey, us, drawMode);
     const known = steps.get(key);
     if (known !== undefined) return known;
-    const life = { down, now: this.#nowAt(us) ?? down.now, luck };
+    const life = { down, now: this.#nowAt(us) ?? down.now, drawMode };
     const run = new Run(life, this.#options);
     return this.#keep(steps, key, run.boot, this.#state(run, life, []));
   }
 
   /** Lets the clock advance until the next timer is due. */
-  wake(from: BoxState, us: number | undefined, luck: Luck): BoxStep {
-    return this.#computeStep(from, { kind: "timer" }, timerKey, us, luck);
+  wake(from: BoxState, us: number | undefined, drawMode: DrawMode): BoxStep {
+    return this.#computeStep(from, { kind: "timer" }, timerKey, us, drawMode);
   }
 
   /**
    * @param id Distinguishes this input from all others that this box may get: a whole number from
    * 0.
    */
-  stepFrom(from: BoxState, input: Input, id: number, us: number | undefined, luck: Luck): BoxStep {
-    return this.#computeStep(from, input, firstKey + id, us, luck);
+  stepFrom(
+    from: BoxState,
+    input: Input,
+    id: number,
+    us: number | undefined,
+    drawMode: DrawMode,
+  ): BoxStep {
+    return this.#computeStep(from, input, firstKey + id, us, drawMode);
   }
 
   #computeStep(
@@ -197,10 +203,10 @@ export class ExploredBox {
     input: BoxInput,
     id: number,
     us: number | undefined,
-    luck: Luck,
+    drawMode: DrawMode,
   ): BoxStep {
     const { origin, steps } = this.#known.get(from.id);
-    const key = this.#keyOf(id, us, luck);
+    const key = this.#keyOf(id, us, drawMode);
     const known = steps.get(key);
     if (known !== undefined) return known;
     assert(origin !== undefined, "only a box that is up takes inputs");
@@ -210,14 +216,14 @@ export class ExploredBox {
     if (run.text() !== origin.text) {
       throw new Error(`Cannot explore ${from.box}: the same inputs have given two states`);
     }
-    const timed = { input, now: this.#nowAt(us), luck };
+    const timed = { input, now: this.#nowAt(us), drawMode };
     const done = run.handleInput(timed);
     return this.#keep(steps, key, done, this.#state(run, life, [...origin.inputs, timed]));
   }
 
-  #keyOf(input: number, us: number | undefined, luck: Luck): number {
+  #keyOf(input: number, us: number | undefined, drawMode: DrawMode): number {
     const time = us === undefined ? 0 : this.#times.getOrInsert(us, this.#times.size + 1);
-    return (time * lucks.length + lucks.indexOf(luck)) * inputsMax + input;
+    return (time * drawModes.length + drawModes.indexOf(drawMode)) * inputsMax + input;
   }
 
   #nowAt(us: number | undefined): number | undefined {
@@ -264,22 +270,22 @@ class Run {
   wakeAt: number | undefined;
   /** The current contents of the disk. */
   readonly images: Map<AgentId, DurableImage>;
-  #luck: Luck;
+  #drawMode: DrawMode;
   /** How many numbers the present step has drawn. */
   #draws = 0;
 
-  constructor({ down, now, luck }: Life, { grid, laterGrid, definitions }: BoxOptions) {
+  constructor({ down, now, drawMode }: Life, { grid, laterGrid, definitions }: BoxOptions) {
     const { box, images } = down;
     this.life = down.life + 1;
     this.now = now;
     this.images = new Map(images);
-    this.#luck = luck;
+    this.#drawMode = drawMode;
     // Each incarnation draws different numbers, so that a nonce from before a crash is not
     // repeated.
     const usual = this.life * 0.618_033_988_75 % 1;
     const numbers = { usual, low: usual / 100, high: 1 - usual / 100 };
     const random = () => {
-      const drawn = numbers[this.#luck];
+      const drawn = numbers[this.#drawMode];
       return ++this.#draws <= sameDrawsMax ? drawn : drawn * this.#draws % 1;
     };
     const used = this.life === 1 ? grid : laterGrid;
@@ -287,9 +293,9 @@ class Run {
     this.boot = this.#runUntilIdle(this.host.boot(now, images));
   }
 
-  handleInput({ input, now = this.now, luck }: TimedInput): Omit<BoxStep, "id" | "to"> {
+  handleInput({ input, now = this.now, drawMode }: TimedInput): Omit<BoxStep, "id" | "to"> {
     this.now = Math.max(this.now, now);
-    this.#luck = luck;
+    this.#drawMode = drawMode;
     this.#draws = 0;
     if (input.kind !== "timer") return this.#runUntilIdle(this.host.step(this.now, [input]));
     assert(this.wakeAt !== undefined, "a timer is armed");

@@ -5,14 +5,14 @@ import type { World } from "../world/world.ts";
 import { RunFailure, timedOut } from "../world/failure.ts";
 
 /** A condition that must become true within `withinMs` of virtual time. */
-export interface Awaited {
+export interface Condition {
   readonly what: string;
   readonly withinMs: number;
   readonly reached: () => boolean;
 }
 
 /** A script, which resumes when the condition that it has yielded becomes true. */
-export type Steps = Generator<Awaited, void, void>;
+export type Steps = Generator<Condition, void, void>;
 
 /**
  * Runs the steps, polling each one's condition every `everyMs` of virtual time.
@@ -38,6 +38,6 @@ export function runSteps(world: World, everyMs: number, steps: Steps): () => boo
 }
 
 /** The failure for a condition that has not become true in time. */
-export function late({ what, withinMs }: Awaited): RunFailure {
+export function late({ what, withinMs }: Condition): RunFailure {
   return new RunFailure("liveness", timedOut(withinMs, what));
 }

@@ -43,7 +43,7 @@ export class Narrator {
   /** What each box has appended and not yet synced. */
   readonly #unsynced = new Map<string, Append[]>();
   /** The last text for each message type on each link. */
-  readonly #said = new Map<string, string>();
+  readonly #lastTexts = new Map<string, string>();
   #sinceUs = 0;
 
   constructor(cast: Cast) {
@@ -96,9 +96,9 @@ export class Narrator {
     const end = fate === "delivered" ? "" : ` (${fate})`;
     const text = `${message.type} ${said}`.trimEnd() + end;
     if (this.#cast.repeated?.includes(message.type)) {
-      const way = `${from} ${to} ${message.type}`;
-      if (this.#said.get(way) === text) return;
-      this.#said.set(way, text);
+      const link = `${from} ${to} ${message.type}`;
+      if (this.#lastTexts.get(link) === text) return;
+      this.#lastTexts.set(link, text);
     }
     this.#add({ atUs, from: [from], sign: end === "" ? "->" : "x", to: [to], text });
   }

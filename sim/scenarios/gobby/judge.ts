@@ -30,14 +30,14 @@ interface Hold {
 }
 
 /** A server, and how often it has answered as the master since its box started. */
-interface Speaker {
+interface WatchedServer {
   readonly server: string;
   readonly probe: ReturnType<World["probe"]>;
   answers: number;
 }
 
 /** The lifetime of a session, key or lock-delay: it must last `ms` by any master's clock. */
-interface Lasting {
+interface Lifetime {
   readonly sinceUs: number;
   readonly ms: number;
 }
@@ -51,13 +51,13 @@ interface FencedStore {
 
 export class GobbyJudge {
   readonly #options: GobbyJudgeOptions;
-  readonly #speakers: readonly Speaker[];
+  readonly #watchedServers: readonly WatchedServer[];
   /** The server that has answered as the master of each term, in the order of the terms. */
   readonly #masters = new Map<number, string>();
   /** By session, until when its client has relied on it, in microseconds of true time. */
   readonly #believed = new Map<number, { readonly box: string; untilUs: number }>();
   /** The sessions that have expired. */
-  readonly #over = new Set<number>();
+  readonly #expiredSessions = new Set<number>();
   readonly #holds = new Map<string, Hold>();
   readonly #expired = new Set<string>();
   readonly #stores = new Map<string, FencedStore>();
@@ -66,7 +66,7 @@ export class GobbyJudge {
    * The lifetime of each session, key and lock-delay, with the earliest moment at which it can have
    * begun.
    */
-  readonly #lasting = new Map<string, Lasting>();
+  readonly #lifetimes = new Map<string, Lifetime>();
   readonly #order: GobbyOrder;
   readonly #leases: LeaseWatch;
   /** By server, when its latest lease ends, in microseconds of true time. */
@@ -79,7 +79,11 @@ export class GobbyJudge {
     this.#options = options;
     this.#order = new GobbyOrder(options.violated);
     const { world, servers } = options;
-    this.#speakers = servers.map((server) => ({ server, probe: world.probe(server), answers: 0 }));
+    this.#watchedServers = servers.map((server) => ({
+      server,
+      probe: world.probe(server),
+      answers: 0,
+    }));
     // Half of the servers may suffice for a lease, since some may be configured with one server
     // fewer.
     this.#leases = new LeaseWatch(options, {
@@ -158,7 +162,7 @@ export class GobbyJudge {
     this.#order.happened(event);
     switch (event.kind) {
       case "sessionOpened":
-        this.#lasting.set(`session ${event.session}`, { sinceUs, ms: event.ttlMs });
+        this.#lifetimes.set(`session ${event.session}`, { sinceUs, ms: event.ttlMs });
         return;
       case "sessionEnded": {
         if (event.how !== "expired") return;
@@ -166,28 +170,28 @@ export class GobbyJudge {
         if (until > atUs) {
           violated(`session ${event.session} expires ${until - atUs} us before its client knows`);
         }
-        this.#over.add(event.session);
-        this.#requireTime(`session ${event.session}`, atUs);
-        return this.#requireNoPromise(event.session, atUs);
+        this.#expiredSessions.add(event.session);
+        this.#requireLifetime(`session ${event.session}`, atUs);
+        return this.#requireNoExtension(event.session, atUs);
       }
       case "sessionRenewed":
-        this.#lasting.set(`session ${event.session}`, { sinceUs, ms: event.ttlMs });
+        this.#lifetimes.set(`session ${event.session}`, { sinceUs, ms: event.ttlMs });
         return count("session renewed by the log");
       case "termBegun":
         this.#term = event.term;
         // A new term restarts the lifetimes of sessions and lock-delays, but not those of keys.
-        for (const [what, { ms }] of this.#lasting) {
-          if (!what.startsWith("key ")) this.#lasting.set(what, { sinceUs, ms });
+        for (const [what, { ms }] of this.#lifetimes) {
+          if (!what.startsWith("key ")) this.#lifetimes.set(what, { sinceUs, ms });
         }
         return;
       case "keyDeleted":
         if (event.how !== "expired") return;
-        return this.#requireTime(`key ${event.key}`, atUs);
+        return this.#requireLifetime(`key ${event.key}`, atUs);
       case "lockDelayBegun":
-        this.#lasting.set(`the delay of ${event.key}`, { sinceUs, ms: event.delayMs });
+        this.#lifetimes.set(`the delay of ${event.key}`, { sinceUs, ms: event.delayMs });
         return;
       case "lockDelayEnded":
-        return this.#requireTime(`the delay of ${event.key}`, atUs);
+        return this.#requireLifetime(`the delay of ${event.key}`, atUs);
       case "lockGranted": {
         const { key, ticket } = event;
         if (this.#expired.delete(key) && ticket !== null) count("wait granted after an expiry");
@@ -201,7 +205,7 @@ export class GobbyJudge {
         return;
       case "keyStored": {
         const { key, value, ttlMs } = event.entry;
-        if (ttlMs !== null) this.#lasting.set(`key ${key}`, { sinceUs, ms: ttlMs });
+        if (ttlMs !== null) this.#lifetimes.set(`key ${key}`, { sinceUs, ms: ttlMs });
         return this.#judgeCounter(key, value);
       }
     }
@@ -217,11 +221,11 @@ export class GobbyJudge {
   }
 
   /** Fails if `what` expires too early, even allowing for a fast clock on the master. */
-  #requireTime(what: string, atUs: number): void {
+  #requireLifetime(what: string, atUs: number): void {
     const { violated, driftPpm } = this.#options;
-    const lasting = this.#lasting.get(what);
-    if (lasting === undefined) return violated(`${what} expires, and was never there`);
-    const leastUs = lasting.sinceUs + 1e9 * lasting.ms / (1e6 + driftPpm);
+    const lifetime = this.#lifetimes.get(what);
+    if (lifetime === undefined) return violated(`${what} expires, and was never there`);
+    const leastUs = lifetime.sinceUs + 1e9 * lifetime.ms / (1e6 + driftPpm);
     if (atUs < leastUs) violated(`${what} expires ${leastUs - atUs} us too early`);
   }
 
@@ -229,7 +233,7 @@ export class GobbyJudge {
    * Fails if a session expires before the time to which the master has extended it. A master must
    * not extend a session that an expiry already under way can still end.
    */
-  #requireNoPromise(session: number, atUs: number): void {
+  #requireNoExtension(session: number, atUs: number): void {
     const { world, servers, violated } = this.#options;
     for (const server of servers) {
       const state = world.stateOf(server) as ServerState | undefined;
@@ -295,7 +299,7 @@ export class GobbyJudge {
   }
 
   #onEvent(event: WorldEvent): void {
-    for (const speaker of this.#speakers) this.#listen(speaker);
+    for (const watched of this.#watchedServers) this.#judgeMaster(watched);
     if (event.kind === "note") {
       const { event: name, agent, detail } = event.note;
       if (agent !== undefined) this.#requireLease(agent, name, event.atUs);
@@ -357,7 +361,7 @@ export class GobbyJudge {
     const { world, violated } = this.#options;
     const untilUs = this.#endOf(box, session);
     const leftUs = untilUs - world.nowUs;
-    if (leftUs > 0 && this.#over.has(session.number)) {
+    if (leftUs > 0 && this.#expiredSessions.has(session.number)) {
       violated(`${box} counts on session ${session.number} for another ${leftUs} us after its end`);
     }
     this.#believed.set(session.number, { box, untilUs });
@@ -368,13 +372,13 @@ export class GobbyJudge {
    * watches the servers' counters of answers, since their messages leave only after their box has
    * synced.
    */
-  #listen(speaker: Speaker): void {
-    const state = speaker.probe.state as ServerState | undefined;
-    const before = speaker.answers;
-    speaker.answers = state?.answers ?? 0;
-    if (state === undefined || speaker.answers <= before) return;
+  #judgeMaster(watched: WatchedServer): void {
+    const state = watched.probe.state as ServerState | undefined;
+    const before = watched.answers;
+    watched.answers = state?.answers ?? 0;
+    if (state === undefined || watched.answers <= before) return;
     const { violated } = this.#options;
-    const { server } = speaker;
+    const { server } = watched;
     const { term } = state;
     const [latest = 0, master] = [...this.#masters].at(-1) ?? [];
     if (term < latest) {

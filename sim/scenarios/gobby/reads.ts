@@ -36,7 +36,7 @@ export class GobbyReads {
    * The latest reply to a stale read: the box that it reached, when, and the least age of its state
    * by then.
    */
-  #aged = { box: "", atUs: 0, ms: 0 };
+  #lastStaleReply = { box: "", atUs: 0, ms: 0 };
   /** Each new highest position in the log that a master has known of, and when. */
   #places: { readonly place: number; readonly atUs: number }[] = [];
   /** Each new highest revision that a user was told of, and when. */
@@ -61,10 +61,12 @@ export class GobbyReads {
     this.#unsynced.see(event);
     if (event.kind === "mail" && event.envelope.message.type === "staleReply") {
       const { to: box, atUs, sentAtUs, envelope: { message: { ageMs } } } = event;
-      this.#aged = { box, atUs, ms: Number(ageMs) + (atUs - sentAtUs) / 1000 };
+      this.#lastStaleReply = { box, atUs, ms: Number(ageMs) + (atUs - sentAtUs) / 1000 };
     } else if (event.kind === "mail" && event.envelope.message.type === "reply") {
       // The client's next answer comes from this reply, even if a stale one has just arrived.
-      if (event.fate === "delivered" && event.to === this.#aged.box) this.#aged.ms = 0;
+      if (event.fate === "delivered" && event.to === this.#lastStaleReply.box) {
+        this.#lastStaleReply.ms = 0;
+      }
     } else if (event.kind === "note" && event.note.event === "gobby.lease_read") {
       this.#judgeCopy(event.note.agent ?? "");
     } else if (event.kind === "note" && event.note.event === "gobby.old_read") {
@@ -94,7 +96,7 @@ export class GobbyReads {
       this.#options.count("old read answered");
       // Only the master may state a greater age than requested, since it knows nothing newer.
       if (ageMs > (asked.maxAgeMs ?? Infinity)) this.#options.count("old read older than wanted");
-      const { box, atUs: agedUs, ms } = this.#aged;
+      const { box, atUs: agedUs, ms } = this.#lastStaleReply;
       if (agedUs === atUs && box === this.#options.world.boxOf(user) && ageMs < ms) {
         this.#options.violated(`${user} is told ${ageMs} ms of what is ${ms} ms old`);
       }

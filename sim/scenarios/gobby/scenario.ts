@@ -32,7 +32,7 @@ import { GobbyLocks, lockModel } from "./locks.ts";
 import { GobbyLog } from "./log.ts";
 import { GobbyReads } from "./reads.ts";
 import { type GobbyStage, gobbyStage } from "./stage.ts";
-import { GobbyTalk } from "./talk.ts";
+import { GobbyMessages } from "./messages.ts";
 import { GobbyTimes } from "./times.ts";
 import { GobbyUser } from "./user.ts";
 import { lengthsOfSize, lineSizes, watchLines } from "../group/line_watch.ts";
@@ -238,7 +238,7 @@ function startJudges(stage: GobbyStage, sizes: GobbySizes, rules: GobbyRules | u
   });
   judge.watchSessions(log);
   new GobbyReads({ ...stage, log });
-  new GobbyTalk({ ...stage, log });
+  new GobbyMessages({ ...stage, log });
   return { judge, locking, log };
 }
 
@@ -310,7 +310,7 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
     model: kvModel,
     converged: () =>
       group.agrees && users.every(({ caughtUp }) => caughtUp) &&
-      isCalm(log.state, (session) =>
+      isSettled(log.state, (session) =>
         boxes.some((box) => gobby.clientOn(box)?.session.number === session)),
     conclude() {
       requireEqual();
@@ -326,7 +326,7 @@ function play(stage: Stage<keyof GobbySizes>, rules: GobbyRules | undefined) {
  * Whether everything that must end by itself has ended: locks whose users have released them or
  * given up, lock-delays, keys with a time to live, and sessions that no client relies on.
  */
-function isCalm(
+function isSettled(
   { locks, entries, sessions }: GobbyView,
   isInUse: (session: number) => boolean,
 ): boolean {

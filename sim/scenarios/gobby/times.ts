@@ -29,7 +29,7 @@ export class GobbyTimes {
   readonly #heldUpAt = new Map<string, number>();
   readonly #slow = new Set<string>();
   /** By box, since when its client has had watches without a refresh under way. */
-  readonly #restsSince = new Map<string, number>();
+  readonly #idleSince = new Map<string, number>();
 
   constructor(options: GobbyTimesOptions) {
     this.#options = options;
@@ -62,14 +62,14 @@ export class GobbyTimes {
     const { world, refreshMs, clientOn, violated } = this.#options;
     const { watches, isRefreshing = true } = clientOn(box) ?? {};
     if (isRefreshing || watches?.size === 0) {
-      this.#restsSince.delete(box);
+      this.#idleSince.delete(box);
       return;
     }
-    const sinceMs = this.#restsSince.getOrInsert(box, world.now);
-    const restsMs = world.now - sinceMs;
+    const sinceMs = this.#idleSince.getOrInsert(box, world.now);
+    const idleMs = world.now - sinceMs;
     // Allow two intervals, since a client that replaces its last watch restarts its timer.
-    if (restsMs <= 2 * refreshMs + slackMs || this.#wasHeldUp(box, sinceMs)) return;
-    violated(`the client on ${box} has not refreshed its watches for ${restsMs} ms`);
+    if (idleMs <= 2 * refreshMs + slackMs || this.#wasHeldUp(box, sinceMs)) return;
+    violated(`the client on ${box} has not refreshed its watches for ${idleMs} ms`);
   }
 
   #onEvent(event: WorldEvent): void {

@@ -91,7 +91,7 @@ export class GobbyUser {
       world,
       agent,
       box,
-      script: () => this.#live(),
+      script: () => this.#script(),
       heard: (news) => this.#onNews(news),
       answered: (asked, outcome) => this.#answered(asked, outcome),
       crashed: () => {
@@ -124,7 +124,7 @@ export class GobbyUser {
     return log.of(watching.target, watching.next, Infinity).length === 0;
   }
 
-  *#live(): Script {
+  *#script(): Script {
     const { random, think, onlyCounts, locks, name } = this.#options;
     while (this.#turns > 0 || this.#wanted > 0) {
       yield { pauseMs: think() };
@@ -143,8 +143,8 @@ export class GobbyUser {
       } else if (turn < 6) yield* this.#callStore();
       else if (turn < 8) yield* this.#share();
       else if (turn === 8) yield* this.#read(randomInteger(random, 1, 10));
-      else if (turn === 9) yield* this.#passing();
-      else yield* this.#other();
+      else if (turn === 9) yield* this.#expiringCalls();
+      else yield* this.#otherCalls();
     }
   }
 
@@ -226,14 +226,14 @@ export class GobbyUser {
   *#write(lock: string, counter: string, token: number): Steps<boolean> {
     const { random, judge, count, onlyCounts } = this.#options;
     // Also increment a store outside Gobby, which is protected only by fencing tokens.
-    const beside = judge.read(lock, token);
+    const external = judge.read(lock, token);
     const got = resultOf(yield { ask: { kind: "get", key: counter } });
     if (got?.kind !== "entry") return false;
     // Sometimes pause for so long that the session may end.
     if (!onlyCounts && random() < 0.3) {
       yield { pauseMs: randomInteger(random, 0, random() < 0.5 ? 2000 : 20) };
     }
-    if (beside !== undefined) judge.write(lock, token, beside + 1);
+    if (external !== undefined) judge.write(lock, token, external + 1);
     const before = Number(got.entry?.value.split(" ")[0] ?? 1);
     this.#isWriting = true;
     const put = yield {
@@ -323,7 +323,7 @@ export class GobbyUser {
   }
 
   /** Makes conditional writes, or requests past events, the session and the status. */
-  *#other(): Steps<void> {
+  *#otherCalls(): Steps<void> {
     const { random, name, log, violated } = this.#options;
     const turn = random();
     const value = `${name}.${++this.#values}`;
@@ -357,7 +357,7 @@ export class GobbyUser {
   }
 
   /** Puts an ephemeral key or one with a time to live, or compacts the history. */
-  *#passing(): Steps<void> {
+  *#expiringCalls(): Steps<void> {
     const { random, name } = this.#options;
     const value = `${name}.${++this.#values}`;
     const turn = random();

@@ -9,7 +9,7 @@ import { namesOf } from "../suite.ts";
 import { kvsAgents, kvsGrid } from "./scenario.ts";
 
 /** The low 24 bits of a session's number are random, so transcripts divide it by this. */
-const lots = 2 ** 24;
+const sessionRandomRange = 2 ** 24;
 
 /** The built-in cast `kvs`. */
 export const kvsCast: Cast = defineCast({
@@ -28,7 +28,7 @@ export const kvsCast: Cast = defineCast({
 function formatMessage(
   { type: _, origin, session, request, key, value, outcome }: AnyMessage,
 ): string {
-  const mark = `${origin}/${Math.floor(Number(session) / lots)}/${request}`;
+  const mark = `${origin}/${Math.floor(Number(session) / sessionRandomRange)}/${request}`;
   if (outcome !== undefined) return `${mark} ${formatKind(fieldsOf(outcome))}`;
   return [mark, key, value].filter((word) => word !== undefined).join(" ");
 }
@@ -43,7 +43,10 @@ type ShownRecord = {
 
 function formatRecord(record: Json): string {
   const { key, value, session, mark } = record as ShownRecord;
-  if (key === undefined) return formatFields({ session: Math.floor(Number(session) / lots) });
-  const by = mark && ` for ${mark.origin}/${Math.floor(mark.session / lots)}/${mark.request}`;
+  if (key === undefined) {
+    return formatFields({ session: Math.floor(Number(session) / sessionRandomRange) });
+  }
+  const by = mark &&
+    ` for ${mark.origin}/${Math.floor(mark.session / sessionRandomRange)}/${mark.request}`;
   return `put ${key} ${value}${by ?? ""}`;
 }

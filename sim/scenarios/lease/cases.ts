@@ -93,32 +93,36 @@ function* stepsOfCase(
 }
 
 /** Makes one case for this number of nodes, such as `lease-3-drop`. */
-function leaseCaseOf(nodes: number, name: string, told: Case): Scenario {
+function leaseCaseOf(nodes: number, name: string, testCase: Case): Scenario {
   const agents = namesOf("n", nodes);
   const attrs = { nodes: agents, ...times };
   return defineScenario({
     name: `lease-${nodes}-${name}`,
-    doc: `A lease of ${nodes} nodes: ${told.doc}.`,
+    doc: `A lease of ${nodes} nodes: ${testCase.doc}.`,
     sizes: { nodes: [nodes, nodes] },
     grid: () => gridOf(agents, (id) => ({ type: "lease_node", box: boxOf(id), attrs })),
     definitions: [leaseNode],
     // Only the faults that the case names happen.
-    spares: faultNames.filter((kind) => kind !== "loss" || told.loss === undefined),
-    ...told.loss === undefined ? {} : { loss: told.loss },
+    spares: faultNames.filter((kind) => kind !== "loss" || testCase.loss === undefined),
+    ...testCase.loss === undefined ? {} : { loss: testCase.loss },
     exposure: () => ({ quorum: mostOf(agents.map(boxOf)) }),
     safetyMs: [60_000, 60_000],
     play(stage) {
       const watch = new LeaseWatch(stage, attrs);
       return {
         committed: () => watch.acquired,
-        done: runSteps(stage.world, 1, stepsOfCase(stage, told, agents, watch)),
+        done: runSteps(stage.world, 1, stepsOfCase(stage, testCase, agents, watch)),
         core: () => stage.world.grid.boxes,
       };
     },
-    sometimes: ["note.lease.acquired", "note.lease.renewed", ...told.kills ? ["owner killed"] : []],
+    sometimes: [
+      "note.lease.acquired",
+      "note.lease.renewed",
+      ...testCase.kills ? ["owner killed"] : [],
+    ],
   });
 }
 
 export const leaseCases: readonly Scenario[] = [3, 5, 7].flatMap((nodes) =>
-  Object.entries(cases).map(([name, told]) => leaseCaseOf(nodes, name, told))
+  Object.entries(cases).map(([name, testCase]) => leaseCaseOf(nodes, name, testCase))
 );

@@ -4,7 +4,7 @@ import { type LeaseRules, leaseRules } from "../../../agents/lease/rules.ts";
 import { explore } from "../../../tests/rigs/explore.ts";
 import { withAgents } from "../../../tests/rigs/with_agents.ts";
 import type { BoxState } from "../../explore/state.ts";
-import { choicesOf } from "../../explore/whole.ts";
+import { choicesOf } from "../../explore/grid_state.ts";
 import { leaseSubject as subject } from "./explore.ts";
 import { boxId } from "../../world/plain_grid.ts";
 import { slow, verySlow } from "../../../tests/rigs/slow.ts";

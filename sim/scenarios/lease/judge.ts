@@ -256,7 +256,7 @@ export class LeaseWatch {
     if (!votingTypes.has(message.type)) return;
     const { ballot, answer, accepted, leaseMs } = message;
     if (message.type === "proposeRequest") {
-      return this.#limit(box, ballot as Ballot, Number(leaseMs), atUs);
+      return this.#recordLimit(box, ballot as Ballot, Number(leaseMs), atUs);
     }
     const isOpen = fieldsOf(answer).kind === "open";
     if (!isOpen && accepted !== true) return;
@@ -293,7 +293,7 @@ export class LeaseWatch {
    * before any acceptor can, and the timer must end first even if the owner's clock is slow and the
    * acceptor's is fast.
    */
-  #limit(box: string, ballot: Ballot, leaseMs: number, atUs: number): void {
+  #recordLimit(box: string, ballot: Ballot, leaseMs: number, atUs: number): void {
     const countedMs = leaseMs * (1 - this.#drift) / (1 + this.#drift);
     this.#limits.getOrInsert(keyOf(ballot), this.#world.clock(box).now(atUs) + countedMs);
   }

@@ -19,7 +19,7 @@ import type { World } from "../../world/world.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import { LeaseWatch } from "./judge.ts";
 import { pauseMsMax } from "../../../agents/lease/proposer.ts";
-import { type Awaited, late, type Steps } from "../steps.ts";
+import { type Condition, late, type Steps } from "../steps.ts";
 
 /**
  * The drift of clocks, indexed by the size `drift`. The maximum is far more than that of real
@@ -318,7 +318,7 @@ function* stepsAfterFaults(
  * whether all are done.
  */
 function runStepsByEvents({ world, count }: Stage<keyof LeaseSizes>, steps: Steps): () => boolean {
-  let awaited: Awaited | undefined;
+  let awaited: Condition | undefined;
   let ended = false;
   // Take the next step in an event of its own, since an observer may be called in the middle of a
   // box's step.

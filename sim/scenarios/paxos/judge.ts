@@ -78,7 +78,7 @@ function showStamp({ epoch, ballot }: Stamp): string {
 }
 
 /** Whether an answer grants this leader's ballot, and not an equal ballot of another epoch. */
-function isConsent(
+function grantsBallot(
   { leader, application }: PaxosState,
   { epoch, ballot, asked }: Stamp & { readonly asked: Ballot },
 ): boolean {
@@ -232,7 +232,7 @@ export class PaxosWatch {
     if (leader === undefined || poll === undefined || poll.answered.has(acceptor)) return;
     const isOfEpoch = epoch === application?.configuration.epoch;
     const mayCount = slot === undefined
-      ? isConsent(state, answer)
+      ? grantsBallot(state, answer)
       : isOfEpoch && this.#disks.holds(acceptor, slot, leader.ballot);
     if (mayCount) return;
     if (isOfEpoch && isSameBallot(ballot, leader.ballot)) this.#count("late refusal");
@@ -256,7 +256,7 @@ export class PaxosWatch {
     const state = this.group.member(agent);
     const scout = state?.leader?.scout;
     // The scout ignores any other answer, which `#expectRefusal` checks.
-    if (state === undefined || scout === undefined || !isConsent(state, report)) return;
+    if (state === undefined || scout === undefined || !grantsBallot(state, report)) return;
     const { until, pvalues } = report;
     const wanted = pvalues.map(({ slot, ballot }) => {
       const known = scout.pvalues.get(slot)?.ballot ?? bottom;
@@ -382,7 +382,7 @@ export class PaxosWatch {
 // the new leader proposes the value of the latest ballot in each slot. A wrong choice seldom does
 // visible harm, since a reported value has seldom been chosen, so the choice itself is checked.
 
-const nothing = JSON.stringify([]);
+const emptyValue = JSON.stringify([]);
 
 interface Report {
   /**
@@ -440,7 +440,7 @@ export class PaxosReports {
     for (let slot = decided + 1; slot <= leader.adoptedTop; slot++) {
       const value = leader.commanders.get(slot)?.value ?? leader.adopted.get(slot) ?? [];
       const proposed = JSON.stringify(value);
-      const wanted = pvalues.get(slot)?.value ?? nothing;
+      const wanted = pvalues.get(slot)?.value ?? emptyValue;
       if (proposed === wanted) continue;
       this.#violated(
         `${agent} proposes ${proposed} in slot ${slot}, where acceptors had ${wanted} of the latest ballot`,

@@ -203,22 +203,22 @@ const sumOf = (issued: ReadonlyMap<number, number>) =>
 
 /** Makes one case for this number of nodes, such as `paxos-3-normal`. */
 function paxosCaseOf(nodes: number, name: keyof typeof cases): Scenario {
-  const told: Case = cases[name](nodes);
+  const testCase: Case = cases[name](nodes);
   return defineScenario({
     name: `paxos-${nodes}-${name}`,
-    doc: `Multi-Paxos of ${nodes} nodes: ${told.doc}.`,
+    doc: `Multi-Paxos of ${nodes} nodes: ${testCase.doc}.`,
     sizes: { nodes: [nodes, nodes] },
-    grid: (sizes) => caseGrid(sizes.nodes, told),
+    grid: (sizes) => caseGrid(sizes.nodes, testCase),
     definitions: [paxosReplica, paxosClient, paxosController],
-    ...told.climate,
+    ...testCase.climate,
     // Only the faults that the case names happen.
-    spares: faultNames.filter((kind) => kind !== "loss" || told.climate?.loss === undefined),
-    safetyMs: [2 * told.withinMs, 2 * told.withinMs],
+    spares: faultNames.filter((kind) => kind !== "loss" || testCase.climate?.loss === undefined),
+    safetyMs: [2 * testCase.withinMs, 2 * testCase.withinMs],
     play(stage) {
       const issued = new Map<number, number>();
       return {
         committed: () => sumOf(issued),
-        done: runSteps(stage.world, 10, stepsOfCase(stage, told, issued)),
+        done: runSteps(stage.world, 10, stepsOfCase(stage, testCase, issued)),
       };
     },
     sometimes: ["note.paxos.leads", "note.paxos.committed", "note.paxos.dumped"],

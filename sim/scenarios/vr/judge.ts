@@ -70,7 +70,7 @@ export class VrWatch {
   /** By replica, the epoch and the view that its disk had when it started. */
   readonly #started = new Map<string, Term>();
   /** The replica that has just received a `startEpoch`, and that epoch. */
-  #told: { readonly agent: string; readonly epoch: number } | undefined;
+  #startEpoch: { readonly agent: string; readonly epoch: number } | undefined;
   readonly #seen = new Map<string, Seen>();
   readonly #unsynced = new Unsynced();
   readonly #world: World;
@@ -95,7 +95,7 @@ export class VrWatch {
   }
 
   #onEvent(event: WorldEvent): void {
-    this.#judgeTold();
+    this.#judgeStartEpoch();
     if (event.kind === "mail") this.#onMail(event);
     else if (event.kind === "disk" && event.bytesMax === "lost") {
       this.#promises.forget(this.group.agentOn(event.box) ?? "", event.atUs);
@@ -156,7 +156,9 @@ export class VrWatch {
     this.#promises.judgeMail(mail);
     const { envelope: { from, to, message }, fate } = mail;
     if (fate !== "delivered") return;
-    if (message.type === "startEpoch") this.#told = { agent: to, epoch: Number(message.epoch) };
+    if (message.type === "startEpoch") {
+      this.#startEpoch = { agent: to, epoch: Number(message.epoch) };
+    }
     if (message.type !== "doViewChange") return;
     this.#logs.voted(from, vrProtocol.doViewChange.parse(message));
   }
@@ -165,10 +167,10 @@ export class VrWatch {
    * Section 7.1.1: checks that a replica which was told of a later epoch has left its own. This
    * runs at the next event, when it has handled the message.
    */
-  #judgeTold(): void {
-    if (this.#told === undefined) return;
-    const { agent, epoch } = this.#told;
-    this.#told = undefined;
+  #judgeStartEpoch(): void {
+    if (this.#startEpoch === undefined) return;
+    const { agent, epoch } = this.#startEpoch;
+    this.#startEpoch = undefined;
     const state = this.group.member(agent);
     const own = state?.durable.epoch ?? epoch;
     // A replica with entries still to execute is excused, since one of them may end its epoch.
@@ -463,17 +465,17 @@ export class VrPromises {
       }
       votes.set(view, Math.min(votes.get(view) ?? Infinity, sentAtUs));
       for (const [earlier, atUs] of acknowledgements) {
-        if (earlier < view && atUs > sentAtUs) this.#break(from, earlier, view);
+        if (earlier < view && atUs > sentAtUs) this.#failPromise(from, earlier, view);
       }
     } else {
       acknowledgements.set(view, Math.max(acknowledgements.get(view) ?? 0, sentAtUs));
       for (const [later, atUs] of votes) {
-        if (later > view && atUs < sentAtUs) this.#break(from, view, later);
+        if (later > view && atUs < sentAtUs) this.#failPromise(from, view, later);
       }
     }
   }
 
-  #break(agent: string, view: number, voted: number): never {
+  #failPromise(agent: string, view: number, voted: number): never {
     return this.#violated(
       `${agent} acknowledges in view ${view}, after it has voted for view ${voted}`,
     );

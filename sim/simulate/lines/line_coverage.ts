@@ -58,7 +58,7 @@ export class LineCoverage implements Rewriter {
   readonly #rewritten = new Map<string, Module | string>();
   readonly #modules: Module[] = [];
   readonly #hits = new Map<string, number>();
-  readonly #news: [string, number][] = [];
+  readonly #newHits: [string, number][] = [];
 
   /**
    * Loads a grid, and finds its modules.
@@ -141,7 +141,7 @@ export class LineCoverage implements Rewriter {
 
   /** The hits since the last call, for another process to add. */
   takeNews(): Hits {
-    return this.#news.splice(0);
+    return this.#newHits.splice(0);
   }
 
   add(hits: Hits): void {
@@ -197,7 +197,7 @@ export class LineCoverage implements Rewriter {
         const key = by === 0 ? undefined : keyOf(site);
         if (key === undefined || (by & ~(this.#hits.get(key) ?? 0)) === 0) continue;
         this.add([[key, by]]);
-        this.#news.push([key, by]);
+        this.#newHits.push([key, by]);
       }
     }
   }

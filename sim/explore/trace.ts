@@ -3,12 +3,12 @@
 
 import { withoutTags } from "../../core/contract/tags.ts";
 import { type BoxEvent, describeEvent, type Mail, type WorldEvent } from "../world/event.ts";
-import type { BoxStep, Luck } from "./state.ts";
+import type { BoxStep, DrawMode } from "./state.ts";
 
 /** An event without its timestamp. */
 type Untimed<E = WorldEvent> = E extends WorldEvent ? Omit<E, "atUs"> : never;
 
-export class Telling {
+export class Trace {
   readonly lines: string[] = [];
   /** The events for a diagram, in which each step takes a millisecond. */
   readonly events: WorldEvent[] = [];
@@ -17,9 +17,9 @@ export class Telling {
   readonly #sentAtUs = new Map<number, number[]>();
 
   /** Begins the next step of the path. */
-  begin(luck: Luck): void {
+  begin(drawMode: DrawMode): void {
     this.#atUs += 1000;
-    const drawn = luck === "usual" ? "" : `, in which random numbers are ${luck}`;
+    const drawn = drawMode === "usual" ? "" : `, in which random numbers are ${drawMode}`;
     this.lines.push(`step ${this.#atUs / 1000}${drawn}`);
   }
 

@@ -7,7 +7,7 @@ import { at, Numbered } from "./numbered.ts";
 import type { BoxState, ExploredBox } from "./state.ts";
 
 /** A message between boxes. Equal messages are the same object. */
-export interface Letter {
+export interface Packet {
   readonly id: number;
   readonly envelope: Envelope;
 }
@@ -24,8 +24,8 @@ export interface Seen {
  */
 interface Queue {
   readonly id: number;
-  readonly letters: readonly Letter[];
-  readonly with: Map<Letter, Queue>;
+  readonly packets: readonly Packet[];
+  readonly with: Map<Packet, Queue>;
   /** The queues with one message removed, by that message's index. */
   readonly without: Queue[];
 }
@@ -38,7 +38,7 @@ const timePlace = 5;
 const boxesPlace = 6;
 
 /** The state that an exploration is in. To go to another one, copy its row to `row`. */
-export class Whole {
+export class GridState {
   readonly row: Int32Array;
   readonly memories = new Numbered<string, Seen>();
   readonly #boxes: readonly ExploredBox[];
@@ -93,31 +93,31 @@ export class Whole {
 
   /** How many messages are in flight on link `from * boxes + to`. */
   inFlight(link: number): number {
-    return this.#queue(link).letters.length;
+    return this.#queue(link).packets.length;
   }
 
-  post(link: number, letter: Letter): void {
+  post(link: number, packet: Packet): void {
     const queue = this.#queue(link);
-    const longer = queue.with.get(letter) ??
-      queue.with.getOrInsert(letter, this.#queueOf([...queue.letters, letter]));
+    const longer = queue.with.get(packet) ??
+      queue.with.getOrInsert(packet, this.#queueOf([...queue.packets, packet]));
     this.row[this.#linksPlace + link] = longer.id;
   }
 
   /** Takes a message off its link. */
-  takeLetter(link: number, index: number): Letter {
-    const { letters, without } = this.#queue(link);
-    const shorter = without[index] ??= this.#queueOf(letters.toSpliced(index, 1));
+  takePacket(link: number, index: number): Packet {
+    const { packets, without } = this.#queue(link);
+    const shorter = without[index] ??= this.#queueOf(packets.toSpliced(index, 1));
     this.row[this.#linksPlace + link] = shorter.id;
-    return at(letters, index);
+    return at(packets, index);
   }
 
   #queue(link: number): Queue {
     return this.#queues.get(this.row[this.#linksPlace + link]);
   }
 
-  #queueOf(letters: readonly Letter[]): Queue {
-    const key = letters.map(({ id }) => id).join();
-    return this.#queues.intern(key, (id) => ({ id, letters, with: new Map(), without: [] }));
+  #queueOf(packets: readonly Packet[]): Queue {
+    const key = packets.map(({ id }) => id).join();
+    return this.#queues.intern(key, (id) => ({ id, packets, with: new Map(), without: [] }));
   }
 }
 
@@ -127,7 +127,7 @@ export type Choice =
   | { readonly kind: "timer" | "crash" | "start"; readonly box: number };
 
 /** Everything that may happen next, if the boxes `victims` may crash. */
-export function choicesOf(state: Whole, victims: readonly string[], reorder = false): Choice[] {
+export function choicesOf(state: GridState, victims: readonly string[], reorder = false): Choice[] {
   const { us = 0 } = state;
   const boxes = state.boxes();
   const choices: Choice[] = [];

@@ -7,14 +7,14 @@ import type { Mail, WorldEvent } from "../../world/event.ts";
 import type { GobbyLog } from "./log.ts";
 import type { GobbyStage } from "./stage.ts";
 
-type GobbyTalkOptions = GobbyStage & { readonly log: GobbyLog };
+type GobbyMessagesOptions = GobbyStage & { readonly log: GobbyLog };
 
-export class GobbyTalk {
-  readonly #options: GobbyTalkOptions;
+export class GobbyMessages {
+  readonly #options: GobbyMessagesOptions;
   /** By client and watch: each value of the next revision that the watch needed, and since when. */
   readonly #watches = new Map<string, { readonly next: number; readonly atUs: number }[]>();
 
-  constructor(options: GobbyTalkOptions) {
+  constructor(options: GobbyMessagesOptions) {
     this.#options = options;
     options.world.observe((event) => this.#onEvent(event));
   }
