@@ -146,7 +146,10 @@ function distinct(values: readonly Json[]): Json[] {
   return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
 }
 
-/** Names the one field in which an answer differs from all possible ones, if there is one. */
+/**
+ * Describes how an answer differs from all possible ones. If only one field differs, it names that
+ * field.
+ */
 export function compareAnswers(
   possible: readonly Json[],
   seen: Json,
@@ -199,7 +202,7 @@ function show(value: Json, all: readonly Json[] = [value]): string {
   return shortenerOf(all.map((each) => JSON.stringify(each)), valueCut)(JSON.stringify(value));
 }
 
-/** A wrong answer as a line. */
+/** Describes a wrong answer in one line. */
 export function describeWrongAnswer({ call, expected, seen }: WrongAnswer): string {
   return `For ${show(call.operation)} of ${call.client}: expected ${expected}, got ${seen}`;
 }

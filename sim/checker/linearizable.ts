@@ -26,10 +26,10 @@ export interface CheckLimits {
   readonly shrinkStepsMax?: number;
 }
 
-/** About ten seconds of searching. */
+/** The default limit of steps, which take about ten seconds. */
 export const stepsMaxDefault = 100_000_000;
 
-/** About half a gigabyte. */
+/** The default limit of configurations, which take about half a gigabyte. */
 export const configurationsMaxDefault = 3_000_000;
 
 /**

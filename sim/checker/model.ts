@@ -130,7 +130,7 @@ const counterCall = (operation: Json): CounterOperation => operation as CounterO
 
 type Value = string | null;
 
-/** The next state, and the result. */
+/** What a model's `apply` returns: the next state, and the result. */
 export type Applied<S> = ReturnType<Model<S>["apply"]>;
 
 function applyToValue(found: Value, call: KvOperation): Applied<Value> {
@@ -201,7 +201,7 @@ export const kvModel: Model<string> = {
   passage: (operation, result) => kvPassage(kvCall(operation), result),
 };
 
-/** The counter machine. */
+/** The model of the built-in counter machine. */
 export const counterModel: Model<string> = {
   initial: () => "0",
   apply(encoded, operation) {

@@ -25,7 +25,7 @@ export interface Sample {
   readonly fields: ReadonlyMap<string, IndexedFields>;
 }
 
-/** A list or a count that is under way. */
+/** A query for a list or a count that is under way, with the samples to check it against. */
 export interface Reading {
   readonly query: Filter & { readonly orderBy?: Ordering; readonly by?: string };
   readonly samples: Sample[];

@@ -36,7 +36,7 @@ function uncommittedKeysOf({ host, isCommitted }: Runner): string[] {
   ) => [...host.instanceOf(id)?.data?.entities.changedStates.keys() ?? []]);
 }
 
-/** A filter by some fields of one entity, and often an order. */
+/** Draws a query: a filter by some fields of one entity, and often an order. */
 function drawQuery(
   random: Random,
   all: readonly IndexedFields[],

@@ -41,7 +41,7 @@ function firstDue(world: World, runners: readonly Runner[]): number {
     .reduce((first, at) => Math.min(first, at), Infinity);
 }
 
-/** A copy of a view, with clocks that are behind by `byMs()`. */
+/** A copy of a view, whose clocks are set back by `byMs()`. */
 function earlier(view: View, byMs: () => number): View {
   return {
     get now() {

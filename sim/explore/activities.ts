@@ -86,7 +86,7 @@ export function portsIn(
   };
 }
 
-/** Each way in which an attempt may end next. */
+/** The moves that end an attempt: one for each attempt and each way in which it may end. */
 export function nextAttempts(
   outside: Outside,
   standIns: StandIns,

@@ -43,7 +43,7 @@ export interface Bounds {
    * 0.
    */
   readonly draws?: number;
-  /** The longest path. */
+  /** The most steps on a path. */
   readonly depth: number;
   /** The most states to visit before giving up. */
   readonly states: number;

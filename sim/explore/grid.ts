@@ -195,7 +195,7 @@ function gridJudge(
   };
 }
 
-/** The calls that the model cannot explain; undefined if it explains all. */
+/** Describes the calls that the model cannot explain; undefined if it explains all. */
 function validateHistory(
   history: readonly Call[],
   model: Model<unknown>,

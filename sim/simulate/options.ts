@@ -53,7 +53,7 @@ export interface Settings {
   readonly demand: Demand;
 }
 
-/** What must have been tested. */
+/** What the runs must test, from `failOnUntested` and `acceptUntested`. */
 export interface Demand {
   readonly kinds: readonly UntestedKind[];
   /**

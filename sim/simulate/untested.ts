@@ -1,5 +1,5 @@
-// What the runs of a grid have not tested: the lines of handlers that never ran, and the requests that never changed
-// anything. It adds them to the advice, and can object to them.
+// Reports what a grid's runs have not tested: lines of handlers that never ran, and requests that
+// never changed anything. They are added to the advice, and fail the search if the user asks.
 
 import { dirname, isAbsolute, relative, resolve } from "@std/path";
 import { realPath } from "../../box/plugins/project.ts";
@@ -17,25 +17,26 @@ import { withWrappedChecks } from "./load.ts";
 
 type IsReached = (mark: string) => boolean;
 
-/** The comment that accepts its line. */
+/** Matches the comment `ovid: untested`, which allows its line to stay untested. */
 const acceptingComment = /\/[/*]\s*ovid: untested\b/;
 
-/** The scenario of a grid whose lines are counted, and what its runs have left out. */
+/** A grid's scenario with line coverage, and reports of what its runs have not tested. */
 export class Untested {
   readonly scenario: Scenario;
-  /** Each run must go through its `during`. */
+  /** Wrap each run in `coverage.during`, or its lines are not counted. */
   readonly coverage: LineCoverage;
   readonly #parts: GridSimulation;
   readonly #folder: string;
 
-  /** @param path The path of the grid file. Files are named from its folder. */
+  /** @param path The path of the grid file. Reports name files relative to its folder. */
   constructor(path: string, parts: GridSimulation, coverage: LineCoverage) {
     this.coverage = coverage;
     this.#parts = parts;
     this.#folder = dirname(resolve(path));
-    // An invariant or a stand-in may call a function of an agent's module, which does not test the agent.
+    // Exclude the lines that invariants and stand-ins run: calling a function of an agent's module
+    // does not test the agent.
     const plain = gridScenario(withWrappedChecks(parts, (functions) => coverage.apart(functions)));
-    // The probe of a protocol tests nothing, so it runs now, while no lines are counted.
+    // Detecting a protocol runs handlers without testing them, so do it before lines are counted.
     plain.protocol?.();
     this.scenario = defineScenario({
       ...plain,
@@ -70,7 +71,10 @@ export class Untested {
     return missing.length === 0 ? undefined : missing.join(" ");
   }
 
-  /** What the runs have left out against a demand, if anything. `option` is the one that accepts it. */
+  /**
+   * Describes what the demand requires and the runs have not tested, if anything. `option` names
+   * the option that lists exceptions.
+   */
   objection({ kinds, accepted }: Demand, isReached: IsReached, option: string): string | undefined {
     const ranges = accepted.map(parseAccepted);
     const unrun = this.#unrun((file) => {
@@ -128,7 +132,7 @@ export class Untested {
   }
 }
 
-/** The lines of `FILE` or `FILE:FIRST-LAST`. The name of a request stays whole. */
+/** Parses `FILE`, `FILE:LINE` or `FILE:FIRST-LAST`. The name of a request parses like `FILE`. */
 function parseAccepted(text: string): { name: string; first: number; last: number } {
   const [, name = text, first, last = first] = /^(.+):(\d+)(?:-(\d+))?$/.exec(text) ?? [];
   return {

@@ -40,7 +40,7 @@ export interface GobbyGridOptions {
   readonly clients: number;
   /** The type of the replicas: `vr_replica` or `paxos_member`. */
   readonly engine: string;
-  /** Whether it is the very first start of the group. */
+  /** Whether this is the grid for the very first start of the group. */
   readonly isFirst: boolean;
   /** Whether the master reads from the replica on its own box; default true. */
   readonly readsLocally?: boolean;

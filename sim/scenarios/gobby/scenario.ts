@@ -82,7 +82,7 @@ const sizes = {
 
 type GobbySizes = Sizes<keyof typeof sizes>;
 
-/** How many increments each user must get done once the faults are over. */
+/** How many increments each user must complete once the faults are over. */
 const incrementsAfterFaults = 2;
 
 /**

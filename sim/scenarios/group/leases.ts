@@ -9,7 +9,7 @@ import type { Grant, GroupState } from "../../../agents/group/step.ts";
 import type { Configuration } from "../../workload/replicated.ts";
 import type { World } from "../../world/world.ts";
 
-/** What the judge asks a protocol about the state of a replica. */
+/** How `LeaseWatch` reads a replica's state in one protocol. */
 export interface Leadership<S> {
   /** The configuration in which the replica leads; undefined if it does not lead. */
   leads(state: S, agent: string): Configuration | undefined;

@@ -412,7 +412,7 @@ export function playGroup(
   };
 }
 
-/** What every protocol must reach, see `Scenario.sometimes`. */
+/** The marks that the runs of every protocol must reach: see `Scenario.sometimes`. */
 export const groupMarks = [
   "tenth part of a checkpoint",
   "concurrent calls",

@@ -32,7 +32,7 @@ const sizes = {
   /** How many nodes want the lease from their start. */
   contenders: [2, 7],
   lease: [20, 200],
-  /** By how much the maximum lease is longer than the lease. */
+  /** By how many ms the maximum lease is longer than the lease. */
   spare: [0, 50],
   /**
    * When the owner renews, in percent of the lease. In some runs that is too late, so all nodes

@@ -220,7 +220,7 @@ export class VrWatch {
       this.#judgePrimary(agent, state);
       this.#judgeAcknowledged(agent, state);
     }
-    // A primary that crashes before its disk knows of the view may begin it again, with another
+    // A primary that crashes before its view is synced may begin it again, with another
     // log.
     if (seen.unsyncedPlaces > 0) return;
     if (seen.isPrimary) this.#logs.leads(agent, state);

@@ -39,7 +39,7 @@ export class ModuleCopies implements Disposable {
   readonly #resolver = new Resolver();
   /** The copies, by the paths of their originals. */
   readonly #copies = new Map<string, Copy>();
-  /** The files whose copies are not rewritten. */
+  /** The files that are copied without probes, such as invariants. */
   readonly #others = new Set<string>();
   /** Serializes the imports, since module hooks are global to the process. */
   #imports: Promise<unknown> = Promise.resolve();
