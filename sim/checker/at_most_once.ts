@@ -4,7 +4,7 @@
 
 /**
  * Describes the first operation that was executed more often than requested, with its positions in
- * `executed`; undefined if there is none.
+ * `executed`; undefined if none was.
  *
  * @param executed What one log or store has executed, in order, under names that the scenario
  * chooses.

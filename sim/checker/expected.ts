@@ -70,7 +70,7 @@ class Orders<S> {
   }
 
   /**
-   * Finds the first answer that no order gives; undefined if there is none, or the steps run out.
+   * Finds the first answer that no order gives; undefined if all fit, or the steps run out.
    */
   follow(calls: readonly Call[]): Pick<WrongAnswer, "call" | "possible"> | undefined {
     const model = this.#model;

@@ -40,7 +40,7 @@ export interface RigOptions<S = unknown> {
 
 /** A request that a rig has delivered. */
 export interface RigRequest {
-  /** The answer or failure for the latest copy of the request; undefined while there is none. */
+  /** The answer or failure for the latest copy of the request; undefined until one arrives. */
   readonly answer: AnyMessage | undefined;
   /** Delivers the request again, as a client's retry does. */
   repeat(): void;

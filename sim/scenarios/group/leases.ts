@@ -98,7 +98,7 @@ export class LeaseWatch<S extends GroupState> {
     const { epochOf, hasLeft } = this.#leadership;
     for (const other of this.#leaders) {
       const leader = other === agent ? undefined : this.#member(other);
-      // `hasLeft` may be true for a leader of an earlier epoch, but that one has replaced nobody.
+      // `hasLeft` may be true for a leader of an earlier epoch, which replaces no later one.
       if (leader === undefined || epochOf(state) < epochOf(leader)) continue;
       if (hasLeft(state, leader)) this.#replaced.add(other);
     }
