@@ -23,7 +23,7 @@ export const activityOptionChecks: Readonly<Record<ActivityOption, OptionCheck>>
   queue: validateQueue,
 };
 
-/** Returns the first mistake in the options of one activity; undefined if there is none. */
+/** Returns the first mistake in the options of one activity; undefined if all are valid. */
 export function validateActivityOptions(options: object): string | undefined {
   for (const [option, value] of Object.entries(options)) {
     const check = ownValue<OptionCheck>(activityOptionChecks, option);

@@ -182,7 +182,7 @@ function blame(scenario: Scenario, trial: Trial, result: Result): Result | undef
 }
 
 /**
- * Returns the read that changes the events `usual` when it alone is varied. If there is none,
+ * Returns the read that changes the events `usual` when it alone is varied. If no single read does,
  * returns the suspects, the latest first.
  */
 function findCulprits(

@@ -15,8 +15,8 @@ export interface Protocol {
   /** How many events a run without faults has in a virtual millisecond. */
   readonly eventsPerMs: number;
   /**
-   * The boxes of the peers, which are agents of one type that talk to each other; undefined if
-   * there are none.
+   * The boxes of the peers, which are agents of one type that talk to each other; undefined if the
+   * protocol has no peers.
    */
   readonly peers: Cluster | undefined;
   /** The types of the messages that the peers send each other. */

@@ -146,7 +146,7 @@ export interface Rounds {
   readonly isDue: boolean;
   /** Enables the rounds. It is called when the faults end, unless the run is a rehearsal. */
   allow(): void;
-  /** Begins the next round. Returns false if there is none. */
+  /** Begins the next round. Returns false after the last one. */
   beginNext(): boolean;
 }
 
@@ -173,7 +173,7 @@ export interface Play {
   awaitedSubject?(): string | undefined;
   /**
    * Describes the activities and durable questions that are still pending, for the error if they do
-   * not end in time; undefined if there are none.
+   * not end in time; undefined if all have ended.
    */
   pending?(): string | undefined;
   /**
