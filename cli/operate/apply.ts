@@ -72,10 +72,10 @@ Without certificates, run this on the machine of the boxes. With them, the clien
       );
       void leave(code);
     });
-    // Agents run in the rehearsal.
+    // The change is rehearsed with the user's agents, whose output would clutter the terminal.
     using _muted = muteAgents();
     try {
-      // One file that is named twice has been edited in place.
+      // If both operands name one file, it was edited in place, and no file has the old version.
       const from = resolve(path) === resolve(newPath) ? undefined : await requireGrid(path, call);
       const to = await requireGrid(newPath, call);
       hasKeys = to.grid.security !== undefined;

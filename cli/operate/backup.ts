@@ -44,7 +44,8 @@ With certificates, the client must have the right to control.`,
     const keepMs = readDuration(call, "keep");
     const waitMs = readDuration(call, "wait");
     const file = await checkGridFile("back up", path, readGridOptions(call));
-    // A supervisor may restart a continuous backup during a change, when the file lacks the boxes that are to leave.
+    // A supervisor may restart a continuous backup during a change of the grid. The file then lacks
+    // the boxes that are leaving, so add those that --at names.
     const checked = everyMs === undefined
       ? file
       : { ...file, grid: withBoxesOfAt(call, file.grid) };

@@ -24,7 +24,7 @@ function linesOf(heading: string, failures: readonly FailureCount[]): string[] {
   return lines.length === 0 ? [] : [heading, ...lines.map(printable)];
 }
 
-/** The lines about what was erased and what was kept, with the commands that deal with the latter. */
+/** The lines about the failures that were erased and kept, with commands for the kept ones. */
 export function describeFailures(call: Call, failures: readonly FailureCount[]): string[] {
   const erased = failures.filter(({ verdict }) => verdict === "erased");
   const kept = failures.filter(({ verdict }) => verdict !== "erased");

@@ -1,5 +1,6 @@
-// Turns the dates in an operator's filter into milliseconds. An index declares no types, and a field
-// may hold dates as strings or as seconds, so the agent is first asked whether it holds such times.
+// Converts the dates in an operator's filter to milliseconds. An index declares no types, and a
+// field may hold dates as strings or as seconds, so the agent is first asked whether the field
+// holds milliseconds.
 
 import type { AgentClient } from "../../client/agent_client.ts";
 import { fillPage } from "../../client/pages.ts";
@@ -20,14 +21,14 @@ export type HasTimes = (field: string) => Promise<boolean>;
 const isRefusal = (error: unknown, code: string): boolean =>
   error instanceof OperationError && error.code === code;
 
-/** Asks an agent about each field once. */
+/** Returns a function that asks an agent whether a field holds times, and caches the answer. */
 export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: AbortSignal): HasTimes {
   const hasAny = async (where: Where) => {
     const page = await fillPage(
       { where, limit: 1 },
       (step): Promise<Page<EntitySummary>> =>
         client.inspect("ovid.list", step, { signal }).catch((error) => {
-          // An agent that takes nothing from clients can be listed only with the right to control.
+          // An agent that is closed to clients forbids `ovid.list`, so try the operator's list.
           if (!isRefusal(error, "forbidden")) throw error;
           return client.inspect("ovid.entities", step, { signal });
         }),
@@ -43,7 +44,7 @@ export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: Abort
         isRefusal(error, "invalid")
       );
     } catch (error) {
-      // The field is unknown, not sortable or no number. The list itself reports any mistake.
+      // The field is unknown, not sortable or not numeric. The user's own query will report that.
       if (isRefusal(error, "invalid")) return false;
       throw error;
     }
@@ -52,7 +53,7 @@ export function timeFieldsOf(client: Pick<AgentClient, "inspect">, signal: Abort
   return (field) => known.getOrInsertComputed(field, ask);
 }
 
-/** Returns a question whose filter, if it was typed as text, has numbers for dates. */
+/** Returns `question` with the dates in its filter converted to milliseconds. */
 export async function resolveDates<T extends object>(question: T, hasTimes: HasTimes): Promise<T> {
   const { where, asText }: Filter = question;
   if (where === undefined || !asText) return question;
@@ -85,7 +86,10 @@ function rangeOf(field: string, { in: values = [], ...bounds }: Operators): Oper
   return { ...gte > -Infinity && { gte: `${gte}` }, ...lt < Infinity && { lt: `${lt}` } };
 }
 
-/** A date stands for its whole day, minute or second, so that a date from a list finds its entity. */
+/**
+ * The day, minute or second that a date names. A filter matches that whole period, so that a
+ * rounded date which was copied from a list finds its entity.
+ */
 function periodOf(field: string, text: string): readonly [start: number, end: number] {
   if (/^-?\d+$/.test(text)) return [Number(text), Number(text) + 1];
   const moment = parseMoment(text);

@@ -1,5 +1,5 @@
-// `ovid dump`: prints the entities of an agent as JSON lines. A running grid is first copied to a temporary folder, so
-// that a slow reader holds up no box.
+// `ovid dump`: prints the entities of an agent as JSON lines. The data of a running grid are first
+// copied to a temporary folder, so that a slow reader holds up no box.
 
 import { tmpdir } from "node:os";
 import { join } from "@std/path";
@@ -80,7 +80,7 @@ certificates, the right to control. An entity that cannot be read is named on st
       );
     }
     if (data === undefined) return await dumpRunning(loaded, agent, call);
-    // A store whose agent its box did not know is its own owner.
+    // A backup gives a store of an unknown agent its own name as `owner`. It may be this agent's.
     const wants = ({ owner, name: store }: CopiedStore) =>
       owner === name || isPartOf(owner, name) || owner === store;
     const dump = (folder: string) => dumpFolder(agent, folder, JSON.stringify(data));
@@ -93,7 +93,7 @@ function dumpRunning(loaded: LoadedGrid, agent: DumpedAgent, call: Call): Promis
   return withDraft({ dir: tmpdir(), prefix: "ovid-dump-" }, async (draft, signal) => {
     const folder = join(draft, "data");
     await backupGrid(loaded, folder, { ...options, signal }).catch((error) => {
-      // A backup with lost rows keeps its folder. The dump names their entities when it comes to them.
+      // If rows are lost, the backup throws but keeps its folder. The dump names those entities.
       if (isFolder(folder)) return;
       if (!(error instanceof Unavailable)) throw error;
       throw new Error(
@@ -105,7 +105,7 @@ function dumpRunning(loaded: LoadedGrid, agent: DumpedAgent, call: Call): Promis
   });
 }
 
-/** @param source What errors call the folder. */
+/** @param source The folder's name in error messages. */
 async function dumpFolder(agent: DumpedAgent, folder: string, source: string): Promise<number> {
   const { id } = agent.entry;
   const refuse = (why: string) => new UsageError(`Cannot dump ${id} from ${source}: ${why}`);

@@ -5,7 +5,10 @@ import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { type PointAge, saveEveryMs } from "../../box/operator/backup/last_point.ts";
 import { inSeconds } from "./pending.ts";
 
-/** A continuous backup is overdue this long after it has missed two points. A box that crashes forgets less. */
+/**
+ * A continuous backup is overdue this long after it has missed two points. A box saves its last
+ * point only every `saveEveryMs`, so after a crash it may report an older one.
+ */
 const graceMs = 2 * saveEveryMs;
 
 export interface LastBackup extends PointAge {

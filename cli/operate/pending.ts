@@ -15,7 +15,7 @@ export type LineOf = (command: string, ...operands: string[]) => string;
 
 type Reports = readonly Pick<ReportedAgent, "agent" | "findings">[];
 
-/** How much of an error has room in a table. --json has the rest. */
+/** How many characters of an error the table shows. --json has the rest. */
 const errorLengthMax = 120;
 
 export function shortError(whole: string): string {
@@ -121,9 +121,9 @@ const issuesSchema = z.array(
 const searchedLengthMax = 2000;
 
 /**
- * An error's text with `path: message` for each issue. Stored errors are cut, so the last issue may be incomplete.
- *
- * The message of a ZodError is its issues as JSON, in which the words come last. A table has room only for the words.
+ * Rewrites the message of a ZodError, which is a JSON list of issues, as `path: message` for each
+ * issue. A table has room only for the start of an error, and the JSON has its messages last.
+ * Stored errors are truncated, so the last issue may be incomplete.
  */
 function withPlainIssues(error: string): string {
   const start = error.search(/\[\s*\{/);

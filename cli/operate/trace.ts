@@ -1,4 +1,4 @@
-// `ovid trace`: prints the mail of a running grid as it is delivered.
+// `ovid trace`: prints the messages of a running grid as they are delivered.
 
 import { cyan, dim } from "@std/fmt/colors";
 import { type TraceFilter, type TraceMessage, traceQueueMax } from "../../box/telemetry/tracing.ts";
@@ -59,7 +59,7 @@ Boxes on other machines can be traced if the grid has "security", GoOvid boxes n
     const [path = ""] = call.operands;
     const { grid, draft, problems } = await readRunningFile(path, call, false);
     if (grid === undefined) throw refused("trace", path, problems);
-    // An agent on several boxes is in the file alone; the grid has its parts.
+    // The filter may name an agent with `boxes`, which only the draft has, or one of its parts.
     const agents = [...draft.agents.keys(), ...grid.agents.keys()];
     return await followMail(grid, readFilter(agents, call), call);
   },
@@ -88,7 +88,7 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
   const printTraced = (box: BoxId, message: AnyMessage) => {
     const traced = readTraced(message);
     if (traced === undefined || left <= 0) return;
-    // Boxes of earlier releases send all mail.
+    // Boxes of earlier releases do not filter out internal messages, so do that here too.
     if (hidesParts && filter.type === undefined && isInternal(traced)) return;
     const text = call.has("json") ? asJson(box, traced, isInternal(traced)) : asLine(traced);
     if (text !== undefined) printRawOn(text);
@@ -120,12 +120,12 @@ async function followMail(grid: Grid, filter: TraceFilter, call: Call): Promise<
   return code;
 }
 
-/** What a box has told a tracer. */
+/** One event of a box's trace. */
 export type Traced =
   | { readonly kind: "mail" } & Omit<Extract<TraceMessage, { type: "trace" }>, "type">
   | { readonly kind: "missed"; readonly count: number };
 
-/** Reads what a box has told. Messages from a box are validated like everything from the wire. */
+/** Validates a message from a box as an event of its trace; undefined if it is something else. */
 export function readTraced(message: { readonly [key: string]: unknown }): Traced | undefined {
   const { type, at, from, to, mail, body, cut, id, cause, count } = message;
   if (type === "trace_missed" && typeof count === "number") return { kind: "missed", count };
@@ -144,7 +144,7 @@ function asLine(traced: Traced): string | undefined {
   const { at, from, to, mail, body } = traced;
   const time = new Date(at).toISOString().slice(11, 23);
   const [grey, blue] = wantsColour(Deno.stdout) ? [dim, cyan] : [String, String];
-  // The type is already printed in front.
+  // Remove the field `type` from the JSON, since the line already shows it.
   const rest = printable(body.replace(/^\{"type":"(?:[^"\\]|\\.)*",?/, "{"));
   const shown = rest.length > bodyColumnsMax ? `${rest.slice(0, bodyColumnsMax)}...` : rest;
   const way = printable(`${from} -> ${to}`);

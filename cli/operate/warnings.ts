@@ -203,7 +203,7 @@ function warnOfUnstored(boxes: readonly BoxStatus[]): Warning[] {
 function warnOfErrors(answers: readonly StatusAnswer[]): Warning[] {
   return [...requestsByAgent(answers)].flatMap(([agent, all]) => {
     const errors = all.reduce((sum, { errors }) => sum + errors, 0);
-    // A handler that always throws is a trouble.
+    // A handler that always throws is reported as a trouble, so it gets no warning.
     if (errors === 0 || all.some(({ throwing }) => throwing.length > 0)) return [];
     const logs = nameLogs(all.filter(({ errors }) => errors > 0));
     const text = `${agent} had ${count(errors, "handler error")} in the last minute: see ${logs}`;

@@ -1,5 +1,5 @@
-// `ovid watch`: a page that shows a running grid. Its address has a secret, so that no other user of this machine and no
-// other page can read the data of the grid, or act on it.
+// `ovid watch`: serves a page that shows a running grid. Its URL contains a secret, so that no
+// other user of this machine and no other web page can read the grid's data, or act on it.
 
 import { isSame } from "../../agents/http/guard.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
@@ -56,7 +56,7 @@ this command. Such a box ends together with this command.`,
     if (grid === undefined) throw refused("watch", path, problems);
     const access = await accessAs("operator", call, grid);
     const homes = homesOf(grid);
-    // The state of a service says more than that of the gateway in front of it.
+    // Choose the agent whose state the page shows first. A gateway's state is of little interest.
     const subject = Object.keys(homes.actors ?? {})[0] ??
       grid.agents.values().find(({ type }) => type !== "gateway")?.id ?? "";
     const program = await bundleForBrowser(`import ${JSON.stringify(programs.watch.href)}`);
@@ -81,7 +81,7 @@ this command. Such a box ends together with this command.`,
       if (what === "events") {
         const headers = {
           "content-type": "text/event-stream",
-          // An editor that forwards the port to another machine may compress, and so hold back events.
+          // Without no-transform, a port forwarder may compress the stream, which delays events.
           "cache-control": "no-store, no-transform",
         };
         return new Response(follow(access, supervisor), { headers });

@@ -1,4 +1,5 @@
-// The messages and states of a grid, for the page of `ovid watch`. Boxes are traced only while a page reads them.
+// Streams the messages and states of a grid to the page of `ovid watch`. Boxes are traced only
+// while a page reads the stream.
 
 import { processSpace } from "../../box/telemetry/tracing.ts";
 import type { Told } from "../../web/viewer/live.ts";
@@ -7,7 +8,7 @@ import type { BoxSupervisor } from "./watch_supervisor.ts";
 import { OperatorLink } from "../../admin/operator_link.ts";
 import type { GridAccess } from "../grid/access.ts";
 
-/** How much may wait for a page, in bytes. A page that reads too slowly is disconnected, and begins anew. */
+/** How many bytes may be queued for a page. A slower page is disconnected, and reconnects. */
 const waitingBytesMax = 16 << 20;
 
 /** What happens in a grid, as server-sent events, until the page is closed. */
@@ -21,7 +22,7 @@ export function follow(
     const tell = (told: Told) => {
       if (closing.disposed) return;
       controller.enqueue(encoder.encode(`data: ${JSON.stringify(told)}\n\n`));
-      // Writing to a page that is gone cancels the stream at once.
+      // If the page has disconnected, `enqueue` has just cancelled the stream.
       if (closing.disposed || (controller.desiredSize ?? 0) > 0) return;
       controller.close();
       closing.disposeAsync();
@@ -35,9 +36,9 @@ export function follow(
         hello: { trace: {}, states: true },
         up: () => tell({ kind: "up", box, at: Date.now() }),
         down(why) {
-          // The page is gone, not the box, which other pages may still control.
+          // The page has closed this link. The box is still up, and other pages may control it.
           if (closing.disposed) return;
-          supervisor.gone(box);
+          supervisor.forgetProcess(box);
           tell({ kind: "down", box, at: Date.now(), why });
         },
         receive(message) {
@@ -45,7 +46,7 @@ export function follow(
           const traced = readTraced(message);
           if (traced !== undefined) return tell({ at: Date.now(), ...traced, box });
           if (type === "trace_box" && typeof process === "number" && space === processSpace()) {
-            supervisor.came(box, process);
+            supervisor.recordProcess(box, process);
           }
           if (type !== "trace_state" || typeof agent !== "string") return;
           const states = { state: String(state), own: typeof own === "string" ? own : undefined };

@@ -67,7 +67,7 @@ function healthOfAgent(agent: string, entries: readonly AgentEntry[], up: Status
   ));
   const hasEntities = (running?: Running) => running?.findings.entities !== undefined;
   const isKeyed = shards.some(({ running }) => hasEntities(running));
-  // A new leader says nothing of its shard until it has begun to take over.
+  // A shard of a keyed agent serves only once it reports `entities`. A new leader does not yet.
   const unreached = shards.filter(({ running }) => isKeyed ? !hasEntities(running) : !running);
   const all = shards.flatMap(({ running }) => running ?? []);
   const sum = (read: (findings: Findings) => number | undefined) =>

@@ -1,4 +1,5 @@
-// Answers the questions of the page of `ovid watch`: health, traffic, entities, failing work, and actions on work, runs and entities.
+// Answers the requests of the page of `ovid watch`: health, traffic, entities, failing work, and
+// actions on work, runs and entities.
 
 import { AgentClient } from "../../client/agent_client.ts";
 import { describeOutcome, OperationError } from "../../core/messages/operation_error.ts";
@@ -26,13 +27,16 @@ export interface InspectorOptions extends GridAccess {
   readonly mayControl: boolean;
 }
 
-/** How long the search for one page, or a count, may go on. */
+/** The time limit for filling one page of a list, or for a count. */
 const searchMsMax = 20_000;
 
-/** The time between two looks for the plots. */
+/** How often the boxes' counters are sampled for the plots. */
 const sampleMs = 2000;
 
-/** Keeps a client for each agent that a page has asked about, and samples the traffic even while no page is open. */
+/**
+ * Keeps a client for each agent that a page has asked about, and samples the traffic even while no
+ * page is open.
+ */
 export class Inspector implements AsyncDisposable {
   readonly #options: InspectorOptions;
   readonly #clients = new Map<string, AgentClient>();
@@ -48,7 +52,7 @@ export class Inspector implements AsyncDisposable {
 
   async #sampleTraffic(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      // A look that fails leaves a gap in the plots. The page gets the reason when it asks for the health.
+      // A failed sample leaves a gap in the plots. The page learns why from its health request.
       const answers = await this.#look().then((look) => look.answers, () => []);
       this.#traffic.add(answers, performance.now());
       await pause(sampleMs, signal);
@@ -106,7 +110,7 @@ export class Inspector implements AsyncDisposable {
     }
   }
 
-  /** Pages that ask at the same time share one look. */
+  /** Asks the boxes for their statuses. Concurrent callers share one round of requests. */
   async #look(): Promise<Look> {
     this.#looking ??= lookAt(this.#options).finally(() => this.#looking = undefined);
     return this.#seen = await this.#looking;
@@ -230,7 +234,7 @@ function describeFailure(
   const { why, refusal } = error.reasons;
   const reason = explainUnknownRelease(error) ??
     (refusal === undefined ? why : `${asked.agent} refused: ${refusal}`);
-  // Whether a query has happened is of no interest.
+  // Only for an action does the operator need to know whether it may have taken effect.
   const text = actionOf(asked) ? `${reason}; ${describeOutcome(error.certain)}` : reason;
   if (error.code !== "forbidden") return text;
   return `${text}. Run ovid watch as the user of the boxes, without --insecure or --at; with certificates, choose another --identity`;

@@ -20,7 +20,7 @@ export async function repairRun(
   client: AgentClient,
   { agent, key, repair, choice, idempotencyKey }: Question & { type: "repair" },
 ): Promise<Answers["repair"]> {
-  // Another kind of agent may have a request named `cancel` too.
+  // Check that this is a run: an ordinary agent may also have a request named `cancel`.
   const { isRun } = await client.inspect("ovid.entity", { key });
   if (!isRun) throw new RangeError(`Agent ${agent} has no run ${quote(key)}`);
   const request = { ...requests[repair], key, ...repair === "repair" && choice };

@@ -13,7 +13,7 @@ const signals = { kill: "SIGKILL", pause: "SIGSTOP", resume: "SIGCONT" } as cons
 /** Kills, pauses and starts the boxes of a grid on this machine, for the page of `ovid watch`. */
 export class BoxSupervisor implements AsyncDisposable {
   readonly #starter: ReturnType<typeof starterOf>;
-  /** The processes of the boxes that are linked or paused. */
+  /** The process id of each box that is connected or paused. */
   readonly #processes = new Map<BoxId, number>();
   readonly #paused = new Set<BoxId>();
   readonly #started = new Map<BoxId, StartedBox>();
@@ -23,25 +23,25 @@ export class BoxSupervisor implements AsyncDisposable {
     this.#starter = starterOf(path, call);
   }
 
-  /** A box has said which process it is. */
-  came(box: BoxId, process: number): void {
+  /** Records the process id that a box has reported. */
+  recordProcess(box: BoxId, process: number): void {
     this.#processes.set(box, process);
   }
 
-  /** A box does not answer. */
-  gone(box: BoxId): void {
-    // The number may soon be that of another process; but one that stands still keeps it.
+  /** Forgets the process id of a box whose link is down. */
+  forgetProcess(box: BoxId): void {
+    // If the box has exited, the system may reuse its id. A paused box still has its id.
     if (!this.#paused.has(box)) this.#processes.delete(box);
   }
 
-  /** Tells which boxes stand still, now and later. */
+  /** Reports the boxes that are paused, and then each later pause and resumption. */
   follow(tell: (told: Told) => void): Disposable {
     this.#followers.add(tell);
     for (const box of this.#paused) tell({ kind: "pause", box, at: Date.now() });
     return { [Symbol.dispose]: () => this.#followers.delete(tell) };
   }
 
-  /** Does something to a box. Returns the reason if it cannot. */
+  /** Starts, kills, pauses or resumes a box. Returns the reason if it cannot. */
   act(act: string, box: BoxId): string | undefined {
     try {
       if (act === "start") return this.#start(box);
@@ -52,7 +52,7 @@ export class BoxSupervisor implements AsyncDisposable {
         return `Cannot ${act} ${box}: it does not answer, or runs elsewhere`;
       }
       Deno.kill(process, signals[act]);
-      // The system may give its number to another process.
+      // The system may reuse the id of a killed process.
       if (act === "kill") this.#processes.delete(box);
     } catch (error) {
       return `Cannot ${act} ${box}: ${messageOf(error)}`;
@@ -72,7 +72,7 @@ export class BoxSupervisor implements AsyncDisposable {
     return undefined;
   }
 
-  /** Lets paused boxes go on, and ends those that it has started. */
+  /** Resumes the paused boxes, and stops those that this supervisor has started. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const box of this.#paused) this.act("resume", box);
     await Promise.all(Array.from(this.#started.values(), (started) => started.stop()));

@@ -1,5 +1,6 @@
-// The rate, errors and latency of the last minutes, for the plots of `ovid watch`. A box only counts since its start,
-// so this keeps the differences between its answers. The server keeps them, so that they outlast a reload of the page.
+// The request rate, errors and latency of the last minutes, for the plots of `ovid watch`. A box
+// reports only totals since its start, so this keeps the differences between samples. They are kept
+// on the server, so that they survive a reload of the page.
 
 import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { boundsMs } from "../../box/telemetry/metrics/histogram.ts";
@@ -21,11 +22,11 @@ interface Reading {
   readonly requests: readonly Counts[];
 }
 
-/** The time between two looks. */
+/** The traffic between two samples. */
 interface Interval {
   readonly endAt: number;
   readonly ms: number;
-  /** The counts a second, of each agent on each box. */
+  /** The counts per second, for each agent on each box. */
   readonly rates: readonly Counts[];
 }
 
@@ -33,11 +34,11 @@ export class TrafficHistory {
   readonly #readings = new Map<string, Reading>();
   #intervals: Interval[] = [];
   #uncounted: Traffic["uncounted"] = [];
-  #lookedAt = 0;
+  #sampledAt = 0;
 
   add(answers: readonly StatusAnswer[], now: number): void {
-    const ms = Math.min(averagedMs, Math.max(1, now - this.#lookedAt));
-    this.#lookedAt = now;
+    const ms = Math.min(averagedMs, Math.max(1, now - this.#sampledAt));
+    this.#sampledAt = now;
     this.#intervals = this.#intervals.filter(({ endAt }) => endAt > now - plottedMs - averagedMs);
     for (const [box, { at }] of this.#readings) {
       if (at < now - plottedMs) this.#readings.delete(box);
@@ -73,12 +74,12 @@ export class TrafficHistory {
 
 function ratesBetween(before: Reading, after: Reading, intervalMs: number): Counts[] {
   const isRestarted = after.upMs <= before.upMs || after.upMs < after.at - before.at;
-  // The box's own clock is exact, while a look ends only when the slowest box has answered.
+  // Prefer the box's uptime to our own clock: a sample ends only when the slowest box has answered.
   const seconds = (isRestarted ? Math.max(after.upMs, intervalMs) : after.upMs - before.upMs) /
     1000;
   return after.requests.map(({ agent, outcomes, latency }) => {
     const old = before.requests.find((each) => each.agent === agent);
-    // An agent also counts from 0 again if it has left the box and returned.
+    // An agent's counters also restart at 0 if it has left the box and returned.
     const hasFallen = old?.latency.some((count, at) => count > (latency[at] ?? 0)) ||
       Object.entries(old?.outcomes ?? {}).some(([name, count]) => count > (outcomes[name] ?? 0));
     const base = isRestarted || hasFallen ? undefined : old;
@@ -113,7 +114,10 @@ function averageOf(
   };
 }
 
-/** Interpolates within a bucket, as Prometheus does. A duration above the last bound counts as that bound. */
+/**
+ * Estimates a quantile by interpolating within its bucket, as Prometheus does. A duration above the
+ * last bound counts as that bound.
+ */
 function quantileOf(buckets: readonly number[], quantile: number): number | undefined {
   let rank = quantile * sum(buckets);
   if (rank === 0) return undefined;

@@ -1,4 +1,4 @@
-// What the page shows of an action: the question before it, its progress, and its outcome.
+// What the page shows of an operator's action: its confirmation, progress and outcome.
 
 /// <reference lib="dom" />
 
@@ -23,12 +23,15 @@ import type { Place } from "./place.ts";
 
 interface Actions {
   readonly act: (intent: Intent) => void;
-  /** Rises with each action. */
+  /** Counts the finished actions. Views reload their data when it changes. */
   readonly revision: number;
   readonly panel: ComponentChild;
 }
 
-/** The notice of a success goes when the operator leaves `place`. That of a failure stays until it is closed. */
+/**
+ * Runs actions, and shows a notice of each outcome. A success notice disappears when the operator
+ * leaves `place`. A failure notice stays until it is closed.
+ */
 export function useActions(place: Place): Actions {
   const [revision, setRevision] = useState(0);
   const [asked, setAsked] = useState<Plan>();
@@ -51,7 +54,7 @@ export function useActions(place: Place): Actions {
       if (intent.isAll) setNotice({ words: "Listing the failing work…" });
       const plan = await planOf(intent);
       setNotice(undefined);
-      // A slow list must not replace the question that the operator is reading.
+      // If another action's dialog has opened while the work was being listed, keep that one.
       if (asksFirst(plan)) setAsked((open) => open ?? plan);
       else await run(plan);
     } catch (error) {

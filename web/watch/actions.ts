@@ -1,5 +1,5 @@
-// Takes an operator's action. The work is listed first, so an action changes only the items that the operator has
-// confirmed, and none that fails later.
+// Carries out an operator's action on work. The work is listed first, so the action changes only
+// the items that the operator has confirmed, and none that fails later.
 
 import { count } from "../../core/text/wording.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -12,7 +12,7 @@ export interface Intent {
   readonly agent: string;
   readonly action: WorkAction;
   readonly work: WorkView;
-  /** Whether it is for all failing work with the kind and name of `work`. */
+  /** Whether the action applies to all failing work with the kind and name of `work`. */
   readonly isAll: boolean;
 }
 
@@ -35,7 +35,7 @@ export function verbOf({ action, work }: Intent): string {
   }[action];
 }
 
-/** Such as `Retry charge of o-17`. */
+/** A title for the action, such as `Retry charge of o-17`. */
 export function describePlan(plan: Plan): string {
   const { agent, work: { name, key = agent }, isAll, items } = plan;
   return `${verbOf(plan)} ${name} of ${
@@ -73,7 +73,7 @@ export async function planOf(intent: Intent): Promise<Plan> {
   return { ...intent, items };
 }
 
-/** Stops after the first batch that has a problem. */
+/** Sends the action in batches of work items, and stops after the first that has a problem. */
 export async function carryOut(
   { agent, action, items, isAll }: Plan,
   value: Json | undefined,

@@ -1,4 +1,4 @@
-// Asks the server of the page, once or again and again.
+// Sends questions to the server of `ovid watch`, once or by polling.
 
 /// <reference lib="dom" />
 
@@ -7,14 +7,16 @@ import { messageOf } from "../../core/error.ts";
 import type { Answers } from "./protocol.ts";
 import type { Question } from "./question.ts";
 
-/** The time between an answer and the next question. A slow search rests longer, to spare the service. */
-const restMs = { least: 1000, most: 10_000 };
+/**
+ * The bounds of the pause between two polls. It is longer after a slow answer, to limit the load.
+ */
+const pauseMs = { least: 1000, most: 10_000 };
 
-/** Longer than the server waits for boxes. */
+/** The time limit of a question. It must exceed the server's own limit for the boxes. */
 const answerMsMax = 30_000;
 
-/** How long a changed question waits for the next keystroke. */
-const typingMs = 150;
+/** A changed question is sent after this delay, so that typing does not send one for each key. */
+const debounceMs = 150;
 
 const lostConnection = "The connection to ovid watch is lost. Is it still running?";
 
@@ -32,22 +34,22 @@ export async function ask<Q extends Question>(
   return await answer.json();
 }
 
-/** A page on plain HTTP may lack `crypto.randomUUID`. */
+/** A random key. `crypto.randomUUID` may be missing on a page that is served by plain HTTP. */
 export const newIdempotencyKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join("-");
 
-export interface Followed<Answer> {
+export interface Polled<Answer> {
   /** The last answer. With a `problem` it is out of date. */
   readonly answer?: Answer | undefined;
   readonly problem?: string;
-  /** Whether the question has changed since. */
+  /** Whether the question has changed, and its answer has not arrived yet. */
   readonly isBusy: boolean;
 }
 
-/** Keeps an answer current. A new `revision` asks again without the usual rest. */
+/** Polls the server with `question`. When `revision` changes, it asks again at once. */
 export function useAnswer<Q extends Question>(
   question: Q,
   revision: number,
-): Followed<Answers[Q["type"]]> {
+): Polled<Answers[Q["type"]]> {
   const asked = JSON.stringify(question);
   const [last, setLast] = useState<
     { asked?: string; answer?: Answers[Q["type"]]; problem?: string }
@@ -55,11 +57,11 @@ export function useAnswer<Q extends Question>(
   useEffect(() => {
     const ending = new AbortController();
     const { signal } = ending;
-    let timer = setTimeout(look, (last.asked ?? asked) === asked ? 0 : typingMs);
+    let timer = setTimeout(look, (last.asked ?? asked) === asked ? 0 : debounceMs);
     async function look(): Promise<void> {
       const startMs = performance.now();
       const isHealth = question.type === "health";
-      // The title of a hidden tab still shows the health.
+      // A hidden tab polls only the health, which its title shows.
       if (isHealth || !document.hidden) {
         try {
           const answer = await ask(question, signal);
@@ -71,8 +73,8 @@ export function useAnswer<Q extends Question>(
           }
         }
       }
-      const ms = isHealth ? 0 : Math.min(4 * (performance.now() - startMs), restMs.most);
-      if (!signal.aborted) timer = setTimeout(look, Math.max(restMs.least, ms));
+      const ms = isHealth ? 0 : Math.min(4 * (performance.now() - startMs), pauseMs.most);
+      if (!signal.aborted) timer = setTimeout(look, Math.max(pauseMs.least, ms));
     }
     return () => {
       ending.abort();

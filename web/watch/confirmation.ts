@@ -16,12 +16,15 @@ interface ConfirmationProps {
   readonly label: string;
   /** The label of a field for JSON, if the action takes a value. */
   readonly valueLabel?: string | undefined;
-  /** False while `children` lack something that the action needs. */
+  /** False until the controls in `children` have all the input that the action needs. */
   readonly isReady?: boolean;
-  /** Returns the problem if nothing was accepted, so that the value can be corrected; "" if `children` show it. */
+  /**
+   * Runs the action. If nothing was accepted, it returns the problem, so that the operator can
+   * correct the value. It returns "" if `children` show the problem themselves.
+   */
   readonly run: (value?: Json) => Promise<string | undefined>;
   readonly close: () => void;
-  /** Further controls, below the consequence. */
+  /** Further controls, shown below the text that explains the action. */
   readonly children?: ComponentChild;
 }
 

@@ -1,5 +1,6 @@
 // The button and the dialog that correct an entity's stored fields. The dialog never refreshes its
-// preview by itself, since the write must fail if the entity differs from what the operator has read.
+// preview by itself, since the write must fail if the entity differs from what the operator has
+// read.
 
 /// <reference lib="dom" />
 
@@ -48,12 +49,12 @@ export function Correction(
 interface CorrectionDialogProps {
   readonly agent: string;
   readonly entity: EntityView;
-  /** The dialog may be hidden by the time that the answer arrives. */
+  /** Shows the outcome outside the dialog, which may be closed by the time the answer arrives. */
   readonly setOutcome: (outcome: string) => void;
   readonly close: () => void;
 }
 
-/** The answer for one text. All tries to write a preview share its idempotency key. */
+/** The preview of the fields in `set`. Every attempt to write it uses the same idempotency key. */
 interface Previewed {
   readonly set: string;
   readonly idempotencyKey: string;

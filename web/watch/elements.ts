@@ -6,7 +6,7 @@ import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
 import { printable, printableLines } from "../../core/text/escape.ts";
 import { button, onValue } from "../viewer/view.ts";
-import type { Followed } from "./ask.ts";
+import type { Polled } from "./ask.ts";
 import { formatPlace, type Place } from "./place.ts";
 
 /** How many rows a table has at once. */
@@ -21,13 +21,16 @@ export function replacePlace(place: Place): void {
   dispatchEvent(new Event("hashchange"));
 }
 
-/** A user's text on one line. Hidden characters are spelled out, and it cannot reorder the words around it. */
+/**
+ * Shows a user's text on one line. Invisible characters are escaped, and right-to-left text cannot
+ * reorder the words around it.
+ */
 export function userText(text: string, lengthMax = 120): ComponentChild {
   const shown = text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
   return h("bdi", null, printable(text.trim() === "" ? `"${shown}"` : shown));
 }
 
-/** A longer text is folded. */
+/** `foldedText` shows this many characters before it is unfolded. */
 const lineLengthMax = 200;
 
 /** The start of a user's text, which unfolds if there is more. */
@@ -56,10 +59,10 @@ export function formatDuration(ms: number): string {
 export const formatSpan = (ms: number): string =>
   ms < 2000 ? `${Math.round(ms)} ms` : formatDuration(ms);
 
-/** A time of day, by its distance from now and in UTC. */
+/** Shows a timestamp both relative to now and in UTC. */
 export function moment(at: number): ComponentChild {
   const ms = at - Date.now();
-  // Null for a time that no date can hold.
+  // `toJSON` returns null for a time outside the range of `Date`.
   const date: string | null = new Date(at).toJSON();
   return [
     ms > 0 ? `in ${formatDuration(ms)}` : `${formatDuration(-ms)} ago`,
@@ -100,9 +103,9 @@ export function table(
   );
 }
 
-/** Draws an answer, and says if it is missing or out of date. */
+/** Draws the server's answer with `draw`, and adds a note if it is missing or out of date. */
 export function answered<Answer>(
-  { answer, problem, isBusy }: Followed<Answer>,
+  { answer, problem, isBusy }: Polled<Answer>,
   draw: (answer: Answer) => ComponentChild,
 ): ComponentChild {
   return [
@@ -121,7 +124,9 @@ export function answered<Answer>(
   ];
 }
 
-/** A cursor only leads forward, so this remembers the way back. */
+/**
+ * Links to the next and the previous page. Cursors only lead forward, so it remembers earlier ones.
+ */
 export function Pager(
   { place, next }: { readonly place: Place; readonly next: string | undefined },
 ): ComponentChild {

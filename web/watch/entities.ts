@@ -25,7 +25,7 @@ import { conditionsIn, formatPlace, type Place } from "./place.ts";
 import type { AgentProps } from "./work.ts";
 import { withDates } from "../../core/text/index_time.ts";
 
-/** Entities may differ in their index fields. So many get a column. */
+/** The most index fields that get a column. Each entity may have different ones. */
 const fieldsMax = 32;
 
 export function Entities(props: AgentProps): ComponentChild {
@@ -33,11 +33,11 @@ export function Entities(props: AgentProps): ComponentChild {
   const place = { ...props.place, agent };
   const { prefix = "", failing = false, after, orderBy, ask, count } = place;
   const conditions = conditionsIn(place);
-  // A cursor is already past the skipped entities.
+  // The offset applies only to the first page: a cursor already lies past the skipped entities.
   const offset = after === undefined ? place.offset : undefined;
   const search = { prefix, conditions, failing, orderBy, offset, after, ask };
   const found = useAnswer({ type: "entities", agent, ...search, limit: pageSize }, revision);
-  // The controls stay in their places when a search fails or finds nothing.
+  // Remember the fields of earlier answers, so that their filters stay when a search finds nothing.
   const known = useRef<Record<"fields" | "sortable", readonly string[]>>({
     fields: [],
     sortable: [],
@@ -175,7 +175,7 @@ function Counts({ agent, place, revision }: AgentProps): ComponentChild {
   );
 }
 
-/** A value leads to the entities that have it. */
+/** One value with its count, as a link to the entities that have this value. */
 function itemOf(place: Place, field: string, { value, count }: ValueCount): ComponentChild {
   const others = (place.conditions ?? []).filter(([each]) => each !== field);
   const { [field]: _, ...where } = place.where ?? {};

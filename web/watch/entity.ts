@@ -75,7 +75,7 @@ function workOf(entity: EntityView, props: AgentProps, hasSteps: boolean): Compo
 
 function stateOf({ exists, state, problem, excerpt, previews }: EntityView): ComponentChild {
   if (!exists) return quiet("Nothing is stored under this key.");
-  // The values of a large run are shown with its steps.
+  // A large run's values appear with its steps, so the start of its state is enough here.
   const start = previews ? excerpt?.slice(0, shownLengthMax) : excerpt;
   const text = state === undefined ? start && `${start}…` : JSON.stringify(state, null, 2);
   return [

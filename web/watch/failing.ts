@@ -1,4 +1,4 @@
-// The view "Failing work": the work of one agent that has an error, by its name.
+// The view "Failing work": the work of one agent that has an error, grouped by name.
 
 import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";

@@ -1,4 +1,5 @@
-// The second row of the search for entities: the order, a count, a query to ask, and conditions beyond one value.
+// The second row of the search form for entities: the sort order, a count, a query to send to each
+// entity, and further filters.
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
@@ -24,7 +25,7 @@ const operatorWords: Record<keyof Operators, string> = {
   startsWith: "begins with",
 };
 
-/** A changed search begins at its first page. */
+/** Applies a change to the search, and returns to its first page. */
 export const changeSearch = (place: Place, changed: Place): void =>
   replacePlace({ ...place, after: undefined, ...changed });
 
@@ -71,7 +72,7 @@ function ConditionForm({ place, fields, sortable }: ListOptionsProps): Component
   const operator = offered.find((each) => each === draft.operator) ?? "in";
   const onSubmit = (event: Event) => {
     event.preventDefault();
-    // A field has any number of values, but each bound only once.
+    // A new bound replaces the field's old one with that operator. Values for "in" accumulate.
     const others = (place.conditions ?? []).filter((each) =>
       each[0] !== field || each[1] !== operator || (operator === "in" && each[2] !== value)
     );
@@ -121,7 +122,7 @@ function selectField(
   choices: readonly Choice[],
   change: (value: string) => void,
 ): ComponentChild {
-  // The address may have a value that is not offered.
+  // The URL may contain a value that is not among the choices. Add it, so that it can be shown.
   const all: readonly Choice[] = choices.some(([each]) => each === value)
     ? choices
     : [...choices, [value, value]];

@@ -1,5 +1,5 @@
-// The view "Messages": shows a running grid as its boxes tell of it, and kills, pauses and starts them if it may. The
-// boxes are traced only while this view is open.
+// The view "Messages": shows the live trace of a running grid. With --control it also kills, pauses
+// and starts boxes. The boxes are traced only while this view is open.
 
 /// <reference lib="dom" />
 
@@ -20,8 +20,8 @@ import { Viewer } from "../viewer/viewer.ts";
 import { formatPlace } from "./place.ts";
 import type { Settings } from "./protocol.ts";
 
-/** How often the page takes in what has happened. */
-const lookMs = 200;
+/** How often the viewer is updated with new events. */
+const refreshMs = 200;
 
 export function Messages(settings: Settings): ComponentChild {
   const root = useRef<HTMLDivElement>(null);
@@ -34,11 +34,11 @@ export function Messages(settings: Settings): ComponentChild {
 }
 
 class LiveView {
-  readonly #whole: LiveTrace;
-  readonly #own: LiveTrace;
+  readonly #withInternals: LiveTrace;
+  readonly #withoutInternals: LiveTrace;
   readonly #viewer: Viewer;
   #live: LiveTrace;
-  /** How much of the trace the page shows. */
+  /** The trace's counters when the viewer last read it, to detect new and discarded events. */
   #shown = { told: 0, forgotten: 0, version: 0 };
   #trouble = "";
 
@@ -47,9 +47,9 @@ class LiveView {
     root: HTMLElement,
     signal: AbortSignal,
   ) {
-    this.#whole = new LiveTrace(grid, homes, Date.now());
-    this.#own = new LiveTrace(grid, homes, Date.now(), true);
-    this.#live = readInternals(location.hash) ? this.#whole : this.#own;
+    this.#withInternals = new LiveTrace(grid, homes, Date.now());
+    this.#withoutInternals = new LiveTrace(grid, homes, Date.now(), true);
+    this.#live = readInternals(location.hash) ? this.#withInternals : this.#withoutInternals;
     for (const type of new URLSearchParams(location.hash.slice(1)).getAll("without")) {
       this.#leaveOut(type, true);
     }
@@ -59,7 +59,7 @@ class LiveView {
       signal,
       header: () => this.#toolbar(),
       internals: () => ({
-        areShown: this.#live === this.#whole,
+        areShown: this.#live === this.#withInternals,
         toggle: () => this.#toggleInternals(),
       }),
       ...mayControl ? { hands: this.#hands } : {},
@@ -76,7 +76,7 @@ class LiveView {
     const source = new EventSource("events");
     source.onmessage = ({ data }) => {
       const told = JSON.parse(data);
-      for (const each of [this.#whole, this.#own]) each.add(told);
+      for (const each of [this.#withInternals, this.#withoutInternals]) each.add(told);
     };
     source.onopen = () => this.#say("");
     source.onerror = () => this.#say("No messages arrive. The page is trying to reconnect.");
@@ -85,7 +85,7 @@ class LiveView {
       if (!this.#viewer.isPlaying) return this.#viewer.show();
       const gone = this.#live.forgotten - this.#shown.forgotten;
       this.#viewer.extend(this.#read(), gone);
-    }, lookMs);
+    }, refreshMs);
     signal.addEventListener("abort", () => {
       source.close();
       clearInterval(timer);
@@ -97,12 +97,14 @@ class LiveView {
   }
 
   #leaveOut(type: string, isLeftOut: boolean): void {
-    for (const each of [this.#whole, this.#own]) each.types.set(type, isLeftOut);
+    for (const each of [this.#withInternals, this.#withoutInternals]) {
+      each.types.set(type, isLeftOut);
+    }
   }
 
   #writeAddress(): void {
     const without = this.#leftOut.map((type) => `without=${encodeURIComponent(type)}`);
-    const fields = [...formatInternals(this.#live === this.#whole), ...without].join("&");
+    const fields = [...formatInternals(this.#live === this.#withInternals), ...without].join("&");
     history.replaceState(
       null,
       "",
@@ -110,7 +112,7 @@ class LiveView {
     );
   }
 
-  /** The present trace, which the page is about to show. */
+  /** Reads the trace for the viewer, and records its counters in `#shown`. */
   #read(): Run {
     const { told, forgotten, version } = this.#live;
     this.#shown = { told, forgotten, version };
@@ -118,7 +120,7 @@ class LiveView {
   }
 
   #toggleInternals(): void {
-    this.#live = this.#live === this.#whole ? this.#own : this.#whole;
+    this.#live = this.#live === this.#withInternals ? this.#withoutInternals : this.#withInternals;
     this.#viewer.exchange(this.#read());
     this.#writeAddress();
   }

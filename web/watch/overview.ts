@@ -1,4 +1,4 @@
-// The view "Health": what is wrong, the requests, the agents with their work, the runs, and the boxes.
+// The view "Health": problems, request plots, agents with their work, runs, and boxes.
 
 import { type ComponentChild, h } from "preact";
 import { runStatuses } from "../../core/contract/run_statuses.ts";
@@ -59,7 +59,9 @@ function runsTable(workflows: readonly AgentHealth[]): ComponentChild {
   return rows.length > 0 && [h("h2", null, "Runs"), table("Runs", ["Workflow", ...headings], rows)];
 }
 
-/** For the header. Failed runs do not change its verdict, since a run may fail on purpose. */
+/**
+ * The header's link to failed runs. They leave the grid healthy, since a run may fail on purpose.
+ */
 export function failedRunsLink({ agents }: Health): ComponentChild {
   const [first, ...others] = agents.filter(({ runs }) => runs?.failed);
   if (first === undefined) return undefined;

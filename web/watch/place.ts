@@ -1,4 +1,5 @@
-// What the page shows, as the part of its address from `#` on.
+// A place says what the page shows: the view, the agent, the search and so on. It is kept in the
+// fragment of the URL.
 
 import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
 import { unicodeEscape } from "../../core/text/escape.ts";
@@ -24,7 +25,7 @@ export type Place =
     /** Missing until the page has chosen its first view. */
     readonly view?: typeof views[number] | undefined;
     readonly where?: Readonly<Record<string, string>>;
-    /** The filters that were added to those of `where`. */
+    /** Further filters, such as bounds. They apply together with those of `where`. */
     readonly conditions?: readonly TextCondition[];
     readonly failing?: boolean;
   }
@@ -38,7 +39,7 @@ export function conditionsIn({ where = {}, conditions = [] }: Place): TextCondit
   ];
 }
 
-/** A URL cannot hold half of a surrogate pair, but a key can. */
+/** Escapes lone surrogates, which an entity's key may contain and a URL may not. */
 const escapeText = (text: string): string => text.replace(/\p{Cs}|\\(?=u)/gu, unicodeEscape);
 
 const unescapeText = (text: string): string =>

@@ -1,4 +1,5 @@
-// One plot of traffic over time. Only its lines are stretched to the width, so its text keeps its size on any screen.
+// One plot of traffic over time. Only its lines are stretched to the available width, so its text
+// keeps its size on any screen.
 
 /// <reference lib="dom" />
 
@@ -18,16 +19,16 @@ export interface PlotProps {
   readonly scaleOf: (values: readonly number[]) => Scale;
   readonly series: readonly Series[];
   readonly points: readonly TrafficPoint[];
-  /** The point whose values are written out. */
+  /** The point whose values the legend shows. */
   readonly shown: TrafficPoint | undefined;
-  /** The age that the pointer is over, in any of the plots. */
+  /** The time under the mouse pointer, as an age. All plots share it. */
   readonly pointedMs: number | undefined;
   readonly point: (ageMs: number | undefined) => void;
 }
 
 const minuteMs = 60_000;
 
-/** In percent of the width. */
+/** The horizontal position of a point of this age, in percent of the width. */
 const xOf = (ageMs: number): number => 100 * (1 - ageMs / plottedMs);
 
 export function Plot(
@@ -98,7 +99,7 @@ function axes({ ticks, yOf }: Scale, unit: string): ComponentChild {
   return [values, times];
 }
 
-/** The line has a gap where nothing is known. A point between two gaps is a dot. */
+/** The SVG path of one series. Missing samples leave a gap, and a lone point becomes a dot. */
 function pathOf(points: readonly TrafficPoint[], field: Series["field"], { yOf }: Scale): string {
   return points.map(({ ageMs, [field]: value }, at) => {
     if (value === undefined) return "";

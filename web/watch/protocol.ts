@@ -6,14 +6,14 @@ import type { ActivityHold, CorrectionPreview, Results } from "../../core/messag
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type { Homes } from "../viewer/trace.ts";
 
-/** What the server puts in front of the program. */
+/** The settings that the server embeds in the page, ahead of its script. */
 export interface Settings {
   readonly grid: string;
   readonly homes: Homes;
   /** The agent whose state is shown first. */
   readonly subject: string;
   readonly mayControl: boolean;
-  /** The flag that allows it. */
+  /** The command-line flag that sets `mayControl`, so that the page can name it. */
   readonly controlFlag: string;
 }
 
@@ -30,7 +30,7 @@ export interface Answers {
   readonly health: Health;
   readonly traffic: Traffic;
   readonly entities: Results["ovid.entities"];
-  /** With `by`, it has the largest counts, and the number of distinct values. */
+  /** If the question has `by`, `counts` has that field's most frequent values. */
   readonly count: {
     readonly count: number;
     readonly counts: readonly ValueCount[];
@@ -43,11 +43,14 @@ export interface Answers {
     readonly holds?: readonly ShownHold[];
   };
   readonly work: ActionResult;
-  /** The status with which the run has answered, and why it has refused `workflow.repair`. */
+  /** The run's status after the request, and the reason if it has refused `workflow.repair`. */
   readonly repair: { readonly status: string; readonly refusal?: RepairRefusal };
 }
 
-/** How many items an action has changed, how many had ended before, and why the first of the others has failed. */
+/**
+ * The result of an action on work: `done` items were changed, and `gone` items had already ended.
+ * `problem` is the first error among the others.
+ */
 export type ActionResult = {
   readonly done: number;
   readonly gone: number;
@@ -64,7 +67,7 @@ export interface Health {
     readonly disk?: string | undefined;
   }[];
   readonly agents: readonly AgentHealth[];
-  /** What needs an operator, and what one should know, in the words of `ovid status`. */
+  /** The lines that `ovid status` marks with "!". */
   readonly troubles: readonly string[];
   readonly remarks: readonly string[];
   /** The agents with a handler that keeps throwing. Each has one of the troubles. */
@@ -80,7 +83,7 @@ export interface Health {
   }[];
 }
 
-/** Its numbers are sums over the shards that were reached. An agent without `shard` counts as one. */
+/** The health of one agent, summed over its reachable shards. Without `shard`, it has one shard. */
 export interface AgentHealth {
   readonly agent: string;
   readonly shards: number;
@@ -100,22 +103,25 @@ export interface AgentHealth {
   readonly isIndexing: boolean;
 }
 
-/** How far the plots go back, and over how long each of their points is averaged. */
+/** How far back the plots go, and the window over which each of their points is averaged. */
 export const plottedMs = 300_000;
 export const averagedMs = 10_000;
 
 export interface Traffic {
-  /** The oldest first. A time at which no box told its counts has no point. */
+  /** The points, oldest first. There is none for a time at which no box reported its counters. */
   readonly points: readonly TrafficPoint[];
   /** The agents that have had requests. */
   readonly agents: readonly string[];
-  /** The boxes that told no counts at the last look. */
+  /** The boxes whose counters are missing from the latest sample. */
   readonly uncounted: readonly { readonly box: string; readonly reason: string }[];
 }
 
 export interface TrafficPoint {
   readonly ageMs: number;
-  /** Requests a second: all, those whose handler threw, and those that an overloaded or unavailable agent refused. */
+  /**
+   * Requests per second: all of them, those whose handler threw, and those that an overloaded or
+   * unavailable agent refused.
+   */
   readonly answered: number;
   readonly failed: number;
   readonly refused: number;

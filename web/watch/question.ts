@@ -9,7 +9,7 @@ import type { Json } from "../../core/data/data.ts";
 const text = z.string();
 const paged = { agent: text, limit: z.number(), after: text.optional() };
 const conditions = z.array(z.tuple([text, z.enum(textOperators), text]).readonly()).readonly();
-/** `set` is as the user has typed it. */
+/** The fields of a correction. `set` is the JSON text that the user has typed, not yet parsed. */
 const correction = { agent: text, key: text, set: text };
 const stepNames = z.array(z.union([z.int(), text])).readonly();
 
@@ -22,7 +22,7 @@ export const questionSchema = z.discriminatedUnion("type", [
     prefix: text,
     conditions,
     failing: z.boolean(),
-    /** This field and the next two are as the user has typed them. */
+    /** This field and the next two hold the text that the user has typed. The server parses it. */
     orderBy: text.optional(),
     offset: text.optional(),
     ask: text.optional(),
@@ -56,7 +56,7 @@ export const questionSchema = z.discriminatedUnion("type", [
     type: z.literal("repair"),
     agent: text,
     key: text,
-    /** The page offers no `rewind`, but that of 0.5.0 did. */
+    /** `rewind` is accepted for the page of release 0.5.0. Later pages do not send it. */
     repair: z.enum(["cancel", "forceCancel", "repair", "rewind"]),
     /** Only for `repair`. */
     choice: z.object({ keep: stepNames.exactOptional(), redo: stepNames.exactOptional() })

@@ -1,5 +1,6 @@
-// Reads and edits the choice of a repair step by step. A choice that a refusal has offered may have
-// names, each of which stands for all steps of that name, also for those that the page does not list.
+// Reads and edits the choice of a repair: its lists of steps to keep and to redo. A list has step
+// numbers or names. A name stands for all steps of that name, even those that the page does not
+// list.
 
 import type { RepairChoice } from "../../core/contract/repair_choices.ts";
 import type { NumberedEntry } from "../../core/messages/inspection.ts";
@@ -10,7 +11,10 @@ export type Verdict = typeof verdicts[number];
 
 type Step = Pick<NumberedEntry, "number" | "name">;
 
-/** Whether a repair can name an entry. A timeline also has notices, redone steps and the run's end. */
+/**
+ * Whether a timeline entry is a step that a repair can keep or redo. Notices, redone steps and the
+ * run's end are not.
+ */
 export const isStep = ({ name, status }: Pick<NumberedEntry, "name" | "status">): boolean =>
   /^(run|ask|child|signal|sleep)( |$)/.test(name) &&
   /^(waiting|done|failed|cancelled|due|refused|.*, set aside)$/.test(status);
@@ -19,12 +23,15 @@ export const isStep = ({ name, status }: Pick<NumberedEntry, "name" | "status">)
 const hasName = ({ name }: Step, given: number | string): boolean =>
   given === name || given === name.slice(name.indexOf(" ") + 1);
 
-/** A number is an exception to a name in the other list. */
+/** Whether a step is kept or redone. Its number in one list overrides its name in the other. */
 export const verdictOf = (choice: RepairChoice, step: Step): Verdict | undefined =>
   verdicts.find((each) => choice[each]?.includes(step.number)) ??
     verdicts.find((each) => choice[each]?.some((given) => hasName(step, given)));
 
-/** The choice with another verdict for `step`. A name of that step gives way to the numbers of the other `steps` that have it. */
+/**
+ * Returns the choice with another verdict for `step`. If a list has that step by name, the name is
+ * replaced by the numbers of the other `steps` that share it.
+ */
 export function withVerdict(
   choice: RepairChoice,
   steps: readonly Step[],
@@ -44,7 +51,7 @@ export function withVerdict(
   }));
 }
 
-/** Such as `keep charge; redo step 1, issue`. */
+/** A choice in words, such as `keep charge; redo step 1, issue`. */
 export const describeChoice = (choice: RepairChoice): string =>
   verdicts.flatMap((list) => {
     const names = choice[list]?.map((given) => typeof given === "number" ? `step ${given}` : given);

@@ -21,7 +21,7 @@ interface RepairDialogProps {
   readonly agent: string;
   readonly entity: EntityView;
   readonly onAccepted: (status: string) => void;
-  /** The dialog may be hidden by the time that a refusal or an error arrives. */
+  /** Shows a refusal or an error outside the dialog, which may be closed by the time it arrives. */
   readonly onProblem: (problem: string) => void;
   readonly close: () => void;
 }
@@ -36,7 +36,7 @@ export function RepairDialog(
 ): ComponentChild {
   const [choice, choose] = useState<RepairChoice>({});
   const [refusal, setRefusal] = useState<RepairRefusal>();
-  // A choice keeps its key until it is answered, so that a lost answer redoes no step twice.
+  // A choice keeps its idempotency key until it is answered, so that a retry redoes no step twice.
   const keys = useRef(new Map<string, string>()).current;
   async function send(): Promise<string | undefined> {
     const id = JSON.stringify(choice);
@@ -54,7 +54,7 @@ export function RepairDialog(
         idempotencyKey,
       });
       if (refusal === undefined) return void onAccepted(status);
-      // A refusal is a stored answer, which the same key would get again even after a deploy.
+      // The run stores its refusal under the key, so a retry after a deploy needs a new key.
       keys.delete(id);
       setRefusal(refusal);
       onProblem("The run has refused the repair. Nothing has changed.");
@@ -125,7 +125,7 @@ function Refusal(
   { refusal, choose }: { readonly refusal: RepairRefusal; readonly choose: Choose },
 ): ComponentChild {
   const note = useRef<HTMLDivElement>(null);
-  // The button that sends may be a screen further down.
+  // Scroll the refusal into view: the submit button may be a whole screen below it.
   useLayoutEffect(() => note.current?.scrollIntoView({ block: "nearest" }), [refusal]);
   const lines = linesOfRefusal(refusal).map((line) =>
     typeof line === "string"

@@ -1,4 +1,5 @@
-// The section "Requests" of the view "Health": plots of rate, errors and latency, for all agents or one.
+// The section "Requests" of the view "Health": plots of rate, errors and latency, for all agents or
+// for one.
 
 /// <reference lib="dom" />
 

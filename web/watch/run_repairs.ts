@@ -1,4 +1,4 @@
-// The buttons that repair and cancel a run, and the question that a cancel asks first.
+// The buttons that repair and cancel a run, and the dialog that confirms a cancel.
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
@@ -55,7 +55,8 @@ export function RunRepairs(
       return messageOf(error);
     }
   }
-  // One key serves all tries of a cancel, since a second one would interrupt the steps that undo the run.
+  // All attempts of one cancel share an idempotency key, since a second cancel would interrupt the
+  // steps that undo the run.
   const open = (repair: RunRepair) => setAsked({ repair, idempotencyKey: newIdempotencyKey() });
   const close = () => setAsked(undefined);
   return [

@@ -25,7 +25,10 @@ export function RunSummary(props: SummaryProps): ComponentChild {
   return props.place.step ? h(LatestSummary, props) : summaryOf(props.entity);
 }
 
-/** A page of earlier steps lacks the run's end and its waits, so this asks for the latest steps too. */
+/**
+ * The summary above a page of earlier steps. It fetches the latest steps, since only those show how
+ * the run has ended or what it waits for.
+ */
 function LatestSummary({ agent, entity, revision }: SummaryProps): ComponentChild {
   const { answer } = useAnswer({ type: "entity", agent, key: entity.key }, revision);
   return summaryOf(answer ?? { ...entity, timeline: [] });
@@ -36,7 +39,7 @@ function summaryOf(run: EntityView): ComponentChild {
   // The last entry of a run that is stuck or has ended has that status, and the error.
   const last = run.timeline?.at(-1);
   const end = last?.status === status ? last : undefined;
-  // A stuck or failed run has an error of its own, which its work would only repeat.
+  // Show failing work only for a running run. A stuck or failed run shows the same error itself.
   const troubled = status === "running" ? run.work.find(isTroubled) : undefined;
   const level = troubled ? "warned" : levels.get(status) ?? "";
   return h(
@@ -55,7 +58,7 @@ function summaryOf(run: EntityView): ComponentChild {
   );
 }
 
-/** @param endedAt When it has ended or got stuck. */
+/** @param endedAt When the run has ended or got stuck. */
 function timesOf({ index, work }: EntityView, status: string, endedAt?: number): string[] {
   const now = Date.now();
   const until = (later: number, earlier: number): string =>
@@ -76,7 +79,9 @@ function timesOf({ index, work }: EntityView, status: string, endedAt?: number):
 const isTroubled = ({ status, error }: WorkView): boolean =>
   status === "held" || (error !== undefined && status !== "givenUp");
 
-/** The table of work is below the steps, which may fill many screens. */
+/**
+ * Names troubled work at the top of the page, since the table of work may be many screens below.
+ */
 function troubleOf({ name, status, error }: WorkView): ComponentChild {
   return h(
     "p",

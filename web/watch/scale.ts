@@ -2,7 +2,7 @@
 
 export interface Scale {
   readonly ticks: readonly number[];
-  /** In percent of the height, from the top. */
+  /** The vertical position of a value, in percent of the height from the top. */
   readonly yOf: (value: number) => number;
 }
 
@@ -13,7 +13,10 @@ export function linearScale(values: readonly number[]): Scale {
   return { ticks: [0, top / 2, top], yOf: (value) => 100 * (1 - value / top) };
 }
 
-/** For positive values. On a linear scale, one slow request would flatten the line of the median. */
+/**
+ * A scale for latencies, which must be positive. On a linear scale, one slow request would flatten
+ * the line of the median.
+ */
 export function logarithmicScale(values: readonly number[]): Scale {
   const exponents = values.length === 0 ? [0] : values.map(Math.log10);
   const bottom = Math.floor(Math.min(...exponents));

@@ -92,7 +92,7 @@ function tickLabels({ ticks }: TimeAxis): ComponentChild {
   );
 }
 
-/** Screen readers skip a bar, since the cells before it give its times. */
+/** A step's bar on the time axis. It is hidden from screen readers, since its row has the times. */
 function barOf(entry: NumberedEntry, { ticks, xOf }: TimeAxis, now: number): ComponentChild {
   const left = xOf(entry.since);
   const width = Math.max(0, xOf(entry.endedAt ?? now) - left);

@@ -1,19 +1,20 @@
-// The horizontal axis of a timeline: the time since its earliest moment, with ticks at round durations.
+// The horizontal axis of a timeline: the time since its earliest entry, with ticks at round
+// durations.
 
 export interface TimeAxis {
-  /** At equal distances, from 0. */
+  /** The labelled ticks, evenly spaced from 0. */
   readonly ticks: readonly { readonly x: number; readonly label: string }[];
-  /** The place of a time of day, in percent of the width. */
+  /** The position of a timestamp, in percent of the width. */
   readonly xOf: (at: number) => number;
 }
 
-/** More labels would overlap. */
+/** With more ticks than this, their labels would overlap. */
 const ticksMax = 5;
 
 /** A label stands to the right of its tick, so the last fifth of the axis has none. */
 const tickXMax = 80;
 
-/** A user's `timeline` may give any finite time, but a date holds none beyond this. */
+/** The largest timestamp that a `Date` can hold. A user's `timeline` may return larger ones. */
 const timeMax = 8.64e15;
 
 const decimal = [1, 2, 5, 10, 20, 50, 100, 200, 500];
@@ -29,7 +30,7 @@ const intervals = units.flatMap(({ name, ms, counts }) =>
   counts.map((count) => ({ name, count, ms: count * ms }))
 );
 
-/** An axis that encloses these times of day. */
+/** An axis that spans all these timestamps. */
 export function timeAxis(times: readonly number[]): TimeAxis {
   const bounded = (at: number): number => Math.max(-timeMax, Math.min(at, timeMax));
   const start = bounded(Math.min(...times));

@@ -1,4 +1,5 @@
-// A run's values, such as a step's result. Each shows as one line, and is fetched when it unfolds.
+// A run's values, such as a step's result. Each shows as one line, and is fetched in full when it
+// is unfolded.
 
 /// <reference lib="dom" />
 
@@ -11,12 +12,12 @@ import { button } from "../viewer/view.ts";
 import { ask } from "./ask.ts";
 import { formatNumber, quiet, userText } from "./elements.ts";
 
-/** How much of a value is shown. A browser can take many seconds to lay out one long line. */
+/** How many characters of a value are shown. A browser can take seconds to lay out a long line. */
 export const shownLengthMax = 10_000;
 
 type ValueProps = { readonly agent: string; readonly entity: string; readonly id: string };
 
-/** The lines for those of these values that the entity has. */
+/** One foldable line for each value in `ids` that the entity has. */
 export function valueLines(agent: string, view: EntityView, ids: string[]): ComponentChild {
   return ids.map((id) => {
     const preview = view.previews?.[id];

@@ -7,11 +7,11 @@ import type { Health } from "./protocol.ts";
 export interface Finding {
   readonly level: "failed" | "warned";
   readonly words: string;
-  /** Where to see more. */
+  /** The view that has the details. */
   readonly place: Place;
 }
 
-/** What is not as it should be, the worst first. Empty if the grid is healthy. */
+/** The grid's problems, the worst first. Empty if the grid is healthy. */
 export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Health): Finding[] {
   const found: Finding[] = [];
   const add = (level: Finding["level"], words: string, view: Place["view"] = "health") =>
@@ -55,11 +55,16 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
   return found.sort((a, b) => Number(b.level === "failed") - Number(a.level === "failed"));
 }
 
-/** The header has room for one finding of each kind. */
+/**
+ * Names the first problem and counts the others, since the header has room for one of each kind.
+ */
 const firstOf = ([first = "", ...others]: readonly string[]): string =>
   others.length === 0 ? first : `${first} (and ${others.length} more)`;
 
-/** The view that the page opens with; undefined while an agent that may have entities cannot be reached. */
+/**
+ * The view that the page opens with. Undefined while an agent that may have entities cannot be
+ * reached.
+ */
 export function firstViewOf({ agents }: Health): Place["view"] {
   if (agents.some((each) => each.entities !== undefined || each.pending + each.givenUp > 0)) {
     return "health";

@@ -1,11 +1,12 @@
-// The program of `ovid watch`: a header with the health of a running grid, and the view that the address names.
+// The script of the page of `ovid watch`: a header with the health of a running grid, and the view
+// that the URL names.
 
 /// <reference lib="dom" />
 
 import { type ComponentChild, h, render } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { useActions } from "./action_panel.ts";
-import { type Followed, useAnswer } from "./ask.ts";
+import { type Polled, useAnswer } from "./ask.ts";
 import { answered, formatNumber, link, quiet, replacePlace } from "./elements.ts";
 import { Entities } from "./entities.ts";
 import { Entity } from "./entity.ts";
@@ -38,7 +39,7 @@ function Page(): ComponentChild {
   useLayoutEffect(() => health.answer && completeAddress(health.answer), [place, health.answer]);
   useLayoutEffect(() => {
     scrollTo(0, 0);
-    // The link that had the focus may be gone.
+    // If navigation has removed the focused link, move the keyboard focus to the new view.
     if (document.activeElement === document.body) {
       document.getElementById("view")?.focus({ preventScroll: true });
     }
@@ -56,7 +57,10 @@ function Page(): ComponentChild {
   ];
 }
 
-/** Chooses the view and the agent once, so that they do not change while the operator reads. */
+/**
+ * Writes the default view and agent into the URL, so that they do not change with later health
+ * reports while the operator reads.
+ */
 function completeAddress(health: Health): void {
   const place = parsePlace(location.hash);
   const view = place.view ?? firstViewOf(health);
@@ -65,7 +69,7 @@ function completeAddress(health: Health): void {
   if (view !== place.view || agent !== place.agent) replacePlace({ ...place, view, agent });
 }
 
-/** The agents that a view has something to show of. */
+/** The agents that the operator can choose from in the current view. */
 function choicesOf({ agents }: Health, { view, agent }: Place): AgentHealth[] {
   return agents.filter((each) =>
     each.agent === agent || (view === "entities" && each.entities !== undefined) ||
@@ -73,7 +77,7 @@ function choicesOf({ agents }: Health, { view, agent }: Place): AgentHealth[] {
   );
 }
 
-function agentView(health: Followed<Health>, props: Omit<AgentProps, "agent">): ComponentChild {
+function agentView(health: Polled<Health>, props: Omit<AgentProps, "agent">): ComponentChild {
   const { view, agent, key } = props.place;
   if (agent === undefined) {
     return answered(health, ({ agents }) => {
@@ -106,7 +110,7 @@ function agentView(health: Followed<Health>, props: Omit<AgentProps, "agent">): 
 
 function Header(
   { health: { answer, problem }, view }: {
-    readonly health: Followed<Health>;
+    readonly health: Polled<Health>;
     readonly view: Place["view"];
   },
 ): ComponentChild {

@@ -20,9 +20,9 @@ import type { Place } from "./place.ts";
 export interface AgentProps {
   readonly agent: string;
   readonly place: Place;
-  /** Rises with each action. */
+  /** Counts the finished actions. Views reload their data when it changes. */
   readonly revision: number;
-  /** Undefined if the page may only look. */
+  /** Starts an action on work. Undefined if the page is read-only. */
   readonly act: ((intent: Intent) => void) | undefined;
   readonly controlFlag: string;
 }
@@ -102,7 +102,7 @@ function nextOf({ status, nextAt, waitsFor, isActivityHeld }: WorkView): Compone
   ];
 }
 
-/** @param isAll Whether they act on all failing work with the name of this one. */
+/** @param isAll Whether the buttons act on all failing work with the same name as `work`. */
 export function actionButtons(
   work: WorkView,
   { agent, act }: AgentProps,
@@ -111,10 +111,10 @@ export function actionButtons(
   if (act === undefined) return null;
   const { kind, status, error, canRetry, isActivityHeld } = work;
   const isOffered = {
-    // An alarm that has not failed keeps its time.
+    // Offer to retry an alarm only if it has failed or is held. Any other waits for its time.
     retry: kind === "alarm" ? error !== undefined || status === "held" : kind !== "request",
     hold: kind !== "request",
-    // Beside a hold on the whole activity, "Release all" would seem to end that one.
+    // If the whole activity is held, omit "Release all": it would seem to end that hold.
     release: status === "held" && !(isAll && isActivityHeld),
     cancel: true,
     resolve: kind !== "alarm" || error === undefined,
@@ -130,7 +130,7 @@ export function actionButtons(
     actions.map((action) => {
       const intent = { agent, action, work, isAll };
       const label = verbOf(intent) + (isAll ? " all" : "") + (asksFirst(intent) ? "…" : "");
-      // A button that is really disabled would lose the focus.
+      // Mark a used Hold button with aria-disabled, since `disabled` would drop the keyboard focus.
       const isDone = action === "hold" && status === "held" && !isActivityHeld && !isAll;
       return button(label, () => isDone || act(intent), { key: action, "aria-disabled": isDone });
     }),

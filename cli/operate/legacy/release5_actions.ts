@@ -1,9 +1,9 @@
-// Recognizes a box that is too old for the action `release`. Such a box refuses the action as
-// invalid, in words that do not tell an operator what to do.
+// Recognizes a box of release 0.5.0 or earlier, which lacks the action `release`. Its refusal has
+// only the general code "invalid", so its text is the only way to tell.
 
 import { OperationError } from "../../../core/messages/operation_error.ts";
 
-/** Why a box has refused `release`; undefined for any other error. */
+/** Advice for the operator if an old box has refused `release`; undefined for any other error. */
 export function explainUnknownRelease(error: unknown): string | undefined {
   if (!(error instanceof OperationError)) return undefined;
   const { why, refusal = why } = error.reasons;
