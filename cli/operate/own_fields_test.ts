@@ -59,7 +59,7 @@ async function start(clock, placement) {
     on: {
       put(_, __, ctx) {
         ctx.update({ isSet: true });
-        ctx.setAlarm("wake", 3_600_000);
+        ctx.setAlarm("wake", ctx.wallNow + 3_600_000);
         ctx.answer({ type: "done" });
       },
     },
@@ -94,7 +94,7 @@ async function start(clock, placement) {
     metrics: () =>
       boxes.flatMap((box) =>
         formatMetrics({ status: box.status(), meter: box.host.meter }).split("\n")
-      ).filter((line) => !line.startsWith("ovid_process_")),
+      ),
     [Symbol.asyncDispose]: () => Promise.all([client.close(), ...boxes.map((box) => box.close())]),
   };
 }
@@ -118,6 +118,18 @@ function drawFields(random) {
   return typeof fields.ready === "boolean" ? { ...fields, ready: true } : fields;
 }
 
+/** Removes the findings that are newer than release 0.5.0, whose boxes report none of them. */
+function withoutLaterFindings(look) {
+  for (const [name, flatName] of Object.entries(flatNames)) {
+    if (!/^ovid\.(?!(awaits|indexing|store|runs|pending|leading)$)/.test(flatName)) continue;
+    for (const { status } of look.answers) {
+      for (const { says } of status.statuses) delete says[flatName];
+      for (const { findings } of status.report?.agents ?? []) delete findings[name];
+    }
+  }
+  return look;
+}
+
 const phrasesOf = (fields) =>
   Object.entries(fields).filter(([name, value]) => name !== "ready" || value !== true)
     .map(([name, value]) =>
@@ -133,7 +145,7 @@ for (const [name, placement] of Object.entries(placements)) {
       assertEquals([expected.troubles, expected.warnings], [[], []]);
       const textOf = (own) => [false, true].map((parts) => asText(grid.look(own), lineOf, parts));
       const texts = textOf({ first: true });
-      assert(texts.every((text) => text.includes("first")));
+      assert(texts.every((text) => /first, .*1 alarm/.test(text)));
       const random = seededRandom(BigInt(testSeed));
       // Each value under all names at once, and then mixtures.
       const uniform = values.map((value) => (
@@ -153,7 +165,7 @@ for (const [name, placement] of Object.entries(placements)) {
     await using grid = await start(clock, placement);
     for (const own of [{}, { term: 2 }, { ready: false }, { member: false }]) {
       const [withReport, without] = [true, false].map((wantsReport) => {
-        const look = grid.look(own, wantsReport);
+        const look = withoutLaterFindings(grid.look(own, wantsReport));
         const texts = [false, true].map((parts) => asText(look, lineOf, parts));
         return [...texts, asJson(look, lineOf), healthOf(look, lineOf)];
       });
