@@ -21,7 +21,7 @@ export type Findings = ReplicaFindings & SweepFindings & {
   readonly entities?: number;
   /** While its index is being built, how many entities that has. */
   readonly indexed?: number;
-  /** The index fields by which nobody can list until they are built; `["*"]` for all. */
+  /** The index fields that are being built, so that lists by them wait; `["*"]` for all. */
   readonly indexing?: readonly string[];
   /** Set if its box holds all activities, alarms and durable questions. */
   readonly holdsWork?: true;
@@ -41,7 +41,7 @@ export type Findings = ReplicaFindings & SweepFindings & {
 type ReplicaFindings = {
   /** False while it waits to become a member of its group. */
   readonly member?: false;
-  /** The leader that it hears, which may be itself; null if there is none. */
+  /** The leader that it hears, which may be itself; null if it hears no leader. */
   readonly leader?: string | null;
   readonly epoch?: number;
   readonly view?: number;

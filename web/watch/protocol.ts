@@ -108,7 +108,7 @@ export const plottedMs = 300_000;
 export const averagedMs = 10_000;
 
 export interface Traffic {
-  /** The points, oldest first. There is none for a time at which no box reported its counters. */
+  /** The points, oldest first. A time at which no box reported its counters has no point. */
   readonly points: readonly TrafficPoint[];
   /** The agents that have had requests. */
   readonly agents: readonly string[];
