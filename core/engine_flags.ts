@@ -2,9 +2,7 @@
 
 // deno-lint-ignore-file ovid/no-flags -- These are flags of V8, and of no command of Ovid.
 
-/**
- * The flags of the garbage collector. The tasks in deno.json repeat them, and a test compares those.
- */
+/** The flags of the garbage collector. Tasks get them from tools/engine_flags.ts. */
 export const collectorFlags: readonly string[] = [
   // The young generation is large enough for a start to end before its first collection.
   "--min-semi-space-size=8",

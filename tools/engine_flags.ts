@@ -1,4 +1,4 @@
-// Prints the argument that `deno install` needs to give V8 the flags of Ovid's other commands.
+// Prints Deno's argument with Ovid's flags for V8, for `deno install` and the tasks in deno.json.
 
 import { sourceFlags } from "../core/engine_flags.ts";
 
