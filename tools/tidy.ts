@@ -4,6 +4,7 @@
 
 import { join } from "@std/path";
 import { conclude, projectFiles, ROOT } from "./files.ts";
+import { findAbridgedOutput } from "./manual/output.ts";
 
 const SOURCE_LINES_MAX = 600;
 const README_LINES_MAX = 140;
@@ -64,7 +65,7 @@ function linesOf(text: string): string[] {
 /** The problems in the file `path`, each as `README.md:7: ...`. */
 export function findUntidy(path: string, text: string): string[] {
   const lines = linesOf(text);
-  const problems: string[] = [];
+  const problems = findAbridgedOutput(path, lines);
   if (path === "README.md" && lines.length > README_LINES_MAX) {
     problems.push(`${path}: has ${lines.length} lines, expected at most ${README_LINES_MAX}`);
   }

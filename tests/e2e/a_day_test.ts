@@ -6,14 +6,8 @@ import { inRealTime, Lan } from "./lan.ts";
 import { latestRelease } from "../releases/releases.ts";
 import { skip } from "../rigs/programs.ts";
 import { hasCommit, sourcesOf } from "./older.ts";
-import {
-  expressionOf,
-  freePorts,
-  ovidCommand,
-  projectPath,
-  Running,
-  Workspace,
-} from "./support.ts";
+import { isShown } from "./shown_output.ts";
+import { freePorts, ovidCommand, projectPath, Running, Workspace } from "./support.ts";
 import { linuxTest } from "../rigs/linux.ts";
 
 const hosts = 3;
@@ -83,8 +77,7 @@ linuxTest("a_day.md: a day with three hosts loses no acknowledged write", async 
   const printed = day.stdout.split(endOfBlock);
   for (const [index, [, commands = "", expected = ""]] of blocks.entries()) {
     // How many writes there are depends on the machine.
-    const expression = expressionOf(expected.replaceAll(/^\d+$/gm, "..."));
-    if (expression.test(printed[index] ?? "")) continue;
+    if (isShown(printed[index] ?? "", expected.replaceAll(/^\d+$/gm, "..."))) continue;
     fail(`${commands}${printed[index]}\n${day.stderr}\n${logs()}`);
   }
   assertEquals(code, 0, day.stderr);

@@ -3,14 +3,8 @@
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { join } from "@std/path";
-import {
-  expressionOf,
-  ovid,
-  type ProcessResult,
-  projectPath,
-  Running,
-  Workspace,
-} from "./support.ts";
+import { assertShown } from "./shown_output.ts";
+import { ovid, type ProcessResult, projectPath, Running, Workspace } from "./support.ts";
 import { searchSize } from "../rigs/search_size.ts";
 
 /** How many seeds a repaired program must pass. Those of chapter 10, with its replicas, take ten times as long. */
@@ -24,15 +18,11 @@ interface Command {
   printed: string;
 }
 
-interface Session {
-  readonly commands: readonly Command[];
-  /** Whether only verdicts and exit codes count. */
-  readonly isLoose: boolean;
-}
+type Session = readonly Command[];
 
 /** The sessions of a page, in their order. */
 function sessionsOf(page: string): Session[] {
-  return Array.from(page.matchAll(/^```console( verdict)?\n(.*?)^```$/gms), ([, loose, body]) => {
+  return Array.from(page.matchAll(/^```console\n(.*?)^```$/gms), ([, body]) => {
     const commands: Command[] = [];
     for (const line of (body ?? "").trimEnd().split("\n")) {
       const current = commands.at(-1);
@@ -42,7 +32,7 @@ function sessionsOf(page: string): Session[] {
       } else if (line.startsWith("> ") && current) current.stdin += `${line.slice(2)}\n`;
       else if (current) current.printed += `${line}\n`;
     }
-    return { commands, isLoose: loose !== undefined };
+    return commands;
   });
 }
 
@@ -57,10 +47,6 @@ function sized(command: Command): Command {
     line: command.line.replace(count, size),
     printed: command.printed.replace(count, size),
   };
-}
-
-function verdictsOf(printed: string): string[] {
-  return printed.split("\n").filter((line) => /^[A-Z ]+: /.test(line));
 }
 
 /** Runs a command of a page. Grids are run where a reader runs them: their boxes are part of what a seed draws. */
@@ -111,7 +97,7 @@ function boxesIn(grid: string): string[] {
   return Deno.readTextFileSync(grid).match(/127\.0\.0\.1:\d+/g) ?? [];
 }
 
-async function follow({ commands, isLoose }: Session, workspace: Workspace): Promise<void> {
+async function follow(commands: Session, workspace: Workspace): Promise<void> {
   let last: { readonly code: number; readonly line: string } | undefined;
   const finish = () => {
     assertEquals(
@@ -144,13 +130,8 @@ async function follow({ commands, isLoose }: Session, workspace: Workspace): Pro
     finish();
     const { code, stdout, stderr } = await run(command, workspace);
     last = { code, line };
-    const what = `$ ${line}\n${stdout}${stderr}`;
-    if (isLoose) {
-      for (const verdict of verdictsOf(printed)) assert(stdout.split("\n").includes(verdict), what);
-    } else {
-      const said = stdout.trimEnd();
-      assertMatch(said === "" ? "" : `${said}\n`, expressionOf(printed), what);
-    }
+    const said = stdout.trimEnd();
+    assertShown(said === "" ? "" : `${said}\n`, printed, `$ ${line}\n${stdout}${stderr}`);
   }
   finish();
 }
@@ -170,7 +151,7 @@ for (const chapter of chapters) {
   });
 
   Deno.test(`docs/teaching/guide/${chapter}.md breaks, repairs and breaks again, and shows its files`, () => {
-    const commands = sessionsOf(page).flatMap(({ commands }) => commands);
+    const commands = sessionsOf(page).flat();
     const sim = (grid: string) =>
       commands.find(({ line }) =>
         line.startsWith(`ovid sim examples/guide/${chapter}/${grid}.json`) &&
@@ -233,10 +214,10 @@ Deno.test("a session that prints something else, or fails unseen, is found out",
   };
   const help = "$ ovid help box\n";
   await refuses(`\`\`\`console\n${help}nothing\n\`\`\`\n`, "ovid help box");
-  await refuses(`\`\`\`console verdict\n${help}SAFETY: alarm\n\`\`\`\n`, "ovid help box");
+  await refuses(`\`\`\`console\n${help}...\nSAFETY: alarm\n...\n\`\`\`\n`, "ovid help box");
   await refuses(`\`\`\`console\n${help}...\n$ echo $?\n10\n\`\`\`\n`, "the exit code of");
   await refuses(
-    "```console verdict\n$ ovid nonsense\n```\n",
+    "```console\n$ ovid nonsense\n```\n",
     "the page does not show its exit code",
   );
   const [session] = sessionsOf(`\`\`\`console\n${help}...\n$ echo $?\n0\n\`\`\`\n`);

@@ -16,7 +16,8 @@ const stop = "kill $!; wait";
 /** Follows `page`, with free ports in place of those in `written`. */
 async function follow(page: string, written: readonly string[]): Promise<void> {
   using workspace = new Workspace();
-  const free = freePorts(written.length).map(String);
+  // In their order, in which the program lists boxes.
+  const free = freePorts(written.length).map(String).sort();
   const moved = page.replaceAll(/\b\d{4}\b/g, (port) => free[written.indexOf(port)] ?? port);
   await followPage(moved.replaceAll("npx ovid", "ovid"), workspace.path);
 }

@@ -3,7 +3,8 @@
 
 import { assert, assertEquals, fail } from "@std/assert";
 import { join } from "@std/path";
-import { expressionOf, ovidCommand, Running } from "./support.ts";
+import { isShown } from "./shown_output.ts";
+import { ovidCommand, Running } from "./support.ts";
 
 const secondsMax = 240;
 const endOfBlock = "(end of block)\n";
@@ -62,8 +63,9 @@ export async function followPage(page: string, cwd: string): Promise<string> {
 
   const printed = shell.stdout.split(endOfBlock);
   for (const [index, { commands, expected }] of blocks.entries()) {
-    if (expressionOf(expected).test(printed[index] ?? "")) continue;
-    fail(`${commands}${printed[index]}\n${shell.stderr}\n${logsBelow(cwd)}`);
+    if (isShown(printed[index] ?? "", expected)) continue;
+    const found = `${commands}${printed[index]}\nThe page shows:\n${expected}`;
+    fail(`${found}\n${shell.stderr}\n${logsBelow(cwd)}`);
   }
   assertEquals(code, 0, shell.stderr);
   return shell.stdout;

@@ -253,13 +253,6 @@ export class Workspace implements Disposable {
   }
 }
 
-/** The expected output as a regular expression: `...` matches anything, and on a line of its own any lines. */
-export function expressionOf(printed: string): RegExp {
-  const escaped = printed.replace(/[\\^$*+?()[\]{}|]|(?<!\.)\.(?!\.)/g, "\\$&");
-  const any = escaped.replace(/^\.\.\.\n/gm, "(?:.*\\n)*?").replaceAll("...", ".*");
-  return new RegExp(`^${any}$`);
-}
-
 /** A client of a line protocol over TCP: for masters' ports, and for boxes' ports in hostile tests. */
 export class LineClient implements Disposable {
   readonly #connection: Deno.TcpConn;

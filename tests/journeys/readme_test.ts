@@ -2,11 +2,12 @@
 // copy of the project. Only the ports differ, `npx deno` stands for the Deno that runs this test,
 // and the executable is not built again if OVID_BINARY names one.
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { dirname, join } from "@std/path";
 import { projectFiles } from "../../tools/files.ts";
 import { eventually } from "../eventually.ts";
-import { expressionOf, onFreePorts, projectPath, Running, Workspace } from "../e2e/support.ts";
+import { assertShown } from "../e2e/shown_output.ts";
+import { onFreePorts, projectPath, Running, Workspace } from "../e2e/support.ts";
 
 const readme = Deno.readTextFileSync(projectPath("README.md"));
 const startPage = Deno.readTextFileSync(projectPath("docs", "start.md"));
@@ -57,7 +58,7 @@ class Terminal {
     const [stdout = "", cwd = "", path = ""] = shell.stdout.split("\0");
     const what = `$ ${line}\n${stdout}${shell.stderr}`;
     assertEquals(status.code, code, what);
-    if (printed !== undefined) assertMatch(stdout, expressionOf(printed), what);
+    if (printed !== undefined) assertShown(stdout, printed, what);
     this.cwd = cwd;
     this.env = { ...this.env, PATH: path };
   }
