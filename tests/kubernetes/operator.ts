@@ -9,20 +9,6 @@ import { onHost } from "../guest/host.ts";
 
 const page = Deno.readTextFileSync(projectPath("docs/operations/kubernetes.md"));
 
-/** A comment by which the page refers to the manifest. It quotes how those commands begin. */
-const manifestStep = /^# Run the (".*") commands? at the top of shop\.yaml\.$/gm;
-
-/**
- * Defines `follow START...`, which runs the commands in the manifest's first lines that begin in one of these ways.
- * There is no terminal on which `ovid apply` could ask.
- */
-const follow = `follow() {
-  for start; do
-    commands=$(grep '^#' shop.yaml | grep -o "$start.*")
-    eval "\${commands/ovid apply/ovid apply --yes}"
-  done
-}`;
-
 /** The code blocks of the page, by their headings. */
 const blocks = new Map(
   page.split(/^##+ /m).map((section) => [
@@ -33,9 +19,14 @@ const blocks = new Map(
 
 export class Operator {
   readonly project = resolve("shop");
+  /** The heading and index of each block that was asked for. Two blocks may have the same text. */
   readonly #read = new Set<string>();
-  /** The shell functions that the page defines for all its steps. */
-  functions = this.block("Prepare");
+  /** The page's shell functions. `ovid apply` gets `--yes`, since it has no terminal to ask on. */
+  functions = edited(
+    this.block("Prepare"),
+    'eval "$step"',
+    'eval "${step/ovid apply/ovid apply --yes}"',
+  );
 
   constructor() {
     Deno.mkdirSync(join(this.project, "vendor"), { recursive: true });
@@ -50,7 +41,10 @@ export class Operator {
 
   /** The headings with a code block that no step has asked for. */
   get unreadHeadings(): string[] {
-    return [...blocks].filter(([, codes]) => codes.some((code) => !this.#read.has(code)))
+    return [...blocks]
+      .filter(([heading, codes]) =>
+        codes.some((_, index) => !this.#read.has(`${heading} ${index}`))
+      )
       .map(([heading]) => heading);
   }
 
@@ -73,24 +67,15 @@ export class Operator {
   block(heading: string, index = 0): string {
     const code = blocks.get(heading)?.[index];
     assert(code !== undefined, `the page has no block ${index} below "${heading}"`);
-    this.#read.add(code);
+    this.#read.add(`${heading} ${index}`);
     return code;
   }
 
   /** Runs commands until one fails, and returns what they have printed. The log "operator" has them all. */
   run(commands: string): Promise<string> {
-    const script = commands.replace(
-      manifestStep,
-      (_, starts) => `follow ${starts.match(/".*?"/g).join(" ")}`,
-    );
     const log = resolve("logs/operator");
     Deno.writeTextFileSync(log, `\n${new Date().toISOString()}\n${commands}\n`, { append: true });
-    const lines = [
-      'cd "$PROJECT"',
-      follow,
-      this.functions,
-      `{\n${script}\n} 2>&1 | tee -a "$LOG"`,
-    ];
+    const lines = ['cd "$PROJECT"', this.functions, `{\n${commands}\n} 2>&1 | tee -a "$LOG"`];
     return onHost(lines.join("\n"), { PROJECT: this.project, LOG: log });
   }
 }

@@ -139,9 +139,11 @@ export async function restore({ operator, writer, print }: Rig): Promise<void> {
   await writer.load.goesOn("after the point");
   const until = new Date(point).toISOString();
   await operator.run(edited(operator.block("Restore"), "2027-01-05T14:30:00Z", until));
-  await operator.run(operator.block("Restore", 2));
-  const stoppedAt = Date.now();
+  operator.write("restore.yaml", operator.block("Restore", 2));
   await operator.run(operator.block("Restore", 3));
+  await operator.run(operator.block("Restore", 4));
+  const stoppedAt = Date.now();
+  await operator.run(operator.block("Restore", 5));
   // The canary: these writes are really gone, so the check must fail until it is told to accept that.
   await assertRejects(() => writer.check(), LostWritesError);
   const lost = await writer.acceptLosses({ after: point, before: stoppedAt });
