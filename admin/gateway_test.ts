@@ -40,10 +40,10 @@ async function problemsOf(attrs: object, insecure = false): Promise<string[]> {
 Deno.test("a gateway exposes only agents that clients can ask", async () => {
   assertEquals(await problemsOf({}), []);
   assertEquals(await problemsOf({ expose: ["order", "idle", "inner", "locks"] }), [
-    'expose[0] is "order", expected one of orders, inner, idle; perhaps "orders"',
-    'expose[1] is "idle", but dummy declares no requests and no queries, expected an agent that clients can ask',
-    'expose[2] is "inner", but fromClients of closed names none of its requests and queries, expected an agent that clients can ask',
-    'expose[3] is "locks", but gobby declares no requests and no queries, expected an agent that clients can ask',
+    'expose[0] is "order", expected one of orders, inner, idle. Did you mean "orders"?',
+    'expose[1] is "idle", but dummy declares no requests and no queries. Give it something that clients can ask, or remove it from "expose"',
+    'expose[2] is "inner", but fromClients of closed names none of its requests and queries. Give it something that clients can ask, or remove it from "expose"',
+    'expose[3] is "locks", but gobby declares no requests and no queries. Give it something that clients can ask, or remove it from "expose"',
   ]);
   assertMatch(String(await problemsOf({ expose: [] })), /^expose .* at least one agent$/);
   assertMatch(String(await problemsOf({ expose: "orders" })), /^expose .* expected an array$/);
@@ -106,7 +106,7 @@ Deno.test("a user's own type named gateway goes before the built-in one", async 
 
 Deno.test("a gateway lists only agents that it exposes, and that have an index", async () => {
   assertEquals(await problemsOf({ list: ["orders", "inner"] }), [
-    'list[0] is "orders", but open declares no index, expected an agent with keyedBy and index',
-    'list[1] is "inner", expected an agent that "expose" names',
+    'list[0] is "orders", but open declares no index. Give its definition keyedBy and index, or remove it from "list"',
+    'list[1] is "inner", which is not exposed. Add it to "expose"',
   ]);
 });

@@ -148,7 +148,7 @@ export class AgentClient<A extends AgentOrProtocol = Protocol> implements AsyncD
     const { agent, boxes, retryMs = clientRetryMs, transport = nativeTcp } = this.#options =
       options;
     if (boxes.length === 0) {
-      throw new RangeError("Cannot ask an agent without boxes, expected at least one address");
+      throw new RangeError("Cannot ask an agent without boxes. Pass at least one address");
     }
     const clock = this.#clock = options.clock ?? systemClock;
     const self = agentId(agent);

@@ -74,7 +74,7 @@ for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard: { by: "key", 
     assertEquals(await refusal(connect("echo").ask({ type: "sya" })), "certain invalid");
     assertEquals(await refusal(connect("echo").ask({ type: "say" })), "certain invalid key");
     const misspelt = connect("payuots");
-    const hint = 'has no agent payuots (perhaps "payouts")';
+    const hint = 'has no agent payuots (Did you mean "payouts"?)';
     assertEquals(await refusal(misspelt.ask(approve), hint), "certain");
     assertEquals(await refusal(misspelt.list(), hint), "certain");
     assertEquals(await refusal(misspelt.subscribe().started(), hint), "certain");

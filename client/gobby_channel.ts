@@ -90,7 +90,7 @@ export class GobbyChannel {
     const { name, servers, sessionTtlMs, deadlineMs, transport, clock, warn } = options;
     const names = Object.keys(servers);
     if (names.length === 0) {
-      throw new RangeError("Cannot be a client of no servers, expected at least one");
+      throw new RangeError("Cannot create a client without servers. Pass at least one");
     }
     this.clock = clock;
     this.deadlineMs = deadlineMs;

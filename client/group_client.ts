@@ -98,7 +98,7 @@ export class GroupClient implements AsyncDisposable {
     const { replicas, deadlineMs, transport = nativeTcp, warn = console.warn } = options;
     const names = Object.keys(replicas);
     if (names.length === 0) {
-      throw new RangeError("Cannot be a client of no replicas, expected at least one");
+      throw new RangeError("Cannot create a client without replicas. Pass at least one");
     }
     this.#host = new ClientHost({
       definition: externalVrClient,

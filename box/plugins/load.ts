@@ -91,7 +91,7 @@ function definitionIn(file: string, { value, ...imported }: ImportedModule): Loa
     ? validateDefinition(value as AgentDefinition)
     : `its default export is a ${typeof value}`;
   throw new Error(
-    `Cannot load plugin ${file}: ${found}, expected \`export default defineAgent({ ... })\``,
+    `Cannot load plugin ${file}: ${found}. Write \`export default defineAgent({ ... })\``,
   );
 }
 

@@ -38,10 +38,10 @@ Deno.test("readEnvFile() names the lines with mistakes, and quotes none", () => 
   assertEquals(read(`A='1\n2'\nsecret\nB=se#cret\nC="secret\nD="4"\nE=sec\0ret`), {
     values: { A: "1\n2", B: "se", C: '"secret', D: "4" },
     problems: [
-      "line 3 is ignored, expected NAME=value",
+      "line 3 is ignored, because it is not NAME=value",
       "line 4 is cut off at #; put quotes around a value with #",
       "line 5 has no closing quote at the end of its value",
-      "line 7 is ignored, expected NAME=value",
+      "line 7 is ignored, because it is not NAME=value",
     ],
   });
 });

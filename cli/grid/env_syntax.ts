@@ -33,7 +33,7 @@ export function parseEnv(source: string): ParsedEnv {
     next += whole.split("\n").length - 1;
     if (text === "" || text.startsWith("#")) continue;
     if (name === undefined || written.includes("\0")) {
-      problems.push(`line ${line} is ignored, expected NAME=value`);
+      problems.push(`line ${line} is ignored, because it is not NAME=value`);
       continue;
     }
     const [, quote, inner = written.trim()] = /^(["'`])(.*)\1$/s.exec(written.trim()) ?? [];

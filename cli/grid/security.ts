@@ -43,7 +43,7 @@ export async function warnOfExpiry(
     problems.warn(source.locate(["security", key]), {
       found: `names ${path}, which ${problem}`,
       wanted: "",
-      hint: `ovid keys ${shellWord(source.file)} --renew writes others`,
+      hint: `To write new certificates, run ovid keys ${shellWord(source.file)} --renew`,
     });
   }
   return problems.list();

@@ -50,7 +50,7 @@ export async function findScenario(name: string, call: Call): Promise<Scenario> 
   if (!isModule(name)) {
     const grid = `${name}.json`;
     const isGrid = await Deno.stat(grid).then(({ isFile }) => isFile, () => false);
-    if (isGrid) throw new UsageError(`Unknown scenario ${name}, did you mean ${grid}`);
+    if (isGrid) throw new UsageError(`Unknown scenario ${name}. Did you mean ${grid}?`);
     const unknown = unknownWord(
       `scenario ${name}`,
       name,
@@ -58,21 +58,21 @@ export async function findScenario(name: string, call: Call): Promise<Scenario> 
       [...caseScenarios.keys()],
     );
     throw new UsageError(
-      `${unknown}, or a grid file; \`ovid help sim\` lists more`,
+      `${unknown}\nA grid file works too, and \`ovid help sim\` lists more scenarios`,
     );
   }
   const { exported: scenario, definition, variant } = await importModule(name);
   if (variant !== undefined) return variant;
   if (definition !== undefined) {
     throw new UsageError(
-      `Cannot simulate ${name}: it defines an agent, expected the JSON file that names it`,
+      `Cannot simulate ${name}: it defines an agent. Pass the grid file that names it`,
     );
   }
   const problem = scenario === undefined ? "it has no default export" : validateScenario(scenario);
   if (problem === undefined) return scenario as Scenario;
   throw new UsageError(
-    `Cannot load scenario ${name}: ${problem}, expected \`export default defineScenario({ ... })\`, ` +
-      "or a replica that makeVrReplica or makePaxosMember has made",
+    `Cannot load scenario ${name}: ${problem}. Write \`export default defineScenario({ ... })\`, ` +
+      "or export a replica that makeVrReplica or makePaxosMember has made",
   );
 }
 

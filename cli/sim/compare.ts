@@ -35,7 +35,7 @@ function withoutSharedFolders(paths: readonly string[]): string[] {
 export async function runComparison(call: Call): Promise<number> {
   const [, ...names] = call.operands;
   if (names.length === 0) {
-    throw new UsageError("Cannot compare nothing, expected protocols or grid files");
+    throw new UsageError("There is nothing to compare. Name some protocols or grid files");
   }
   const text = call.value("seed");
   const first = text === undefined ? drawSeed() : readSeed(text);

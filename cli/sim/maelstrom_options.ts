@@ -103,7 +103,7 @@ export async function readOptions(call: Call): Promise<Options> {
   const workload = workloads.get(name);
   const bin = call.value("bin");
   if (workload === undefined || bin === undefined) {
-    throw new UsageError("Cannot run without a program, expected --bin FILE");
+    throw new UsageError("Cannot run without a program. Name one with --bin FILE");
   }
   const ids = await readIds(call);
   const shape = readChoice("topology", call.value("topology") ?? "grid", topologies);

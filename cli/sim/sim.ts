@@ -109,7 +109,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--jobs N": "Number of processes; default: one per processor",
     "--shrink": "Shorten a failure as far as possible; another seed may show it in a shorter run",
     "--check-determinism": "Run each seed twice, and show the first step that differs",
-    "--counts": "Print all counts, not only those that fit on a screen",
+    "--counts": "Print all counters: of one run, or of a batch beyond those that fit on a screen",
     "--parts":
       "Show the parts of agents with boxes: in a story, a diagram and a report, and all counts",
     "--trace FILE": "Write every event of the run to FILE",
@@ -161,7 +161,9 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     }
     if ((call.value("seed") ?? seed) !== seed) warnIgnored("seed", `beside the seed ${seed}`);
     if (call.operands.length > 2) {
-      throw new UsageError(`Cannot use ${call.operands[2]}, expected one SEED`);
+      throw new UsageError(
+        `Cannot use ${call.operands[2]} as a second seed. For several seeds, add --runs N`,
+      );
     }
     const first = seed === undefined ? drawSeed() : readSeed(seed);
     const untested = await loadUntested(name, from, call);
@@ -298,7 +300,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   const { scenario, name, from, first, guide } = batch;
   const changesOf = (result: Result) => trialOf(batch, result).changes;
   const single = ["trace", "history", "against", "mermaid"];
-  refuseFlags(call, single, "for more than one run, expected one SEED");
+  refuseFlags(call, single, "for more than one run. Leave out --runs and --seconds");
   const json = call.has("json");
   if (!json) print(`seed ${first} and up`);
   const summary = new Summary(scenario);

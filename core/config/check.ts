@@ -6,6 +6,7 @@ import { natsServers } from "../grid/nats_servers.ts";
 import { isHere, isLoopback } from "./address.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import { expandAgents } from "./expand.ts";
+import { type Finding, withAdvice } from "./field.ts";
 import { severalKeys } from "./form.ts";
 import { readBy } from "./issues.ts";
 import { type Problem, Problems, type Report, type Source } from "./problem.ts";
@@ -139,7 +140,7 @@ function checkType(checking: EntryChecking): AgentShape | undefined {
     [...path, "type"],
     shape === undefined
       ? { found, wanted: oneOf(options.known), hint: perhaps(type, options.known) }
-      : { found, wanted: "a plugin that loads", hint: shape.error },
+      : withAdvice(`${found}, which does not load`, shape.error),
   );
   return undefined;
 }
@@ -152,17 +153,19 @@ function checkBoxes({ entry, path, draft, options, report }: EntryChecking): voi
   if (options.insecure === true || draft.security !== undefined) return;
   const check = (each: BoxId | undefined, ...steps: Path) => {
     if (each === undefined || isLoopback(each)) return;
-    report([...path, ...steps], { found: `is ${quote(each)}`, wanted: safeAddress(options) });
+    report([...path, ...steps], unsafeAddress(`is ${quote(each)}`, options));
   };
   check(boxes === undefined ? box : former, "box");
   boxes?.forEach((each, index) => check(each, "boxes", index));
 }
 
-/** What is expected in place of an address that other machines can reach. */
-function safeAddress({ nameOption = asInCode }: CheckOptions): string {
-  return `a loopback address such as 127.0.0.1, "security" in the grid, or ${
-    nameOption("insecure")
-  }`;
+/** The finding for an address that other machines can reach. */
+function unsafeAddress(found: string, { nameOption = asInCode }: CheckOptions): Finding {
+  return {
+    found,
+    wanted: "a loopback address such as 127.0.0.1",
+    hint: `To use other addresses, add "security" to the grid, or pass ${nameOption("insecure")}`,
+  };
 }
 
 /** An agent on several boxes may run on any of them, so it cannot use what belongs to one. */
@@ -172,13 +175,13 @@ function checkReplicated(shape: AgentShape, { entry, path, draft, report }: Entr
   if (boxes === undefined) return;
   const isComposite = compositeIn(draft, entry) !== undefined;
   if (former !== undefined && (isComposite || shard !== undefined)) {
-    const found = `stands beside ${isComposite ? '"boxes"' : '"shard"'}`;
-    const wanted = "one of the two, since data cannot be divided";
-    report([...path, "box"], { found, wanted }, "key");
+    const found = `cannot be used with ${isComposite ? '"boxes"' : '"shard"'}`;
+    const advice = "Remove one of the two, since the data of one box cannot be divided";
+    report([...path, "box"], withAdvice(found, advice), "key");
   }
   if (isComposite) {
     for (const key of severalKeys.filter((key) => entry[key] !== undefined)) {
-      report([...path, key], { found: `cannot be used with ${type}`, wanted: "none" }, "key");
+      report([...path, key], withAdvice(`cannot be used with ${type}`, "Remove it"), "key");
     }
     return;
   }
@@ -187,10 +190,10 @@ function checkReplicated(shape: AgentShape, { entry, path, draft, report }: Entr
   const found = device === undefined
     ? "cannot be used with a sandbox"
     : `cannot be used with ${type}, which has the device ${device} of a single box`;
-  const wanted = device === undefined
-    ? '"box", or no sandbox'
-    : '"box", or another agent for the device that writes to this one';
-  report([...path, "boxes"], { found, wanted }, "key");
+  const advice = device === undefined
+    ? 'Use "box", or remove the sandbox'
+    : 'Use "box", or move the device to another agent that sends to this one';
+  report([...path, "boxes"], withAdvice(found, advice), "key");
 }
 
 /** Only an agent with a store has a cache. */
@@ -201,8 +204,8 @@ function checkCache(shape: AgentShape, { entry, path, report }: EntryChecking): 
   const isWhole = on !== undefined && keyedBy === undefined;
   if (cacheMb === undefined || !(isWhole || sandbox)) return;
   const beside = isWhole ? `${type}, which has no keyedBy` : "a sandbox";
-  const wanted = "none, since all of its state is in memory";
-  report([...path, "cacheMb"], { found: `cannot be used with ${beside}`, wanted }, "key");
+  const advice = "Remove it, since all of this agent's state is in memory";
+  report([...path, "cacheMb"], withAdvice(`cannot be used with ${beside}`, advice), "key");
 }
 
 function checkKey(shape: AgentShape, { path, warn }: EntryChecking): void {
@@ -210,8 +213,9 @@ function checkKey(shape: AgentShape, { path, warn }: EntryChecking): void {
   if (change === undefined) return;
   warn([...path, "type"], {
     found: `is keyed by ${quote(shape.keyedBy ?? "")}, and its ${change}`,
-    wanted: "a schema that leaves keys as they are",
-    hint: "an entity has the key that was sent; refuse other forms, as by .regex()",
+    wanted: "",
+    hint: "An entity has the key exactly as it was sent. " +
+      "Let the schema refuse other forms, for example with .regex()",
     failsCheck: true,
   });
 }
@@ -227,8 +231,9 @@ function checkSharding(shape: AgentShape, { entry, path, report, warn }: EntryCh
       found: `divides ${type}, which declares ${
         unique.map((field) => quote(field)).join(", ")
       } as unique`,
-      wanted: 'no "shard", since a shard sees only its own entities',
-      hint: "to keep the shards, claim each value from a second agent that is keyed by it",
+      wanted: "",
+      hint: 'A shard sees only its own entities. Remove "shard", ' +
+        "or claim each value from a second agent that is keyed by it",
     }, "key");
   }
   if (keyedBy !== undefined && keyedBy !== by) {
@@ -244,7 +249,7 @@ function checkSharding(shape: AgentShape, { entry, path, report, warn }: EntryCh
     warn([...path, "shard"], {
       found: `is by ${quote(by)}, which holds an object in the message ${quote(loose)} of ${type}`,
       wanted: "a string, a number, or an array of those",
-      hint: "equal objects reach different shards if their members are written in another order",
+      hint: "Equal objects reach different shards if their members are written in another order",
       failsCheck: true,
     }, "key");
   }
@@ -274,16 +279,14 @@ export function declaredActivities(type: string, lookUp: LookUp): string[] | und
 function checkActivities({ entry, path, draft, options, report }: EntryChecking): void {
   const { type = "", activities } = entry;
   if (activities === undefined && entry.activitiesInBox) {
-    report([...path, "activitiesInBox"], {
-      found: 'stands without "activities"',
-      wanted: "both, or neither",
-    }, "key");
+    const finding = withAdvice('needs "activities"', 'Add that key, or remove "activitiesInBox"');
+    report([...path, "activitiesInBox"], finding, "key");
   }
   if (activities === undefined) return;
   const lookUp: LookUp = (type) => compositeIn(draft, entry) ?? options.lookUp(type);
   if (declaredActivities(type, lookUp)?.length !== 0) return;
   const found = `is ${quote(activities)}, but ${type} declares no activities`;
-  report([...path, "activities"], { found, wanted: "a module only for a type that does" });
+  report([...path, "activities"], withAdvice(found, "Declare them, or remove this key"));
 }
 
 /** Each agent that a gateway exposes must exist, and have something that clients may ask. */
@@ -314,7 +317,8 @@ function checkExposed(checking: EntryChecking): void {
     const why = Object.keys({ ...requests, ...queries }).length === 0
       ? `${type} declares no requests and no queries`
       : `fromClients of ${type} names none of its requests and queries`;
-    report(place, { found: `${found}, but ${why}`, wanted: "an agent that clients can ask" });
+    const advice = 'Give it something that clients can ask, or remove it from "expose"';
+    report(place, withAdvice(`${found}, but ${why}`, advice));
   }
 }
 
@@ -328,12 +332,11 @@ function checkListed({ entry, path, draft, options, report }: EntryChecking): vo
     const place = [...path, "attrs", "list", at];
     const found = `is ${quote(name)}`;
     const shape = options.lookUp(draft.agents.get(name as AgentId)?.type ?? "");
-    if (!exposed.includes(name)) report(place, { found, wanted: 'an agent that "expose" names' });
-    else if (shape !== undefined && "on" in shape && shape.index === undefined) {
-      report(place, {
-        found: `${found}, but ${shape.type} declares no index`,
-        wanted: "an agent with keyedBy and index",
-      });
+    if (!exposed.includes(name)) {
+      report(place, withAdvice(`${found}, which is not exposed`, 'Add it to "expose"'));
+    } else if (shape !== undefined && "on" in shape && shape.index === undefined) {
+      const advice = 'Give its definition keyedBy and index, or remove it from "list"';
+      report(place, withAdvice(`${found}, but ${shape.type} declares no index`, advice));
     }
   }
 }
@@ -343,25 +346,27 @@ function checkGuarded({ entry, path, draft, options, report }: EntryChecking): v
   const { attrs } = entry;
   const { insecure = false, nameOption = asInCode } = options;
   if (attrs?.public !== true || (attrs.token ?? draft.security) !== undefined || insecure) return;
-  const wanted = `a "token" beside it, "security" in the grid, or ${nameOption("insecure")}`;
-  report([...path, "attrs", "public"], { found: "is true", wanted });
+  const found = "is true, but the gateway does not authenticate its callers";
+  const flag = nameOption("insecure");
+  const advice = `Add a "token" beside it, add "security" to the grid, or pass ${flag}`;
+  report([...path, "attrs", "public"], withAdvice(found, advice));
 }
 
 /** Some keys only concern the code of a plugin. */
 function checkPluginKeys({ entry, path, draft, options, report }: EntryChecking): void {
   const { type = "", sandbox, handlerMs, compatibility, owner } = entry;
   const isBuiltIn = options.builtIn?.includes(type);
-  const refuse = (key: string, wanted: string) =>
-    report([...path, key], { found: `cannot be used with ${type}`, wanted }, "key");
+  const refuse = (key: string, advice: string) =>
+    report([...path, key], withAdvice(`cannot be used with ${type}`, advice), "key");
   if (sandbox && isBuiltIn) {
     const found = `is true, but ${type} is built in`;
-    report([...path, "sandbox"], { found, wanted: "true only for a plugin" });
+    report([...path, "sandbox"], withAdvice(found, "Only plugins can be sandboxed"));
   }
   if (handlerMs !== undefined && (isBuiltIn || compositeIn(draft, entry))) {
-    refuse("handlerMs", "it only for the agent of a plugin");
+    refuse("handlerMs", "Set it only for the agent of a plugin");
   }
   if (compatibility !== undefined && owner === undefined && isBuiltIn && type !== gatewayType) {
-    refuse("compatibility", "it only for a gateway or the agent of a plugin");
+    refuse("compatibility", "Set it only for a gateway or the agent of a plugin");
   }
 }
 
@@ -395,8 +400,8 @@ function checkRoutes(shape: AgentShape, checking: EntryChecking): void {
     if (virtuals.includes(route)) continue;
     // A workflow asks only durably, so a missing route always means the agent of that name.
     if (!isWorkflow(shape)) {
-      const wanted = `the agents to which ${shape.type} sends by this name, or [] for none`;
-      warn([...path, "routes"], { found: `has no ${quote(route)}`, wanted });
+      const advice = `List the agents to which ${shape.type} sends by this name, or [] for none`;
+      warn([...path, "routes"], withAdvice(`has no ${quote(route)}`, advice));
     } else if (!hasAgent(route as AgentId, checking)) {
       const names = [...virtuals, ...draft.agents.keys()];
       const found = `calls ${quote(route)}, which is neither an agent nor a route`;
@@ -415,7 +420,8 @@ function checkQuestions(shape: AgentShape, { path, draft, options, warn }: Entry
       return on === undefined || Object.hasOwn(on, question);
     });
     if (mayBeTaken) continue;
-    warn(path, { found: `asks ${quote(question)}`, wanted: "an agent in the grid that takes it" });
+    const found = `asks ${quote(question)}, which no agent of the grid handles`;
+    warn(path, withAdvice(found, "Add an agent that does"));
   }
 }
 
@@ -424,8 +430,8 @@ function checkTerminal(shape: AgentShape, { entry, path, terminals, warn }: Entr
   if (box === undefined || !shape.devices?.includes("terminal")) return;
   const first = terminals.getOrInsert(box, id);
   if (first === id) return;
-  const found = `uses the terminal of box ${box} beside ${quote(first)}`;
-  warn(path, { found, wanted: "one such agent in a box" }, "key");
+  const found = `shares the terminal of box ${box} with ${quote(first)}`;
+  warn(path, withAdvice(found, "Move one of them to another box"), "key");
 }
 
 /** Without certificates, every client of the server can act as any box. */
@@ -434,9 +440,8 @@ function checkLinks({ draft, options, report }: Checking): void {
   if (links === undefined || security !== undefined || options.insecure === true) return;
   const remote = natsServers(links.nats).find((url) => !isHere(url));
   if (remote === undefined) return;
-  const wanted = safeAddress(options);
   const found = `is on ${quote(new URL(remote).hostname)}`;
-  report(["links", "nats"], { found, wanted });
+  report(["links", "nats"], unsafeAddress(found, options));
 }
 
 function checkPlugins({ draft, options, report }: Checking): void {
@@ -445,7 +450,7 @@ function checkPlugins({ draft, options, report }: Checking): void {
     if (!isTaken || !isReserved(name)) continue;
     report(
       ["plugins", name],
-      { found: "has the name of a built-in type", wanted: "another" },
+      withAdvice("has the name of a built-in type", "Rename the plugin"),
       "key",
     );
   }

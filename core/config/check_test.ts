@@ -78,13 +78,13 @@ Deno.test("checkGrid: takes whole definitions and whole grids", () => {
   const { grid } = parseGrid(JSON.stringify({ 1: dummy }), "g.json");
   assert(grid !== undefined);
   assertEquals(checkGrid(grid, noSource, { lookUp: whole, known }).map(describeProblem), [
-    '1.type is "dummy", expected one of chat, dummy, tty; perhaps "dummy"',
+    '1.type is "dummy", expected one of chat, dummy, tty. Did you mean "dummy"?',
   ]);
 });
 
 Deno.test("checkGrid: names every unknown type, and the known ones", () => {
   assertEquals(words({ 1: { ...dummy, type: "chta" }, 2: { ...dummy, type: "vr" } }), [
-    '1.type is "chta", expected one of chat, dummy, tty; perhaps "chat"',
+    '1.type is "chta", expected one of chat, dummy, tty. Did you mean "chat"?',
     '2.type is "vr", expected one of chat, dummy, tty',
   ]);
   assertEquals(places({ 1: { ...dummy, type: "chta" } }), ['"chta" 1.type']);
@@ -94,7 +94,7 @@ Deno.test("checkGrid: says once why a plugin does not load", () => {
   const options = { lookUp: () => ({ error: 'Cannot find "own.ts"\n  at there' }) };
   const own = { ...dummy, type: "./own.ts" };
   assertEquals(words({ 1: own, 2: own }, options), [
-    '1.type is "./own.ts", expected a plugin that loads; Cannot find "own.ts" at there',
+    '1.type is "./own.ts", which does not load. Cannot find "own.ts" at there',
   ]);
 });
 
@@ -103,7 +103,7 @@ Deno.test("checkGrid: names every missing destination", () => {
   assertEquals(words({ 1: { ...dummy, routes }, one: dummy }), [
     '1.routes.2 names agent "320", expected one of 1, one',
     '1.routes.3 names agent "two", expected one of 1, one',
-    '1.routes.3 names agent "ones", expected one of 1, one; perhaps "one"',
+    '1.routes.3 names agent "ones", expected one of 1, one. Did you mean "one"?',
   ]);
   assertEquals(places({ 1: { ...dummy, routes }, one: dummy }), [
     '"320" 1.routes.2',
@@ -141,7 +141,7 @@ Deno.test("checkGrid: judges attrs by the schema of the type", () => {
   ]);
   assertEquals(chat({ myname: "ann", contcts: [] }), [
     "1.attrs.contacts is missing, expected an array",
-    '1.attrs.contcts is not known to chat, expected one of myname, contacts, mood; perhaps "contacts"',
+    '1.attrs.contcts is not known to chat, expected one of myname, contacts, mood. Did you mean "contacts"?',
   ]);
   assertEquals(words({ 1: { type: "chat", box } }), [
     "1.attrs.myname is missing, expected a string",
@@ -176,7 +176,7 @@ Deno.test("checkGrid: takes the messages of any validator", () => {
     });
   assertEquals(of("expected less", ["a", { key: "b" }]), ["1.attrs.a.b is 1, expected less"]);
   assertEquals(of("This will never do"), [
-    "1.attrs is an object, expected a valid value; This will never do",
+    "1.attrs is an object, expected a valid value. This will never do",
   ]);
   assertEquals(of("expected a prime, received 1", ["a", "b"]), [
     "1.attrs.a.b is 1, expected a prime",
@@ -188,7 +188,7 @@ Deno.test("checkGrid: takes the messages of any validator", () => {
 });
 
 Deno.test("checkGrid: survives a validator that fails", () => {
-  const text = "1.attrs is an object, expected a valid value; the schema";
+  const text = "1.attrs is an object, expected a valid value: the schema";
   const thrower = judge(() => {
     throw new TypeError("no");
   });
@@ -203,7 +203,7 @@ Deno.test("checkGrid: warns of destinations that the type has and the grid leave
   const grid = { 1: { type: "tty", box, routes: { 1: {} } }, 2: dummy };
   assertEquals(places(grid), ["{ 1.routes"]);
   assertEquals(words(grid), [
-    'warning: 1.routes has no "up", expected the agents to which tty sends by this name, or [] for none',
+    'warning: 1.routes has no "up". List the agents to which tty sends by this name, or [] for none',
   ]);
 });
 
@@ -224,7 +224,7 @@ Deno.test("checkGrid: warns of a child or a question that no agent is there for"
   assertEquals(words({ ...grid, books: { type: "book", box } }, options), []);
   assertEquals(words(grid, options), [
     'warning: a calls "books", which is neither an agent nor a route, expected one of a, b',
-    'warning: b asks "take", expected an agent in the grid that takes it',
+    'warning: b asks "take", which no agent of the grid handles. Add an agent that does',
   ]);
 });
 
@@ -233,19 +233,19 @@ Deno.test("checkGrid: warns of a second agent that wants the terminal of a box",
   const other = { ...tty, box: "127.0.0.1:5001" };
   const third = { ...tty, box: "127.0.0.001:05000" };
   assertEquals(words({ 1: tty, 2: other, 3: third, 4: dummy }), [
-    'warning: 3 uses the terminal of box 127.0.0.1:5000 beside "1", expected one such agent in a box',
+    'warning: 3 shares the terminal of box 127.0.0.1:5000 with "1". Move one of them to another box',
   ]);
 });
 
 Deno.test("checkGrid: refuses boxes that other machines can reach, unless it is told", () => {
   const grid = { 1: { ...dummy, box: "10.0.0.1:5000" }, 2: { ...dummy, box: "[fe80::1]:5000" } };
   assertEquals(words(grid), [
-    '1.box is "10.0.0.1:5000", expected a loopback address such as 127.0.0.1, "security" in the grid, or `insecure`',
-    '2.box is "[fe80::1]:5000", expected a loopback address such as 127.0.0.1, "security" in the grid, or `insecure`',
+    '1.box is "10.0.0.1:5000", expected a loopback address such as 127.0.0.1. To use other addresses, add "security" to the grid, or pass `insecure`',
+    '2.box is "[fe80::1]:5000", expected a loopback address such as 127.0.0.1. To use other addresses, add "security" to the grid, or pass `insecure`',
   ]);
   const links = { nats: "nats://nats.example:4222" };
   assertEquals(words({ agents: { 1: dummy }, links }), [
-    'links.nats is on "nats.example", expected a loopback address such as 127.0.0.1, "security" in the grid, or `insecure`',
+    'links.nats is on "nats.example", expected a loopback address such as 127.0.0.1. To use other addresses, add "security" to the grid, or pass `insecure`',
   ]);
   assertEquals(words({ agents: { 1: dummy }, links: { nats: "nats://localhost:4222" } }), []);
   const mixed = { nats: ["nats://localhost:4222", links.nats] };
@@ -261,7 +261,7 @@ Deno.test("checkGrid: keeps the names of built-in types from plugins", () => {
   const grid = { agents: { 1: dummy }, plugins: { own: "./own.ts", chat: "./chat.ts" } };
   assertEquals(places(grid, { builtIn: ["chat", "dummy"] }), ['"chat" plugins.chat']);
   assertEquals(words(grid, { builtIn: ["chat", "dummy"] }), [
-    "plugins.chat has the name of a built-in type, expected another",
+    "plugins.chat has the name of a built-in type. Rename the plugin",
   ]);
   assertEquals(words(grid, { builtIn: ["dummy"] }), []);
 });

@@ -23,6 +23,7 @@ import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type ServiceAgents, type Services } from "./composite.ts";
 import { oneOf, showPath } from "../text/wording.ts";
 import type { ReportAt } from "./field.ts";
+import { describeFinding } from "./problem.ts";
 
 type Agents = ReadonlyMap<AgentId, DraftEntry>;
 
@@ -66,8 +67,8 @@ function readMade(
   boxes: readonly BoxId[],
   made: ServiceAgents,
 ): DraftEntry[] {
-  const refuse: ReportAt = (path, _offset, { found, wanted }) => {
-    throw new TypeError(`${showPath(path)} ${found}, expected ${wanted}`);
+  const refuse: ReportAt = (path, _offset, finding) => {
+    throw new TypeError(`${showPath(path)} ${describeFinding(finding)}`);
   };
   const agents = Object.entries(made).map(([key, agent]) => [`${id}/${key}`, agent]);
   const root = readJson(JSON.stringify(Object.fromEntries(agents)), gridLimits.depthMax, refuse);

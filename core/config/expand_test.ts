@@ -62,26 +62,26 @@ Deno.test("parseGrid: boxes beyond a composite's replicas have spares", () => {
 Deno.test("checkGrid: errors in a composite point at what was written", () => {
   assertEquals(problemsOf({ locks }), []);
   assertEquals(problemsOf({ locks: { ...locks, attrs: { replicas: 4 } } }), [
-    "locks cannot become the agents of gobby; attrs.replicas is 4, but it has 3 boxes",
+    "locks cannot become the agents of gobby: attrs.replicas is 4, but it has 3 boxes",
   ]);
   assertEquals(problemsOf({ locks: { ...locks, attrs: { lease: 1 } } }), [
-    'locks.attrs.lease is not known to gobby, expected one of replicas, leaseMs; perhaps "leaseMs"',
+    'locks.attrs.lease is not known to gobby, expected one of replicas, leaseMs. Did you mean "leaseMs"?',
   ]);
   assertEquals(problemsOf({ locks: { ...locks, attrs: { leaseMs: 0 } } }), [
     "locks.attrs.leaseMs is 0, expected a whole number from 1",
   ]);
   assertEquals(problemsOf({ locks: { ...locks, boxes: ["10.0.0.1:5000"] } }), [
-    'locks.boxes[0] is "10.0.0.1:5000", expected a loopback address such as 127.0.0.1, "security" in the grid, or `insecure`',
+    'locks.boxes[0] is "10.0.0.1:5000", expected a loopback address such as 127.0.0.1. To use other addresses, add "security" to the grid, or pass `insecure`',
   ]);
 });
 
 Deno.test("parseGrid: boxes are an array of different addresses, in the place of box", () => {
   const [box = ""] = boxes;
   assertEquals(problemsOf({ locks: { ...locks, box } }), [
-    'locks.box stands beside "boxes", expected one of the two, since data cannot be divided',
+    'locks.box cannot be used with "boxes". Remove one of the two, since the data of one box cannot be divided',
   ]);
   assertEquals(problemsOf({ locks: { ...locks, boxes: [box, box] } }), [
-    'locks.boxes[1] is "127.0.0.1:5001" again, expected each box once',
+    'locks.boxes[1] repeats "127.0.0.1:5001". List each box once',
   ]);
   for (const wrong of [[], box, Array.from({ length: 100 }, () => box)]) {
     const [problem = ""] = problemsOf({ locks: { ...locks, boxes: wrong } });
@@ -130,7 +130,7 @@ Deno.test("parseGrid: an agent that gets more boxes keeps the replicas that it b
     assert(problem.endsWith("expected the number of boxes that it began with, 1 to 4"), problem);
   }
   const [alone] = problemsOf({ one: { type: "dummy", box: boxes[0], founders: 1 } });
-  assert(alone?.includes('one.founders stands without "boxes"'), alone);
+  assert(alone?.includes('one.founders needs "boxes"'), alone);
 });
 
 Deno.test("parseGrid: each shard of an agent is led by another box at first, and one proxy leads to all", () => {
@@ -208,8 +208,8 @@ Deno.test("checkGrid: an agent with a device of a single box cannot live on seve
   assertEquals(others, []);
   assertEquals(
     problem && describeProblem(problem).replace(/^\S+ /, ""),
-    "one.boxes cannot be used with tty, which has the device terminal of a single box, " +
-      'expected "box", or another agent for the device that writes to this one',
+    "one.boxes cannot be used with tty, which has the device terminal of a single box. " +
+      'Use "box", or move the device to another agent that sends to this one',
   );
 });
 
@@ -248,7 +248,7 @@ Deno.test("defineService: an entry becomes agents, agents on several boxes, and 
 
 Deno.test("defineService: whatever is wrong with a composite is an error of its entry", () => {
   const [box = ""] = boxes;
-  const cannot = "jobs cannot become the agents of pool; ";
+  const cannot = "jobs cannot become the agents of pool: ";
   const wrong: [ServiceAgents, string][] = [
     [{ a: { type: "dummy" } }, `${cannot}jobs/a has no "box", expected the address of a box`],
     [
@@ -260,7 +260,7 @@ Deno.test("defineService: whatever is wrong with a composite is an error of its 
       `${cannot}expand() has returned a value of type Object, expected an object with at least one agent`,
     ],
     [{ a: { type: "pool", box } }, `${cannot}pool is a part of itself`],
-    [{ a: { type: "dumy", box } }, 'jobs/a.type is "dumy", expected dummy; perhaps "dummy"'],
+    [{ a: { type: "dumy", box } }, 'jobs/a.type is "dumy", expected dummy. Did you mean "dummy"?'],
   ];
   for (const [agents, problem] of wrong) {
     assertEquals(expandWith(() => agents).problems, [problem]);
@@ -276,7 +276,7 @@ Deno.test("parseGrid: an agent with its old box beside its boxes has its old dat
   assertEquals([old?.type, old?.box].map(String), ["dummy#former", dummy.box]);
   assertEquals(grid?.agents.get(agentId("one/2"))?.attrs.former, "one/old");
   assertEquals(problemsOf({ one: { ...one, shard: { by: "key", into: 2 } } }), [
-    'one.box stands beside "shard", expected one of the two, since data cannot be divided',
+    'one.box cannot be used with "shard". Remove one of the two, since the data of one box cannot be divided',
   ]);
 });
 
@@ -288,17 +288,17 @@ Deno.test("parseGrid: one word chooses the protocol of an agent on several boxes
     'one.consensus is "raft", expected one of vr, paxos',
   ]);
   assertEquals(problemsOf({ one: { type: "dummy", box: boxes[0], consensus: "vr" } }), [
-    'one.consensus stands without "boxes", expected both, or "box" alone',
+    'one.consensus needs "boxes". Use "boxes" in place of "box", or remove "consensus"',
   ]);
   assertEquals(problemsOf({ locks: { ...locks, consensus: "vr" } }), [
-    "locks.consensus cannot be used with gobby, expected none",
+    "locks.consensus cannot be used with gobby. Remove it",
   ]);
 });
 
 Deno.test("parseGrid: no other agent has the name of a part of a composite", () => {
   const dummy = { type: "dummy", box: boxes[0] };
   assertEquals(problemsOf({ "locks/x": dummy, locks, "dummy/x": dummy, dummy }), [
-    'locks/x has a name reserved for the parts of "locks", expected one that does not begin with "locks/"',
+    'locks/x has a name reserved for the parts of "locks". Choose one that does not begin with "locks/"',
   ]);
 });
 
@@ -314,8 +314,8 @@ Deno.test("checkGrid: routes lead to the agents of a composite, not to the compo
   const [problem] = problemsOf({ locks: { ...locks, boxes: boxes.slice(0, 1) }, x: to("locks") });
   assertEquals(
     problem,
-    'x.routes.there names agent "locks", expected one of locks/s1, locks/g1, locks/r1, x; ' +
-      'perhaps "locks/s1" or "locks/g1" or "locks/r1"',
+    'x.routes.there names agent "locks", expected one of locks/s1, locks/g1, locks/r1, x. ' +
+      'Did you mean "locks/s1" or "locks/g1" or "locks/r1"?',
   );
 });
 

@@ -14,6 +14,11 @@ export interface Finding {
   readonly failsCheck?: true;
 }
 
+/** A finding that no other value would mend, with a sentence on what to do. */
+export function withAdvice(found: string, hint: string): Finding {
+  return { found, wanted: "", hint };
+}
+
 export type ReportAt = (path: Path, offset: number, finding: Finding) => void;
 
 /** Where a value stands in an object or an array. */

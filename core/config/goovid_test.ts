@@ -74,12 +74,12 @@ Deno.test("goovid: test.json is a grid of sixteen boxes", () => {
 });
 
 Deno.test("goovid: invalid1.json is refused for three unknown types and a missing destination", () => {
-  const known = "expected one of chat, dummy, kvs_client, kvs_replica, kvs_tty; perhaps";
+  const known = "expected one of chat, dummy, kvs_client, kvs_replica, kvs_tty. Did you mean";
   assertEquals(read("configs/invalid1.json").problems, [
-    `invalid1.json:3:11: 100.type is "tty", ${known} "kvs_tty"`,
-    `invalid1.json:11:12: 200.type is "client", ${known} "kvs_client"`,
+    `invalid1.json:3:11: 100.type is "tty", ${known} "kvs_tty"?`,
+    `invalid1.json:11:12: 200.type is "client", ${known} "kvs_client"?`,
     'invalid1.json:18:12: 200.routes.2 names agent "320", expected one of 100, 200, 300',
-    `invalid1.json:22:12: 300.type is "kvs", ${known} "kvs_client" or "kvs_replica" or "kvs_tty"`,
+    `invalid1.json:22:12: 300.type is "kvs", ${known} "kvs_client" or "kvs_replica" or "kvs_tty"?`,
   ]);
 });
 

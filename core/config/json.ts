@@ -3,7 +3,7 @@
 
 import { type JSONVisitor, printParseErrorCode, visit } from "jsonc-parser";
 import { quote } from "../text/wording.ts";
-import { Field, type ReportAt } from "./field.ts";
+import { Field, type ReportAt, withAdvice } from "./field.ts";
 
 // Thrown to stop parsing at a problem that makes the rest of the text ambiguous.
 class Unclear extends Error {}
@@ -45,6 +45,8 @@ export function readJson(text: string, depthMax: number, report: ReportAt): Fiel
   let comma: number | undefined;
   const refuse = (offset: number, found: string, wanted: string) =>
     report(open.at(-1)?.path ?? [], offset, { found, wanted });
+  const advise = (offset: number, found: string, advice: string) =>
+    report(open.at(-1)?.path ?? [], offset, withAdvice(found, advice));
   const add = (kind: Field["kind"], offset: number): Field => {
     const parent = open.at(-1);
     if (parent === undefined) return root = new Field(kind, offset, report);
@@ -55,7 +57,11 @@ export function readJson(text: string, depthMax: number, report: ReportAt): Fiel
     comma = undefined;
     if (open.length >= depthMax) {
       // Also protects the stack, since jsonc-parser is recursive.
-      refuse(offset, "goes deeper", `at most ${depthMax} objects and arrays within each other`);
+      refuse(
+        offset,
+        "is nested too deeply",
+        `at most ${depthMax} objects and arrays within each other`,
+      );
       throw new Unclear();
     }
     open.push(add(kind, offset));
@@ -64,7 +70,7 @@ export function readJson(text: string, depthMax: number, report: ReportAt): Fiel
     // At the end of the text nothing is closed. The error for that comes next, and belongs inside.
     if (offset === text.length) return;
     if (comma !== undefined) {
-      refuse(comma, "has a comma after its last value", "plain JSON without it");
+      advise(comma, "has a comma after its last value", "Remove it, since JSON allows none there");
     }
     comma = undefined;
     open.pop();
@@ -88,7 +94,7 @@ export function readJson(text: string, depthMax: number, report: ReportAt): Fiel
       add("scalar", offset).scalar = huge || value === 0 ? 0 : value;
     },
     onSeparator: (sign, offset) => comma = sign === "," ? offset : undefined,
-    onComment: (offset) => refuse(offset, "has a comment", "plain JSON without comments"),
+    onComment: (offset) => advise(offset, "has a comment", "Remove it, since JSON has no comments"),
     onError(code, offset, length) {
       const name = printParseErrorCode(code);
       refuse(offset, foundAt(name, text.slice(offset, offset + length)), wants[name] ?? wantValue);

@@ -3,6 +3,7 @@ import { fc } from "../../tests/rigs/fast_check.ts";
 import { readJson } from "./json.ts";
 import { type Path, showPath } from "../text/wording.ts";
 import type { Field, Finding } from "./field.ts";
+import { describeFinding } from "./problem.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
 type Fault = Finding & { path: Path; offset: number };
@@ -19,8 +20,8 @@ function read(text: string, depthMax = 128): { root: Field | undefined; faults: 
 
 /** The faults of a text, each as `offset path found, expected wanted`. */
 function faultsOf(text: string): string[] {
-  return read(text).faults.map(({ path, offset, found, wanted }) =>
-    `${offset} ${[showPath(path), found].join(" ").trim()}, expected ${wanted}`
+  return read(text).faults.map(({ path, offset, ...finding }) =>
+    `${offset} ${[showPath(path), describeFinding(finding)].join(" ").trim()}`
   );
 }
 
@@ -47,9 +48,9 @@ Deno.test("readJson: keeps duplicate keys, the first of them by key", () => {
 
 Deno.test("readJson: goes on after faults that leave no doubt", () => {
   assertEquals(faultsOf('{ /* c */ "a": [1, 2,], // d\n "b": 3 "c": "\\q\\u12" }'), [
-    "2 has a comment, expected plain JSON without comments",
-    "20 a has a comma after its last value, expected plain JSON without it",
-    "24 has a comment, expected plain JSON without comments",
+    "2 has a comment. Remove it, since JSON has no comments",
+    "20 a has a comma after its last value. Remove it, since JSON allows none there",
+    "24 has a comment. Remove it, since JSON has no comments",
     '37 has the string "c", expected a comma before it',
     '42 has the string "\\\\q\\\\u12", expected four hexadecimal digits after each \\u',
   ]);
@@ -99,7 +100,7 @@ Deno.test("readJson: refuses what is nested too deeply, without using the stack 
   assertEquals(read(nested(4), 3).faults, [{
     path: [0, 0],
     offset: 3,
-    found: "goes deeper",
+    found: "is nested too deeply",
     wanted: "at most 3 objects and arrays within each other",
   }]);
   assertEquals(read("[".repeat(1_000_000)).root, undefined);

@@ -19,7 +19,7 @@ import {
 import { readAgent } from "./read_agent.ts";
 import { builtInComposites, type Services } from "./composite.ts";
 import { count, type Path, perhaps, quote, show } from "../text/wording.ts";
-import type { Field, ReportAt } from "./field.ts";
+import { type Field, type ReportAt, withAdvice } from "./field.ts";
 import { withoutByteOrderMark } from "../text/byte_order_mark.ts";
 
 /** How many targets an error shows. */
@@ -164,8 +164,8 @@ function readAgents(form: Form, services: Services): Map<AgentId, DraftEntry> {
     const owner = ownerOf(member.key as AgentId, agents, services);
     if (owner === undefined) continue;
     const found = `has a name reserved for the parts of ${quote(owner.id)}`;
-    const wanted = `one that does not begin with ${quote(`${owner.id}/`)}`;
-    member.reportKey({ found, wanted });
+    const advice = `Choose one that does not begin with ${quote(`${owner.id}/`)}`;
+    member.reportKey(withAdvice(found, advice));
   }
   return agents;
 }
@@ -177,12 +177,12 @@ function readOthers(form: Form): Omit<Draft, "agents" | "services"> {
   for (const field of form.others) {
     // The address of a schema cannot be mistaken for an agent, and editors need it in both forms.
     if (form.agentsPath.length === 0 && field.key !== "$schema") {
-      const hints = form.agents.map(({ key }) => perhaps(key, ["agents"]));
-      field.reportKey({
-        found: "stands beside the agents",
-        wanted: `the agents inside "agents" in a grid that has "${field.key}"`,
-        hint: hints.find((hint) => hint !== undefined),
-      });
+      const misspelt = form.agents.find(({ key }) => perhaps(key, ["agents"]) !== undefined);
+      const advice = [
+        `In a grid that has "${field.key}", put the agents inside "agents"`,
+        ...misspelt === undefined ? [] : [`Is ${quote(misspelt.key)} a misspelling of that?`],
+      ];
+      field.reportKey(withAdvice("is at the same level as the agents", advice.join(". ")));
     } else Object.assign(others, readOther(field, plugins));
   }
   return others;
@@ -211,7 +211,7 @@ function readOther(field: Field, plugins: Map<string, string>): Partial<Draft> |
       field.requireObject("an object");
       // Users would rely on a limit that has no effect.
       for (const setting of field.members) {
-        setting.reportKey({ found: "is not supported", wanted: 'nothing inside "limits"' });
+        setting.reportKey(withAdvice("is not supported", "Remove it"));
       }
       break;
     case "$schema":
@@ -219,7 +219,7 @@ function readOther(field: Field, plugins: Map<string, string>): Partial<Draft> |
       break;
     default:
       if (!looksLikeAgent(field)) field.keyAmong(gridKeys);
-      else field.reportKey({ found: 'is an agent beside "agents"', wanted: 'it inside "agents"' });
+      else field.reportKey(withAdvice('is an agent outside "agents"', 'Move it into "agents"'));
   }
 }
 
@@ -261,26 +261,31 @@ function reportKeys(field: Field, agentsPath: Path, placeOf: PlaceOf): void {
       const { line, column } = placeOf(first.path, first.keyOffset);
       member.reportKey({
         found: `is a duplicate key, first defined at ${line}:${column}`,
-        wanted: wantedOnce(field, member, agentsPath),
+        wanted: "",
+        hint: adviceOnDuplicate(field, member, agentsPath),
       });
     }
     reportKeys(member, agentsPath, placeOf);
   }
 }
 
-/** What is expected in place of a duplicate key, if that is not obvious. */
-function wantedOnce(parent: Field, { key, path }: Field, agentsPath: Path): string {
+/** What to do about a duplicate key; undefined if that is obvious. */
+function adviceOnDuplicate(
+  parent: Field,
+  { key, path }: Field,
+  agentsPath: Path,
+): string | undefined {
   const depth = agentsPath.every((step, index) => path[index] === step)
     ? path.length - agentsPath.length
     : 0;
-  if (depth === 1) return "one agent with this id";
+  if (depth === 1) return "Give each agent an id of its own";
   if (depth === 3 && path.at(-2) === "routes") {
     const targets = mergedTargets(parent, key);
     return targets === undefined
-      ? "one entry with all its agents"
-      : `one entry for all its agents: ${quote(key)}: ${targets}`;
+      ? "List all its agents in one entry"
+      : `List all its agents in one entry: ${quote(key)}: ${targets}`;
   }
-  return "";
+  return undefined;
 }
 
 /** All targets of a duplicate destination, merged into one; GoOvid's README defined one twice. */

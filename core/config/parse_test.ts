@@ -87,27 +87,27 @@ Deno.test("parseGrid: tells the two forms apart", () => {
 
 Deno.test("parseGrid: says so when the two forms are mixed", () => {
   assertEquals(words({ agents: { 1: dummy }, 2: dummy }), [
-    '2 is an agent beside "agents", expected it inside "agents"',
+    '2 is an agent outside "agents". Move it into "agents"',
   ]);
   assertEquals(words({ 1: dummy, plugins: { own: "./own.ts" }, $schema: "x" }), [
-    'plugins stands beside the agents, expected the agents inside "agents" in a grid that has "plugins"',
+    'plugins is at the same level as the agents. In a grid that has "plugins", put the agents inside "agents"',
   ]);
   assertEquals(words({ 1: dummy, $schema: 5 }), [
     "$schema is 5, expected the address of a JSON Schema",
   ]);
   assertEquals(words({ $schema: "x" }), ["the grid has no agents, expected at least one"]);
   assertEquals(words('{ "plugins": {}, "agnets": { "1": {} } }').slice(0, 1), [
-    'plugins stands beside the agents, expected the agents inside "agents" in a grid that has "plugins"; perhaps "agents"',
+    'plugins is at the same level as the agents. In a grid that has "plugins", put the agents inside "agents". Is "agnets" a misspelling of that?',
   ]);
   assertEquals(words({ agents: 5 }), ["agents is 5, expected an object of agents"]);
 });
 
 Deno.test("parseGrid: refuses unknown keys, and suggests the nearest", () => {
   assertEquals(words({ 1: { ...dummy, atrs: {} } }), [
-    '1.atrs is not a known key, expected one of type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs, compatibility; perhaps "attrs"',
+    '1.atrs is not a known key, expected one of type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs, compatibility. Did you mean "attrs"?',
   ]);
   assertEquals(words({ agents: { 1: dummy }, plugin: {} }), [
-    'plugin is not a known key, expected one of agents, plugins, simulation, limits, security, links, $schema; perhaps "plugins"',
+    'plugin is not a known key, expected one of agents, plugins, simulation, limits, security, links, $schema. Did you mean "plugins"?',
   ]);
 });
 
@@ -117,7 +117,7 @@ Deno.test("parseGrid: refuses settings that nothing obeys", () => {
     'security has no "cert", expected the path of a file',
     'security has no "key", expected the path of a file',
     "security.tls is not a known key, expected one of ca, cert, key",
-    'limits.boxes is not supported, expected nothing inside "limits"',
+    "limits.boxes is not supported. Remove it",
   ]);
   assertEquals(words({ agents: { 1: dummy }, security: true, limits: [], $schema: 1 }), [
     "security is true, expected an object of files",
@@ -201,7 +201,7 @@ Deno.test("parseGrid: takes a list of agents as the targets of a route, all with
   assertEquals(words({ 1: { ...dummy, routes: { up: ["1", 2, "a b", "1"] } } }), [
     "1.routes.up[1] is 2, expected the id of an agent in quotes",
     '1.routes.up[2] is "a b", expected the id of an agent in quotes',
-    '1.routes.up[3] is "1" again, expected each agent once',
+    '1.routes.up[3] repeats "1". List each agent once',
   ]);
 });
 
@@ -247,8 +247,7 @@ const withRoutes = (first: string, second: string) =>
 
 Deno.test("parseGrid: shows the multiplexing form where a destination stands twice", () => {
   const text = withRoutes('"200": { "2": 10 }', '"200": { "3": 10 }');
-  const words =
-    "is a duplicate key, first defined at 3:5, expected one entry for all its agents: " +
+  const words = "is a duplicate key, first defined at 3:5. List all its agents in one entry: " +
     '"200": { "2": 10, "3": 10 }';
   assertEquals(errors(text), [`g.json:4:5: 1.routes.200 ${words}`]);
   assertEquals(errors(`{ "agents": ${text} }`), [`g.json:4:5: agents.1.routes.200 ${words}`]);
@@ -257,7 +256,7 @@ Deno.test("parseGrid: shows the multiplexing form where a destination stands twi
   const many = Array.from({ length: 11 }, (_, index) => `"a${index}": 1`).join(", ");
   assert(errors(withRoutes('"200": {}', `"200": { ${many} }`)).join().endsWith('"a9": 1, ... }'));
   assertEquals(errors(withRoutes('"200": {}', '"200": {}')), [
-    "g.json:4:5: 1.routes.200 is a duplicate key, first defined at 3:5, expected one entry with all its agents",
+    "g.json:4:5: 1.routes.200 is a duplicate key, first defined at 3:5. List all its agents in one entry",
   ]);
 });
 
@@ -272,7 +271,7 @@ Deno.test("parseGrid: refuses every other key that stands twice", () => {
     [
       "g.json:1:23: 1.type is a duplicate key, first defined at 1:10",
       "g.json:2:30: 1.attrs.a[0].b is a duplicate key, first defined at 2:22",
-      "g.json:3:1: 1 is a duplicate key, first defined at 1:3, expected one agent with this id",
+      "g.json:3:1: 1 is a duplicate key, first defined at 1:3. Give each agent an id of its own",
     ],
   );
 });
@@ -281,9 +280,9 @@ Deno.test("parseGrid: knows agents and routes from other things that stand twice
   const other = `{ "agents": { "1": ${JSON.stringify(dummy)}, "1": ${JSON.stringify(dummy)} },
 "plugins": { "own": "./a.ts", "own": "./b.ts" }, "plugins": {} }`;
   assertEquals(
-    words(other).map((line) => line.replace(/ is a duplicate.*\d(, expected )?/, ": ")),
+    words(other).map((line) => line.replace(/ is a duplicate.*\d(\. )?/, ": ")),
     [
-      "agents.1: one agent with this id",
+      "agents.1: Give each agent an id of its own",
       "plugins.own: ",
       "plugins: ",
     ],
@@ -315,7 +314,7 @@ Deno.test("parseGrid: counts lines and columns whatever ends a line, and skips a
   const agent = '{ "type": "dummy", "box": "127.0.0.1:1" }';
   assertEquals(errors(`\uFEFF{ "1": ${agent} }`), []);
   assertEquals(errors(`\uFEFF{/**/\r"1": ${agent},\n"2": ${agent},\r\n\r\n  "é": 5}`), [
-    "g.json:1:2: the grid has a comment, expected plain JSON without comments",
+    "g.json:1:2: the grid has a comment. Remove it, since JSON has no comments",
     "g.json:5:8: é is 5, expected an object with type, box, boxes, founders, consensus, shard, electionTimeoutMs, leaseMs, attrs, routes, activities, activitiesInBox, sandbox, cacheMb, handlerMs, compatibility",
   ]);
 });

@@ -18,15 +18,15 @@ export interface Place {
   readonly column: number;
 }
 
-/** A problem of a grid. The text of `found` follows the path, that of `wanted` follows "expected". */
+/** A problem of a grid. It reads "PATH FOUND, expected WANTED. HINT". */
 export interface Problem extends Place {
   /** A grid with an error does not run; a warning is only shown. */
   readonly severity: "error" | "warning";
   /** What is wrong, such as `is "b9"`. */
   readonly found: string;
-  /** The expected value; empty if `found` is enough. */
+  /** The expected value, and never advice; empty if no value would mend the problem. */
   readonly wanted: string;
-  /** What was probably meant, or further reasons. */
+  /** Advice, as sentences that begin with a capital; or the cause, which follows a colon. */
   readonly hint?: string;
   /** Set for a warning of wrong answers. `ovid check` fails, but boxes start, since the grid may have data already. */
   readonly failsCheck?: true;
@@ -62,13 +62,20 @@ export const noSource: Source = {
  * ```
  */
 export function describeProblem(problem: Problem): string {
-  const { file, path, line, column, severity, found, wanted, hint } = problem;
+  const { file, path, line, column, severity } = problem;
   const position = line === 0 ? file : `${file}:${line}:${column}`;
   return (position === "" ? "" : `${position}: `) +
     (severity === "warning" ? "warning: " : "") +
-    `${path === "" ? "the grid" : path} ${found}${wanted === "" ? "" : `, expected ${wanted}`}` +
-    // A hint may be the error of a plugin, with several lines.
-    (hint === undefined ? "" : `; ${hint.trim().replace(/\s*[\r\n]\s*/g, " ")}`);
+    `${path === "" ? "the grid" : path} ${describeFinding(problem)}`;
+}
+
+/** The text of a problem that follows its path. */
+export function describeFinding({ found, wanted, hint = "" }: Finding): string {
+  const fault = wanted === "" ? found : `${found}, expected ${wanted}`;
+  // A hint may be the error of a plugin, with several lines.
+  const line = hint.trim().replace(/\s*[\r\n]\s*/g, " ");
+  if (line === "") return fault;
+  return /^\p{Lu}/u.test(line) ? `${fault}. ${line}` : `${fault}: ${line}`;
 }
 
 /** The order of problems: by file, then by place in it. */
@@ -108,7 +115,8 @@ export class Problems {
       file: this.file,
       severity: this.failed ? "error" : "warning",
       found: `has ${count(this.#untold, "more problem")}`,
-      wanted: "those above corrected first",
+      wanted: "",
+      hint: "Correct those above first",
     }];
   }
 }

@@ -21,8 +21,15 @@ Deno.test("describeProblem: says where, what was found, and what is wanted", () 
 
 Deno.test("describeProblem: marks warnings and adds hints, on one line", () => {
   assertEquals(
-    describeProblem({ ...problem, severity: "warning", hint: "perhaps\r\n  this\n" }),
-    'grid.json:12:20: warning: 200.routes.2 names agent "320", expected one of 100, 200, 300; perhaps this',
+    describeProblem({ ...problem, severity: "warning", hint: "Try\r\n  this\n" }),
+    'grid.json:12:20: warning: 200.routes.2 names agent "320", expected one of 100, 200, 300. Try this',
+  );
+});
+
+Deno.test("describeProblem: a cause follows a colon, and keeps its spelling", () => {
+  assertEquals(
+    describeProblem({ ...problem, found: "does not load", wanted: "", hint: "doc is empty" }),
+    "grid.json:12:20: 200.routes.2 does not load: doc is empty",
   );
 });
 
@@ -77,7 +84,7 @@ Deno.test("Problems: counts those beyond its limit", () => {
   assertEquals(listed.length, gridLimits.problemsMax + 1);
   assertEquals(
     listed.slice(-1).map(describeProblem),
-    ["a: the grid has 1 more problem, expected those above corrected first"],
+    ["a: the grid has 1 more problem. Correct those above first"],
   );
   assertEquals(listed.at(-1)?.severity, "error");
 });

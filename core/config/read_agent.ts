@@ -10,7 +10,7 @@ import { consensusNames, gridLimits, severalKeys } from "./form.ts";
 import { readShard, shardSchema } from "./read_shard.ts";
 import { oneOf, quote, show } from "../text/wording.ts";
 import { compatibilities } from "../contract/compatibility.ts";
-import { type Field, integerSchema, ref, type Rule, textSchema } from "./field.ts";
+import { type Field, integerSchema, ref, type Rule, textSchema, withAdvice } from "./field.ts";
 
 const addressSchema = { type: "string", pattern: "^(\\[[0-9A-Fa-f:.]+\\]|[0-9.]+):[0-9]+$" };
 
@@ -127,7 +127,9 @@ export function readAgent(agent: Field): DraftEntry | undefined {
   if (boxes !== undefined) return { ...empty, ...read, box: boxes[0], ...box && { former: box } };
   if (!agent.get("box")) agent.report({ found: 'has no "box"', wanted: "the address of a box" });
   for (const key of severalKeys) {
-    agent.get(key)?.reportKey({ found: 'stands without "boxes"', wanted: 'both, or "box" alone' });
+    agent.get(key)?.reportKey(
+      withAdvice('needs "boxes"', `Use "boxes" in place of "box", or remove "${key}"`),
+    );
   }
   return { ...empty, ...read };
 }
@@ -178,7 +180,7 @@ function readBoxes(field: Field): BoxId[] {
   for (const item of items) {
     const box = readAddress(item);
     if (box === undefined) continue;
-    if (boxes.has(box)) item.report({ found: `is ${quote(box)} again`, wanted: "each box once" });
+    if (boxes.has(box)) item.report(withAdvice(`repeats ${quote(box)}`, "List each box once"));
     boxes.add(box);
   }
   return [...boxes];
@@ -232,7 +234,7 @@ function readTargets(route: Field): Target[] {
     const name = item.value;
     if (typeof name !== "string" || !isToken(name)) item.refuse("the id of an agent in quotes");
     else if (!ports.has(name)) ports.set(name, 0);
-    else item.report({ found: `is ${quote(name)} again`, wanted: "each agent once" });
+    else item.report(withAdvice(`repeats ${quote(name)}`, "List each agent once"));
   }
   return Array.from(ports, ([name, port]) => ({ agent: agentId(name), port }));
 }

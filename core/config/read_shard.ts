@@ -14,6 +14,7 @@ import {
   type JsonSchema,
   objectOf,
   ref,
+  withAdvice,
 } from "./field.ts";
 import type { Sharding } from "../grid/shard.ts";
 
@@ -54,7 +55,7 @@ export function readShard(field: Field, agent: Field): Sharding | undefined {
     return plain;
   };
   if (copies === undefined) {
-    const finding = { found: 'stands without "copies"', wanted: "both, or neither" };
+    const finding = withAdvice('needs "copies"', 'Add that key, or remove "placement"');
     return placement === undefined ? plain : refuse("placement", finding);
   }
   const boxes = boxesIn(agent);
@@ -67,11 +68,13 @@ export function readShard(field: Field, agent: Field): Sharding | undefined {
     return refuse("copies", { found: `is ${show(copies)}`, wanted });
   }
   if (agent.get("founders")) {
-    return refuse("copies", {
-      found: 'stands beside "founders"',
-      wanted: "one of the two",
-      hint: "ovid apply adds boxes without founders",
-    });
+    return refuse(
+      "copies",
+      withAdvice(
+        'cannot be used with "founders"',
+        'Remove "founders": ovid apply adds boxes without them',
+      ),
+    );
   }
   const given = placement === undefined ? undefined : readPlacement(placement, boxes, into, copies);
   if (given !== undefined && "found" in given) return refuse("placement", given);
@@ -82,7 +85,8 @@ export function readShard(field: Field, agent: Field): Sharding | undefined {
   if (idle === undefined) return { ...plain, copies, ...given && { placement: given } };
   return refuse(given ? "placement" : "copies", {
     found: `leaves ${idle} without any of ${plural(into, "shard")}`,
-    wanted: given ? "a shard on each box" : 'more shards in "into", or fewer boxes',
+    wanted: "",
+    hint: given ? "Place a shard on each box" : 'Raise "into", or use fewer boxes',
   });
 }
 
@@ -102,7 +106,7 @@ function readPlacement(
   into: number,
   copies: number,
 ): ShardPlacement | Finding {
-  const hint = 'without "placement", ovid apply chooses one';
+  const hint = 'Without "placement", ovid apply chooses one';
   if (!Array.isArray(value) || value.length !== into) {
     const found = Array.isArray(value)
       ? `has ${plural(value.length, "list")}`

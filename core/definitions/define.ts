@@ -136,14 +136,16 @@ export function validateDefinition(definition: AgentDefinition): string | undefi
   const { type, version, doc, attrs, protocol, on } = definition;
   if (typeof type !== "string" || !isToken(type)) return "type is not a name without white space";
   if (!Number.isInteger(version) || version < 1) return "version is not a whole number from 1";
-  if (typeof doc !== "string") return "doc is not a text";
+  if (typeof doc !== "string") return "doc is not a string";
   if (!isSchema(attrs)) return "attrs is not a schema";
   if (typeof protocol !== "object" || protocol === null) {
     return "protocol is not an object of schemas";
   }
   for (const [name, schema] of Object.entries(protocol)) {
     if (!isToken(name)) {
-      return `protocol names a message ${JSON.stringify(name)}, expected no white space`;
+      return `protocol names a message ${
+        JSON.stringify(name)
+      }, expected a name without white space`;
     }
     if (!isSchema(schema)) return `protocol.${name} is not a schema`;
   }
@@ -174,7 +176,9 @@ function validateQuestions(definition: AgentDefinition): string | undefined {
   for (const [part, declared] of Object.entries({ asks, requests, queries })) {
     for (const [type, answer] of Object.entries(declared)) {
       const unknown = [type, answer].find((each) => !Object.hasOwn(protocol, each));
-      if (unknown !== undefined) return `${part} names ${unknown}, which protocol does not have`;
+      if (unknown !== undefined) {
+        return `${part} names ${unknown}, which is not a message in protocol`;
+      }
       if (part === "asks") continue;
       if (!Object.hasOwn(on, type)) return `${part} names ${type}, which has no handler in on`;
       if (Object.values(asks).includes(type)) {
@@ -183,7 +187,7 @@ function validateQuestions(definition: AgentDefinition): string | undefined {
     }
   }
   const both = Object.keys(requests).find((type) => Object.hasOwn(queries, type));
-  if (both !== undefined) return `${both} is in requests and in queries, expected one of them`;
+  if (both !== undefined) return `${both} is in both requests and queries. Remove it from one`;
 }
 
 function validateActivities(
@@ -257,14 +261,16 @@ function validateTimers(
   { timers = [], onTimer = {}, requiredAlarms = {} }: AgentDefinition,
 ): string | undefined {
   for (const timer of timers) {
-    if (!isToken(timer)) return `timers names ${JSON.stringify(timer)}, expected no white space`;
+    if (!isToken(timer)) {
+      return `timers names ${JSON.stringify(timer)}, expected a name without white space`;
+    }
     if (typeof onTimer[timer] !== "function") return `timer ${timer} has no handler in onTimer`;
   }
   for (const [name, reason] of Object.entries(requiredAlarms)) {
     if (!timers.includes(name)) {
-      return `requiredAlarms names ${name}, which timers does not declare`;
+      return `requiredAlarms names ${name}, which is not declared in timers`;
     }
-    if (typeof reason !== "string") return `requiredAlarms.${name} is not a text`;
+    if (typeof reason !== "string") return `requiredAlarms.${name} is not a string`;
   }
 }
 
@@ -287,15 +293,20 @@ function findStray(definition: AgentDefinition): string | undefined {
   const { protocol, on, fromClients, asks = {}, timers = [], devices = [] } = definition;
   const { onAnswer, onTimeout, onFailure, onTimer, onDevice, onResult, activities = {} } =
     definition;
-  const question = "a question that asks does not declare";
+  const question = "a question that is not declared in asks";
   const parts: readonly [string, object | undefined, readonly string[], string][] = [
-    ["on", on, Object.keys(protocol), "a message that protocol does not have"],
+    ["on", on, Object.keys(protocol), "a message that is not in protocol"],
     ["onAnswer", onAnswer, Object.keys(asks), question],
     ["onTimeout", onTimeout, Object.keys(asks), question],
     ["onFailure", onFailure, Object.keys(asks), question],
-    ["onResult", onResult, Object.keys(activities), "an activity that activities does not declare"],
-    ["onTimer", onTimer, timers, "a timer that timers does not declare"],
-    ["onDevice", onDevice, devices, "a device that devices does not declare"],
+    [
+      "onResult",
+      onResult,
+      Object.keys(activities),
+      "an activity that is not declared in activities",
+    ],
+    ["onTimer", onTimer, timers, "a timer that is not declared in timers"],
+    ["onDevice", onDevice, devices, "a device that is not declared in devices"],
   ];
   for (const [part, handlers = {}, declared, what] of parts) {
     const stray = Object.keys(handlers).find((name) => !declared.includes(name));
@@ -308,13 +319,13 @@ function findStray(definition: AgentDefinition): string | undefined {
 function validateDurable({ durable, apply, record }: AgentDefinition): string | undefined {
   const given = [durable, apply, record].filter((part) => part !== undefined).length;
   if (isSchema(durable)) {
-    if (given === 2) return "apply and record go together, expected both or none";
+    if (given === 2) return "apply and record go together. Define both, or neither";
     const problem = validateDefaults(durable);
     if (problem !== undefined) return problem;
   } else if (durable !== undefined && typeof durable !== "function") {
     return "durable is neither a schema nor a function";
   } else if (given !== 0 && given !== 3) {
-    return "durable, apply and record go together, expected all three or none";
+    return "durable, apply and record go together. Define all three, or none";
   }
   if (record !== undefined && !isSchema(record)) return "record is not a schema";
 }

@@ -22,7 +22,8 @@ export function validateStrict(
   const declared = [...Object.keys({ ...requests, ...queries }), ...Object.values(asks)];
   const plain = Object.keys(on).find((type) => !declared.includes(type));
   return plain &&
-    `on.${plain} is neither a request nor a query, which strict requires; add it to requests or queries, with the type of its answer`;
+    `on.${plain} is neither a request nor a query, which strict requires. ` +
+      "Add it to requests or queries, with the type of its answer";
 }
 
 const replacements = {

@@ -79,12 +79,12 @@ export function perhaps(given: string, choices: readonly string[]): string | und
     Math.min(given.length, choice.length) >= 3 && (choice.includes(given) || given.includes(choice))
   );
   if (related.length > 0 && related.length <= relatedMax) {
-    return `perhaps ${related.map(quote).join(" or ")}`;
+    return `Did you mean ${related.map(quote).join(" or ")}?`;
   }
   const nearest = closestString(given, related.length > 0 ? related : choices);
   const distance = levenshteinDistance(given.toLowerCase(), nearest.toLowerCase());
   const near = related.length > 0 || distance <= Math.ceil(given.length / 3);
-  return near ? `perhaps ${quote(nearest)}` : undefined;
+  return near ? `Did you mean ${quote(nearest)}?` : undefined;
 }
 
 /** Rows as lines, with the cells of a column below each other. A column without any text takes no room. */

@@ -46,11 +46,11 @@ Deno.test("oneOf: lists 24 choices and counts the rest", () => {
 
 Deno.test("perhaps: knows slips of the fingers and parts of names", () => {
   const types = ["chat", "dummy", "kvs_client", "kvs_replica", "kvs_tty"];
-  assertEquals(perhaps("chta", types), 'perhaps "chat"');
-  assertEquals(perhaps("Dummy", types), 'perhaps "dummy"');
-  assertEquals(perhaps("tty", types), 'perhaps "kvs_tty"');
-  assertEquals(perhaps("kvs", types), 'perhaps "kvs_client" or "kvs_replica" or "kvs_tty"');
-  assertEquals(perhaps("chatroom", types), 'perhaps "chat"');
+  assertEquals(perhaps("chta", types), 'Did you mean "chat"?');
+  assertEquals(perhaps("Dummy", types), 'Did you mean "dummy"?');
+  assertEquals(perhaps("tty", types), 'Did you mean "kvs_tty"?');
+  assertEquals(perhaps("kvs", types), 'Did you mean "kvs_client" or "kvs_replica" or "kvs_tty"?');
+  assertEquals(perhaps("chatroom", types), 'Did you mean "chat"?');
 });
 
 Deno.test("perhaps: keeps quiet about what is far off, a number, or too much to search", () => {
@@ -59,6 +59,6 @@ Deno.test("perhaps: keeps quiet about what is far off, a number, or too much to 
   assertEquals(perhaps("", ["a"]), undefined);
   assertEquals(perhaps("chta", []), undefined);
   const many = Array.from({ length: 1000 }, (_, index) => `agent${index}`);
-  assertEquals(perhaps("agent9x", many), 'perhaps "agent9"');
+  assertEquals(perhaps("agent9x", many), 'Did you mean "agent9"?');
   assertEquals(perhaps("agent9x", [...many, "other"]), undefined);
 });

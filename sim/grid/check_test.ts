@@ -106,16 +106,16 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
       invariants: ["./x.json"],
     }),
     [
-      '.workload.type is "terminl", expected one of terminal, mail, generated; perhaps "terminal"',
+      '.workload.type is "terminl", expected one of terminal, mail, generated. Did you mean "terminal"?',
       ".invariant is not known to a simulation, expected one of doc, workload, scriptedClients, model, invariants, activities, date, livenessMs, faults, " +
-      'sometimes; perhaps "invariants"',
+      'sometimes. Did you mean "invariants"?',
       '.model is "kvv", expected kv or counter or the path of a .ts or .js file',
       '.faults.spares[0] is "los", expected one of loss, duplicate, reorder, delay, heavyTail, clog, ' +
       "partition, oneWay, pause, slow, slowDisk, kill, stop, powerCut, tornTail, ambush, " +
       "fullDisk, lostDisk, damagedStore, hungDisk, drift, jump, snapshot, churn " +
-      `and ${faultNames.length - 24} others; perhaps "loss" or "lostDisk"`,
+      `and ${faultNames.length - 24} others. Did you mean "loss" or "lostDisk"?`,
       ".faults.victim is not known to a simulation, expected one of spares, adds, survivesWrongClocks, victims, disks, quorum; " +
-      'perhaps "victims"',
+      'Did you mean "victims"?',
       '.invariants[0] is "./x.json", expected the path of a .ts or .js file',
     ],
   );
@@ -124,7 +124,7 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
 Deno.test("checkSimulation: looks into the form that was meant", () => {
   assertEquals(words({ workload: { ...terminal, line: [], requests: [5, 1], keys: [1] } }), [
     ".workload.line is not known to a simulation, expected one of type, agents, lines, requests, keys; " +
-    'perhaps "lines"',
+    'Did you mean "lines"?',
     ".workload.requests is an array, expected the least before the most",
     ".workload.keys is an array, expected two numbers, the least and the most",
   ]);
@@ -133,7 +133,7 @@ Deno.test("checkSimulation: looks into the form that was meant", () => {
     [
       ".workload.lines[0].line is missing, expected a string",
       ".workload.lines[0].lin is not known to a simulation, expected one of line, operation, answers; " +
-      'perhaps "line"',
+      'Did you mean "line"?',
       ".workload.lines[1] is 5, expected a string or an object",
       '.workload.lines[2] is "", expected string to have >=1 characters',
     ],
@@ -156,13 +156,13 @@ Deno.test("checkSimulation: limits what a run may grow to", () => {
 Deno.test("checkSimulation: names agents that are not there, or cannot do what is asked", () => {
   assertEquals(words({ workload: { ...terminal, agents: ["kv", "usr", "lost"] } }), [
     '.workload.agents[0] is "kv", whose type store has no terminal, expected an agent with devices: ["terminal"]',
-    '.workload.agents[1] is "usr", expected one of user, kv, kv2, lost; perhaps "user"',
+    '.workload.agents[1] is "usr", expected one of user, kv, kv2, lost. Did you mean "user"?',
   ]);
   const puts = [{ ...get, message: { type: "putt" } }];
   assertEquals(words({ workload: { ...mail, to: ["kvx", "kv"], messages: puts } }), [
-    '.workload.to[0] is "kvx", expected one of user, kv, kv2, lost; perhaps "kv"',
+    '.workload.to[0] is "kvx", expected one of user, kv, kv2, lost. Did you mean "kv"?',
     '.workload.messages[0].message.type is "putt", which store does not take, expected one of put, get; ' +
-    'perhaps "put"',
+    'Did you mean "put"?',
   ]);
   const faults = {
     victims: ["absent"],
@@ -172,18 +172,18 @@ Deno.test("checkSimulation: names agents that are not there, or cannot do what i
   assertEquals(words({ workload: mail, faults }), [
     '.faults.victims[0] is "absent", expected one of user, kv, kv2, lost',
     ".faults.disks.max is 2, expected at most 1, the number of boxes that its agents live in",
-    '.faults.quorum.agents[1] is "usr", expected one of user, kv, kv2, lost; perhaps "user"',
+    '.faults.quorum.agents[1] is "usr", expected one of user, kv, kv2, lost. Did you mean "user"?',
   ]);
 });
 
 Deno.test("checkSimulation: knows the holes of each place", () => {
   const lines = ["{kee}", { line: "{id}", answers: { "{reply.x}": "{textt} {reply.x}" } }];
   assertEquals(words({ workload: { ...terminal, lines } }), [
-    '.workload.lines[0].line has {kee}, expected one of {key}, {otherKey}, {value}, {amount}; perhaps "key"',
+    '.workload.lines[0].line has {kee}, expected one of {key}, {otherKey}, {value}, {amount}. Did you mean "key"?',
     ".workload.lines[1].line has {id}, expected one of {key}, {otherKey}, {value}, {amount}",
     ".workload.lines[1].answers has {reply.x}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}",
     ".workload.lines[1].answers has {textt}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}; " +
-    'perhaps "text"',
+    'Did you mean "text"?',
     ".workload.lines[1].answers has {reply.x}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}",
   ]);
   const messages = [{
@@ -250,11 +250,11 @@ Deno.test("checkSimulation: answers and their fields are those of the messages t
     ]
   ) assertEquals(problemsOf(right), []);
   assertEquals(problemsOf(["totl"]), [
-    '[0] is "totl", which no agent sends, expected one of add, total, moved, free; perhaps "total"',
+    '[0] is "totl", which no agent sends, expected one of add, total, moved, free. Did you mean "total"?',
   ]);
   assertEquals(problemsOf({ totl: 1 }).length, 1);
   assertEquals(problemsOf({ total: { deep: ["{reply.valu}"] } }), [
-    '.total has {reply.valu}, and total has no valu, expected {reply.value}; perhaps "value"',
+    '.total has {reply.valu}, and total has no valu, expected {reply.value}. Did you mean "value"?',
   ]);
   // Only whole fields can be named.
   for (const part of ["value.deep", "my-value", "$value"]) {

@@ -163,7 +163,7 @@ slow.test("simulate() takes imported invariants and stand-ins", async () => {
 
 Deno.test("simulate() refuses settings that a generated workload cannot use", async () => {
   const refused: [GridObject["simulation"], string][] = [
-    [{ workload: { type: "generated", mayThrow: ["redem"] } }, 'perhaps "redeem"'],
+    [{ workload: { type: "generated", mayThrow: ["redem"] } }, 'Did you mean "redeem"?'],
     [{ workload: { type: "generated", to: "other" } }, 'workload.to is "other"'],
     [{ model: "kv" }, "knows no generated requests"],
   ];

@@ -24,14 +24,14 @@ Deno.test("simulate() ends when its signal is aborted", async () => {
 
 Deno.test("simulate() refuses options and grids that it cannot use", async () => {
   const refused: readonly (readonly [options: unknown, text: RegExp])[] = [
-    [{ run: 5 }, /unknown option "run", perhaps "runs"/],
+    [{ run: 5 }, /unknown option "run"\. Did you mean "runs"\?/],
     [{ jobs: 2 }, /unknown option "jobs", expected one of runs, seed/],
     [200, /options is 200, expected an object/],
     [{ runs: 0 }, /runs is 0/],
     [{ runs: "5" }, /runs is "5"/],
     [{ seed: -1 }, /"-1" as a seed/],
     [{ seed: 2 ** 60 }, /expected a bigint or a string/],
-    [{ without: ["kil"] }, /unknown fault "kil", perhaps "kill"/],
+    [{ without: ["kil"] }, /unknown fault "kil"\. Did you mean "kill"\?/],
     [{ without: "kill" }, /expected a list of faults/],
     [{ shrink: "no" }, /expected true or false/],
   ];

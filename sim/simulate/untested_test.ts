@@ -66,8 +66,8 @@ Deno.test("simulate() refuses a demand that it cannot check", async () => {
   const refused: readonly (readonly [options: unknown, text: string])[] = [
     [{ failOnUntested: "line" }, 'expected true, false, "lines" or "requests"'],
     [{ acceptUntested: "shelf.ts" }, "expected a list"],
-    [{ acceptUntested: ["shelv.ts:3"] }, 'perhaps "shelf.ts"'],
-    [{ acceptUntested: ["shelves.remov"] }, 'perhaps "shelves.remove"'],
+    [{ acceptUntested: ["shelv.ts:3"] }, 'Did you mean "shelf.ts"?'],
+    [{ acceptUntested: ["shelves.remov"] }, 'Did you mean "shelves.remove"?'],
     [{ acceptUntested: ["shelf.ts:9-3"] }, "end before they begin"],
   ];
   for (const [options, text] of refused) {

@@ -187,5 +187,5 @@ Deno.test("World.drop(): refuses a type that no agent has, and suggests the near
   const world = makeWorld();
   world.drop("b1", "b2", "say");
   const error = assertThrows(() => world.drop("b1", "b2", "sayy"), RangeError);
-  assertStringIncludes(error.message, 'no agent has such messages; perhaps "say"');
+  assertStringIncludes(error.message, 'no agent has such messages. Did you mean "say"?');
 });

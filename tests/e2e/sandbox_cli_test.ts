@@ -186,7 +186,7 @@ Deno.test("ovid check and ovid agents look at a sandboxed plugin without running
   assertStringIncludes(check.stderr, "agents.own.attrs.limit is 11");
   assertStringIncludes(
     check.stderr,
-    'attrs.lmit is not known to own, expected limit; perhaps "limit"',
+    'attrs.lmit is not known to own, expected limit. Did you mean "limit"?',
   );
   const agents = await ovid(["agents", "--plugins", workshop.path, "--sandbox", "own"]);
   assertStringIncludes(agents.stdout, "limit?: integer");

@@ -101,7 +101,7 @@ Deno.test("ovid check warns of a misspelt option, and of an exposed agent withou
       [0, Array(2).fill("warning: unset.type")],
       stderr,
     );
-    assertMatch(stderr, /unknown option "unknownFeilds".*; perhaps "unknownFields"/);
+    assertMatch(stderr, /unknown option "unknownFeilds".*\. Did you mean "unknownFields"\?/);
     assertMatch(stderr, /a gateway exposes, and which does not set unknownFields/);
   }
 });

@@ -104,7 +104,10 @@ Deno.test("--fail-on-untested is refused where it would check nothing", async ()
     ["grid.json --runs 2 --from grid.json --fail-on-untested all", "in a rehearsal"],
     ["grid.json --runs 2 --fail-on-untested line", "lines"],
     ["grid.json --runs 2 --accept-untested shelf.ts", "without --fail-on-untested"],
-    ["grid.json --runs 2 --fail-on-untested all --accept-untested shelv.ts", 'perhaps "shelf.ts"'],
+    [
+      "grid.json --runs 2 --fail-on-untested all --accept-untested shelv.ts",
+      'Did you mean "shelf.ts"?',
+    ],
   ];
   for (const [args, text] of refused) {
     const { code, stderr } = await ovid(["sim", ...args.split(" ")], { cwd: folder.path });

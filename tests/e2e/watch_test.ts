@@ -101,7 +101,7 @@ Deno.test("--watch reloads a plugin in place, keeps what is durable, and keeps t
     await typed("second 2; 5");
 
     workshop.writeFile("own.ts", counter("broken").replace("on: {}", "on: { none() {} }"));
-    await logged("on.none handles a message that protocol does not have");
+    await logged("on.none handles a message that is not in protocol");
     await typed("second 3; 6");
 
     workshop.writeFile(

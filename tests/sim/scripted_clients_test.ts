@@ -288,7 +288,7 @@ const mistakes = [
     function* (client) {
       yield* client.ask("purses", { type: "ad" });
     },
-    'perhaps "add"',
+    'Did you mean "add"?',
     '"ad"',
   ],
   [

@@ -114,7 +114,7 @@ async function load(code: string): Promise<AgentDefinition> {
     : `its default export is no definition: ${
       validateDefinition((value ?? {}) as AgentDefinition)
     }`;
-  throw new TypeError(`${found}, expected \`export default defineAgent({ ... })\``);
+  throw new TypeError(`${found}. Write \`export default defineAgent({ ... })\``);
 }
 
 function describe(definition: AgentDefinition, { attrs, entries }: DescribeRequest): object {

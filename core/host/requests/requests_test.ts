@@ -238,7 +238,7 @@ Deno.test("no order of copies, acknowledgements, restarts and days lets a reques
 Deno.test("a definition whose requests contradict it is refused", () => {
   const refused = (more: object, text: string) =>
     assertThrows(() => defineAgent({ ...counter, ...more } as never), TypeError, text);
-  refused({ requests: { add: "sum" } }, "requests names sum, which protocol does not have");
+  refused({ requests: { add: "sum" } }, "requests names sum, which is not a message in protocol");
   refused({ queries: { total: "total" } }, "queries names total, which has no handler");
   refused({ queries: { add: "total" } }, "add is in requests and in queries");
 });

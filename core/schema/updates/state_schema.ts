@@ -33,8 +33,8 @@ const defined = (fields: Fields) => filterFields(fields, (_, value) => value !==
 export function validateDefaults(schema: Schema<unknown>): string | undefined {
   const verdict = validate(schema, {});
   if (!verdict.ok) {
-    return "durable must be the schema of an object whose fields each have a default or are optional: " +
-      describeIssues(verdict.issues, "durable");
+    return `durable gives no initial state (${describeIssues(verdict.issues, "durable")}). ` +
+      "Use the schema of an object, and give each field a default or make it optional";
   }
   if (!isFields(verdict.value)) return "durable is not the schema of a plain object";
   const again = defaultsOf(schema);

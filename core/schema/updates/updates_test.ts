@@ -105,7 +105,7 @@ Deno.test("entities share no default, and an append keeps the defaults of its ti
 Deno.test("defineAgent() refuses a schema that gives no constant initial state", () => {
   let calls = 0;
   const refused = [
-    [z.object({ a: z.int() }), "have a default or are optional: durable.a"],
+    [z.object({ a: z.int() }), "durable gives no initial state (durable.a"],
     [z.object({ a: z.int().default(() => calls++) }), "durable.a is not constant"],
     [z.object({ a: z.any().default(/a/) }), "durable.a cannot be stored"],
     [{ a: count }, "neither a schema nor a function"],

@@ -194,7 +194,7 @@ Deno.test("defineAgent() refuses a message that its protocol does not have", () 
         index: ({ count }) => ({ count }),
       }),
     TypeError,
-    "on.gone handles a message that protocol does not have",
+    "on.gone handles a message that is not in protocol",
   );
 });
 
@@ -407,5 +407,5 @@ Deno.test("defineAgent() infers the answers to questions from asks and the proto
   const unknown = () => defineAgent({ protocol, type: "a", on: {}, asks: { add: "other" } });
   defineAgent({ protocol, type: "a", on: {}, asks, onAnswer: {} });
   defineAgent({ protocol, type: "a", on: {}, asks, onAnswer });
-  assertThrows(unknown, TypeError, "asks names other, which protocol does not have");
+  assertThrows(unknown, TypeError, "asks names other, which is not a message in protocol");
 });
