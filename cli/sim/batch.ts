@@ -1,5 +1,5 @@
-// Runs many seeds of a scenario, on as many processes as there are processors. Each process runs whole seeds, so a
-// result does not depend on the process that ran it.
+// Runs many seeds of a scenario, on as many processes as there are processors. Each process runs
+// whole seeds, so a result does not depend on the process that ran it.
 
 import { messageOf } from "../../core/error.ts";
 import { checkDeterminism, confirmFailure, judgeSeed } from "../../sim/search/determinism.ts";
@@ -18,20 +18,20 @@ import { serveJobs, WorkerProcess } from "./worker.ts";
 /** How many unanswered seeds a process is given: enough that it never waits for the next one. */
 const inFlight = 4;
 
-/** How many failures of a batch are run again before they are reported: as many as are listed. */
+/** How many failures of a batch are confirmed by a second run. It equals the number listed. */
 const confirmedMax = 10;
 
-/** A result, and what a guide and the count of lines learn from the run. */
-type Covered = Result & {
+/** A result with its coverage: the moments for a guided search, and the source lines reached. */
+type CoveredResult = Result & {
   readonly moments?: readonly Moment[];
   readonly hits?: Hits;
   /** Whether a package has read the simulated machine in the process of the run. */
   readonly hasReads?: boolean;
 };
 
-type Runner = (trial: Trial) => Promise<Covered | undefined>;
+type Runner = (trial: Trial) => Promise<CoveredResult | undefined>;
 
-function runOne(batch: Batch, trial: Trial): Covered {
+function runOne(batch: Batch, trial: Trial): CoveredResult {
   const { lines } = batch;
   const result = lines === undefined
     ? runTrial(batch, trial)
@@ -39,7 +39,7 @@ function runOne(batch: Batch, trial: Trial): Covered {
   return readingPackages.size > 0 ? { ...result, hasReads: true } : result;
 }
 
-function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): Covered {
+function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): CoveredResult {
   const run = twice ? checkDeterminism : judgeSeed;
   if (guide === undefined) return run(scenario, seed, { changes });
   const coverage = new Coverage();
@@ -53,13 +53,13 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
   const { interruption, jobs, untilFailure } = batch;
   let failures = 0;
   await using keptReads = new KeptReadCheck(batch);
-  /** A runner whose fine runs are also checked in other processes. */
+  /** Wraps a runner, so that a passing run whose packages read the machine is checked again. */
   const checked = (run: Runner): Runner => async (trial) => {
     const covered = await run(trial);
     if (covered?.hasReads !== true || covered.verdict !== "fine") return covered;
     return await keptReads.judge(covered, trial);
   };
-  const onAnswer = async ({ moments = [], hits = [], hasReads: _, ...result }: Covered) => {
+  const onAnswer = async ({ moments = [], hits = [], hasReads: _, ...result }: CoveredResult) => {
     batch.lines?.add(hits);
     if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
     if (!isFailure(result) || interruption.signal.aborted) return show(result);
@@ -72,7 +72,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
       return interruption.signal.aborted ? undefined : runOne(batch, trial);
     };
     await searchSeeds({ ...batch, runners: [checked(runHere)], isWanted, onAnswer });
-    // A signal may have come during the last run.
+    // Handle a signal that arrived during the last run.
     return await interruption.look();
   }
   using _listening = interruption.listen();
@@ -94,7 +94,7 @@ async function confirm(batch: Batch, failed: Result): Promise<Result> {
   return confirmFailure(failed, again);
 }
 
-function startWorker(batch: Batch): WorkerProcess<string, Covered> {
+function startWorker(batch: Batch): WorkerProcess<string, CoveredResult> {
   const { changes, twice, guide, lines, interruption } = batch;
   const flags = [
     ...formatChanges(changes),
@@ -105,14 +105,14 @@ function startWorker(batch: Batch): WorkerProcess<string, Covered> {
   return new WorkerProcess(batch, flags, interruption.signal);
 }
 
-const runnerOf = (worker: WorkerProcess<string, Covered>) => ({ seed, changes }: Trial) => {
+const runnerOf = (worker: WorkerProcess<string, CoveredResult>) => ({ seed, changes }: Trial) => {
   const job = `${seed} ${formatScript(changes.script ?? [])}`.trim();
   return worker.ask(job, `Cannot run seed ${job}: a process of the batch`);
 };
 
-/** Runs a process of a batch. A job is a seed, perhaps with a script. */
-export function work(batch: Batch): Promise<void> {
-  return serveJobs((job: string): Covered => {
+/** The main loop of a worker process. Each job is a seed, optionally followed by a script. */
+export function serveSeeds(batch: Batch): Promise<void> {
+  return serveJobs((job: string): CoveredResult => {
     try {
       const [seed = "", script] = job.split(" ");
       return runOne(batch, trialOf(batch, { seed, script }));

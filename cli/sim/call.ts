@@ -22,7 +22,7 @@ import {
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
-import { leaveAllToSeed, loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
+import { loadWatched, makeDeterministic, readSimulatedGrid } from "./grid_scenario.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 
 export const changeFlags: Flags = {
@@ -76,7 +76,10 @@ export async function findScenario(name: string, call: Call): Promise<Scenario> 
   );
 }
 
-/** The replica that a module exports as a variant of a protocol; undefined if it exports something else. */
+/**
+ * The replica that a module exports as a variant of a protocol; undefined if it exports something
+ * else.
+ */
 export async function findVariant(name: string): Promise<AgentDefinition | undefined> {
   const { definition, variant } = isModule(name) ? await importModule(name) : {};
   return variant && definition;
@@ -84,9 +87,12 @@ export async function findVariant(name: string): Promise<AgentDefinition | undef
 
 const isModule = (name: string) => /\.[cm]?[jt]s$/.test(name);
 
-/** The default export of a module, and the scenario of the protocol that it is a variant of, if it is one. */
+/**
+ * Imports a module's default export. If that is a variant of a protocol's replica, `variant` is the
+ * scenario that runs it.
+ */
 async function importModule(name: string) {
-  leaveAllToSeed();
+  makeDeterministic();
   const exported = await importDefault(resolve(name), "scenario").catch(blameUser);
   const definition = isAgentDefinition(exported) ? exported : undefined;
   return { exported, definition, variant: definition && scenarioOfVariant(definition) };

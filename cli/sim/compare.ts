@@ -15,7 +15,7 @@ import { slashed } from "../../box/system.ts";
 interface Compared {
   readonly name: string;
   readonly scenario: Scenario;
-  /** Only for replicas, which all take the same requests. */
+  /** The message delays and syncs of one operation. Only replicas have them, and grids do not. */
   readonly steps?: Steps;
 }
 
@@ -23,7 +23,7 @@ type Column = Measured & Partial<Steps>;
 
 type Row = [what: string, cell: (column: Column) => string | number | undefined];
 
-/** Paths without the folders with which all of them begin. */
+/** Removes the leading folders that all paths share. */
 function withoutSharedFolders(paths: readonly string[]): string[] {
   let parts = paths.map((path) => slashed(path).split("/"));
   while (parts.every((each) => each.length > 1 && each[0] === parts[0]?.[0])) {
@@ -77,7 +77,7 @@ async function findCompared(name: string, call: Call): Promise<Compared> {
   return { name, scenario: comparedScenario(name, replica), steps: stepsOf(replica) };
 }
 
-/** Rejects protocols whose clients ask different things. */
+/** Refuses to compare a replica with a grid or scenario, since their clients differ. */
 function requireAlike(compared: readonly Compared[]): void {
   const replica = compared.find(({ steps }) => steps !== undefined);
   const other = compared.find(({ steps }) => steps === undefined);

@@ -1,4 +1,5 @@
-// `ovid explore`: tries everything that can happen to a small grid, and shows the shortest path to a violation.
+// `ovid explore`: tries everything that can happen to a small grid, and shows the shortest path to
+// a violation.
 
 import { formatCount, plural } from "../../core/text/wording.ts";
 import {
@@ -29,8 +30,11 @@ import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
 
 const countMax = 1_000_000_000;
 
-/** To read the clock takes as long as to explore a state. */
-const statesBetweenLooks = 16;
+/**
+ * How many states are explored between checks for a signal. Reading the clock costs as much as
+ * exploring one state.
+ */
+const statesPerSignalCheck = 16;
 
 const subjectList = [...subjects.values()].map(({ name, doc, bounds }) =>
   `  ${name.padEnd(6)} ${doc}: ${describeFaults(bounds)}`
@@ -76,8 +80,9 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
   async run(call) {
     const [name = ""] = call.operands;
     const subject = await findSubject(name, call);
-    const isSet = givenFlags(call, ["losses", "timers", "crashes", "draws", "reorder"]).length > 0;
-    const rounds = [...isSet ? [] : subject.rounds ?? [], {}];
+    const hasFaultFlags =
+      givenFlags(call, ["losses", "timers", "crashes", "draws", "reorder"]).length > 0;
+    const rounds = [...hasFaultFlags ? [] : subject.rounds ?? [], {}];
     const interruption = new Interruption();
     let hasDrawn = false;
     for (const [index, round] of rounds.entries()) {
@@ -113,7 +118,7 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
   },
 };
 
-/** Explores until everything was met, or a signal ends it. */
+/** Explores until the search ends or a signal interrupts it. */
 async function search(
   subject: Subject,
   bounds: Bounds,
@@ -129,7 +134,7 @@ async function search(
       progress.end();
       return value;
     }
-    if (count % statesBetweenLooks !== 0) continue;
+    if (count % statesPerSignalCheck !== 0) continue;
     progress.show(() =>
       `${formatCount(value.states)} states, depth ${value.depth}; Ctrl-C shows how far it got`
     );

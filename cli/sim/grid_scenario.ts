@@ -1,4 +1,4 @@
-// Loads the simulation of a grid file for a command, with the user's code under a watch.
+// Loads the simulation of a grid file for a command, and watches for handlers that do not return.
 
 import { refused } from "../../admin/grid_file.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
@@ -11,10 +11,13 @@ import { printError } from "../shell/output.ts";
 import { checkTasks } from "../tasks/check_tasks.ts";
 import { loadSimulation, readSimulatedFile, type SimulatedFile } from "../../sim/simulate/load.ts";
 
-/** Lets a seed give the same run on every machine. Call it before any plugin can take a function that it replaces. */
-export function leaveAllToSeed(): void {
+/**
+ * Makes a seed give the same run on every machine, by guarding global functions and fixing the time
+ * zone. Call it before any plugin loads, since a plugin could keep an unguarded function.
+ */
+export function makeDeterministic(): void {
   guardHandlers();
-  // A handler may ask for the hour of a time that it is given.
+  // A handler may call getHours() on a date, which depends on the time zone.
   Deno.env.set("TZ", "UTC");
 }
 
@@ -24,17 +27,20 @@ export async function readSimulatedGrid(
   call: Call,
   rewriter?: Rewriter,
 ): Promise<SimulatedFile> {
-  leaveAllToSeed();
+  makeDeterministic();
   const file = await readSimulatedFile(path, { ...readGridOptions(call), rewriter });
-  const asked = [...file.draft.agents.values()].filter(({ sandbox }) => sandbox);
-  if (asked.length > 0) {
-    const ids = asked.map(({ id }) => id).join(", ");
+  const sandboxed = [...file.draft.agents.values()].filter(({ sandbox }) => sandbox);
+  if (sandboxed.length > 0) {
+    const ids = sandboxed.map(({ id }) => id).join(", ");
     printError(`ovid: simulated without a sandbox, with all that you may do: ${ids}`);
   }
   return file;
 }
 
-/** Refuses a workflow with a missing or second `yield*`. The old code of a rehearsal is exempt, since the new may mend it. */
+/**
+ * Refuses a workflow with a missing or second `yield*`. The old code of a rehearsal is exempt,
+ * since the new may mend it.
+ */
 export async function requireRightTasks({ path, loaded }: SimulatedFile): Promise<void> {
   const mistakes = (await checkTasks(loaded)).filter(({ failsCheck }) => failsCheck);
   if (mistakes.length === 0) return;

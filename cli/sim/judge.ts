@@ -75,8 +75,8 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
     const [path = ""] = call.operands;
     const { lines, failed, unsortedLine } = await readHistory(path);
     const name = call.value("model");
-    const { model, calls } = await translated(path, lines, name);
-    // A model of one's own may fail.
+    const { model, calls } = await translateForModel(path, lines, name);
+    // The user's own model may throw, which is reported as a usage error.
     const found = givenByUser(() => checkLinearizable([...calls.keys()], model));
     const verdict = inOriginal(found, calls);
     const report = call.has("json") ? [JSON.stringify(verdict)] : verdictLines(verdict);
@@ -131,7 +131,7 @@ async function readHistory(path: string): Promise<FileHistory> {
   throw new UsageError(`Cannot judge history ${JSON.stringify(path)}: ${why}`);
 }
 
-async function translated(
+async function translateForModel(
   path: string,
   lines: FileHistory["lines"],
   name: string | undefined,

@@ -1,5 +1,7 @@
-// A package may read the machine once and keep the value, as Luxon does with the locale. A repeated run in the same
-// process cannot vary that. So the first seeds with reads also run in processes that have only seen another machine.
+// Finds runs that depend on the machine through a cached value. A package may read the machine once
+// and keep the result, as Luxon does with the locale, so a second run in the same process would see
+// no change. The first seeds with such reads therefore run again in processes that have only seen a
+// different simulated machine.
 
 import { type OtherRun, runOnOtherMachine, withKeptReads } from "../../sim/search/kept_reads.ts";
 import { formatScript } from "../../sim/faults/script.ts";
@@ -28,7 +30,9 @@ export class KeptReadCheck implements AsyncDisposable {
     this.#batch = batch;
   }
 
-  /** The result of a fine run, or a failure if it differs on the other machine. */
+  /**
+   * Repeats a passing run on the other machine. Returns its result, or a failure if they differ.
+   */
   async judge(result: Result, trial: Trial): Promise<Result> {
     if (this.#checked++ >= checkedMax) return result;
     const batch = this.#batch;
@@ -48,7 +52,7 @@ export class KeptReadCheck implements AsyncDisposable {
   }
 }
 
-/** Runs a process that sees only the other machine of its seeds. */
+/** The main loop of a worker that runs each seed only on its other simulated machine. */
 export function workOnOtherMachine(batch: Batch): Promise<void> {
   return serveJobs((job: Job) =>
     runOnOtherMachine(batch.scenario, trialOf(batch, job), job.eventsMax)

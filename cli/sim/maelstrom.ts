@@ -81,8 +81,8 @@ async function runTest(call: Call, options: Options, signal: AbortSignal): Promi
   };
   let outcome: Report | NodeError | undefined;
   try {
-    const isTalking = ["log-stderr", "log-net-send", "log-net-recv"].some(call.has);
-    using _progress = isTalking ? undefined : showProgress(history, options);
+    const logsToStderr = ["log-stderr", "log-net-send", "log-net-recv"].some(call.has);
+    using _progress = logsToStderr ? undefined : showProgress(history, options);
     outcome = await run({ ...options, observe, onLog, history, signal });
   } catch (error) {
     if (!signal.aborted && !(error instanceof NodeError)) throw error;
@@ -101,7 +101,7 @@ async function runTest(call: Call, options: Options, signal: AbortSignal): Promi
   return verdictCodes[finding.kind];
 }
 
-/** A folder that the user has not asked for must not prevent the run. */
+/** Opens the logs of the nodes. If the default folder is not writable, the run has no logs. */
 function openLogs(dir: string | undefined, nodes: readonly string[]): NodeLogs | undefined {
   try {
     return new NodeLogs(dir ?? logDirDefault, nodes);
@@ -192,7 +192,7 @@ function formatReport(report: Report, { nodeCount }: Options): string {
   ].join("\n");
 }
 
-/** Quantiles in whole numbers, by the ranks that Jepsen takes; undefined without values. */
+/** Quantiles in whole milliseconds, computed as Jepsen does; undefined without values. */
 export function quantiles(
   values: readonly number[],
 ): Record<"medianMs" | "p95Ms" | "p99Ms" | "maxMs", number> | undefined {

@@ -12,7 +12,7 @@ const bufferLengthMax = 16 * 1024;
 interface Log {
   readonly path: string;
   buffer: string;
-  /** How many more characters it may take; negative once it has ended. */
+  /** How many more characters the log may take; negative once it is cut off. */
   room: number;
 }
 
@@ -54,7 +54,7 @@ export class NodeLogs implements Disposable {
   }
 }
 
-/** A full disk ends the log, and not the run. */
+/** Writes the buffer to its file. If that fails, as on a full disk, only the log ends. */
 function flush(log: Log): void {
   try {
     if (log.buffer !== "") Deno.writeTextFileSync(log.path, log.buffer, { append: true });

@@ -35,7 +35,7 @@ const faults = ["partition", "kill", "pause"] as const;
 
 export const logDirDefault = ".ovid/node-logs";
 
-/** What Maelstrom inherits from Jepsen, which tests other machines. */
+/** Hidden flags that Maelstrom inherits from Jepsen, for reaching other machines. */
 const jepsenFlags: Flags = {
   "--username USER": "",
   "--password TEXT": "",
@@ -85,7 +85,7 @@ export const flags: Flags = {
   ...jepsenFlags,
 };
 
-/** The flags that only some workloads have a use for, and the names of those. */
+/** For each flag that only some workloads use, a pattern that matches their names. */
 const usedBy: Readonly<Record<string, RegExp>> = {
   "topology": /^broadcast$/,
   "recovery": /^(broadcast|g-set|.*-counter|kafka)$/,
@@ -126,7 +126,7 @@ export async function readOptions(call: Call): Promise<Options> {
     },
     loss: (call.integer("loss", 0, 100) ?? 0) / 100,
     ...readFaults(call, ids.length),
-    // Maelstrom waits 10 s, which is too short for programs that repeat what was lost every 10 s.
+    // Maelstrom waits 10 s, which is too short for programs that resend lost messages every 10 s.
     recoveryMs: 1000 * (call.integer("recovery", 1, 100_000) ?? 12),
     availability: readShare(call.value("availability") ?? "0"),
     topology: (nodes) => arrange(nodes, shape),
@@ -177,7 +177,7 @@ async function readIds(call: Call): Promise<readonly string[]> {
   const services = makeServices(Math.random);
   for (const [index, id] of ids.entries()) {
     const refuse = (why: string) => new UsageError(`Cannot call a node ${quote(id)}: ${why}`);
-    // The name becomes that of a log file.
+    // A node's name is also the name of its log file.
     if (!/^\w[\w.-]{0,63}$/.test(id)) throw refuse("use up to 64 letters, digits, _, . and -");
     if (/^c\d+$/.test(id) || services.has(id)) throw refuse("a client or service has that name");
     if (ids.indexOf(id) < index) throw refuse("another node has that name");
@@ -212,7 +212,7 @@ function readTxnOptions(call: Call): TxnOptions {
   };
 }
 
-/** A file, or else a program on the path. */
+/** Finds the program of --bin: a file of that name, or else a program on the PATH. */
 function programAt(bin: string): string {
   const file = resolve(bin);
   const why = whyNotRunnable(file, false);

@@ -24,7 +24,9 @@ const spread = "-w broadcast --time-limit 20 --rate 100";
 const append = "-w txn-list-append --time-limit";
 const raft = "-w lin-kv --node-count 3 --time-limit";
 
-/** The flags of the command lines in Maelstrom's tutorial, without --bin, and how often each occurs. */
+/**
+ * The flags of the command lines in Maelstrom's tutorial, without --bin, and how often each occurs.
+ */
 const tutorial: Readonly<Record<string, number>> = {
   "-w echo --time-limit 5": 1,
   "-w echo --nodes n1 --time-limit 10 --log-stderr": 5,

@@ -41,7 +41,7 @@ Without SEED, the only faults are yours. With SEED, the run also has the faults 
     refuseFlags(call, ["sandbox"], "in a page");
     const [name = "", seed] = call.operands;
     if (seed !== undefined) readSeed(seed);
-    // Says what is wrong before any page is asked for.
+    // Load the scenario once, so that its errors appear before a browser asks for the page.
     await findScenario(name, call);
     const path = call.value("file");
     if (path === undefined) return await serve(call, () => pageOf(call));
@@ -61,9 +61,9 @@ async function pageOf(call: Call): Promise<string> {
   });
 }
 
-/** Serves the page. Each request makes it anew, from the files as they are then. */
+/** Serves the page. Each request rebuilds it from the current files. */
 async function serve(call: Call, page: () => Promise<string>): Promise<number> {
-  // One page at a time: all share one bundler, which ends with the first page that is done.
+  // Pages are built one at a time: they share a bundler, which stops when any build finishes.
   let last: Promise<unknown> = Promise.resolve();
   return await servePages(call, "/", async ({ url }) => {
     if (new URL(url).pathname !== "/") return new Response(null, { status: 404 });
@@ -73,21 +73,21 @@ async function serve(call: Call, page: () => Promise<string>): Promise<number> {
   });
 }
 
-/** What is to be shown: a built-in name, a grid file or a module, and what the page says of it. */
+/** A built-in name, grid file or module to play, with optional settings for its page. */
 export type Shown = Pick<Show, "name"> & Partial<Omit<Show, "scenario">>;
 
 /**
- * The program that shows these, as a script for a browser.
+ * Bundles the browser script that plays the given scenarios.
  *
  * @throws {BadGridError} if a grid cannot be simulated.
  */
 export async function playProgram(shown: readonly Shown[], call: Call): Promise<string> {
-  const source = new Source();
+  const source = new ScriptImports();
   const shows: string[] = [];
-  for (const { name, ...said } of shown) {
+  for (const { name, ...settings } of shown) {
     shows.push(
       `...[${await showOf(name, call, source)}].flat().map((show) => (` +
-        `{ ...show, ...${JSON.stringify(said)} }))`,
+        `{ ...show, ...${JSON.stringify(settings)} }))`,
     );
   }
   const play = source.import("play", programs.play);
@@ -95,8 +95,8 @@ export async function playProgram(shown: readonly Shown[], call: Call): Promise<
   return await bundleForBrowser(program, [importsForPage(source.usersFiles)]);
 }
 
-/** The expression for a show. */
-async function showOf(name: string, call: Call, source: Source): Promise<string> {
+/** The source of an expression that builds the `Show` for `name` in the browser. */
+async function showOf(name: string, call: Call, source: ScriptImports): Promise<string> {
   const shows = new URL("./shows.ts", import.meta.url);
   const quoted = JSON.stringify(name);
   if (builtInScenarios.has(name) || caseScenarios.has(name)) {
@@ -114,7 +114,7 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
   const types = [...file.loaded.types].flatMap(([type, { file }]) =>
     file === undefined ? [] : `${JSON.stringify(type)}: ${fromFile(file)}`
   );
-  const kept = invariants.map(({ name }) => `${JSON.stringify(name)}: ${own(name)}`);
+  const invariantEntries = invariants.map(({ name }) => `${JSON.stringify(name)}: ${own(name)}`);
   const standIns = Object.entries(simulation.activities ?? {}).map(([agent, path]) =>
     `${JSON.stringify(agent)}: ${own(path)}`
   );
@@ -124,15 +124,15 @@ async function showOf(name: string, call: Call, source: Source): Promise<string>
     simulation: ${JSON.stringify(simulation)},
     types: { ${types.join(", ")} },
     scriptedClients: [${(simulation.scriptedClients ?? []).map(own).join(", ")}],
-    invariants: { ${kept.join(", ")} },
+    invariants: { ${invariantEntries.join(", ")} },
     ${standIns.length === 0 ? "" : `standIns: { ${standIns.join(", ")} },`}
     ${workload === undefined ? "" : `workload: ${own(simulation.workload)},`}
     ${model === undefined ? "" : `model: ${own(simulation.model)},`}
   })`;
 }
 
-/** Collects the imports of a source, and gives each a name. */
-class Source {
+/** Collects the import statements of the generated script, and gives each a local name. */
+class ScriptImports {
   imports = "";
   readonly usersFiles: string[] = [];
   #count = 0;

@@ -1,4 +1,5 @@
-// `ovid sim NEW_GRID` with `--from` or `--apply-to`: reads both grid files, and makes the rehearsal of an upgrade or a change.
+// `ovid sim NEW_GRID` with `--from` or `--apply-to`: reads both grid files, and makes the rehearsal
+// of an upgrade or a change.
 
 import { placedLike } from "../../core/config/change/placed.ts";
 import { roleOf } from "../../core/grid/parts.ts";
@@ -55,10 +56,10 @@ async function loadChange(
   const [old, next] = await loadRehearsed(before, after, { watch: new HandlerWatch() });
   await requireRightTasks(after);
   const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
-  const stranger = applied.lost.find((box) => !leaving.includes(box));
-  if (stranger !== undefined) {
+  const notLeaving = applied.lost.find((box) => !leaving.includes(box));
+  if (notLeaving !== undefined) {
     const wanted = leaving.length > 0 ? oneOf(leaving) : "a box that the change removes";
-    throw badValue("--lost", stranger, wanted);
+    throw badValue("--lost", notLeaving, wanted);
   }
   const { scenario, whyIdle } = rehearsalOfChange(old, next, applied);
   const isAsAsked = whyIdle === undefined || applied.isIdle;
@@ -79,24 +80,28 @@ async function loadUpgrade(
   const { scenario, notices } = rehearsalOf(next, {
     ...old,
     definitions: new Map([...old.definitions, ...shared]),
-    // A file that `ovid grid` has printed names a placement, and the user's own file does not.
+    // The old file may name a placement, as `ovid grid` prints it, while the user's file does not.
     grid: placedLike(after.draft, { grid: old.grid, draft: before.draft }).grid,
-    // Its modules are not needed: only a workload that the file itself describes tells what old clients ask.
+    // The old simulation's modules are not loaded: only a workload that the grid file itself
+    // describes says what old clients send.
     simulation: checkSimulation(before.draft, before.source, before.lookUp).simulation,
     acceptedLosses,
   });
   return { scenario, notices: [...notices, ...sameCodeNotice(before, after)] };
 }
 
-/** The types that are the very same in both grids: built-in ones, and plugins from one file. */
+/** The types that both grids share: built-in ones, and plugins from one file. */
 function sameTypes({ loaded: old }: GridFile, { loaded: next }: GridFile): string[] {
-  // An executable loads a file anew each time, so the definitions themselves do not tell.
+  // Files are compared, not definitions, since the executable makes new ones at each load.
   return [...old.types].filter(([type, { file }]) =>
     roleOf(type) === undefined && next.types.has(type) && next.types.get(type)?.file === file
   ).map(([type]) => type);
 }
 
-/** A user who has changed a plugin in place, and copied only the grid file, would rehearse nothing without knowing it. */
+/**
+ * Warns if both grids run the same files. A user who edits a plugin in place and copies only the
+ * grid file would otherwise not notice that nothing is upgraded.
+ */
 function sameCodeNotice(old: GridFile, next: GridFile): string[] {
   const filesOf = ({ loaded }: GridFile) =>
     [...loaded.types.values()].flatMap(({ file }) => file ?? []);

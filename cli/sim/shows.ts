@@ -1,4 +1,5 @@
-// What there is to play with. This module runs in the browser, in the program that cli/sim/play.ts puts together.
+// Builds the `Show` of each scenario that `ovid play` offers. This module runs in the browser, in
+// the program that cli/sim/play.ts puts together.
 
 import { builtIns } from "../../agents/registry.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
@@ -29,7 +30,10 @@ export function scenarioShow(name: string, scenario: Scenario): Show {
   return { name, title: scenario.name, hint: scenario.doc, scenario };
 }
 
-/** A grid file, as the command line has read it, and the default exports of the modules that it names. */
+/**
+ * A grid file, as the command line has read it, and the default exports of the modules that it
+ * names.
+ */
 export interface GridParts {
   readonly name: string;
   /** The grid, written by `encodeData`. */
@@ -53,7 +57,7 @@ export function gridShow(path: string, { types, invariants, ...parts }: GridPart
     ...scenarioShow(path, scenario),
     title: scenario.doc,
     hint: "Kill a box, cut a link, take a disk, and see what the clients are told.",
-    // As many as one can follow, for as long as they may.
+    // At most three clients, so that a viewer can follow them, each with the most requests.
     sizes: clients === 0 ? {} : { clients: Math.min(3, clients), requests },
   };
 }

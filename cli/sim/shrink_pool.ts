@@ -1,17 +1,21 @@
-// Shares the seeds that `--shrink` tries among processes. They only say which of the runs are worth a look, and the
-// search takes those in order, so its result does not depend on how many processes there are.
+// Spreads the candidate runs of `--shrink` over worker processes. Workers only screen out
+// candidates. The search repeats the remaining ones in order, so its result does not depend on the
+// number of workers.
 
 import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/search/shrink.ts";
 import type { Batch } from "./trial.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
 
-/** A search that ends sooner would only be slowed down by the start of processes. */
-const aloneMs = 500;
+/** How long the search runs before it starts workers, which would only slow a short one down. */
+const workersAfterMs = 500;
 
-/** About how long a process works on one share of the seeds. Short, since work after a better run is found is wasted. */
+/**
+ * The target time for one share of candidates. It is short, since all work after a better run is
+ * found is wasted.
+ */
 const shareMs = 100;
 
-const failure = "Cannot shrink: a process of the search";
+const errorPrefix = "Cannot shrink: a process of the search";
 
 type Screener = WorkerProcess<readonly Candidate[], boolean[]>;
 
@@ -34,23 +38,23 @@ export class ShrinkPool implements Screen, AsyncDisposable {
   async screen(candidates: readonly Candidate[]): Promise<boolean[]> {
     const { scenario, jobs, interruption } = this.#batch;
     const began = performance.now();
-    while (began - this.#startedAt > aloneMs && this.#processes.length < jobs - 1) {
+    while (began - this.#startedAt > workersAfterMs && this.#processes.length < jobs - 1) {
       const worker: Screener = new WorkerProcess(this.#batch, ["--shrink"], interruption.signal);
       this.#processes.push(worker);
       // A worker that cannot start prints its own error, and the others do its work.
-      worker.ask([], failure).then((answer) => answer && this.#ready.push(worker), () => {});
+      worker.ask([], errorPrefix).then((answer) => answer && this.#ready.push(worker), () => {});
     }
     const ready = [...this.#ready];
     const size = Math.ceil(candidates.length / (ready.length + 1));
     const shareOf = (index: number) => candidates.slice(index * size, (index + 1) * size);
-    const asked = ready.map((each, index) => each.ask(shareOf(index + 1), failure));
+    const asked = ready.map((each, index) => each.ask(shareOf(index + 1), errorPrefix));
     await Promise.all(ready.map(({ sent }) => sent));
     const own = shareOf(0).map((candidate) => screenOne(scenario, candidate));
     const others = await Promise.all(asked);
     const fitting = Math.ceil(size * shareMs / Math.max(1, performance.now() - began));
     this.#share = Math.min(2 * this.#share, fitting);
     await interruption.look();
-    // The search itself runs the share of a process that was stopped.
+    // The candidates of a stopped worker all pass, so the search runs them itself.
     return [own, ...others].flatMap((answers, index) => answers ?? shareOf(index).map(() => true));
   }
 
@@ -59,7 +63,10 @@ export class ShrinkPool implements Screen, AsyncDisposable {
   }
 }
 
-/** Runs a process of the pool, which answers each list of candidates with those that are worth a look. */
+/**
+ * The main loop of a worker of the pool. It says for each candidate whether the search should run
+ * it.
+ */
 export function screenForPool(batch: Batch): Promise<void> {
   const scenario = keepingGrids(batch.scenario);
   return serveJobs((share: readonly Candidate[]) => share.map((each) => screenOne(scenario, each)));

@@ -31,7 +31,7 @@ import {
   warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
-import { runBatch, work } from "./batch.ts";
+import { runBatch, serveSeeds } from "./batch.ts";
 import { workOnOtherMachine } from "./kept_reads.ts";
 import { type Batch, trialOf } from "./trial.ts";
 import { changeFlags, findScenario, readChanges, requirePlan } from "./call.ts";
@@ -50,7 +50,7 @@ import {
 import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { runComparison } from "./compare.ts";
-import { loadUntested, objectTo } from "./untested.ts";
+import { loadUntested, reportUntested } from "./untested.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
 
@@ -61,7 +61,7 @@ const scenarioList = inColumns(
   [...builtInScenarios.values()].map(({ name, doc }) => [`  ${name}`, doc]),
 );
 
-/** In lines that fit into a terminal. */
+/** The names of the exact cases, wrapped into lines for the help. */
 const caseList = [...caseScenarios.keys()].join(", ").match(/.{1,116}(?:, |$)/g) ?? [];
 
 export const command: Command = {
@@ -123,11 +123,11 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--json": "Print the results as JSON, one line per seed",
     ...changeFlags,
     "--sandbox": "Not supported: simulated plugins run in this program, with your permissions",
-    // Runs the seeds that come in, a line each.
+    // Hidden: makes this process a worker, which reads one seed per line from standard input.
     "--worker": "",
-    // A worker also reports the lines that its runs reach.
+    // Hidden: the worker also reports which source lines its runs reach.
     "--count-lines": "",
-    // A worker whose packages see another simulated machine.
+    // Hidden: packages in the worker see a different simulated machine; see kept_reads.ts.
     "--other-machine": "",
   },
   examples: {
@@ -172,7 +172,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
       : await (await import("./rehearsal.ts")).loadRehearsal(name, from, call);
     const batch = readBatch(call, { scenario, name, from, first, lines: untested?.coverage });
     if (call.has("worker")) {
-      const serve = call.has("other-machine") ? workOnOtherMachine : work;
+      const serve = call.has("other-machine") ? workOnOtherMachine : serveSeeds;
       await (call.has("shrink") ? screenForPool : serve)(batch);
       return exitCodes.fine;
     }
@@ -199,7 +199,7 @@ function readOrigin(call: Call): Origin | undefined {
   return from === undefined ? undefined : { from, acceptedLosses };
 }
 
-/** What to run, with the flags that say how often and how. */
+/** Builds the batch from the flags that say how many seeds run, and how. */
 function readBatch(
   call: Call,
   subject: Pick<Batch, "scenario" | "name" | "from" | "first" | "lines">,
@@ -231,7 +231,7 @@ function countOptions({ scenario }: Batch, call: Call): CountOptions {
   };
 }
 
-/** The flags that `ovid sim compare` has no use for. */
+/** The flags that `ovid sim compare` ignores, with a warning. */
 const notCompared = [
   "seconds",
   "guided",
@@ -249,10 +249,10 @@ const notCompared = [
   "mermaid",
 ];
 
-/** The kinds of findings are internal. */
+/** A result as one line of JSON, without `finding`, which is internal. */
 const formatJson = (result: Result): string => JSON.stringify({ ...result, finding: undefined });
 
-/** Waits for `act`, in which agents print nothing by `console.log`: it repeats a run, or it is one of many. */
+/** Runs `act` with the agents' `console.log` muted, as a repeated run or a batch needs. */
 async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
   using _silence = muteAgents();
   return await act();
@@ -269,25 +269,25 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   if (against !== undefined && call.value("report") === undefined) {
     throw new UsageError("Cannot use --against without --report FILE");
   }
-  // Standard output carries only the drawing, for other programs; its title has the seed.
+  // With --mermaid, standard output carries only the drawing, whose title names the seed.
   const say = mermaid ? printError : print;
-  const aloud = mermaid || call.has("json") ? quietly : (act: () => Promise<void>) => act();
+  const muteIfNeeded = mermaid || call.has("json") ? quietly : (act: () => Promise<void>) => act();
   if (!mermaid && !call.has("json") && call.operands[1] === undefined) say(`seed ${seed}`);
   await quietly(() => writeRecords(batch, call));
   let result: Result | undefined;
-  await aloud(() => runBatch(batch, (each) => result = each));
+  await muteIfNeeded(() => runBatch(batch, (each) => result = each));
   if (result === undefined) return exitCodes.failure;
   if (call.has("json")) print(formatJson(result));
   else if (result.verdict === "fine") {
     if (!mermaid) say(formatRun(result, countOptions(batch, call)));
   } else if (call.has("shrink")) say(formatHeadline(batch, result, changes));
   else say(await formatQuietly(batch, result, changes));
-  const shrunk = call.has("shrink") ? await tellShrunk(batch, result, say) : undefined;
+  const shrunk = call.has("shrink") ? await shrinkAndPrint(batch, result, say) : undefined;
   await draw(call, batch, shrunk ?? trial);
   const report = call.value("report");
   if (report !== undefined) {
     await writeReport(report, batch, shrunk ?? trial, {
-      finds: true,
+      findsInevitable: true,
       against,
       isShrunk: shrunk !== undefined,
     });
@@ -299,8 +299,8 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
 async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined): Promise<number> {
   const { scenario, name, from, first, guide } = batch;
   const changesOf = (result: Result) => trialOf(batch, result).changes;
-  const single = ["trace", "history", "against", "mermaid"];
-  refuseFlags(call, single, "for more than one run. Leave out --runs and --seconds");
+  const oneRunFlags = ["trace", "history", "against", "mermaid"];
+  refuseFlags(call, oneRunFlags, "for more than one run. Leave out --runs and --seconds");
   const json = call.has("json");
   if (!json) print(`seed ${first} and up`);
   const summary = new Summary(scenario);
@@ -338,12 +338,12 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   } else if (summary.missed.length > 0) printError(`ovid: ${formatMissed(summary.missed)}`);
   if (failure === undefined) {
     const isUntested = untested !== undefined && !batch.interruption.signal.aborted &&
-      objectTo(untested, summary, call);
+      reportUntested(untested, summary, call);
     return isUntested || summary.missed.length + unjudged.length > 0
       ? exitCodes.failure
       : exitCodes.fine;
   }
-  const shrunk = shrinks ? await tellShrunk(batch, failure, print) : undefined;
+  const shrunk = shrinks ? await shrinkAndPrint(batch, failure, print) : undefined;
   const drawn = shrunk ?? trialOf(batch, failure);
   await draw(call, batch, drawn);
   const folder = call.value("report");
@@ -359,8 +359,8 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   return verdictCodes[failure.verdict];
 }
 
-// The shortest story; undefined if there is nothing to shrink.
-async function tellShrunk(
+/** Shrinks a failure and prints the result. Returns undefined if there is nothing to shrink. */
+async function shrinkAndPrint(
   batch: Batch,
   failed: Result,
   say: (text: string) => void,
@@ -401,7 +401,7 @@ async function tellShrunk(
   return shrunk;
 }
 
-/** Built-in scenarios are about the parts of agents with `boxes`. */
+/** Whether drawings show the parts of agents with `boxes`. Built-in scenarios test those parts. */
 const drawsParts = ({ name, showsParts = false }: Batch) =>
   showsParts || builtInScenarios.has(name);
 
@@ -416,21 +416,21 @@ async function draw(call: Call, batch: Batch, { seed, changes }: Trial): Promise
     changes,
     observer,
     flying: observer,
-    // The last events of a long run have nothing to do with its contradictory answers.
+    // For a long run, draw the events behind the contradictory answers, not the last events.
     storyLines: diagramEventsMaxDefault,
     story: (story) => events = [...story],
   });
   const own = drawsParts(batch) ? undefined : ownEventsOf(scenario, result, changes);
   const { failure, storyTitle } = own === undefined ? result : { ...result, storyTitle: undefined };
   const title = `${scenario.name} ${seed}${storyTitle === undefined ? "" : `: ${storyTitle}`}`;
-  // The own events of a grid lack what its clients type and print.
+  // A grid's own events omit what its clients type and print, so the arrows show fields.
   const options = { title, showsFields: own !== undefined, ...failure && { failure } };
   if (path !== undefined) await write(path, diagramSvg(own ?? events, options));
   if (call.has("mermaid")) print(mermaidText(own ?? events, options).trimEnd());
 }
 
-/** A run that was written before. */
-async function readOther(path: string): Promise<Reported> {
+/** Reads the trace of an earlier run, for --against. */
+async function readEarlierRun(path: string): Promise<Reported> {
   const { readTrace } = await import("../../web/viewer/replay.ts");
   try {
     return { trace: readTrace(decodeSavedText(await Deno.readFile(path), path)), command: path };
@@ -439,17 +439,20 @@ async function readOther(path: string): Promise<Reported> {
   }
 }
 
-/** The report loads lazily, since few runs need it. */
+/** Writes the page of --report. Its modules load on demand, since few runs need them. */
 async function writeReport(
   path: string,
   batch: Batch,
   { seed, changes }: Trial,
-  { finds = false, against, isShrunk = false }: {
+  { findsInevitable = false, against, isShrunk = false }: {
     /** Whether the run is a shrunk one, whose story may be longer. */
     readonly isShrunk?: boolean;
     /** Whether to find out when a failure became inevitable, which takes a few dozen runs. */
-    readonly finds?: boolean;
-    /** The file of a run to show beside it. By default it is one that went well although it began in the same way. */
+    readonly findsInevitable?: boolean;
+    /**
+     * The trace file of a run to show beside this one. Default: a run that began in the same way
+     * and did not fail.
+     */
     readonly against?: string | undefined;
   } = {},
 ): Promise<void> {
@@ -462,8 +465,8 @@ async function writeReport(
   const command = repeatCommand(name, String(seed), changes, from);
   using _silence = muteAgents();
   let trace = traceRun(scenario, seed, changes);
-  let other = against === undefined ? undefined : await readOther(against);
-  if (trace.head.verdict === "safety" && finds) {
+  let other = against === undefined ? undefined : await readEarlierRun(against);
+  if (trace.head.verdict === "safety" && findsInevitable) {
     const progress = new Progress();
     let runs = 0;
     const tried = () => progress.show(() => `when it became inevitable, ${++runs} runs`);
@@ -511,6 +514,6 @@ async function writeRecords({ scenario, first: seed, changes }: Batch, call: Cal
 
 async function write(path: string, text: string): Promise<void> {
   await writeOutput(path, text);
-  // Standard output may be JSON, or Mermaid.
+  // This goes to standard error, since standard output may carry JSON or Mermaid.
   printError(`wrote ${resolve(path)}`);
 }

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { faultNames } from "../../core/config/fault_kinds.ts";
-import { leaveAllToSeed } from "./grid_scenario.ts";
+import { makeDeterministic } from "./grid_scenario.ts";
 
 Deno.test("the docs explain every fault and exit code of ovid sim", async () => {
   const missing = async (path: string, names: readonly string[]) => {
@@ -17,7 +17,7 @@ Deno.test("a simulated handler gets the same hours on machines in different time
   try {
     Deno.env.set("TZ", "Asia/Tokyo");
     assertEquals(new Date(0).getHours(), 9);
-    leaveAllToSeed();
+    makeDeterministic();
     assertEquals(new Date(0).getHours(), 0);
   } finally {
     if (before === undefined) Deno.env.delete("TZ");

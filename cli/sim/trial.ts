@@ -1,4 +1,4 @@
-// The settings of a batch, and the run that they give for a seed.
+// The settings of a batch, and the trial that they define for each seed.
 
 import { parseScript } from "../../sim/faults/script.ts";
 import type { Named } from "../../sim/report/report.ts";
@@ -15,6 +15,7 @@ export interface Batch extends Named, Seeds {
   readonly untilFailure: boolean;
   readonly jobs: number;
   readonly changes: Changes;
+  /** Whether each seed runs twice, for --check-determinism. */
   readonly twice: boolean;
   /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
   readonly lines?: LineCoverage | undefined;
@@ -22,7 +23,7 @@ export interface Batch extends Named, Seeds {
   readonly interruption: Interruption;
 }
 
-/** The run of a batch that has this seed and, if a guide has chosen it, this script. */
+/** The trial for a seed of the batch, with the script that a guided search has added, if any. */
 export function trialOf(
   { changes }: Batch,
   { seed, script = "" }: { readonly seed: string; readonly script?: string | undefined },

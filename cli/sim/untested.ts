@@ -9,7 +9,8 @@ import { printError } from "../shell/output.ts";
 import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
 
 /**
- * Loads a grid whose lines are counted; undefined for a single run, a rehearsal, or another kind of scenario.
+ * Loads a grid whose lines are counted; undefined for a single run, a rehearsal, or another kind of
+ * scenario.
  *
  * @throws {UsageError} if --fail-on-untested cannot be used as it is.
  */
@@ -33,9 +34,9 @@ export async function loadUntested(
     if (demand.kinds.length > 0) throw refuse(obstacle);
     return undefined;
   }
-  // JSON has no summary.
+  // With --json there is no summary to show the count in.
   if (call.has("json") && demand.kinds.length === 0) return undefined;
-  // Only this needs the parser.
+  // These load on demand, since only line coverage needs the parser.
   const { LineCoverage } = await import("../../sim/simulate/lines/line_coverage.ts");
   const { Untested } = await import("../../sim/simulate/untested.ts");
   const coverage = new LineCoverage();
@@ -46,8 +47,8 @@ export async function loadUntested(
   return untested;
 }
 
-/** Prints what --fail-on-untested objects to, and returns whether there is anything. */
-export function objectTo(untested: Untested, { isReached }: Summary, call: Call): boolean {
+/** Prints what is untested under --fail-on-untested, and returns whether anything is. */
+export function reportUntested(untested: Untested, { isReached }: Summary, call: Call): boolean {
   const objection = untested.objection(readDemand(call), isReached, "--accept-untested");
   if (objection !== undefined) printError(`ovid: the runs ${objection}`);
   return objection !== undefined;

@@ -1,4 +1,5 @@
-// A further process of `ovid sim`, which runs seeds for a batch or for shrinking. Jobs and answers are lines of JSON.
+// A worker process of `ovid sim`, which runs seeds for a batch or for shrinking. Jobs and answers
+// are lines of JSON.
 
 import { originArguments } from "../../sim/report/repeat_command.ts";
 import { selfCommand } from "../shell/self.ts";
@@ -6,14 +7,16 @@ import { isStopCode } from "../shell/signals.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";
 import type { Named } from "../../sim/report/report.ts";
 
-/** Tells the answers of a process from what its agents print. */
-const mark = "ovid answers ";
+/** Begins each answer of a worker, to tell it from the lines that its agents print. */
+const answerPrefix = "ovid answers ";
 
 const encoder = new TextEncoder();
 
-/** Answers its jobs in their order. */
+/** The parent's end of a worker process, which answers its jobs in order. */
 export class WorkerProcess<Job, Answer> implements AsyncDisposable {
-  /** Resolves once the process has its latest job. Await it before keeping this thread busy. */
+  /**
+   * Resolves once the latest job is written to the worker. Await it before blocking this thread.
+   */
   sent: Promise<void> = Promise.resolve();
   #unanswered = 0;
   /** Settles once all earlier answers have been read. */
@@ -37,27 +40,27 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
   /**
    * The answer to a job; undefined if the process was stopped.
    *
-   * @param failure How the error begins if the process has ended by itself.
+   * @param errorPrefix The start of the error message if the worker exits unexpectedly.
    */
-  ask(job: Job, failure: string): Promise<Answer | undefined> {
+  ask(job: Job, errorPrefix: string): Promise<Answer | undefined> {
     this.#unanswered++;
-    // Writing to an ended child fails; reading notices its end.
+    // A write fails if the worker has exited. The read of its answer reports that.
     this.sent = this.#input.write(encoder.encode(`${JSON.stringify(job)}\n`)).catch(() => {});
-    const answer = this.#turn.then(() => this.#receive(failure));
+    const answer = this.#turn.then(() => this.#receive(errorPrefix));
     this.#turn = answer.catch(() => {});
     return answer;
   }
 
-  async #receive(failure: string): Promise<Answer | undefined> {
+  async #receive(errorPrefix: string): Promise<Answer | undefined> {
     for (let line; !(line = await this.#lines.next()).done;) {
-      if (!line.value.startsWith(mark)) continue;
+      if (!line.value.startsWith(answerPrefix)) continue;
       this.#unanswered--;
-      return JSON.parse(line.value.slice(mark.length));
+      return JSON.parse(line.value.slice(answerPrefix.length));
     }
     const { code } = await this.#child.status;
     // A signal from the terminal reaches every process, in any order.
     if (this.#signal.aborted || isStopCode(code)) return undefined;
-    throw new Error(`${failure} ended with code ${code}`);
+    throw new Error(`${errorPrefix} ended with code ${code}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -66,10 +69,12 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
   }
 }
 
-/** Runs in the process itself, until its input ends. */
+/** The worker's side: answers each job on standard input, until that ends. */
 export async function serveJobs<Job, Answer>(answer: (job: Job) => Answer): Promise<void> {
   const output = Deno.stdout.writable.getWriter();
   for await (const line of readLines(standardInput())) {
-    await output.write(encoder.encode(`${mark}${JSON.stringify(answer(JSON.parse(line)))}\n`));
+    await output.write(
+      encoder.encode(`${answerPrefix}${JSON.stringify(answer(JSON.parse(line)))}\n`),
+    );
   }
 }
