@@ -49,6 +49,7 @@ import {
 } from "../../sim/report/report.ts";
 import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
+import { RunRecorder } from "./passed_run.ts";
 import { runComparison } from "./compare.ts";
 import { loadUntested, reportUntested } from "./untested.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
@@ -224,11 +225,10 @@ function readBatch(
   };
 }
 
+const showsAllCounts = (call: Call): boolean => call.has("counts") || call.has("parts");
+
 function countOptions({ scenario }: Batch, call: Call): CountOptions {
-  return {
-    scenario,
-    askForAll: call.has("counts") || call.has("parts") ? undefined : "add --counts",
-  };
+  return { scenario, askForAll: showsAllCounts(call) ? undefined : "add --counts" };
 }
 
 /** The flags that `ovid sim compare` ignores, with a warning. */
@@ -275,11 +275,14 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   if (!mermaid && !call.has("json") && call.operands[1] === undefined) say(`seed ${seed}`);
   await quietly(() => writeRecords(batch, call));
   let result: Result | undefined;
-  await muteIfNeeded(() => runBatch(batch, (each) => result = each));
+  const recorder = new RunRecorder(batch.scenario);
+  const recorded = { ...batch, scenario: recorder.scenario };
+  await muteIfNeeded(() => runBatch(recorded, (each) => result = each));
   if (result === undefined) return exitCodes.failure;
   if (call.has("json")) print(formatJson(result));
   else if (result.verdict === "fine") {
-    if (!mermaid) say(formatRun(result, countOptions(batch, call)));
+    const sentences = showsAllCounts(call) ? undefined : recorder.describe(result, changes);
+    if (!mermaid) say(formatRun(result, batch.scenario, sentences));
   } else if (call.has("shrink")) say(formatHeadline(batch, result, changes));
   else say(await formatQuietly(batch, result, changes));
   const shrunk = call.has("shrink") ? await shrinkAndPrint(batch, result, say) : undefined;

@@ -41,7 +41,9 @@ export interface OperatedOptions {
   readonly shown?: Shown;
   readonly sinceOf?: InvariantWatch["sinceOf"];
   readonly model: Play["model"];
-  readonly groups: Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">;
+  readonly groups:
+    & Pick<Replicated, "bridged" | "mayLose" | "isWhole" | "conclude">
+    & Partial<Pick<Replicated, "isAny">>;
   /**
    * Whether the clients are Ovid's own, which retry their requests and send one on each
    * `Play.call`. A user's workload may instead rely on there being no faults after `healed`.
@@ -116,6 +118,15 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     ...model && { model },
     aiming,
     rounds,
+    checks: [
+      ...options.invariants.map(({ name, invariant }) =>
+        `The invariant ${name} held: ${invariant.doc}`
+      ),
+      ...Object.keys(standIns).length > 0 ? ["No activity was left pending."] : [],
+      ...lists.map(({ agent }) => `The lists of ${agent} matched its entities.`),
+      ...groups.isAny ? ["Replicas that executed the same log have the same state."] : [],
+      ...hasOwnClients || !play.conclude ? [] : ["The workload's own checks held."],
+    ],
     actOnWork: (kind, forMs) => faults.strike(kind, forMs),
     done: () => (look(), play.done()),
     call: (box, servers) => play.call?.(box, servers),

@@ -308,15 +308,25 @@ function countTable(
   ];
 }
 
-/** The result of a single run without a failure. */
-export function formatRun(result: Result, options: CountOptions): string {
+/**
+ * The result of a single run without a failure.
+ *
+ * @param sentences The lines that say what ran and what was checked; default: all counts.
+ */
+export function formatRun(
+  result: Result,
+  scenario: Scenario,
+  sentences?: readonly string[],
+): string {
+  const options = { scenario };
   const isReached = (mark: string) => mark in result.counters;
-  const advice = adviceLines(options.scenario.advice?.(isReached));
+  const advice = adviceLines(scenario.advice?.(isReached));
   return [
     `fine: ${
       plural(result.events, "event")
     } in ${result.virtualMs} virtual ms, hash ${result.hash}${formatUnsent(options, isReached)}`,
-    ...countTable(Object.entries(result.counters), [], options, 2 + advice.length),
+    ...sentences?.map((line) => `  ${line}`.trimEnd()) ??
+      countTable(Object.entries(result.counters), [], options, 0),
     ...advice,
   ].join("\n");
 }

@@ -22,15 +22,16 @@ export function describeSeverity(
   tallies: ReadonlyMap<string, { readonly count: number }>,
   runs: number,
   columns: number,
+  subject = "an average run",
 ): string[] {
   const items = figures.flatMap(([one, many, marks]) => {
     let total = 0;
     for (const [mark, { count }] of tallies) if (marks.test(mark)) total += count;
     if (total === 0) return alwaysTold.includes(many) ? `no ${many}` : [];
-    const mean = Number((total / runs).toPrecision(2));
+    const mean = runs === 1 ? total : Number((total / runs).toPrecision(2));
     return `${mean} ${mean === 1 ? one : many}`;
   });
-  const text = `an average run had ${items.join(", ")}`;
+  const text = `${subject} had ${items.join(", ")}`;
   if (text.length <= columns) return [text];
   const comma = text.lastIndexOf(",", columns - 1);
   return [text.slice(0, comma + 1), text.slice(comma + 2)];

@@ -250,6 +250,13 @@ export interface Play {
   readonly model?: Model<unknown>;
   /** Makes the final checks of the run. It fails the run by throwing, or by calling `violated`. */
   conclude?(): void;
+  /**
+   * What a run that passes has shown, as sentences for its summary. They leave out the model, and
+   * that the workload finished.
+   *
+   * @internal
+   */
+  readonly checks?: readonly string[];
 }
 
 /** What a user's play waits for. It may name that before a colon in the text of `waitsFor`. */

@@ -30,7 +30,7 @@ const withoutTimes = (story: string) => story.replaceAll(/^ *[\d.]+ +| \(sent .*
 Deno.test("ovid sim: a summary fits on a screen, and --counts has the rest", async () => {
   const batch = ["1", "--runs", "4", "--jobs", "1"];
   const shop = projectPath("examples", "shop", "grid.json");
-  for (const args of [[shop, ...batch], ["vr", ...batch], ["gobby", "1"]]) {
+  for (const args of [[shop, ...batch], ["vr", ...batch]]) {
     const { stdout } = await ovid(["sim", ...args]);
     const lines = stdout.trimEnd().split("\n");
     assert(lines.length <= 24 && lines.every(({ length }) => length <= 100), stdout);
@@ -41,6 +41,26 @@ Deno.test("ovid sim: a summary fits on a screen, and --counts has the rest", asy
   const { stdout } = await ovid(["sim", "vr", "1", "--counts"]);
   const { counters } = JSON.parse((await ovid(["sim", "vr", "1", "--json"])).stdout);
   assertEquals(stdout.trimEnd().split("\n").length - 1, Object.keys(counters).length);
+});
+
+Deno.test("ovid sim: one seed says what ran and what was checked, and no counter", async () => {
+  const shop = projectPath("examples", "shop", "grid.json");
+  const checks = [
+    ["vr", /- The history of \d+ calls is linearizable\.\n.*- No committed operation was lost/],
+    ["gobby", /- The scenario's own checks held\./],
+    [shop, /- The invariant \S+ held: No order is charged twice/],
+  ] as const;
+  for (const [name, check] of checks) {
+    const { stdout } = await ovid(["sim", name, "1"]);
+    const { hash } = JSON.parse((await ovid(["sim", name, "1", "--json"])).stdout);
+    const lines = stdout.trimEnd().split("\n");
+    assertMatch(lines[0], new RegExp(`^fine: \\d+ events in [\\d.]+ virtual ms, hash ${hash}`));
+    assert(lines.length <= 24 && lines.slice(1).every(({ length }) => length <= 100), stdout);
+    assertMatch(stdout, /This run had \d+ boxes/);
+    assertMatch(stdout, check);
+    assertMatch(stdout, /To see the run's \d+ counters, add --counts\./);
+    assertNotMatch(stdout, /\b(note|fault|mail)\.\w/);
+  }
 });
 
 Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own messages", async () => {

@@ -403,6 +403,10 @@ export function playGroup(
       // it.
       return members.length < 3 ? members : [...members, boxOf("c1")];
     },
+    checks: [
+      "No committed operation was lost or changed.",
+      "The replicas caught up after the faults, and ended with the same state.",
+    ],
     converged: () => group.agrees,
     conclude() {
       const members = group.members();
