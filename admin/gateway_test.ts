@@ -52,7 +52,7 @@ Deno.test("a gateway exposes only agents that clients can ask", async () => {
 Deno.test("a gateway leaves loopback only if it is public, and knows its callers", async () => {
   const open = { hostname: "0.0.0.0", public: true };
   assertMatch(String(await problemsOf({ hostname: "0.0.0.0" })), /^hostname .* "public": true$/);
-  assertMatch(String(await problemsOf(open)), /^public is true, expected a "token" beside it/);
+  assertMatch(String(await problemsOf(open)), /^public is true, but .*\. Add a "token" beside it/);
   assertEquals(await problemsOf({ ...open, token: "0123456789abcdef" }), []);
   assertEquals(await problemsOf(open, true), []);
 });

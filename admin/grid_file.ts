@@ -118,7 +118,7 @@ async function readGridText(path: string, { warn }: ReadGridOptions): Promise<st
     throw refuse(describeFileError(error));
   }
   if (!/\.[cm]?[jt]sx?$/.test(path)) return text;
-  throw refuse("it is a program, expected the JSON file that names it");
+  throw refuse("it is a program. Pass the grid file that names it");
 }
 
 async function inspectText(

@@ -109,5 +109,5 @@ slow.test("ovid completions: an unknown shell suggests the nearest", async () =>
     env: { NO_COLOR: "1" },
   }).output();
   assertEquals(code, 2);
-  assertStringIncludes(new TextDecoder().decode(stderr), "did you mean bash");
+  assertStringIncludes(new TextDecoder().decode(stderr), "Did you mean bash");
 });

@@ -8,7 +8,7 @@ Deno.test("readArguments() reads what the synopsis lists, and refuses everything
   assertEquals([call.integer("seeds", 1, 9), call.has("quick")], [7, true]);
   assertEquals(call.operands, ["a", "b"]);
   const wrong = [
-    [["--sede", "7"], "Unknown flag --sede, did you mean --seeds"],
+    [["--sede", "7"], "Unknown flag --sede. Did you mean --seeds?"],
     [["--seeds"], "Cannot use --seeds without a value, expected --seeds N"],
     [["--seeds", "x"], 'Cannot use "x" for --seeds, expected a whole number from 1 to 9'],
   ] as const;

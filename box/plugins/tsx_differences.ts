@@ -115,7 +115,7 @@ function findEarlyRun(node: Node, script: Script): Finding[] {
   return [[
     node,
     `export * runs the CommonJS file ${quote(node.source.value)} before all ES modules`,
-    "name its exports, as in export { a, b } from, so that it runs in its turn",
+    "Name its exports, as in export { a, b } from, so that it runs in its turn",
   ]];
 }
 
@@ -146,7 +146,7 @@ function findComputedRequire(node: Node): Finding[] {
   return [[
     node,
     "an ES module that only this require names gets no aliases, and is not reloaded",
-    "begin the name with its folder, as in `./mails/${name}`, or use import()",
+    "Begin the name with its folder, as in `./mails/${name}`, or use import()",
   ]];
 }
 
@@ -160,7 +160,7 @@ function findOtherNeighbour(node: Node, { file, resolver }: Script): Finding[] {
   return [[
     node,
     `${quote(name)} means ${byLink} beside the link to this file, and ${real} in tsx`,
-    "rename one of the two, or import this file by its real path",
+    "Rename one of the two, or import this file by its real path",
   ]];
 }
 
@@ -179,7 +179,7 @@ function findWrappedDefault(node: Node, script: Script): Finding[] {
     `${name} is all exports of the CommonJS file ${
       quote(node.source.value)
     }, and only its default in tsx`,
-    `use ${name}.default, or import by name`,
+    `Use ${name}.default, or import by name`,
   ]];
 }
 
@@ -201,7 +201,7 @@ function findCopiedVariable(node: Node, script: Script): Finding[] {
       `${name} is a copy, which misses what the CommonJS file ${
         quote(node.source.value)
       } assigns later`,
-      "read it from the file's default import each time",
+      "Read it from the file's default import each time",
     ]];
   });
 }
@@ -213,7 +213,7 @@ function findTestedVariable(node: Node, { file, text }: Script): Finding[] {
   return [[
     node,
     `${name} is undefined in a file that tests for it, but tsx defines it`,
-    "remove the test, and the file gets that variable",
+    "Remove the test, and the file gets that variable",
   ]];
 }
 
@@ -228,6 +228,6 @@ function findTwoCopies(node: Node, { file, resolver, required }: Script): Findin
     `import and require get different files of ${
       quote(name)
     }, so it runs twice, and only once in tsx`,
-    "use only import or only require for it",
+    "Use only import or only require for it",
   ]];
 }

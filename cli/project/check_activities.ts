@@ -35,11 +35,12 @@ export async function checkActivities(
     const names = declared?.join(", ");
     // If one agent asks for a sandbox, its type runs in sandboxes for all agents.
     if (allSandboxed || entries.some((each) => each.type === type && each.sandbox)) {
-      const finding = { found: "has activities and a sandbox", wanted: "only one of the two" };
+      const finding = { found: "cannot have both activities and a sandbox", wanted: "" };
       problems.add(source.locate(at, "key"), { ...finding, hint: noActivitiesInSandbox });
     } else if (module === undefined) {
-      const wanted = `the path of a module with the functions ${names}, which ${type} declares`;
-      problems.add(source.locate(at, "key"), { found: 'has no "activities"', wanted });
+      const found = `has no "activities", but ${type} declares ${names}`;
+      const hint = 'Set "activities" to the path of the module that implements them';
+      problems.add(source.locate(at, "key"), { found, wanted: "", hint });
     } else {
       try {
         const found = findBelow(module, resolve(path), readGridOptions(call));
@@ -48,7 +49,7 @@ export async function checkActivities(
         if (!runModules) notRun.add(module);
       } catch (error) {
         if (repeatsPluginError(loaded, error)) continue;
-        const finding = { found: `is ${quote(module)}`, wanted: "a module with its activities" };
+        const finding = { found: `is ${quote(module)}, which does not load`, wanted: "" };
         problems.add(source.locate([...at, "activities"]), { ...finding, hint: messageOf(error) });
       }
     }

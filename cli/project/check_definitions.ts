@@ -13,7 +13,7 @@ import { exposedBy, isGateway } from "../../core/grid/gateway.ts";
 import { unsendableIn } from "../../core/config/unsendable.ts";
 import { keylessIn } from "../../core/config/keyless.ts";
 import { printable } from "../../core/text/escape.ts";
-import type { Finding } from "../../core/config/field.ts";
+import { type Finding, withAdvice } from "../../core/config/field.ts";
 import { unusableNames } from "./check_names.ts";
 
 /**
@@ -46,15 +46,17 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
     if (exposed.has(id) && shape.unknownFields === undefined && exposedBy(shape).length > 0) {
       findings.push({
         found: `is ${quote(type)}, which a gateway exposes, and which does not set unknownFields`,
-        wanted: 'strict: true in its definition, or unknownFields: "drop" or "keep"',
-        hint: "fields that its schemas do not name pass to and from HTTP callers",
+        wanted: "",
+        hint: "Fields that its schemas do not name pass to and from HTTP callers. " +
+          'Set strict: true in its definition, or set unknownFields to "drop" or "keep"',
       });
     }
     if (exposed.has(id) && shape.fromClients?.includes(rewindType)) {
       findings.push({
         found: `is ${quote(type)}, a workflow that a gateway exposes with ${rewindType}`,
-        wanted: "fromClients in its definition, with only the messages that clients need",
-        hint: "by default, any HTTP caller can start, cancel and rewind its runs",
+        wanted: "",
+        hint: "By default, any HTTP caller can start, cancel and rewind its runs. " +
+          "Set fromClients in its definition to only the messages that clients need",
       });
     }
     for (const finding of findings) {
@@ -65,17 +67,17 @@ export function checkDefinitions({ draft, lookUp, source: written }: GridFile): 
 }
 
 const jsonForms: ReadonlyMap<string, string> = new Map([
-  ["Date", "send a string, and read it with z.iso.datetime() or z.coerce.date()"],
-  ["bigint", "send a string, and read it with z.coerce.bigint()"],
-  ["Map", "use a record"],
-  ["Set", "use an array"],
+  ["Date", "Send a string, and read it with z.iso.datetime() or z.coerce.date()"],
+  ["bigint", "Send a string, and read it with z.coerce.bigint()"],
+  ["Map", "Use a record"],
+  ["Set", "Use an array"],
 ]);
 
 function unsendableParts(type: string, shape: AgentShape): Finding[] {
   return unsendableIn(shape).map(({ path, kind, isOptional }) => ({
     found: printable(`is ${quote(type)}, whose ${path} has the type ${kind}, which cannot be sent`),
-    wanted: "a schema of JSON values",
-    hint: jsonForms.get(kind),
+    wanted: "",
+    hint: jsonForms.get(kind) ?? "Use a schema of JSON values",
     // Only a required part fails the check, since a program that never sends an optional part
     // works.
     ...!isOptional && { failsCheck: true },
@@ -93,24 +95,27 @@ function keylessMessages(type: string, shape: AgentShape): Finding[] {
     const what = fault === "missing" ? "is missing from" : "takes neither a string nor a number in";
     return {
       found: printable(`is ${quote(type)}, whose keyedBy field ${field} ${what} ${schemas}`),
-      wanted: "that field in each message that the agent handles, as a string or a number",
-      hint: "a message without its key is refused",
+      wanted: "",
+      hint: "A message without its key is refused. " +
+        "Give each message that the agent handles this field, as a string or a number",
     };
   });
 }
 
 function missingRecover(type: string, shape: AgentShape): Finding[] {
   if (shape.recover !== undefined) return [];
-  const wanted = "recover: true in its definition, or false to keep it as it is";
+  const advice = "Set recover: true in its definition, or recover: false to accept that";
   if (isWorkflow(shape)) {
-    const hint = "without it, a minute's outage or an unexpected error makes a run fail for good";
-    return [{ found: `is ${quote(type)}, a workflow that does not set recover`, wanted, hint }];
+    const found = `is ${quote(type)}, a workflow that does not set recover`;
+    const risk = "A minute's outage or an unexpected error makes a run fail for good";
+    return [withAdvice(found, `${risk}. ${advice}`)];
   }
   const [name] = Object.entries(shape.activities ?? {})
     .find(([, declared]) => fieldsOf(declared).attempts === undefined) ?? [];
   if (name === undefined) return [];
-  const hint = `without it, a minute's outage makes its activity ${quote(name)} give up`;
-  return [{ found: `is ${quote(type)}, an agent that does not set recover`, wanted, hint }];
+  const found = `is ${quote(type)}, an agent that does not set recover`;
+  const risk = `A minute's outage makes its activity ${quote(name)} give up`;
+  return [withAdvice(found, `${risk}. ${advice}`)];
 }
 
 function misspeltOptions(type: string, shape: AgentShape): Finding[] {

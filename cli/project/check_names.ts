@@ -18,7 +18,8 @@ export function unusableNames(type: string, shape: AgentShape): Finding[] {
     .flatMap(([name, schema]) =>
       problemsOf(name, schema).map((problem) => ({
         found: `is ${quote(type)}, whose message ${quote(name)} ${problem}`,
-        wanted: "another name",
+        wanted: "",
+        hint: "Choose another name",
       }))
     );
 }

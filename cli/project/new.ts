@@ -114,8 +114,8 @@ function sharedFiles(needsConfig: boolean): NewFile[] {
 }
 
 async function newAgent(name: string, call: Call): Promise<string[]> {
-  refuseFlags(call, ["agents"], "for an agent, expected it for a lab");
-  refuseFlags(call, ["add"], "for an agent, expected it for a service");
+  refuseFlags(call, ["agents"], "for an agent. It applies only to a lab");
+  refuseFlags(call, ["add"], "for an agent. It applies only to a service");
   const template = call.has("text") ? templates.text : templates.typed;
   const into = call.value("into") ?? ".";
   requireName(name);
@@ -220,7 +220,9 @@ Existing files are never overwritten: exit code 2.`,
   async run(call) {
     const [what = "", name = ""] = call.operands;
     const write = writers.get(what);
-    if (write === undefined) throw new UsageError(unknownWord(what, what, [...writers.keys()]));
+    if (write === undefined) {
+      throw new UsageError(unknownWord(`template ${what}`, what, [...writers.keys()]));
+    }
     print((await write(name, call)).join("\n"));
     return exitCodes.fine;
   },
@@ -258,9 +260,9 @@ function requireServiceName(name: string): void {
 }
 
 async function newLab(name: string, call: Call): Promise<string[]> {
-  refuseFlags(call, ["add"], "for a lab, expected it for a service");
+  refuseFlags(call, ["add"], "for a lab. It applies only to a service");
   if (call.has("typed") || call.has("text")) {
-    throw new UsageError("Cannot use --typed or --text for a lab, expected them for an agent");
+    throw new UsageError("Cannot use --typed or --text for a lab. They apply only to an agent");
   }
   const folder = isAbsolute(name) ? name : join(call.value("into") ?? ".", name);
   const ofAgents = call.has("agents");

@@ -19,18 +19,18 @@ import { unknownWord, UsageError } from "../shell/command.ts";
 import type { Question } from "./exchange.ts";
 
 export function readMessage(text: string, source: string): AnyMessage {
-  const wanted = `expected JSON such as '{"type":"add","amount":2}'`;
+  const advice = `Write JSON such as '{"type":"add","amount":2}'`;
   let message: unknown;
   try {
     message = readJsonInput(text);
   } catch (error) {
     const why = `it is not valid JSON: ${messageOf(error)}`;
-    throw new UsageError(printable(`Cannot send ${source}: ${why}; ${wanted}`));
+    throw new UsageError(printable(`Cannot send ${source}: ${why}. ${advice}`));
   }
   if (typeof fieldsOf(message).type === "string") return message as AnyMessage;
   const hasFields = isObject(message) && !Array.isArray(message);
   const found = hasFields ? "a message without a type" : show(message);
-  throw new UsageError(`Cannot send ${found}, ${wanted}`);
+  throw new UsageError(`Cannot send ${found}. ${advice}`);
 }
 
 /**

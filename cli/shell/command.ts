@@ -225,7 +225,7 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
       [parsed[flag] ?? []].flat().some((value) => value !== false)
     );
     if (other === undefined) continue;
-    throw new UsageError(`Cannot use --${one} with --${other}, expected one of them`);
+    throw new UsageError(`Cannot use --${one} with --${other}. Leave out one of them`);
   }
   const operands = parsed._.map(String);
   const [least, most] = command.operands;
@@ -292,7 +292,7 @@ function checkFileFlags(
     if (value !== "FILE" || typeof file !== "string") continue;
     const use = `${JSON.stringify(file)} for --${name}`;
     if (read.includes(normalize(file))) {
-      throw new UsageError(`Cannot use ${use} as well, expected another file`);
+      throw new UsageError(`Cannot use ${use} as well. Name another file`);
     }
     if (/\.(png|jpe?g|gif|webp|pdf)$/i.test(file)) {
       printError(`ovid: warning: ${use} will not be in that format; pictures are SVG`);
@@ -318,7 +318,7 @@ export function readSeed(text: string): bigint {
 function unknownFlag(arg: string, flags: readonly Flag[]): UsageError {
   // No flag begins with a digit: this is a value, such as a negative number.
   if (/^-[\d.]/.test(arg)) {
-    return new UsageError(`Unknown flag ${arg}, expected -- before it if it is a value`);
+    return new UsageError(`Unknown flag ${arg}. If it is a value, put -- before it`);
   }
   const name = arg.replace(/^-+/, "").replace(/=.*/s, "");
   const shown = flags.filter(({ doc }) => doc !== "");
@@ -344,7 +344,7 @@ function goStyle(args: readonly string[], flags: readonly Flag[]): string[] {
 }
 
 /**
- * Builds a message such as "Unknown flag --dbug, did you mean --debug", from `what` as the user
+ * Builds a message such as "Unknown flag --dbug. Did you mean --debug?", from `what` as the user
  * wrote it and the closest word of `known`.
  *
  * @param more Words that may be meant, but are too many to list.
@@ -361,7 +361,7 @@ export function unknownWord(
   const nearest = all.length === 0 ? undefined : closestString(word, all);
   const isNear = nearest !== undefined &&
     levenshteinDistance(word, nearest) <= Math.max(1, Math.ceil(word.length / 3));
-  if (isNear) return `Unknown ${what}, did you mean ${dashes}${nearest}`;
+  if (isNear) return `Unknown ${what}. Did you mean ${dashes}${nearest}?`;
   return `Unknown ${what}, expected one of ${shown.map((name) => dashes + name).join(", ")}`;
 }
 

@@ -22,7 +22,7 @@ Deno.test("parseCall: reads flags with one dash as Go's programs write them", ()
 Deno.test("parseCall: refuses a flag that another one would replace, and warns of one given twice", () => {
   const either = { ...command, alternatives: [["runs", "debug"]] };
   assertEquals(parseCall(either, ["--runs", "5"])?.value("runs"), "5");
-  const fault = "Cannot use --runs with --debug, expected one of them";
+  const fault = "Cannot use --runs with --debug. Leave out one of them";
   assertThrows(() => parseCall(either, ["--debug", "--runs=5"]), UsageError, fault);
   const twice = warningsOf(() => {
     assertEquals(parseCall(command, ["-runs=5", "--runs", "6"])?.value("runs"), "6");
@@ -34,7 +34,7 @@ Deno.test("parseCall: refuses a flag that another one would replace, and warns o
 Deno.test("parseCall: warns of an SVG under the name of a PNG, and refuses to write to the file that the command reads", () => {
   const draws = { ...command, flags: { "--out FILE": "Output" } };
   assertEquals(parseCall(draws, ["a.json", "--out=b.json"])?.value("out"), "b.json");
-  const fault = 'Cannot use "./a.json" for --out as well, expected another file';
+  const fault = 'Cannot use "./a.json" for --out as well. Name another file';
   assertThrows(() => parseCall(draws, ["a.json", "--out=./a.json"]), UsageError, fault);
   assertEquals(warningsOf(() => parseCall(draws, ["b.json", "--out=a.png"])), [
     'ovid: warning: "a.png" for --out will not be in that format; pictures are SVG',
@@ -57,8 +57,8 @@ Deno.test("parseCall: refuses what would break its parser, or take it very long"
   for (const arg of ["-_", "-h_", "--_", "--_=1", "-hx", "-5", `-${"1e9".repeat(7000)}x`]) {
     assertThrows(() => parseCall(command, [arg]), UsageError, "Unknown flag -");
   }
-  assertThrows(() => parseCall(command, ["-rums=5"]), UsageError, "did you mean --runs");
-  assertThrows(() => parseCall(command, ["-5"]), UsageError, "expected -- before it");
+  assertThrows(() => parseCall(command, ["-rums=5"]), UsageError, "Did you mean --runs");
+  assertThrows(() => parseCall(command, ["-5"]), UsageError, "put -- before it");
   assertEquals(parseCall(command, ["--", "-5"])?.operands, ["-5"]);
 });
 

@@ -155,7 +155,7 @@ async function findSubject(name: string, call: Call): Promise<Subject> {
   const subject = subjects.get(name);
   if (subject === undefined) {
     const unknown = unknownWord(`scenario ${name}`, name, [...subjects.values()]);
-    throw new UsageError(`${unknown}, or a grid file`);
+    throw new UsageError(`${unknown}\nA grid file works too`);
   }
   if (clients !== undefined || requests !== undefined) {
     throw new UsageError(`--clients and --requests need a grid file, and ${name} is a scenario`);

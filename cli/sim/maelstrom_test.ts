@@ -142,7 +142,7 @@ Deno.test("ovid maelstrom refuses wrong values with their cause", async () => {
       ["--nodes lin-kv", "a client or service has that name"],
       ["--nodes ../a", "use up to 64 letters"],
       ["--nodes a,", "use up to 64 letters"],
-      ["--nemesis partition,kil", "did you mean kill"],
+      ["--nemesis partition,kil", "Did you mean kill"],
       ["--rate 1,5", "expected a number from 0 to"],
       ["--nemesis kill --nemesis-interval 0", "expected a number from 0.01 to"],
     ] as const

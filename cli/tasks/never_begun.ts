@@ -16,14 +16,14 @@ import { combinators, type TaskKind, type Tasks } from "./tasks.ts";
 type Held = TaskKind | "array" | "object";
 
 const advice = {
-  dropped: "write yield* before it",
-  awaited: "write yield* in place of await, in a generator function",
-  yielded: "write yield* in place of yield",
-  result: "the task is used in place of its result, so write (yield* ...) around the call",
-  unused: "its variable is never used, so write yield* before the call",
-  returned: "write return yield*",
-  array: "pass the tasks to yield* flow.all(...)",
-  callback: "use a for loop with yield*, or yield* flow.all(items.map(...))",
+  dropped: "Write yield* before it",
+  awaited: "Write yield* in place of await, in a generator function",
+  yielded: "Write yield* in place of yield",
+  result: "The task is used in place of its result, so write (yield* ...) around the call",
+  unused: "Its variable is never used, so write yield* before the call",
+  returned: "Write return yield*",
+  array: "Pass the tasks to yield* flow.all(...)",
+  callback: "Use a for loop with yield*, or yield* flow.all(items.map(...))",
 } as const;
 
 /** The methods of arrays that drop or only test what their callback returns. */

@@ -13,9 +13,9 @@ import { findUnguardedUndo, type UnguardedUndo } from "./unguarded_undo.ts";
 
 const isExpected = "error instanceof StepFailedError || error instanceof CancelledError";
 const undoAdvice = {
-  catch: `begin the block with "if (!(${isExpected})) throw error;"`,
+  catch: `Begin the block with "if (!(${isExpected})) throw error;"`,
   finally:
-    `declare "let isBug = false;", add "catch (error) { isBug = !(${isExpected}); throw error; }", and take the step only "if (!isBug)"`,
+    `Declare "let isBug = false;", add "catch (error) { isBug = !(${isExpected}); throw error; }", and take the step only "if (!isBug)"`,
 } as const;
 
 /** Checks these files and their imports, without running any of them. */
@@ -39,7 +39,7 @@ export function taskProblems(files: readonly string[], modules: Modules): Proble
     if (advice !== undefined) {
       problems.push(
         node.type === "YieldExpression"
-          ? problemAt(node, "returns a task that never begins", "write return yield* in it")
+          ? problemAt(node, "returns a task that never begins", "Write return yield* in it")
           : problemAt(node, "makes a task that never begins", advice),
       );
     }
@@ -53,7 +53,7 @@ export function taskProblems(files: readonly string[], modules: Modules): Proble
     problems.push(problemAt(
       second,
       `is begun again ${when}, but a task runs once`,
-      "make a new one for each yield*: keep a function such as () => pay(flow), and call it each time",
+      "Make a new one for each yield*: keep a function such as () => pay(flow), and call it each time",
     ));
   }
   return problems.sort(compareProblems);

@@ -246,7 +246,7 @@ Deno.test("taskProblems() gives advice that ends the warning, and does not fail 
   assert(caught !== undefined && cleanup !== undefined);
   assertEquals([caught.failsCheck, cleanup.failsCheck], [undefined, undefined]);
   assertEquals(
-    describeProblem(caught).split(";")[0],
+    describeProblem(caught).split(". Begin")[0],
     "main.ts:5:40: warning: this catch block takes the step at main.ts:5 even after a bug, such as a TypeError. " +
       "Fixing the bug cannot take that step back, so the run may finish with its work undone",
   );

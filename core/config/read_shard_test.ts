@@ -18,14 +18,14 @@ Deno.test("a grid file is refused whose copies or placement cannot work", () => 
     [{ copies: 6 }, 'it.shard.copies is 6, expected a whole number from 1 to the 5 of "boxes"'],
     [{ copies: 0 }, "it.shard.copies is 0"],
     [{ copies: "3" }, 'it.shard.copies is "3"'],
-    [{ copy: 3 }, 'Did you mean "copies"?'],
+    [{ copy: 3 }, 'perhaps "copies"'],
     [{ copies: 3, into: 1 }, "without any of 1 shard. Raise"],
-    [{ placement: [] }, 'it.shard.placement stands without "copies"'],
+    [{ placement: [] }, 'it.shard.placement needs "copies"'],
     [{ copies: 3, placement: [each] }, "has 1 list, expected a list of boxes for each of 6 shards"],
     [{ copies: 3, into: 2, placement: [each, [d, e, e]] }, "for shard 2, expected 3 different"],
     [{ copies: 3, into: 2, placement: [each, [d, e, f]] }, "for shard 2, expected 3 different"],
     [{ copies: 3, into: 2, placement: [each, each] }, `leaves ${d} without any of 2 shards`],
-    [{ copies: 3 }, 'stands beside "founders"', { founders: 3 }],
+    [{ copies: 3 }, 'cannot be used with "founders"', { founders: 3 }],
   ];
   for (const [shard, text, more] of refused) {
     const { grid, problems } = parse(five, shard, more);

@@ -70,7 +70,7 @@ const refusals: [change: Record<string, unknown>, fault: string][] = [
   [{ onFailure: { add() {} } }, "onFailure.add handles a question that is not declared in asks"],
   [{ timers: ["a b"], onTimer: {} }, `timers names "a b", expected a name without white space`],
   [{ requiredAlarms: { tock: "" } }, "requiredAlarms names tock, which is not declared in timers"],
-  [{ requiredAlarms: { tick: true } }, "requiredAlarms.tick is not a text"],
+  [{ requiredAlarms: { tick: true } }, "requiredAlarms.tick is not a string"],
   [{ timers: ["tick", "tock"] }, "timer tock has no handler in onTimer"],
   [{ timers: undefined }, "onTimer.tick handles a timer that is not declared in timers"],
   [{ onTimer: undefined }, "timer tick has no handler in onTimer"],

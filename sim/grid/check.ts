@@ -1,6 +1,7 @@
 // Checks the "simulation" of a grid file against its schema, and against the agents of the grid.
 // The modules that it names are checked when they are loaded.
 
+import { withAdvice } from "../../core/config/field.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { fieldsOf, ownValue } from "../../core/data/record.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
@@ -122,7 +123,8 @@ function checkScripted({ workload, scriptedClients = [] }: Simulation, { report 
     const own = typeof workload === "string" ? quote(workload) : workload.type;
     report(["scriptedClients"], {
       found: `cannot run beside the workload ${own}`,
-      wanted: 'no "workload", or one of the type generated',
+      wanted: "",
+      hint: 'Remove "workload", or give it the type generated',
     });
   } else if (scriptedClients.length === 0 && isGenerated && workload.clients[0] === 0) {
     const wanted = 'at least 1, since there are no "scriptedClients"';
@@ -156,8 +158,11 @@ function checkGenerated(
     checkTypes("except", except, names.flat(), checking);
     const isLeftOut = (own: string[]) => own.some((name) => except.includes(name));
     if (names.length > 0 && names.every(isLeftOut) && scriptedClients.length === 0) {
-      const wanted = "at least one left for clients to send";
-      checking.report(["workload", "except"], { found: "has every request and query", wanted });
+      const finding = withAdvice(
+        "has every request and query",
+        "Leave at least one for clients to send",
+      );
+      checking.report(["workload", "except"], finding);
     }
   }
   // Scripted clients and stand-ins may ask any agent.
@@ -283,15 +288,15 @@ function checkTemplates(
     if (isTerminal) checkHoles(named, [...path, "answers"], [...drawn, ...found], checking);
     checkHoles(results, [...path, "answers"], [...drawn, ...found], checking);
     if (!judged && (operation !== undefined || !isList(answers))) {
-      const wanted = 'no "operation" and no results in "answers", which only a model reads';
-      checking.report([...path, "judged"], { found: "is false", wanted });
+      const advice = 'Remove "operation" and the results in "answers", which only a model reads';
+      checking.report([...path, "judged"], withAdvice("is false", advice));
     }
     if (!judged || !modelNames.some((name) => name === model)) continue;
     if (operation !== undefined && !isList(answers)) continue;
     checking.report(path, {
       found: operation === undefined ? 'has no "operation"' : "has no results for its answers",
       wanted: `what the model ${model} takes and gives, such as ${modelExamples(model)}`,
-      ...isTerminal ? {} : { hint: 'if the model does not know this request, add "judged": false' },
+      ...isTerminal ? {} : { hint: 'If the model does not know this request, add "judged": false' },
     });
   }
 }

@@ -114,7 +114,7 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
       "partition, oneWay, pause, slow, slowDisk, kill, stop, powerCut, tornTail, ambush, " +
       "fullDisk, lostDisk, damagedStore, hungDisk, drift, jump, snapshot, churn " +
       `and ${faultNames.length - 24} others. Did you mean "loss" or "lostDisk"?`,
-      ".faults.victim is not known to a simulation, expected one of spares, adds, survivesWrongClocks, victims, disks, quorum; " +
+      ".faults.victim is not known to a simulation, expected one of spares, adds, survivesWrongClocks, victims, disks, quorum. " +
       'Did you mean "victims"?',
       '.invariants[0] is "./x.json", expected the path of a .ts or .js file',
     ],
@@ -123,7 +123,7 @@ Deno.test("checkSimulation: tells all that is wrong with its form at once, and w
 
 Deno.test("checkSimulation: looks into the form that was meant", () => {
   assertEquals(words({ workload: { ...terminal, line: [], requests: [5, 1], keys: [1] } }), [
-    ".workload.line is not known to a simulation, expected one of type, agents, lines, requests, keys; " +
+    ".workload.line is not known to a simulation, expected one of type, agents, lines, requests, keys. " +
     'Did you mean "lines"?',
     ".workload.requests is an array, expected the least before the most",
     ".workload.keys is an array, expected two numbers, the least and the most",
@@ -132,7 +132,7 @@ Deno.test("checkSimulation: looks into the form that was meant", () => {
     words({ workload: { ...terminal, lines: [{ lin: "x" }, 5, ""] } }),
     [
       ".workload.lines[0].line is missing, expected a string",
-      ".workload.lines[0].lin is not known to a simulation, expected one of line, operation, answers; " +
+      ".workload.lines[0].lin is not known to a simulation, expected one of line, operation, answers. " +
       'Did you mean "line"?',
       ".workload.lines[1] is 5, expected a string or an object",
       '.workload.lines[2] is "", expected string to have >=1 characters',
@@ -161,7 +161,7 @@ Deno.test("checkSimulation: names agents that are not there, or cannot do what i
   const puts = [{ ...get, message: { type: "putt" } }];
   assertEquals(words({ workload: { ...mail, to: ["kvx", "kv"], messages: puts } }), [
     '.workload.to[0] is "kvx", expected one of user, kv, kv2, lost. Did you mean "kv"?',
-    '.workload.messages[0].message.type is "putt", which store does not take, expected one of put, get; ' +
+    '.workload.messages[0].message.type is "putt", which store does not take, expected one of put, get. ' +
     'Did you mean "put"?',
   ]);
   const faults = {
@@ -182,7 +182,7 @@ Deno.test("checkSimulation: knows the holes of each place", () => {
     '.workload.lines[0].line has {kee}, expected one of {key}, {otherKey}, {value}, {amount}. Did you mean "key"?',
     ".workload.lines[1].line has {id}, expected one of {key}, {otherKey}, {value}, {amount}",
     ".workload.lines[1].answers has {reply.x}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}",
-    ".workload.lines[1].answers has {textt}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}; " +
+    ".workload.lines[1].answers has {textt}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}. " +
     'Did you mean "text"?',
     ".workload.lines[1].answers has {reply.x}, expected one of {key}, {otherKey}, {value}, {amount}, {text}, {number}",
   ]);
@@ -216,7 +216,7 @@ Deno.test("checkSimulation: a request that the model does not know says so", () 
   assertEquals(told(get).map((line) => line.endsWith('add "judged": false')), [true]);
   assertEquals(told({ ...get, judged: false }), []);
   assertEquals(told({ ...get, judged: false, operation: 1 }), [
-    '.workload.messages[0].judged is false, expected no "operation" and no results in "answers", which only a model reads',
+    '.workload.messages[0].judged is false. Remove "operation" and the results in "answers", which only a model reads',
   ]);
 });
 

@@ -120,6 +120,7 @@ function refuse(name: string, value: unknown, wanted: string): never {
 
 function requireKnown(what: string, name: string, known: readonly string[]): void {
   if (known.includes(name)) return;
-  const advice = perhaps(name, known) ?? `expected ${oneOf(known)}`;
-  throw new TypeError(`Cannot simulate: unknown ${what} ${show(name)}, ${advice}`);
+  const meant = perhaps(name, known);
+  const advice = meant === undefined ? `, expected ${oneOf(known)}` : `. ${meant}`;
+  throw new TypeError(`Cannot simulate: unknown ${what} ${show(name)}${advice}`);
 }

@@ -61,9 +61,12 @@ export class Untested {
       const { name, first, last } = parseAccepted(text);
       const known = last === Infinity ? [...files, ...uncounted, ...requests?.keys() ?? []] : files;
       if (!known.includes(name)) {
-        const advice = perhaps(name, known) ??
-          (known.length === 0 ? "and the grid has neither" : `expected ${oneOf(known)}`);
-        return `${show(text)} names no file of handlers and no request, ${advice}`;
+        const meant = perhaps(name, known);
+        const choices = known.length === 0
+          ? "and the grid has neither"
+          : `expected ${oneOf(known)}`;
+        const advice = meant === undefined ? `, ${choices}` : `. ${meant}`;
+        return `${show(text)} names no file of handlers and no request${advice}`;
       }
       if (first > last) return `the lines of ${show(text)} end before they begin`;
     }

@@ -17,7 +17,7 @@ type Agents = ReadonlyMap<string, AgentDefinition>;
 /** The end of an error message about a wrong name: the valid names, and perhaps a suggestion. */
 function expectedAmong(given: unknown, choices: readonly string[]): string {
   const hint = typeof given === "string" ? perhaps(given, choices) : undefined;
-  return `expected ${oneOf(choices)}${hint === undefined ? "" : `; ${hint}`}`;
+  return `expected ${oneOf(choices)}${hint === undefined ? "" : `. ${hint}`}`;
 }
 
 export class ScriptedTargets {

@@ -48,6 +48,6 @@ export function requireMessageType(
   const types = new Set([...definitions.values()].flatMap((each) => Object.keys(each.protocol)));
   if (type === "text" || types.has(type)) return;
   const hint = perhaps(type, [...types]);
-  const why = `no agent has such messages${hint === undefined ? "" : `; ${hint}`}`;
+  const why = `no agent has such messages${hint === undefined ? "" : `. ${hint}`}`;
   throw new RangeError(`Cannot drop mail of type "${type}": ${why}`);
 }

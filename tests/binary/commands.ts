@@ -33,7 +33,7 @@ Deno.test("every command of the executable has its help, and refuses what it doe
     assertMatch(said, /^Flags:\n {2}--/m);
   }
   const { code, stderr } = await ovid(["box", "--debg"]);
-  assertEquals([code, stderr], [2, "ovid: Unknown flag --debg, did you mean --debug\n"]);
+  assertEquals([code, stderr], [2, "ovid: Unknown flag --debg. Did you mean --debug?\n"]);
   const none = await ovid(["grade", "/nowhere"]);
   const why = 'ovid: Cannot read folder "/nowhere": there is no such folder\n';
   assertEquals([none.code, none.stderr], [2, why]);

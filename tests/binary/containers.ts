@@ -58,7 +58,7 @@ Deno.test("ovid export compose: what cannot be exported is refused", async () =>
   const grid = projectPath("examples/kvs/grid.json");
   for (
     const [args, code, words] of [
-      [["compos", grid], 2, /did you mean compose/],
+      [["compos", grid], 2, /Did you mean compose/],
       [["compose", "nothing.json"], 3, /there is no such file/],
       [["compose", grid, "--out", "/dev/null/c.yaml"], 2, /Cannot write/],
     ] as const

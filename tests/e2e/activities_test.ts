@@ -134,7 +134,7 @@ Deno.test("ovid box and ovid check refuse activities that cannot run", async () 
   const cases: [object, string, string][] = [
     [{ activities: undefined }, 'has no "activities"', "there is no code for charge"],
     [{ activities: "./empty.ts" }, "there is no function charge", "there is no function charge"],
-    [{ sandbox: true }, "has activities and a sandbox", "which is in a sandbox"],
+    [{ sandbox: true }, "cannot have both activities and a sandbox", "which is in a sandbox"],
     [{ type: "dummy" }, "dummy declares no activities", "dummy declares no activities"],
   ];
   for (const [entry, checked, started] of cases) {

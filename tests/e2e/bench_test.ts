@@ -39,5 +39,5 @@ Deno.test("ovid bench leaves no files after Ctrl-C", async () => {
 Deno.test("ovid bench refuses what it does not have, and suggests the nearest", async () => {
   const { code, stderr } = await ovid(["bench", "put"]);
   assertEquals(code, 2);
-  assert(stderr.includes("did you mean puts"), stderr);
+  assert(stderr.includes("Did you mean puts"), stderr);
 });

@@ -83,7 +83,7 @@ Deno.test(
     await test.step("wrong usage is refused", async () => {
       for (
         const [args, message] of [
-          [["singel"], /did you mean single/],
+          [["singel"], /Did you mean single/],
           [["single", "--until", "2027-01-05T14:30:00Z"], /without --data/],
           [["single", "--data", ".ovid/grid"], /a box is running/],
         ] as const

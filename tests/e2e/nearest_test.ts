@@ -5,20 +5,20 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ovid, Workspace } from "./support.ts";
 
 const misspelt: readonly [args: readonly string[], suggestion: string][] = [
-  [["chek"], "did you mean check"],
-  [["help", "grph"], "did you mean graph"],
-  [["box", "--dbug"], "did you mean --debug"],
-  [["box", "examples/kvs/grid.json", "127.0.0.1:500"], "did you mean 127.0.0.1:5000"],
-  [["box", "examples/kvs/grid.json", "--attach", "10"], "did you mean 100"],
-  [["box", "examples/kvs/grid.json", "--attach", "200"], "did you mean 100"],
-  [["sim", "pxos"], "did you mean paxos"],
-  [["sim", "vr", "--without", "los"], "did you mean loss"],
-  [["explore", "lese"], "did you mean lease"],
-  [["agents", "kvs_replca"], "did you mean kvs_replica"],
-  [["vr", "sever"], "did you mean server"],
-  [["completions", "fis"], "did you mean fish"],
-  [["trace", "examples/gobby/grid.json", "--agent", "locks/r11"], "did you mean locks/r1"],
-  [["new", "agnt", "x"], "did you mean agent"],
+  [["chek"], "Did you mean check"],
+  [["help", "grph"], "Did you mean graph"],
+  [["box", "--dbug"], "Did you mean --debug"],
+  [["box", "examples/kvs/grid.json", "127.0.0.1:500"], "Did you mean 127.0.0.1:5000"],
+  [["box", "examples/kvs/grid.json", "--attach", "10"], "Did you mean 100"],
+  [["box", "examples/kvs/grid.json", "--attach", "200"], "Did you mean 100"],
+  [["sim", "pxos"], "Did you mean paxos"],
+  [["sim", "vr", "--without", "los"], "Did you mean loss"],
+  [["explore", "lese"], "Did you mean lease"],
+  [["agents", "kvs_replca"], "Did you mean kvs_replica"],
+  [["vr", "sever"], "Did you mean server"],
+  [["completions", "fis"], "Did you mean fish"],
+  [["trace", "examples/gobby/grid.json", "--agent", "locks/r11"], "Did you mean locks/r1"],
+  [["new", "agnt", "x"], "Did you mean agent"],
 ];
 
 for (const [args, suggestion] of misspelt) {

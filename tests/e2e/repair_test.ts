@@ -151,7 +151,7 @@ async function repairAll(shop: Shop, client: Client): Promise<void> {
 Deno.test("an operator finds and repairs orders on three boxes and two shards", async () => {
   await using shop = new Shop();
   assertMatch(await shop.type("ovid work g.json orders", 1), /To start the grid/);
-  assertMatch(await shop.type("ovid work g.json order", 2), /did you mean orders/);
+  assertMatch(await shop.type("ovid work g.json order", 2), /Did you mean orders/);
   const log = await shop.during("--new", async (client) => {
     await placeAndList(client);
     await repairOne(shop, client);

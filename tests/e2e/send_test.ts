@@ -65,14 +65,14 @@ Deno.test("ovid send: prints the answer of an agent, or says why the agent did n
   assertEquals([known.stdout, known.stderr], [`client {"name":"${name}"}\n`, ""]);
 
   const refusals: [agent: string, message: string, words: string][] = [
-    ["kin", '{"type":"add","amount":2}', "Unknown agent kin, did you mean kim"],
+    ["kin", '{"type":"add","amount":2}', "Unknown agent kin. Did you mean kim?"],
     ["kim", '{"type":"add","amount":"2"}', "add.amount: "],
     [
       "kim",
       '{"type":"total","total":2}',
       "Unknown message type total, expected one of add, ignored, who",
     ],
-    ["kim", '{"amount":2}', "Cannot send a message without a type, expected JSON such as"],
+    ["kim", '{"amount":2}', "Cannot send a message without a type. Write JSON such as"],
     ["kim", "add 2", 'is not valid JSON: unexpected "add" at line 1, column 1'],
   ];
   const posing = await send("kim", '{"type":"who"}', "--as", "kim");

@@ -105,7 +105,7 @@ Deno.test("ovid trace: an agent on several boxes has its own name and mail, and 
 Deno.test("ovid trace: an unknown agent suggests the nearest, and a bad grid is one", async () => {
   const unknown = await ovid(["trace", "examples/gobby/grid.json", "--agent", "locks/s11"]);
   assertEquals(unknown.code, 2);
-  assertStringIncludes(unknown.stderr, "did you mean locks/s1");
+  assertStringIncludes(unknown.stderr, "Did you mean locks/s1");
   const bad = await ovid(["trace", "tests/conformance/goovid/configs/invalid2.json"]);
   assertEquals(bad.code, 3);
 });

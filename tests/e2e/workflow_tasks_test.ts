@@ -28,7 +28,7 @@ Deno.test("check and sim name the line of a missing yield*, and its fix can be r
     const { code, stderr } = await ovid(args, { cwd });
     assertEquals(code, 3, stderr);
     assertStringIncludes(stderr, "old_steps.ts:3:1: ");
-    assertStringIncludes(stderr, "pause(...) makes a task that never begins; write yield*");
+    assertStringIncludes(stderr, "pause(...) makes a task that never begins. Write yield*");
   }
   for (const args of [["check", "new.json"], ["sim", "new.json", "1", "--from", "old.json"]]) {
     const { code, stdout, stderr } = await ovid(args, { cwd });

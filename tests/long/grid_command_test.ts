@@ -127,7 +127,7 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
     [["new", "agent", "../x"], 'Cannot name an agent "../x", did you mean x --into ..?'],
     [["new", "agent", "x/"], 'Cannot name an agent "x/", expected a to z'],
     [["new", "agent", "x_test"], 'Cannot name an agent "x_test"'],
-    [["new", "agnt", "x"], "did you mean agent"],
+    [["new", "agnt", "x"], "Did you mean agent"],
     [["new", "agent", "x", "--text", "--typed"], "expected one of them"],
     [["new", "agent"], "expected service|agent|lab NAME"],
     [["new", "service", "My Shop"], 'Cannot name a service "My Shop", expected'],
@@ -346,10 +346,10 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
   for (
     const words of [
       'modules.json:9:17: simulation.workload is "./wrong.ts", expected a module with ' +
-      "`export default defineWorkload({ ... })`; sizes is not an object of ranges",
-      'simulation.model is "./nothing.ts", expected a module with `export default { initial, apply, encode }`; ' +
+      "`export default defineWorkload({ ... })`: sizes is not an object of ranges",
+      'simulation.model is "./nothing.ts", expected a module with `export default { initial, apply, encode }`: ' +
       "it has no default export",
-      'simulation.invariants[0] is "missing.ts", expected a module with `export default defineInvariant({ ... })`; ' +
+      'simulation.invariants[0] is "missing.ts", expected a module with `export default defineInvariant({ ... })`. ' +
       "Cannot load invariant",
       "simulation.invariants[1]",
       "it looks at nothing, expected always, eventually or atEnd",
@@ -374,7 +374,7 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
   assertEquals(model.code, 3);
   assertStringIncludes(
     model.err,
-    "simulation.workload.messages[0].operation is an object, expected an operation of the model counter; kind: ",
+    "simulation.workload.messages[0].operation is an object, expected an operation of the model counter: kind: ",
   );
   assertEquals(bare.code, 0, bare.err);
   assertStringIncludes(bare.out, "Next");

@@ -37,13 +37,13 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
     [["kvs", "-1"], "Unknown flag"],
     [["kvs", "1.5"], 'Cannot use "1.5" as a seed, expected a whole number from 0 to'],
     [["kvs", "18446744073709551616"], "expected a whole number from 0 to 18446744073709551615"],
-    [["kvz", "1"], "did you mean kvs"],
+    [["kvz", "1"], "Did you mean kvs"],
     [["kvs", "1", "--set", "boats=1"], "Cannot set boats of scenario kvs, expected one of clients"],
     [
       ["kvs", "1", "--set", "clients=99"],
       "Cannot set clients of scenario kvs to 99, expected 1 to",
     ],
-    [["kvs", "1", "--without", "los"], "did you mean loss"],
+    [["kvs", "1", "--without", "los"], "Did you mean loss"],
     [["kvs", "1", "--steps", "x"], "expected numbers of steps"],
     [["kvs", "1", "--runs", "0"], "expected a whole number from 1"],
     [["kvs", "1", "--guided"], "Cannot use --guided for one run"],
@@ -173,7 +173,7 @@ Deno.test("ovid sim --diagram and --mermaid draw one run, and --diagram the firs
     assertStringIncludes(await Deno.readTextFile(file), `broken ${seed}`);
     const several = await sim("kvs", "7", "--runs", "2", "--mermaid");
     assertEquals(several.code, 2);
-    assertStringIncludes(several.err, "expected one SEED");
+    assertStringIncludes(several.err, "Leave out --runs and --seconds");
   } finally {
     await Deno.remove(file);
   }

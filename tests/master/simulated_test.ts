@@ -182,6 +182,6 @@ Deno.test("ovid grade: --simulated and --process exclude each other", () => {
   assertThrows(
     () => parseCall(command, ["tests", "--simulated", "--process=./process"]),
     UsageError,
-    "Cannot use --simulated with --process, expected one of them",
+    "Cannot use --simulated with --process. Leave out one of them",
   );
 });

@@ -37,21 +37,21 @@ const names = [
 
 const options = { lookUp: (type: string) => builtIns.get(type), known: [...builtIns.keys()] };
 
-/** Requires that each problem has its position, and says what was found and expected there. */
+/** Requires that each problem has its position, and says what is expected or what to do. */
 function requirePlaces(problems: readonly Problem[], text: string): void {
   const lines = text.split(/\r\n|\n|\r/);
   for (const problem of problems) {
     const { line, column } = problem;
     if (line === 0) {
       assert(
-        /^g\.json: the grid has [\d,]+ more problems?, expected /.test(describeProblem(problem)),
+        /^g\.json: the grid has [\d,]+ more problems?\. Correct /.test(describeProblem(problem)),
       );
       continue;
     }
     assert(line >= 1 && line <= lines.length, describeProblem(problem));
     assert(column >= 1 && column <= (lines[line - 1]?.length ?? 0) + 1, describeProblem(problem));
     // No other key is expected in the place of `__proto__`.
-    const form = /^g\.json:\d+:\d+: .+(, expected .| is not allowed as a key$)/s;
+    const form = /^g\.json:\d+:\d+: .+(, expected .|\. [A-Z][a-z]| is not allowed as a key$)/s;
     assert(form.test(describeProblem(problem)), describeProblem(problem));
     assert(!/[\p{Cc}\u2028\u2029]/u.test(describeProblem(problem)));
   }
@@ -166,7 +166,7 @@ const subjects: readonly Subject[] = [
     name: "grid files",
     valid: grid,
     pieces: names,
-    refusal: /^g\.json:\d+:\d+: .*, expected /s,
+    refusal: /^g\.json:\d+:\d+: .*(, expected |\. [A-Z][a-z])/s,
     cost: 2,
     read: readGrid,
   },
@@ -180,7 +180,7 @@ const subjects: readonly Subject[] = [
     name: "simulations of grid files",
     valid: fc.constantFrom(simulations[0] ?? "", simulations[1] ?? ""),
     pieces: ["{key}", "{kez}", "{reply.x}", '"kv"', '"ghost"', '"model"', "[5,1]"],
-    refusal: /^g\.json:\d+:\d+: .*, expected |^none$/s,
+    refusal: /^g\.json:\d+:\d+: .*(, expected |\. [A-Z][a-z])|^none$/s,
     cost: 2,
     read: readSimulation,
   },

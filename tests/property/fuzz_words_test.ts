@@ -264,7 +264,7 @@ const subjects: readonly Subject[] = [
       fc.constantFrom("status", "range ''", 'cas a 0 "b c"', "lock a echo hi"),
     ),
     pieces: ["put ", "get ", "'", '"', "''", '""'],
-    refusal: /, expected |did you mean/,
+    refusal: /, expected |Did you mean/,
     read: readWords,
   },
   {
@@ -277,7 +277,7 @@ const subjects: readonly Subject[] = [
       "kvs -- 7",
     ),
     pieces: ["--set=", "--without=", "--steps", " ", "=", "--", "-h", "loss"],
-    refusal: /, expected |did you mean/,
+    refusal: /, expected |\. (Did you mean|Leave out one|If it is a value|Name another)/,
     read: readCall,
   },
   {

@@ -92,13 +92,13 @@ for (const consensus of ["vr", "paxos"]) {
 Deno.test("an entry's times must be whole milliseconds in their range, and stand beside boxes", () => {
   const problemsOf = (entry: object) =>
     parseGrid(JSON.stringify({ a: { type: "code", ...entry } }), "g.json").problems
-      .map(({ found, wanted }) => `${found}: ${wanted}`);
+      .map(({ found, wanted, hint }) => `${found}: ${hint ?? wanted}`);
   assertEquals(problemsOf({ boxes, electionTimeoutMs: 50, leaseMs: 60_000 }), []);
   assertEquals(problemsOf({ boxes, electionTimeoutMs: 49, leaseMs: "1s" }), [
     "is 49: a whole number of milliseconds, 50 to 60000",
     'is "1s": a whole number of milliseconds, 0 to 60000',
   ]);
   assertEquals(problemsOf({ box: boxes[0], leaseMs: 0 }), [
-    'stands without "boxes": both, or "box" alone',
+    'needs "boxes": Use "boxes" in place of "box", or remove "leaseMs"',
   ]);
 });

@@ -240,5 +240,5 @@ Deno.test("a definition whose requests contradict it is refused", () => {
     assertThrows(() => defineAgent({ ...counter, ...more } as never), TypeError, text);
   refused({ requests: { add: "sum" } }, "requests names sum, which is not a message in protocol");
   refused({ queries: { total: "total" } }, "queries names total, which has no handler");
-  refused({ queries: { add: "total" } }, "add is in requests and in queries");
+  refused({ queries: { add: "total" } }, "add is in both requests and queries");
 });
