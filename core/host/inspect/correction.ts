@@ -22,6 +22,7 @@ import type { Reading } from "../../data/sharing.ts";
 import { messageOf, unlessThrown } from "../../error.ts";
 import { correctedEvent, type Inspections, type Results } from "../../messages/inspection.ts";
 import { filterFields } from "../../schema/updates/state_schema.ts";
+import { UpdateError } from "../../schema/updates/update_error.ts";
 import { fieldsOfUpdate, requireType } from "../../schema/updates/updates.ts";
 import { dataOf, type Step } from "../step.ts";
 import { truncate } from "./previews.ts";
@@ -100,7 +101,7 @@ function stateAfter(step: Step, key: string, before: Fields, set: Json): Fields 
     fieldsOfUpdate(definition["~updates"]?.recordOf(before, decodeFields(set), { rules }));
   const changes = refusing(
     () => withinLimit(definition, pureCall("durable", key), update),
-    (why) => withAdvice(why.replace(/^Cannot update: /, ""), before),
+    (error) => withAdvice(error, before),
   );
   const after = filterFields(
     { ...before, ...changes },
@@ -112,24 +113,25 @@ function stateAfter(step: Step, key: string, before: Fields, set: Json): Fields 
   }
   refusing(
     () => indexFieldsOf(definition, after, key),
-    (why) => `its index fails for the corrected state: ${why}`,
+    (error) => `its index fails for the corrected state: ${messageOf(error)}`,
   );
   return after;
 }
 
-function withAdvice(why: string, state: Fields): string {
-  if (why.startsWith("durable has no field")) {
+function withAdvice(error: unknown, state: Fields): string {
+  const why = error instanceof UpdateError ? error.reason : messageOf(error);
+  if (error instanceof UpdateError && error.hasUnknownField) {
     return `${why}. The entity has ${Object.keys(state).join(", ") || "no fields yet"}`;
   }
   return /\b(date|bigint|map|set|received null)\b/i.test(why) ? `${why}. ${notation}` : why;
 }
 
 /** Turns an error of the user's code, or of a stored state, into a refusal. */
-function refusing<T>(read: () => T, explain = (why: string): string => why): T {
+function refusing<T>(read: () => T, explain = messageOf): T {
   try {
     return read();
   } catch (error) {
-    throw new Refusal(explain(messageOf(error)).slice(0, most.reason));
+    throw new Refusal(explain(error).slice(0, most.reason));
   }
 }
 

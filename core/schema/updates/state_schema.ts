@@ -11,6 +11,7 @@ import { applyRules, completed, joined, parseChange } from "../state/parse_chang
 import { typeOf } from "../state/type_of.ts";
 import type { ObjectShape, ValueType } from "../state/value_type.ts";
 import type { Updater } from "../../contract/definition.ts";
+import { UnknownFieldError } from "./update_error.ts";
 
 export function filterFields(
   fields: Fields,
@@ -118,7 +119,7 @@ export class StateSchema {
       }
       const isKnown = this.#names?.includes(name) ?? Object.hasOwn(read, name);
       if (reservedNames.includes(name) || (value !== undefined && !isKnown)) {
-        throw new TypeError(`durable has no field ${JSON.stringify(name)}`);
+        throw new UnknownFieldError(name);
       }
       given[name] = ownValue(read, name);
     }

@@ -27,6 +27,7 @@ import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
 import { hasSameEncoding } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
+import { UnknownFieldError, UpdateError } from "./update_error.ts";
 
 const updateField = "ovid.update";
 const originField = "ovid.origin";
@@ -202,7 +203,7 @@ class StateUpdates implements Updates {
       Object.assign(fields, this.#schema.changesOf(state, update, updater));
       return [{ [updateField]: toJsonValue(fields, 0), ...version > 1 && { version } }];
     } catch (error) {
-      throw new TypeError(`Cannot update: ${messageOf(error)}`);
+      throw new UpdateError(messageOf(error), error instanceof UnknownFieldError);
     }
   }
 
