@@ -1,11 +1,11 @@
 // The idempotency key of `ovid send --where`. An agent scopes such a key to the entity, so one key
 // serves a whole batch.
 //
-// A batch consists of all commands that send the same message to the same agent and grid, while any
-// of them is unfinished. Each command is stored on disk from before its first request until it has
-// finished, so a narrower command that finishes does not end the batch of a wider one. A key
-// derived from the command would need no file, but an intended second batch would then be dropped
-// as a duplicate.
+// A command joins the batch of an unfinished one that sends the same message to the same agent and
+// grid, if its conditions are the same, narrower or wider. Each command is stored on disk from
+// before its first request until it has finished, so a narrower command that finishes does not end
+// the batch of a wider one. A key derived from the command would need no file, but an intended
+// second batch would then be dropped as a duplicate.
 
 import { join } from "@std/path";
 import { ifThere } from "../../box/if_there.ts";
@@ -109,9 +109,9 @@ function beginCommand(
     isOwn(each, opening) && (given === undefined ? !each.isGiven : each.key === given);
   const others = entries.filter((each) => !isReplaced(each)).map((each) => {
     if (each.key === key) return { ...each, rounds };
-    if (given !== undefined || !mayJoin(each, opening)) return each;
+    if (given !== undefined || !mayOverlap(each, opening)) return each;
     const isOld = isExpired(each, now);
-    if (isOld) warnings.push(describeExpired(each));
+    warnings.push(isOld ? describeExpired(each) : describeOther(each));
     return isOld || (isNew && covers(where, each.where)) ? { ...each, isRetired: true } : each;
   });
   const legacyFile = entries.find(isReplaced)?.legacyFile;
@@ -135,7 +135,11 @@ function findBatch(entries: readonly Entry[], opening: Opening): Entry | undefin
   if (key !== undefined) return entries.find((each) => each.key === key);
   if (isNew) return undefined;
   const own = entries.find((each) => isOwn(each, opening) && !each.isGiven);
-  const related = own ? [own] : entries.filter((each) => mayJoin(each, opening));
+  const related = own
+    ? [own]
+    : entries.filter((each) =>
+      mayOverlap(each, opening) && (covers(each.where, where) || covers(where, each.where))
+    );
   const current = related.filter((each) => !isExpired(each, now));
   // Refuse only for an expired batch with nested conditions. Other conditions may be those of a
   // daily job with a new date, which must not be blocked for ever.
@@ -168,7 +172,9 @@ function finishCommand(name: string, key: string, opening: Opening): Where[] {
       if (legacyFile) ifThere(() => Deno.removeSync(join(opening.folder, legacyFile)));
       return [];
     });
-    open = left.flatMap((each) => each.key === key && mayJoin(each, opening) ? [each.where] : []);
+    open = left.flatMap((each) =>
+      each.key === key && mayOverlap(each, opening) ? [each.where] : []
+    );
     return left;
   });
   return open;
@@ -204,6 +210,10 @@ const describeExpired = ({ where, begunAt }: Entry): string =>
   `the unfinished batch of ${new Date(begunAt).toISOString()}, with ${describeWhere(where)}, ` +
   "is too old to continue. An entity that has had its request runs this one too";
 
+const describeOther = ({ where, key }: Entry): string =>
+  `a batch with ${describeWhere(where)} is unfinished, and an entity that has had its request ` +
+  `runs this one too. Only --key ${pastable(key)} continues that batch`;
+
 const isExpired = ({ begunAt }: Pick<Entry, "begunAt">, now: number): boolean =>
   now - begunAt > batchAgeMsMax;
 
@@ -218,6 +228,6 @@ const isOwn = (entry: Entry, command: BulkCommand): boolean =>
   isOfGrid(entry, command) && entry.addresses.some((each) => command.addresses.includes(each)) &&
   covers(entry.where, command.where) && covers(command.where, entry.where);
 
-const mayJoin = (entry: Entry, command: BulkCommand): boolean =>
+const mayOverlap = (entry: Entry, command: BulkCommand): boolean =>
   !entry.isRetired && !entry.isGiven && isOfGrid(entry, command) &&
   !areApart(entry.where, command.where);

@@ -62,7 +62,7 @@ Deno.test("openBatch() knows a grid by its id, and not by its path or addresses"
 });
 
 Deno.test("a narrower command shares the key of a wider one, and does not end its batch", () => {
-  for (const where of [narrow, ["currency=chf"], ["total<5"]]) {
+  for (const where of [narrow, [...wide, "total<5"]]) {
     using operator = new Operator();
     const { key } = operator.open(wide);
     for (const _ of [1, 2]) {
@@ -72,6 +72,16 @@ Deno.test("a narrower command shares the key of a wider one, and does not end it
     const last = operator.open(wide);
     assertEquals([last.key, last.rounds, last.finish(), operator.files()], [key, 4, [], []]);
   }
+});
+
+// Scripts of 0.5.0 rely on that: an entity that matches both commands runs both requests.
+Deno.test("a command on other fields begins its own batch, and names the unfinished one", () => {
+  using operator = new Operator();
+  const { key } = operator.open(wide);
+  const other = operator.open(["region=eu"]);
+  assertNotEquals(other.key, key);
+  assertMatch(other.warnings.join(), new RegExp(`plan=basic is unfinished.*--key ${key}`));
+  assertEquals([other.begunAt, other.finish(), operator.open(wide).key], [undefined, [], key]);
 });
 
 Deno.test("a wider command ends the batch, and the narrower one is still safe to repeat", () => {
@@ -88,10 +98,14 @@ Deno.test("a wider command ends the batch, and the narrower one is still safe to
 });
 
 Deno.test("commands for different values are different batches, which no command joins at once", () => {
-  for (const [one, other] of [[wide, ["plan=pro"]], [["n<10"], ["n>=10"]]]) {
+  const cases = [
+    [wide, ["plan=pro"], [...wide, "plan=pro"]],
+    [["n<10"], ["n>=10", "n<20"], ["n<30"]],
+  ];
+  for (const [one, other, both] of cases) {
     using operator = new Operator();
     assertNotEquals(operator.open(one).key, operator.open(other).key);
-    assertThrows(() => operator.open(["region=eu"]), Error, "overlaps with several");
+    assertThrows(() => operator.open(both), Error, "overlaps with several");
   }
 });
 
@@ -99,7 +113,7 @@ Deno.test("a new batch replaces the commands that it covers, and outlasts their 
   using operator = new Operator();
   const first = operator.open(wide);
   operator.open(narrow, { isNew: true }).finish();
-  assertEquals(operator.open(["region=us"]).key, first.key);
+  assertEquals(operator.open([...wide, "region=us"]).key, first.key);
   const { key } = operator.open(wide, { isNew: true });
   assertNotEquals(key, first.key);
   first.finish();
