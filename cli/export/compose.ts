@@ -50,7 +50,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
   // A container has no certificate but that of its box.
   const identityOf = (box: BoxId) =>
     grid.security === undefined ? [] : [`--identity=${fileNameOf(box)}`];
-  const published = publishedPorts(grid);
+  const published = publishedPorts(deployment);
   // These boxes also need the network "outside": an internal network lets no activity reach other
   // systems, and publishes no port.
   const callers = new Set([
@@ -94,7 +94,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
         ...reach,
         metricsFlag(grid),
         ...attachFlag(deployment, box),
-        ...hostFlagsOf(grid, box),
+        ...hostFlagsOf(deployment, box),
         ...isNew ? ["--new"] : [],
         ...running?.includes(box) === false ? ["--join"] : [],
       ],
@@ -163,10 +163,10 @@ function backupService(
  * too; any other on loopback. If boxes of several machines have the same port, Docker picks a free
  * one for all but the first.
  */
-function publishedPorts(grid: Grid): Map<BoxId, string[]> {
+function publishedPorts(deployment: Deployment): Map<BoxId, string[]> {
   const published = new Map<BoxId, string[]>();
   const taken = new Set<number>();
-  for (const { box, hostname, port } of gatewayPorts(grid)) {
+  for (const { box, hostname, port } of gatewayPorts(deployment)) {
     // Docker accepts no host names here, and cannot bind another machine's address.
     const host = isEveryAddress(hostname) ? "0.0.0.0" : "127.0.0.1";
     published.getOrInsert(box, []).push(`${host}:${taken.has(port) ? "" : port}:${port}`);
@@ -268,8 +268,8 @@ function mountable(path: string): string {
  * The flags that make a box's gateways listen on all addresses, since a port on a container's
  * loopback cannot be published.
  */
-function hostFlagsOf(grid: Grid, box: BoxId): string[] {
-  const flags = gatewayPorts(grid).filter((each) => each.box === box)
+function hostFlagsOf(deployment: Deployment, box: BoxId): string[] {
+  const flags = gatewayPorts(deployment).filter((each) => each.box === box)
     .map(({ isGobby }) => `--${isGobby ? "gobby-" : ""}gateway-host=0.0.0.0`);
   return [...new Set(flags)];
 }

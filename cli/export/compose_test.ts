@@ -191,7 +191,7 @@ Deno.test("composeFile() publishes a gobby_gateway alike, and leaves a gateway i
   };
   const { grid } = parseGrid(JSON.stringify(agents), "/here/grid.json");
   assert(grid !== undefined);
-  const { services } = compose({ ...grid, file: "/here/grid.json" });
+  const { services } = compose({ ...grid, file: "/here/grid.json" }, { publishesGobby: true });
   const found = Object.values(services).map(({ ports, command }) => [
     ports,
     (command as string[]).filter((flag) => flag.includes("gateway-host")),

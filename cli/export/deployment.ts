@@ -57,6 +57,8 @@ export interface Deployment {
   readonly groups?: readonly ReplicaGroup[];
   /** Whether a manifest spreads the boxes strictly, drops privileges and requests resources. */
   readonly isProduction?: boolean;
+  /** Whether each `gobby_gateway` is published like a `gateway`. */
+  readonly publishesGobby?: boolean;
   /** Whether replicas may start with an empty disk. */
   readonly isNew: boolean;
   /** Whether boxes may have addresses that other machines can reach, without certificates. */
@@ -152,12 +154,13 @@ export interface GatewayPort {
 }
 
 /**
- * The gateways of a grid, without those that pick a free port. Those of Gobby come last, so that
+ * The gateways to publish, without those that pick a free port. Those of Gobby come last, so that
  * they take no port of the host that an earlier export has given to a `gateway`.
  */
-export function gatewayPorts({ agents }: Grid): GatewayPort[] {
+export function gatewayPorts({ grid: { agents }, publishesGobby }: Deployment): GatewayPort[] {
   return [...agents.values()]
     .filter((entry) => isAnyGatewayEntry(entry) && entry.attrs.port !== 0)
+    .filter(({ type }) => publishesGobby || type !== gobbyGatewayType)
     .map(({ id, box, type, attrs: { hostname = "127.0.0.1", port } }) => ({
       id,
       box,

@@ -64,6 +64,7 @@ const ownFlags = {
   "packages-in-image": ["kubernetes"],
   "production": ["kubernetes"],
   "change": ["compose", "kubernetes"],
+  "publish-gobby": ["compose", "kubernetes"],
   "volume-size": ["kubernetes"],
   "backup-size": ["kubernetes"],
   "backup-folder": ["systemd"],
@@ -111,6 +112,7 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       "Leave packages out of a Kubernetes manifest; its image has those of ovid export folder in /node_modules",
     "--production":
       "In Kubernetes, keep a majority of each group off any one node, drop privileges, and request memory and processor time",
+    "--publish-gobby": "Publish the port of each gobby_gateway too",
     "--new": "Start replicas with an empty disk; only for the very first start of their group",
     "--volume-size SIZE":
       "Size of each box's volume in Kubernetes; default: as in the earlier export, or 1Gi",
@@ -177,6 +179,7 @@ image, and get the code from mounts or a ConfigMap. Secrets and settings come fr
       sizes,
       groups: groupsIn(loaded.grid, definitions),
       isProduction: call.has("production"),
+      publishesGobby: call.has("publish-gobby"),
       isNew: call.has("new"),
       isInsecure: call.has("insecure"),
     };

@@ -371,3 +371,20 @@ Deno.test("ovid export refuses sizes and backups that would not work", async () 
   await refuses("systemd --backup-every=1s", "without --backup-folder");
   await refuses("systemd --backup-every=1s --backup-folder=a", "a unit of its own");
 });
+
+// A user of 0.5.0 may have published the port by hand, or may rely on its being private.
+for (const [system, sign] of [["compose", "0.0.0.0:8082:8082"], ["kubernetes", "g-0-8082"]]) {
+  Deno.test(`ovid export ${system}: only --publish-gobby publishes a gobby_gateway`, async () => {
+    using folder = project();
+    const box = "127.0.0.1:1";
+    const open = { hostname: "0.0.0.0", public: true, token: { env: "TOKEN" } };
+    const attrs = { client: "client", port: 8082, ...open };
+    const grid = {
+      locks: gobbyOn(1),
+      client: { type: "gobby_client", box, attrs: { servers: ["locks/s1"] } },
+      web: { type: "gobby_gateway", box, attrs },
+    };
+    assert(!(await folder.run(system, grid, "a")).includes(sign));
+    assert((await folder.run(system, grid, "b", "--publish-gobby")).includes(sign));
+  });
+}

@@ -28,7 +28,7 @@ export function publishGateways(
   const hints: string[] = [];
   const serviceOf = ({ box, port }: GatewayPort) => `${podName(deployment, box)}-${port}`;
   const alike = new Map<string, GatewayPort[]>();
-  for (const each of gatewayPorts(grid)) {
+  for (const each of gatewayPorts(deployment)) {
     const { id, box, hostname, port } = each;
     const gateway = `The gateway ${JSON.stringify(id)}`;
     if (!isEveryAddress(hostname)) {
