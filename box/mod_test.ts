@@ -47,7 +47,7 @@ Deno.test("loadGrid() has a code for each mistake, and names options as a progra
   await assertCode("grid.unreadable", () => loadGrid(path));
   assertStringIncludes(
     await assertCode("grid.invalid", load({ box: "10.0.0.1:5000" })),
-    "or `insecure`",
+    "or pass `insecure`",
   );
   assertStringIncludes(
     await assertCode("grid.invalid", load({ type: "../a.ts" })),

@@ -128,7 +128,7 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
     [["new", "agent", "x/"], 'Cannot name an agent "x/", expected a to z'],
     [["new", "agent", "x_test"], 'Cannot name an agent "x_test"'],
     [["new", "agnt", "x"], "Did you mean agent"],
-    [["new", "agent", "x", "--text", "--typed"], "expected one of them"],
+    [["new", "agent", "x", "--text", "--typed"], "Leave out one of them"],
     [["new", "agent"], "expected service|agent|lab NAME"],
     [["new", "service", "My Shop"], 'Cannot name a service "My Shop", expected'],
     [["new", "service", "web"], "the project needs that name"],

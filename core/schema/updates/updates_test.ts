@@ -111,7 +111,7 @@ Deno.test("defineAgent() refuses a schema that gives no constant initial state",
     [{ a: count }, "neither a schema nor a function"],
   ] as const;
   for (const [durable, why] of refused) assertThrows(() => define({ durable }), TypeError, why);
-  assertThrows(() => define({ durable: zod, record: zod }), TypeError, "both or none");
+  assertThrows(() => define({ durable: zod, record: zod }), TypeError, "both, or neither");
 });
 
 Deno.test("a later schema adds its new fields, and changes no stored one", () => {
