@@ -13,7 +13,7 @@ declare const OVID_BUILT: true | undefined;
 /** Whether the program is a single executable. */
 export const isBuilt: boolean = typeof OVID_BUILT !== "undefined";
 
-export const version = "0.5.0";
+export const version = "0.6.0";
 
 export interface SelfCommand {
   readonly command: string;
