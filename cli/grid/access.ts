@@ -18,7 +18,10 @@ export interface GridAccess {
   readonly addressOf: (box: BoxId) => string;
 }
 
-/** @param role Only an operator proves the grid's secret, which other users of the machine cannot read. */
+/**
+ * @param role Only an operator proves the grid's secret, which other users of the machine cannot
+ * read.
+ */
 export async function accessAs(
   role: "client" | "operator",
   call: Call,

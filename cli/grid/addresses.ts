@@ -1,4 +1,5 @@
-// The addresses at which a command dials boxes: their own, or those given by --at and --port-offset.
+// The addresses at which a command dials boxes: their own, or those given by --at and
+// --port-offset.
 
 import { findBox, type ReachOptions, validateAddress } from "../../admin/addresses.ts";
 import { readBox } from "../../core/config/address.ts";
@@ -24,8 +25,8 @@ export const clientFlags: Flags = {
 /**
  * The address to dial for each box.
  *
- * @throws {UsageError} for a box that is not one of `boxes`, for an invalid address, and for one that other machines
- * can reach unless the grid has certificates or `--insecure` is given.
+ * @throws {UsageError} for a box that is not one of `boxes`, for an invalid address, and for one
+ * that other machines can reach unless the grid has certificates or `--insecure` is given.
  */
 export function readAddresses(
   call: Call,
@@ -46,8 +47,9 @@ export function readAddresses(
 }
 
 /**
- * Reads the --at of a client. During a change, the grid that runs has other boxes than its file. So if --at names all
- * boxes of the file, it may name more. Otherwise an unknown box is probably misspelled.
+ * Reads the --at of a client. During a change, the grid that runs has other boxes than its file. So
+ * if --at names all boxes of the file, it may name more. Otherwise an unknown box is probably
+ * misspelled.
  */
 export function readClientAddresses(
   call: Call,
@@ -69,7 +71,10 @@ export function shiftedAddress(call: Call, box: BoxId): string {
   return `${box.slice(0, colon)}:${port}`;
 }
 
-/** Whether a command uses the shared secret of a grid's boxes. Boxes on several machines have no file in common. */
+/**
+ * Whether a command uses the shared secret of a grid's boxes. Boxes on several machines have no
+ * file in common.
+ */
 export function usesSecret(call: Call): boolean {
   return !call.has("insecure") && call.value("at") === undefined;
 }

@@ -27,7 +27,10 @@ export function envFileOf(gridFile: string): string {
   return !isFile(beside) && isFile(shared) ? shared : beside;
 }
 
-/** Sets the variables of that file which are not set yet. Its problems are only warnings: a supervisor may have read it. */
+/**
+ * Sets the variables of that file which are not set yet. Its problems are only warnings: a
+ * supervisor may have read it.
+ */
 export function loadEnvFile(gridFile: string): void {
   const { file, assignments = [], problems = [] } = readEnvFile(gridFile) ?? {};
   for (const problem of problems) printError(printable(`ovid: warning: ${file}: ${problem}`));

@@ -1,5 +1,6 @@
-// Parses a `.env` file to the values that the package dotenv gives. The runtime's `parseEnv` takes the next line for the
-// value of `NAME= `, and reports no mistakes. Problems quote nothing, since any part of a line may be a secret.
+// Parses a `.env` file to the values that the package dotenv gives. The runtime's `parseEnv` takes
+// the next line for the value of `NAME= `, and reports no mistakes. Problems quote nothing, since
+// any part of a line may be a secret.
 
 export interface Assignment {
   readonly name: string;

@@ -39,7 +39,10 @@ export function readGridFile(path: string, call: Call, runPlugins: boolean): Pro
   return inspectGrid(path, { ...readGridOptions(call), runPlugins });
 }
 
-/** The grid of a file that must be runnable, or of a `text` in its place. Its code sees the variables of its `.env`. */
+/**
+ * The grid of a file that must be runnable, or of a `text` in its place. Its code sees the
+ * variables of its `.env`.
+ */
 export async function requireGrid(path: string, call: Call, text?: string): Promise<LoadedGrid> {
   const options = readGridOptions(call);
   // By a variable such as LD_PRELOAD, an untrusted folder could run code outside the sandbox.

@@ -1,4 +1,5 @@
-// Puts the code of a simulation under the watchdog, which names a function that does not return, and ends the program.
+// Puts the code of a simulation under the watchdog, which names a function that does not return,
+// and ends the program.
 
 import { setTimeLimits, type TimeLimit } from "../../core/contract/time_limit.ts";
 import { mapValues } from "../../core/data/record.ts";
@@ -13,7 +14,10 @@ const groups: readonly string[] = ["on", "onTimer", "onDevice", "onResult"];
 /** Any function of a definition or an invariant. */
 type Act = (this: unknown, ...args: unknown[]) => unknown;
 
-/** A generator works only after it has returned, when it is no longer watched. This works first, and then pauses as often. */
+/**
+ * A generator works only after it has returned, when it is no longer watched. This works first, and
+ * then pauses as often.
+ */
 function atOnce(prepare: (state: unknown) => Iterable<void> | undefined): Act {
   return function (this: unknown, state) {
     let length = 0;
@@ -46,7 +50,10 @@ export class HandlerWatch {
     for (const { handlerMs = 0 } of agents.values()) this.#ms = Math.max(this.#ms, handlerMs);
   }
 
-  /** Also watches the schemas of a definition's `type`. Without a type, those that judge generated values. */
+  /**
+   * Also watches the schemas of a definition's `type`. Without a type, those that judge generated
+   * values.
+   */
   overSchemas(type: string, name: string): void {
     const watched = this.#watched((act) => (act as () => unknown)(), "a schema", name);
     this.#schemas.set(type, {

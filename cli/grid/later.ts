@@ -1,5 +1,6 @@
-// The version of a grid that runs in place of the file which a command was given, as far as the data on this machine show it.
-// Running boxes tell a client the same, but all boxes of that file may have left.
+// The version of a grid that runs in place of the file which a command was given, as far as the
+// data on this machine show it. Running boxes tell a client the same, but all boxes of that file
+// may have left.
 
 import { latestOf, supersedes } from "../../agents/config_agent/starting.ts";
 import { gridFolder } from "../../admin/folders.ts";
@@ -38,7 +39,10 @@ export function runningVersionOf(grid: Grid): GridVersion | undefined {
     : records[0]?.version;
 }
 
-/** Like {@linkcode readGridFile}, for a client of the running grid. It gets that version, if that can be loaded. */
+/**
+ * Like {@linkcode readGridFile}, for a client of the running grid. It gets that version, if that
+ * can be loaded.
+ */
 export async function readRunningFile(
   path: string,
   call: Call,

@@ -1,10 +1,14 @@
-// The commands that an output suggests. They can be pasted into a shell, whatever a key or an id contains.
+// The commands that an output suggests. They can be pasted into a shell, whatever a key or an id
+// contains.
 
 import { shellLiteral } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { type Call, givenFlags } from "../shell/command.ts";
 
-/** A text as one word of a shell. What a terminal would obey or hide is written as bytes, within `$'...'`. */
+/**
+ * A text as one word of a shell. What a terminal would obey or hide is written as bytes, within
+ * `$'...'`.
+ */
 export function pastable(text: string): string {
   if (printable(text) === text) return shellLiteral(text);
   const bytesOf = (sign: string) =>

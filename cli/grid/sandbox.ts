@@ -28,7 +28,10 @@ export function passSandbox(call: Call): string[] {
   return passFlags(call, ["sandbox", "sandbox-ms"]);
 }
 
-/** The definition in a plugin's file. With --sandbox it is a stand-in, and none of the plugin's code has run here. */
+/**
+ * The definition in a plugin's file. With --sandbox it is a stand-in, and none of the plugin's code
+ * has run here.
+ */
 export async function definitionFrom(
   file: string,
   call: Pick<Call, "has" | "integer">,
@@ -43,7 +46,8 @@ export async function definitionFrom(
 }
 
 export function startSandbox({ heapMegabytes }: SandboxLimits): Deno.ChildProcess {
-  // Without this flag the runtime would download modules that are not cached, even without permission.
+  // Without this flag the runtime would download modules that are not cached, even without
+  // permission.
   const { command, args } = selfCommand(["box", `--sandboxed=${heapMegabytes}`], ["--cached-only"]);
   return new Deno.Command(command, {
     args,

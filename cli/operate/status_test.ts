@@ -113,7 +113,10 @@ const boxes = ["10.0.0.1:5000", "10.0.0.2:5000", "10.0.0.3:5000"] as BoxId[];
 const votes = { type: "./votes.ts", boxes, shard: { by: "topic", into: 2 } };
 const { grid } = parseGrid(JSON.stringify({ agents: { votes } }), "grid.json");
 
-/** The answer of a box whose replicas of both shards say this, beside a leader at position 9 on the first box. */
+/**
+ * The answer of a box whose replicas of both shards say this, beside a leader at position 9 on the
+ * first box.
+ */
 function replicasOn(index: number, says: AgentStatus, awaits: string[] = []): StatusAnswer {
   const statuses = [1, 2].flatMap((shard) => {
     const group = `votes/topic/${shard}of2`;

@@ -14,7 +14,9 @@ Deno.test("warningsOf() counts the unindexed entities of an agent, and not those
   ]);
 });
 
-/** The warnings about an agent with three shards, of which the first few report this pending work. */
+/**
+ * The warnings about an agent with three shards, of which the first few report this pending work.
+ */
 function warningsFor(...shards: object[]): string[] {
   const statuses = shards.map((pending, at) => ({
     agent: `it/key/${at + 1}of3`,

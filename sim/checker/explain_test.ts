@@ -24,7 +24,10 @@ const dial: Model<{ total: number }> = {
   },
 };
 
-/** 35 additions, of which this share has no answer. Half of those have happened. With an even seed, all overlap. */
+/**
+ * 35 additions, of which this share has no answer. Half of those have happened. With an even seed,
+ * all overlap.
+ */
 function additions(
   model: typeof ownCounter,
   seed: number,

@@ -31,7 +31,9 @@ function kindOf(...calls: Call[]): Verdict["kind"] {
   return checkLinearizable(calls, kvModel).kind;
 }
 
-/** This many concurrent puts, followed by a read of a value that no client put, or of one of them. */
+/**
+ * This many concurrent puts, followed by a read of a value that no client put, or of one of them.
+ */
 function hard(width: number, found: string, key = "x"): Call[] {
   const puts = Array.from({ length: width }, (_, index) => [
     put(`${key}${index}`, [index, 1000 + index], key),
@@ -51,7 +53,8 @@ Deno.test("checkLinearizable() keeps to the order of calls of which one was over
   const puts = [put("1", [0, 10]), put("2", [20, 30])];
   assertEquals(kindOf(...puts, get("2", [31, 40])), "linearizable");
   assertEquals(kindOf(...puts, get("1", [31, 40])), "not linearizable");
-  // The second put may come after a read that overlaps it, but not after two reads and before the first.
+  // The second put may come after a read that overlaps it, but not after two reads and before the
+  // first.
   assertEquals(kindOf(...puts, get("1", [25, 40])), "linearizable");
   assertEquals(kindOf(...puts, get("2", [21, 24]), get("1", [25, 40])), "not linearizable");
 });
@@ -110,8 +113,9 @@ Deno.test("checkLinearizable() names calls that are in a clash without their ans
 });
 
 Deno.test("checkLinearizable() does not leave a call out that helps once other answers are forgotten", () => {
-  // A number that is set, or made larger by one, which answers the sum. Without its answer an increment can follow
-  // anything, so that a lost `set` which could not help before it was forgotten can help after that.
+  // A number that is set, or made larger by one, which answers the sum. Without its answer an
+  // increment can follow anything, so that a lost `set` which could not help before it was
+  // forgotten can help after that.
   const model: Model<number> = {
     initial: () => 0,
     encode: String,
@@ -236,7 +240,8 @@ Deno.test("checkLinearizable() looks for clashes in all hard parts on one budget
   };
   const limits = { stepsMax: 1, shrinkStepsMax: 1 };
   assertEquals(checkLinearizable(history, counting, limits).kind, "unknown");
-  // It looks three times at each call: to search, and for two kinds of suspicion. Then the budget is spent.
+  // It looks three times at each call: to search, and for two kinds of suspicion. Then the budget
+  // is spent.
   assert(looks < 4 * history.length, `${looks}`);
 });
 

@@ -49,7 +49,8 @@ Deno.test("preparePart() keeps as many lost calls as can help one out of the sta
   const lost = [put("1", 0), put("2", 1), put("3", 2)];
   assertEquals(usefulIn([...lost, remove(3, existed)]), [0, 3]);
   assertEquals(usefulIn([...lost, remove(3, existed), remove(4, existed)]), [0, 1, 3, 4]);
-  // A deletion helps no other call, nor does a call that can only follow a value; one that follows no value may.
+  // A deletion helps no other call, nor does a call that can only follow a value; one that follows
+  // no value may.
   assertEquals(usefulIn([remove(0), cas("7", "8", 1), cas(null, "9", 2), remove(3, existed)]), [
     2,
     3,

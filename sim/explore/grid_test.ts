@@ -108,7 +108,8 @@ Deno.test("gridSubject(): a request that is repeated after a crash counts twice,
   const call = '  client1  {"kind":"add","amount":1}  {"kind":"total","total":2}';
   assertEquals(violation?.what, `No order of these calls gives these answers:\n${call}`);
   assertEquals(violation?.events.at(-1)?.atUs, 7000);
-  // It is typed, and counted; the answer is lost, or the box is down; the second copy is counted and answered.
+  // It is typed, and counted; the answer is lost, or the box is down; the second copy is counted
+  // and answered.
   assertEquals(violation?.steps, 7);
   const others = [
     explore(subjectOf(counterOf("memory")), { ...bounds, crashes: 0 }),

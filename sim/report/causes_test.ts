@@ -8,7 +8,10 @@ import { formatEvent, type WorldEvent } from "../world/event.ts";
 
 const words = Array.from({ length: 20 }, (_, index) => `<${index}>`);
 
-/** The events that led to the answers to some words, in a run with many requests and a crash of the keeper's box. */
+/**
+ * The events that led to the answers to some words, in a run with many requests and a crash of the
+ * keeper's box.
+ */
 function causesIn(...asked: readonly string[]): string[] {
   const world = makeWorld();
   const events: WorldEvent[] = [];

@@ -1,4 +1,5 @@
-// What the types of a scripted client accept and refuse. tests/long/types_test.ts runs the checker on this file.
+// What the types of a scripted client accept and refuse. tests/long/types_test.ts runs the checker
+// on this file.
 
 import { assertEquals } from "@std/assert";
 import { z } from "zod";

@@ -1,4 +1,5 @@
-// The faults of a world beyond crashes and cuts: links that are clogged, boxes that are slow, clocks that are wrong.
+// The faults of a world beyond crashes and cuts: links that are clogged, boxes that are slow,
+// clocks that are wrong.
 
 import {
   assertEquals,

@@ -105,7 +105,8 @@ Deno.test("diagramSvg(): draws a run, the same each time", () => {
   const [lost, there, back, down] = arrows;
   assert(lost && there && back && down);
   assertEquals([there.from[0], there.to[0], back.from[0], back.to[0]], [b1, b2, b2, b1]);
-  // Messages sent at once leave from one point, and an answer leaves where the question arrived or below.
+  // Messages sent at once leave from one point, and an answer leaves where the question arrived or
+  // below.
   assertEquals(lost.from, there.from);
   assert(back.from[1] >= there.to[1]);
   assert(b1 < lost.to[0] && lost.to[0] < b3);

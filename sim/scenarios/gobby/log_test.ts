@@ -8,7 +8,10 @@ import type { World } from "../../world/world.ts";
 import { GobbyLog, type GobbyLogOptions } from "./log.ts";
 import { gobbyScenario } from "./scenario.ts";
 
-/** A log of the replicas r1 and r2, each on a box of its name. Each event is a term, and is named by its master. */
+/**
+ * A log of the replicas r1 and r2, each on a box of its name. Each event is a term, and is named by
+ * its master.
+ */
 function logOfTwo() {
   const states = new Map<string, object>();
   const observers: ((event: WorldEvent) => void)[] = [];
@@ -91,7 +94,10 @@ Deno.test("GobbyLog: keeps what a replica has executed right before its crash", 
   assertEquals(masters(), ["s1"]);
 });
 
-/** Gives the first primary a slow disk, and cuts its power once it has executed something ahead of that disk. */
+/**
+ * Gives the first primary a slow disk, and cuts its power once it has executed something ahead of
+ * that disk.
+ */
 function cutPowerBeforeSync(world: World): void {
   let [unsynced, revision, hasCrashed] = [0, 0, false];
   const revisionNow = () =>

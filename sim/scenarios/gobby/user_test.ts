@@ -1,4 +1,5 @@
-// A user counts its increments, and the scenario compares that with the counters. A wrong count is a false alarm.
+// A user counts its increments, and the scenario compares that with the counters. A wrong count is
+// a false alarm.
 
 import { assertEquals } from "@std/assert";
 import { initialState } from "../../../agents/gobby/machine/state.ts";

@@ -8,8 +8,8 @@ slow.test("stepsOf() shows that an operation takes both protocols as many steps 
   for (const [name, definition] of comparable) {
     const { verdict, waits, messages } = measure(comparedScenario(name, definition), [5n]);
     const { delays, syncs } = stepsOf(definition);
-    // Client to leader, leader to acceptors and back, leader to client; all disks sync at the same time, since a
-    // leader does not wait for its own before it asks the others.
+    // Client to leader, leader to acceptors and back, leader to client; all disks sync at the same
+    // time, since a leader does not wait for its own before it asks the others.
     assertEquals([verdict, delays, syncs], ["fine", 4, 1], name);
     assertGreater(messages, waits.answered);
   }

@@ -110,7 +110,10 @@ Deno.test("PaxosDisks knows what a member has accepted, also before the sync", (
   assertEquals(disks.acceptedBy("r0").get(5)?.ballot, ballot(1, "r1"));
 });
 
-/** r1 breaks its promise to r0, which is elected. `r0` and `r2` have further fields of their leaders. */
+/**
+ * r1 breaks its promise to r0, which is elected. `r0` and `r2` have further fields of their
+ * leaders.
+ */
 function breakPromise({ r0, r2 }: { r0?: object; r2?: object }) {
   const member = (promisedTo: string, fields?: object) => {
     const { world, leader } = scouting();

@@ -82,7 +82,10 @@ function logging(entry: Entry, more = {}) {
   return state;
 }
 
-/** Two states contradict each other. With a crash between them, that is a violation only if the first was synced. */
+/**
+ * Two states contradict each other. With a crash between them, that is a violation only if the
+ * first was synced.
+ */
 function assertCrashUndoes(first: object, second: object, violation: string) {
   const crashes = (isSynced: boolean) => {
     const { world, become } = watching(replica(2, 0));

@@ -3,7 +3,10 @@ import { SourceMap } from "node:module";
 import { instrument } from "./instrument.ts";
 import { formatUnrun } from "./line_ranges.ts";
 
-/** Runs the function `f` of a module with each input. Returns its results, and the lines with sites that never ran. */
+/**
+ * Runs the function `f` of a module with each input. Returns its results, and the lines with sites
+ * that never ran.
+ */
 function run(code: string, inputs: readonly unknown[]) {
   const made = instrument({ file: "/own/a.js", code }, (index) => `ran.add(${index})`);
   const ran = new Set<number>();

@@ -6,7 +6,9 @@ import { enableBatches } from "../../grid/operated.ts";
 import { plainGrid } from "../plain_grid.ts";
 import { World } from "../world.ts";
 
-/** The order of handlers on a box whose agent `a` passes each typed line on to `relay` and to `b`. */
+/**
+ * The order of handlers on a box whose agent `a` passes each typed line on to `relay` and to `b`.
+ */
 function orderOf(takesBatches: boolean, act: (world: World) => void): string[] {
   const order: string[] = [];
   const definitions = ["plain", "gobby_client"].map((type) =>

@@ -87,7 +87,8 @@ Deno.test("World: an agent that throws is rebuilt from its disk", () => {
   say(world, "two");
   world.runFor(20);
   assertEquals(world.printed("speaker"), ["keeper one", "keeper two"]);
-  // Nothing of the step that threw is left, not even its word; everything else is, except volatile state.
+  // Nothing of the step that threw is left, not even its word; everything else is, except volatile
+  // state.
   assertEquals(wordsOf(world), ["one", "two"]);
   assertEquals(Reflect.get(world.inspect("keeper")?.state ?? {}, "said"), 1);
   assertEquals(world.failures.length, 1);

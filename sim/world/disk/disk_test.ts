@@ -51,7 +51,8 @@ Deno.test("Disk.crash(): may leave a torn tail, which the decoder of real boxes 
     disk.crash();
     const { images, tornBytes } = disk.open();
     const records = images.get(agent)?.records.map(Number) ?? [];
-    // A group survives as a whole or not at all. Records that were unwritten at the crash never survive.
+    // A group survives as a whole or not at all. Records that were unwritten at the crash never
+    // survive.
     if (records.length === 3) all++;
     else if (tornBytes > 0) torn++;
     else none++;
