@@ -8,6 +8,7 @@ import {
   assertStringIncludes,
 } from "@std/assert";
 import { drawFaultProfile, drawSchedule, withoutFaults } from "./draw.ts";
+import { faultTable } from "./fault_table.ts";
 import type { FaultScene, FaultStep } from "./schedule.ts";
 import { formatStep } from "./step_words.ts";
 import { aimedFaults, faultNames } from "../../core/config/fault_kinds.ts";
@@ -69,7 +70,7 @@ Deno.test("drawSchedule(): steps have numbers in the order of time, and fall int
       ...aimed,
       ...damagedStore,
       ...hungDisk,
-    ]);
+    ], "Give a new fault a rank above all others, so that old seeds keep their runs");
   }
 });
 
@@ -123,21 +124,15 @@ Deno.test("formatStep(): says when, what, to whom and for how long", () => {
 
 const seeds = Array.from({ length: 400 }, (_, index) => BigInt(index));
 
-slow.test("drawFaultProfile(): each kind of fault is there in about half of the seeds, or in its own share", () => {
+slow.test("drawFaultProfile(): each kind of fault is in about its share of the seeds", () => {
   for (const kind of faultNames) {
     // Churn takes the place of other faults, so those are counted in a climate without it.
-    const climate = ["churn", "straggler"].includes(kind) ? { churnShare: 1 / 4 } : {};
+    const { share } = faultTable[kind];
+    const climate = share === "churnShare" ? { churnShare: 1 / 4 } : {};
     const count = seeds.filter((seed) =>
       drawFaultProfile(seed, climate).faults.includes(kind)
     ).length;
-    const expected =
-      ["churn", "straggler", "coldStart", "wrongClock", "damagedStore"].includes(kind)
-        ? 100
-        : ["outage", "busyCrash"].includes(kind)
-        ? 300
-        : kind === "hungDisk"
-        ? 50
-        : 200;
+    const expected = seeds.length * (share === "churnShare" ? 1 / 4 : share);
     assertGreater(count, expected - 50, kind);
     assertLess(count, expected + 50, kind);
   }
