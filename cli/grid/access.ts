@@ -14,13 +14,15 @@ export interface GridAccess {
   readonly path: string;
   readonly grid: Grid;
   readonly transport: Transport;
-  /** It also takes a box that only a later version has. */
+  /** The address to dial for a box, even for one that only a later version of the grid has. */
   readonly addressOf: (box: BoxId) => string;
 }
 
 /**
- * @param role Only an operator proves the grid's secret, which other users of the machine cannot
- * read.
+ * Opens a transport to a grid's boxes.
+ *
+ * @param role Only an operator authenticates with the grid's secret, which other users of the
+ * machine cannot read.
  */
 export async function accessAs(
   role: "client" | "operator",

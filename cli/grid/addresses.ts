@@ -60,7 +60,7 @@ export function readClientAddresses(
   return readAddresses(call, namesAll ? { ...grid, boxes: named } : grid);
 }
 
-/** The address of a box that the grid file does not have, but a later version. */
+/** A box's address plus --port-offset, for a box that only a later version of the grid has. */
 export function shiftedAddress(call: Call, box: BoxId): string {
   const offset = call.integer("port-offset", 0, 65_535) ?? 0;
   const colon = box.lastIndexOf(":");
@@ -91,12 +91,12 @@ export function readReach(call: Call, grid: Grid): ReachOptions & { identity: st
   };
 }
 
-/** The same for a file that may lack boxes of the running grid. */
+/** Like {@linkcode readReach}, for a grid file that may lack boxes of the running grid. */
 export function readOpenReach(call: Call, grid: Grid): ReachOptions {
   return readReach(call, withBoxesOfAt(call, grid));
 }
 
-/** A grid, and also the boxes that only --at names. */
+/** A copy of a grid that also has the boxes that only --at names. */
 export function withBoxesOfAt(call: Call, grid: Grid): Grid {
   return { ...grid, boxes: [...new Set([...grid.boxes, ...boxesOfAt(call)])] };
 }

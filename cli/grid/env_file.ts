@@ -12,7 +12,7 @@ import { listAsSecrets } from "../../transport/redaction.ts";
 
 export interface EnvFile extends ParsedEnv {
   readonly file: string;
-  /** Whether it is not UTF-8 with LF or CRLF, which other programs need. */
+  /** Whether the file is not UTF-8 with LF or CRLF line ends, which other programs need. */
   readonly isConverted: boolean;
 }
 
@@ -41,7 +41,7 @@ export function loadEnvFile(gridFile: string): void {
   }
 }
 
-/** Undefined if the grid has none. */
+/** Reads and parses a grid's `.env`; undefined if there is no such file. */
 export function readEnvFile(gridFile: string): EnvFile | undefined {
   let file: string | undefined;
   try {

@@ -5,9 +5,9 @@
 export interface Assignment {
   readonly name: string;
   readonly value: string;
-  /** The first is 1. */
+  /** The line's number, counted from 1. */
   readonly line: number;
-  /** As it was written, without indentation. */
+  /** The text as it was written, without indentation. */
   readonly text: string;
 }
 

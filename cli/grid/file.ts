@@ -40,8 +40,8 @@ export function readGridFile(path: string, call: Call, runPlugins: boolean): Pro
 }
 
 /**
- * The grid of a file that must be runnable, or of a `text` in its place. Its code sees the
- * variables of its `.env`.
+ * Loads a grid from its file, or from `text`, and throws unless it can run. The variables of its
+ * `.env` are set before its plugins load.
  */
 export async function requireGrid(path: string, call: Call, text?: string): Promise<LoadedGrid> {
   const options = readGridOptions(call);

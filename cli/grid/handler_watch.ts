@@ -15,8 +15,8 @@ const groups: readonly string[] = ["on", "onTimer", "onDevice", "onResult"];
 type Act = (this: unknown, ...args: unknown[]) => unknown;
 
 /**
- * A generator works only after it has returned, when it is no longer watched. This works first, and
- * then pauses as often.
+ * Runs the generator `prepare` to its end, so that the watchdog covers its body. The result has one
+ * element for each of its yields.
  */
 function atOnce(prepare: (state: unknown) => Iterable<void> | undefined): Act {
   return function (this: unknown, state) {
@@ -32,7 +32,7 @@ export class HandlerWatch {
   readonly #schemas = new Map<string, TimeLimit>();
   #ms: number;
 
-  /** `takesSignals`: whether the program listens for them. */
+  /** @param options With `takesSignals`, the program has listeners for SIGINT and the like. */
   constructor({ ms = 10_000, takesSignals = false } = {}) {
     this.#ms = ms;
     this.#watchdog = new Watchdog({
@@ -45,14 +45,14 @@ export class HandlerWatch {
     setTimeLimits({ ofAgent: () => undefined, ofType: (type) => this.#schemas.get(type) });
   }
 
-  /** Lets functions take as long as any `handlerMs` of a grid. Call it before they run. */
+  /** Raises the time limit to the grid's longest `handlerMs`. Call it before any handler runs. */
   allow({ agents }: Grid): void {
     for (const { handlerMs = 0 } of agents.values()) this.#ms = Math.max(this.#ms, handlerMs);
   }
 
   /**
-   * Also watches the schemas of a definition's `type`. Without a type, those that judge generated
-   * values.
+   * Also watches the schemas of the agent type `type`. An empty type stands for the schemas that
+   * validate generated values.
    */
   overSchemas(type: string, name: string): void {
     const watched = this.#watched((act) => (act as () => unknown)(), "a schema", name);

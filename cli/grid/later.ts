@@ -1,6 +1,6 @@
-// The version of a grid that runs in place of the file which a command was given, as far as the
-// data on this machine show it. Running boxes tell a client the same, but all boxes of that file
-// may have left.
+// Finds the running version of a grid in this machine's data, if it differs from the grid file that
+// a command was given. Asking the boxes is not enough, since all boxes of that file may have left
+// the grid.
 
 import { latestOf, supersedes } from "../../agents/config_agent/starting.ts";
 import { gridFolder } from "../../admin/folders.ts";
@@ -17,7 +17,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import type { Call } from "../shell/command.ts";
 import { readGridFile, readGridOptions } from "./file.ts";
 
-/** Undefined if the file is the version that runs, or this user cannot tell. */
+/** The grid's running version; undefined if it is that of the file, or cannot be determined. */
 export function runningVersionOf(grid: Grid): GridVersion | undefined {
   let progress: Progress | undefined = undefined;
   let records: ReturnType<typeof recordsIn> = [];
@@ -33,15 +33,15 @@ export function runningVersionOf(grid: Grid): GridVersion | undefined {
     const running = progress.change[isFinished(progress) ? "to" : "from"];
     return running.fingerprint === own ? undefined : running;
   }
-  // The file has been edited. The data of a box that is stopped may be left from another time.
+  // The file may have been edited. Only running boxes count, since others' data may be outdated.
   return records.some(({ version }) => version.fingerprint === own)
     ? undefined
     : records[0]?.version;
 }
 
 /**
- * Like {@linkcode readGridFile}, for a client of the running grid. It gets that version, if that
- * can be loaded.
+ * Like {@linkcode readGridFile}, for a client of the running grid. Returns the running version in
+ * place of the file, if it can be loaded.
  */
 export async function readRunningFile(
   path: string,

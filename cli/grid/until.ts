@@ -13,7 +13,9 @@ export const untilFlag: Flags = {
 
 export const readUntil = (call: Call): Date | undefined => readMoment(call, "until", Date.now());
 
-/** Calls `read` with a folder of boxes. Not even a signal leaves an unpacked point behind. */
+/**
+ * Calls `read` with the folder of a backup's point. If it was unpacked, even a signal removes it.
+ */
 export async function inBackup<T>(
   backup: string,
   options: Pick<OpenBackupOptions, "until" | "wants">,

@@ -25,7 +25,7 @@ const deadEnds: Exits = {
   throw: () => deadEnd,
 };
 
-/** The first block of a `try` statement in which a bug reaches a step. */
+/** Finds the first `catch` or `finally` block that would take a step after a bug in `try`. */
 export function findUnguardedUndo(
   tasks: Tasks,
   statement: ast.TryStatement,

@@ -18,8 +18,8 @@ import { isEqual } from "../../core/data/equal.ts";
 /** The part of a call that a model looks at. */
 type ModelCall = Pick<Call, "operation" | "result"> & {
   /**
-   * Present to erase the answer's time of a call that says nothing about the state, which makes it
-   * an unanswered read.
+   * Set to undefined for a call whose answer says nothing about the state. The checker then treats
+   * the call as a read that was never answered.
    */
   readonly returnUs?: undefined;
 };

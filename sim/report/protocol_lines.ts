@@ -96,8 +96,8 @@ class Lines {
     const askers = grid.agents.values().filter(({ type }) => type === askerType);
     this.#clients = new Set(askers.map(({ id }) => id));
     this.#lateUs = lateUs;
-    // Rename the boxes now, because a long list of links is truncated before the other names
-    // change.
+    // protocol_story.ts replaces the boxes' addresses by short names in the finished lines. Links
+    // get those names here, since a long list of links is truncated before that.
     const nameBoxes = boxNamerOf(grid);
     const named = (box: BoxId) => nameBoxes(box) as BoxId;
     const links = events.filter((event) => event.kind !== "fields" && isLink(event))

@@ -301,7 +301,10 @@ class Player implements Hands {
     this.#rerun(this.script.filter((each) => each !== step), step.atUs);
   }
 
-  /** Runs the script that solves the hint, and plays from shortly before its first action. */
+  /**
+   * Runs the script that a hint gives as its answer, and plays from shortly before its first
+   * action.
+   */
   #showAnswer(answer: string): void {
     const script = parseScript(answer);
     const atUs = Math.min(...script.map((step) => step.atUs));

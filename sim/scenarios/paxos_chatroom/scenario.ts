@@ -129,7 +129,7 @@ function playDumps(stage: Stage<keyof ChatroomSizes>): Play {
   const clients = [...world.grid.agents.values()].filter(({ type }) => type === "paxos_client");
   const boxes = new Map(places.map(({ replica, box }) => [replica, box]));
   const judge = new PaxosWatch(stage, boxes).group;
-  /** The places of the replicas that can still dump. */
+  /** The replicas, with their boxes, that must answer the final `dump` with their logs. */
   let present = places;
   let committed = 0;
   let isHealed = false;
