@@ -1,6 +1,9 @@
 // An agent never begins empty in silence where the grid knows that it had data.
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { dirname, join } from "@std/path";
+import { readGridRecord } from "../../box/journal/grid_record.ts";
+import { eventually } from "../eventually.ts";
 import { hasCommit, sourcesOf } from "./older.ts";
 import { RealBoxes } from "./real_boxes.ts";
 import { ovidCommand } from "./support.ts";
@@ -211,6 +214,13 @@ Deno.test("an edit by hand leaves neither a renamed agent's data nor an alarm be
   await shop.startBoth();
   await shop.pay("plain", 5);
   await shop.remind();
+  // A box tells the others of an agent's first record without waiting for them.
+  await eventually(
+    "the second box knows that clock has data",
+    () =>
+      readGridRecord(join(dirname(shop.grid), `first-${b.split(":")[1]}`, "journal"))?.disks?.[a]
+        ?.agents.includes("clock"),
+  );
   const edits = {
     "of plain on .* call tills plain again": {
       plain: undefined,
