@@ -38,7 +38,7 @@ Deno.test("ovid work names the rate that work waits for in all shards, and check
   const setRate = (rate) =>
     Deno.writeTextFileSync(
       code,
-      Deno.readTextFileSync(code).replace(/perSecond: [^,]+/, `perSecond: ${rate}`),
+      Deno.readTextFileSync(code).replace(/perSecond: [^,}]+/, `perSecond: ${rate}`),
     );
   const entry = JSON.parse(Deno.readTextFileSync(grid)).agents.tickets;
   const shard = { by: "ticket", into: 2 };
