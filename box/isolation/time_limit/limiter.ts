@@ -25,7 +25,7 @@ import { openLinkMs } from "../../../core/grid/timing.ts";
 import { roleOf, wholeType } from "../../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { Envelope } from "../../../core/messages/envelope.ts";
-import { isOverrun, type Overrun, overrunOf, Overruns, overrunsMax } from "./overruns.ts";
+import { isOverrun, LostWork, type Overrun, overrunOf, Overruns, overrunsMax } from "./overruns.ts";
 import { rulesOf } from "../../../core/contract/compatibility.ts";
 import { roughLength } from "../../../core/data/lengths.ts";
 
@@ -105,6 +105,7 @@ export class Limiter implements TimeLimits {
   readonly #agents = new Map<string, Limited>();
   readonly #types = new Map<string, Limited>();
   readonly #overruns = new Overruns();
+  readonly #lostWork = new LostWork();
   /** The slow calls that have returned on any box. */
   readonly #slow = new Overruns();
   readonly #failed = new Overruns();
@@ -200,6 +201,7 @@ export class Limiter implements TimeLimits {
     for (const overrun of overruns) {
       const isFatal = overrun.cause === "memory" && this.#overruns.of(overrun).length > 0;
       this.report({ ...overrun, isFatal });
+      this.#lostWork.inherit(overrun, this.#runtime.now());
     }
   }
 
@@ -290,12 +292,13 @@ export class Limiter implements TimeLimits {
     const now = runtime.now();
     const overrun = overrunOf(agent, ms, call);
     const since = now - Math.max(recentMs, suspectedLimits * ms);
-    const earlier = this.#overruns.of(overrun, since);
+    const earlier = [...this.#overruns.of(overrun, since), ...this.#lostWork.of(overrun, since)];
     const [known] = earlier;
     const isSuspected = known !== undefined || this.#keepsOverrunning(agent, call, since);
     const isCopy = maySkip && call.id !== undefined && call.message !== undefined &&
       this.#failed.of(overrun, now - refusedMs).some(({ id }) => id === call.id);
     if (isCopy || earlier.some(({ isFatal }) => isFatal)) {
+      this.#lostWork.noteFailure(overrun);
       throw new Interruption(describeOverrun(agent, known ?? call, ms), { hasRun: false });
     }
     if (maySkip && isWaiting && !isSuspected && this.#deferred.of(overrun, since).length > 0) {
@@ -320,6 +323,7 @@ export class Limiter implements TimeLimits {
       throw deferral(attempt, silentPeer, true);
     }
     this.#failed.add(overrun, runtime.now());
+    this.#lostWork.noteFailure(overrun);
     // A brief run proves nothing, so it prolongs no suspicion. It only adds a missing digest.
     if (known ? known.digest !== overrun.digest : !isSuspected) {
       this.report({ ...known, ...overrun });

@@ -158,6 +158,27 @@ Deno.test("Limiter refuses a call that has filled the heap twice", () => {
   assertEquals([ring(1), ring(1, 2)], [["failed", 0], ["done", 1]]);
 });
 
+Deno.test("Limiter suspects work that a crash has lost, and that begins again under another id", () => {
+  const { ring, limiter } = newBox();
+  const overrun = { agent: "it", ms: 1000, kind: "alarm", name: "m", id: 1, cause: "memory" };
+  limiter.inherit([overrun]);
+  assertEquals([ring(1, 2), ring(Infinity, 3)], [["done", 1], ["failed", briefMs]]);
+  assertEquals(ring(900, 4), ["done", 900], "a retry gets the whole limit");
+});
+
+Deno.test("Limiter refuses such work once, if even a brief run has filled the heap", () => {
+  const { ring, limiter } = newBox();
+  const overrun = { agent: "it", ms: 1000, kind: "alarm", name: "m", cause: "memory" };
+  limiter.inherit([{ ...overrun, id: 1 }, { ...overrun, id: 2 }]);
+  assertEquals([ring(1, 3), ring(1, 4)], [["failed", 0], ["done", 1]]);
+});
+
+Deno.test("Limiter suspects no other work once the work that filled the heap has come again", () => {
+  const { ring, limiter } = newBox();
+  limiter.inherit([{ agent: "it", ms: 1000, kind: "alarm", name: "m", id: 1, cause: "memory" }]);
+  assertEquals([ring(1), ring(900, 2)], [["done", 1], ["done", 900]]);
+});
+
 Deno.test("Limiter takes the report of a box of 0.3.0, which has no id", () => {
   const { ring, limiter, time } = newBox();
   const message = {

@@ -52,10 +52,14 @@ export function isOverrun(value: unknown): value is Overrun {
     [agent, kind, name, key].every((each) => typeof each === "string");
 }
 
+const names = ["agent", "ms", "kind", "name", "key"] as const;
+
+/** Whether two calls run the same handler for the same entity. */
+const areAlike = (a: Overrun, b: Overrun): boolean => names.every((name) => a[name] === b[name]);
+
 /** Whether `call` is a copy of an earlier call, or brings the same message to the same entity. */
 function repeats(call: Overrun, earlier: Overrun): boolean {
-  const names = ["agent", "ms", "kind", "name", "key"] as const;
-  if (names.some((field) => call[field] !== earlier[field])) return false;
+  if (!areAlike(call, earlier)) return false;
   if (earlier.digest !== undefined) return call.digest === earlier.digest;
   if (earlier.id !== undefined) return call.id === earlier.id;
   // A type and a key do not identify a message. It may run again, unless that would end the box.
@@ -94,5 +98,38 @@ export class Overruns {
       (at >= since || isWork(overrun)) && repeats(call, overrun)
     )
       .map(({ overrun }) => overrun).reverse();
+  }
+}
+
+/**
+ * The pending work whose handler filled the heap at the last restart. If that work began and ended
+ * between two syncs, the crash has lost it. Its request is then retried, begins the work again
+ * under another id, and would crash the box each time. So the next call of that handler for that
+ * entity is suspected, whatever its id.
+ */
+export class LostWork {
+  #known: Known | undefined;
+
+  /** Takes each overrun that has restarted the process, the oldest first. */
+  inherit(overrun: Overrun, at: number): void {
+    const last = this.#known?.overrun;
+    const isFatal = last !== undefined && areAlike(last, overrun) && last.id !== overrun.id;
+    const mayBeLost = overrun.cause === "memory" && isWork(overrun);
+    this.#known = mayBeLost ? { overrun: { ...overrun, isFatal }, at } : undefined;
+  }
+
+  /** The overrun of the work that `call` may have begun again, unless it is older than `since`. */
+  of(call: Overrun, since: number): Overrun[] {
+    const known = this.#known;
+    if (known === undefined || known.at < since || !areAlike(call, known.overrun)) return [];
+    if (call.id !== known.overrun.id) return [known.overrun];
+    // The same id shows that the work was stored.
+    this.#known = undefined;
+    return [];
+  }
+
+  /** Ends the suspicion if `call` has taken the lost work's place, since its failure is stored. */
+  noteFailure(call: Overrun): void {
+    if (this.#known && areAlike(call, this.#known.overrun)) this.#known = undefined;
   }
 }
