@@ -169,7 +169,7 @@ Deno.test("Master.run: a server that ends by itself is noticed", async () => {
     yield "0 get";
     yield `0 start 1 ${port}`;
     yield "0 crash";
-    assertEquals(master.servers.map(({ absence }) => absence), ["has crashed"]);
+    assertEquals(master.servers.map(({ whyAbsent }) => whyAbsent), ["has crashed"]);
   }
   const { faults } = await master.run(lines());
   assertEquals(faults, ["Server 0 was ended by SIGTERM, and cannot answer get in line 2"]);

@@ -13,7 +13,9 @@ Deno.test({
     const sources = await sourcesOf("0.3.0");
     await using grid = new MixedGrid(sources, "large_values", (boxes) => agentsAt({ boxes }));
     const { boxes, boxes: [a, b, c] } = grid;
-    await grid.start(boxes, "new");
+    // With the old box as a member, the workflow's group keeps a format that 0.3.0 reads.
+    await grid.start([c], "old");
+    await grid.start([a, b], "new");
     await grid.stop([c], "SIGKILL");
     await using runs = new AgentClient({ agent: "runs", boxes, deadlineMs: 60_000 });
     await using texts = new AgentClient({ agent: "texts", boxes, deadlineMs: 60_000 });
