@@ -231,7 +231,7 @@ export class StoreUpkeep {
   async #reopenReplica(agent: AgentId, data: KeyedData): Promise<void> {
     const { host, restart } = this.#options;
     const present = () => host.instanceOf(agent)?.replicaStore;
-    const isWaiting = () => present()?.data === data && data.isStopped && isUnavailable(data.fault);
+    const isWaiting = () => present()?.data === data && data.needsJournal;
     while (true) {
       await this.#wait(retryMs.least);
       if (!isWaiting()) return;

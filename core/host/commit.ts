@@ -376,7 +376,7 @@ export class CommitPath {
       this.#duties.rebuild(agent);
     }
     if (!this.#closed) this.#flushes?.advance();
-    if (this.#isSnapshotDue()) {
+    if (this.#isSnapshotDue() && ![...this.#stored].some((data) => data.needsJournal)) {
       assert(this.#written === this.#syncing, "a snapshot begins at the boundary of a sync");
       assert(this.#faulted.size === 0, "a snapshot holds no state of a faulted agent");
       this.#compacting = true;

@@ -344,6 +344,7 @@ export class Flushes {
 
   #end(data: KeyedData, flush: Flush): void {
     assert(this.#flushes.get(data) === flush, "only the running flush of a store ends");
+    if (data.needsJournal) this.#duties.abandoned?.();
     data.endFlush();
     this.#flushes.delete(data);
     const isMet = ({ needs }: Waiter) => needs.every(([each, , count]) => each.flushed >= count);

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
 import { type CommitDuties, CommitPath, compactBytesWithStores } from "../commit.ts";
+import { storeError, unavailableError } from "../../store.ts";
 import { listedAtOnce } from "../rows/rows.ts";
 import { SnapshotStatus } from "./snapshot_status.ts";
 
@@ -28,6 +29,7 @@ function bench(rowsFactor = 1, { limits = {}, jitter = 1 } = {}) {
       },
       after: (ms, act) => timers.push([ms, act]),
       resume: () => log.push("resume"),
+      abandoned: () => log.push("abandoned"),
     },
   } satisfies Partial<CommitDuties>;
   const path = new CommitPath(duties as unknown as CommitDuties, {
@@ -89,6 +91,30 @@ Deno.test("a snapshot comes early if it can take the place of a flush", () => {
   assertEquals(logAfter(...Array.from({ length: 28 }, (_, at) => `k${at}`)), []);
   assertEquals(logAfter("a"), ["compact"]);
 });
+
+for (
+  const [fault, errorOf] of Object.entries({ unavailable: unavailableError, damaged: storeError })
+) {
+  const waits = fault === "unavailable";
+  const verb = waits ? "waits" : "does not wait";
+
+  Deno.test(`a snapshot ${verb} for a replica whose store is ${fault}`, () => {
+    const { data, path, stored, pass } = bench();
+    Object.assign(data, { group: {} }).stop(errorOf("store", "on purpose"));
+    path.compact();
+    assertEquals(pass(), waits ? [] : ["compact"]);
+    stored.clear();
+    path.compact();
+    assertEquals(pass(), waits ? ["compact"] : []);
+  });
+
+  Deno.test(`a running snapshot ${waits ? "fails" : "goes on"} if such a store turns out ${fault}`, () => {
+    const { data, change, pass } = bench();
+    change("a", "b", "c");
+    Object.assign(data, { group: {} }).stop(errorOf("store", "on purpose"));
+    assertEquals(pass(), waits ? ["abandoned", "resume"] : ["resume"]);
+  });
+}
 
 Deno.test("the factor applies twice to index rows and answers", () => {
   const { data } = bench();

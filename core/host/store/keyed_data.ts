@@ -11,7 +11,7 @@ import { encodeData } from "../../data/data.ts";
 import { firstStringOf, readJson } from "../../data/json.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
-import { type Change, isLostRow, isStoreError, type Store } from "../../store.ts";
+import { type Change, isLostRow, isStoreError, isUnavailable, type Store } from "../../store.ts";
 import { deletionOf, type EntityCode, versionOfRow } from "../records/entity_row.ts";
 import { isLedgerRecord, type LedgerRecord, parseLedgerRecord } from "../records/ledger.ts";
 import { attrsInRecord, isAttrsRecord } from "../records/recorded_attrs.ts";
@@ -258,6 +258,15 @@ export class KeyedData {
    */
   get isStopped(): boolean {
     return this.#isStopped;
+  }
+
+  /**
+   * Whether a replica has stopped because its store is unavailable. The store may work again, and
+   * then needs the journal's records. If one cause has struck all replicas, no other copy has them.
+   * So no snapshot may replace the journal until the store works, or a copy has replaced it.
+   */
+  get needsJournal(): boolean {
+    return this.#isStopped && this.group !== undefined && isUnavailable(this.fault);
   }
 
   /** Why the last attempt to write the current flush failed; undefined unless it did. */
