@@ -2,6 +2,7 @@
 // nothing: a flow comes from `defineWorkflow` or has one of Ovid's types, and a generator of plain
 // data is no task.
 
+import { stepKinds } from "../../core/contract/step_entries.ts";
 import { Origins } from "./origins.ts";
 import {
   type FunctionNode,
@@ -22,7 +23,7 @@ export type TaskKind = "task" | "optional" | "restart";
 
 /** The methods of a flow that take tasks. */
 export const combinators: readonly string[] = ["all", "race", "shield"];
-const taskMethods: readonly string[] = ["run", "sleep", "signal", "ask", "child", ...combinators];
+const taskMethods: readonly string[] = [...stepKinds, ...combinators];
 
 export class Tasks {
   readonly syntax: Syntax;

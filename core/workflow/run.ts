@@ -1,5 +1,6 @@
 // The durable state of one run of a workflow. Only the records of records.ts change it.
 
+import type { StepKind, StepOutcome } from "../contract/step_entries.ts";
 import type { Retries } from "../contract/timeline.ts";
 import type { Json } from "../data/data.ts";
 import { valueBytesMax } from "../data/lengths.ts";
@@ -57,7 +58,7 @@ export type RewoundStep = { readonly step: RunStep; readonly event?: StepEnd; is
 
 /** A step: an activity, sleep, signal, question or child that a run waits or has waited for. */
 export type RunStep = {
-  readonly kind: "run" | "sleep" | "signal" | "ask" | "child";
+  readonly kind: StepKind;
   readonly name: string;
   /** A digest of the step's arguments, so that changed code cannot get another call's result. */
   readonly digest: number;
@@ -87,7 +88,7 @@ export type RunStep = {
   /** The step's attempts, for operators. Stored only with `recover`, and only if one has failed. */
   retries?: Retries;
   /** How and when the step ended; missing while it is open. */
-  end?: readonly [how: "done" | "failed" | "cancelled" | "timed out", at: number];
+  end?: readonly [how: StepOutcome, at: number];
 };
 
 /** Whether a step is a wait: a sleep, or a wait for a signal. Any other step has an effect. */

@@ -1,6 +1,7 @@
 // Read-only views of a run's state, for operators, checks and activities.
 
 import type { Json } from "../data/data.ts";
+import { statusOfSetAside, statusOfStep } from "../contract/step_entries.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 import { plural } from "../text/wording.ts";
 import { Execution } from "./execution.ts";
@@ -42,7 +43,7 @@ function entryOf(step: RunStep): TimelineEntry {
   const detail = detailOf(step);
   return {
     name: nameOfStep(step),
-    status: step.end?.[0] ?? "waiting",
+    status: statusOfStep(step.end?.[0]),
     since: step.since,
     ...step.end !== undefined && { endedAt: step.end[1] },
     ...step.dueAt !== undefined && { dueAt: step.dueAt },
@@ -52,8 +53,8 @@ function entryOf(step: RunStep): TimelineEntry {
 
 function setAsideEntryOf(step: RunStep & Pick<SetAsideStep, "verdict">): TimelineEntry {
   const { end, work, since, verdict } = step;
-  const fate = verdict === "redone" ? "redone" : "set aside";
-  const status = `${end?.[0] ?? (work ? "under way" : "stopped")}, ${fate}`;
+  const isRedone = verdict === "redone";
+  const status = statusOfSetAside(end?.[0], { isUnderWay: Boolean(work), isRedone });
   return { ...entryOf(step), status, endedAt: end?.[1] ?? since };
 }
 

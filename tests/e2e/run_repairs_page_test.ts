@@ -13,11 +13,15 @@ const workflow = (signal: string) =>
   `import { defineWorkflow } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
   type: "expense",
-  input: z.null(),
+  input: z.int().nullable(),
   output: z.null(),
   signals: { approve: z.object({}), pay: z.object({}) },
   fromClients: ["start", "status", "pay"],
-  *run(flow) { yield* flow.signal("${signal}"); return null; },
+  *run(flow, timeoutMs) {
+    if (timeoutMs !== null) yield* flow.signal("approve", { timeoutMs });
+    yield* flow.signal("${signal}");
+    return null;
+  },
 });`;
 
 const addressOf = (watch: Running) =>
@@ -53,7 +57,7 @@ browserTest("ovid watch: cancels and repairs runs, only with --control", async (
   boxes.writeFile("flow.ts", workflow("pay"));
   await using grid = boxes.run("box", "g.json");
   for (const key of ["a", "b", "old"]) await client.ask({ type: "pay", key });
-  await client.ask({ type: "start", key: "<b>c", input: null });
+  await client.ask({ type: "start", key: "<b>c", input: 1 });
 
   const looking = await addressOf(boxes.run("watch", "g.json"));
   const controlling = await addressOf(boxes.run("watch", "g.json", "--control"));
@@ -72,8 +76,10 @@ browserTest("ovid watch: cancels and repairs runs, only with --control", async (
   await withPage(looking + viewOf("a"), async (page) => {
     await page.getByText("To cancel or repair the run").waitFor();
     await page.goto(controlling + viewOf("<b>c"));
+    await page.getByText("timed out").first().waitFor();
     await page.getByRole("button", { name: "Repair run…" }).click();
-    await page.getByLabel("1. signal pay").selectOption("redo");
+    await page.getByLabel("1. signal approve timed out").selectOption("keep");
+    await page.getByLabel("2. signal pay").selectOption("redo");
     await page.getByRole("button", { name: "Repair it" }).click();
     await page.getByText('The run answered with the status "running"').waitFor();
     assertEquals(await page.getByRole("button", { name: "Rewind" }).count(), 0);

@@ -11,14 +11,6 @@ export type Verdict = typeof verdicts[number];
 
 type Step = Pick<NumberedEntry, "number" | "name">;
 
-/**
- * Whether a timeline entry is a step that a repair can keep or redo. Notices, redone steps and the
- * run's end are not.
- */
-export const isStep = ({ name, status }: Pick<NumberedEntry, "name" | "status">): boolean =>
-  /^(run|ask|child|signal|sleep)( |$)/.test(name) &&
-  /^(waiting|done|failed|cancelled|due|refused|.*, set aside)$/.test(status);
-
 /** The timeline calls a step `run charge`, and a repair may also call it `charge`. */
 const hasName = ({ name }: Step, given: number | string): boolean =>
   given === name || given === name.slice(name.indexOf(" ") + 1);

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { describeChoice, isStep, verdictOf, withVerdict } from "./repair_choice.ts";
+import { describeChoice, verdictOf, withVerdict } from "./repair_choice.ts";
 
 const steps = [
   { number: 1, name: "run charge" },
@@ -18,15 +18,4 @@ Deno.test("withVerdict() changes one step, even if a name has chosen several", (
   assertEquals(withVerdict(choice, steps, steps[0], undefined), { redo: [2, "sleep"] });
   assertEquals(withVerdict(choice, steps, steps[1], "keep"), { keep: [2], redo: [1, "sleep"] });
   assertEquals(withVerdict({ keep: [3] }, steps, steps[2], undefined), {});
-});
-
-Deno.test("isStep() leaves out notices, redone steps and the run's end", () => {
-  const entries = [
-    { name: "run charge", status: "done" },
-    { name: "run refund", status: "done, set aside" },
-    { name: "run issue", status: "failed, redone" },
-    { name: "signal pay", status: "dropped" },
-    { name: "end", status: "failed" },
-  ];
-  assertEquals(entries.filter(isStep), entries.slice(0, 2));
 });

@@ -9,13 +9,14 @@ import {
   type RepairChoice,
   type RepairRefusal,
 } from "../../core/contract/repair_choices.ts";
+import { isRepairableStep } from "../../core/contract/step_entries.ts";
 import { messageOf } from "../../core/error.ts";
 import type { EntityView } from "../../core/messages/inspection.ts";
 import { button, onValue } from "../viewer/view.ts";
 import { ask, newIdempotencyKey } from "./ask.ts";
 import { Confirmation } from "./confirmation.ts";
 import { quiet, userText } from "./elements.ts";
-import { describeChoice, isStep, verdictOf, verdicts, withVerdict } from "./repair_choice.ts";
+import { describeChoice, verdictOf, verdicts, withVerdict } from "./repair_choice.ts";
 
 interface RepairDialogProps {
   readonly agent: string;
@@ -83,7 +84,7 @@ function verdictList(
   choice: RepairChoice,
   choose: Choose,
 ): ComponentChild {
-  const steps = timeline.filter(isStep);
+  const steps = timeline.filter(isRepairableStep);
   const rows = steps.map((step) =>
     h(
       "label",
