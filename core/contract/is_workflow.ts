@@ -6,26 +6,36 @@ export const isWorkflow = (
   { requests = {} }: { readonly requests?: object | undefined } = {},
 ): boolean => Reflect.get(requests, "workflow.start") === "workflow.run";
 
-/** The requests that repair a run, with the verb of each. */
-const repairVerbs: ReadonlyMap<string, string> = new Map([
-  ["cancel", "cancel"],
-  ["workflow.repair", "repair"],
-  ["workflow.rewind", "rewind"],
-  ["workflow.delete", "delete"],
-]);
+/** The repairs that a run may refuse, with the verb of each. It never refuses `cancel`. */
+const refusableRepairs = {
+  "workflow.repair": "repair",
+  "workflow.rewind": "rewind",
+  "workflow.delete": "delete",
+} as const;
+
+type RefusableRepair = keyof typeof refusableRepairs;
+
+const isRefusable = (type: string): type is RefusableRepair =>
+  Object.hasOwn(refusableRepairs, type);
 
 /** Whether a message cancels, repairs, rewinds or deletes a run. An operator may send those whatever `fromClients` says. */
 export const isRepair = (definition: Parameters<typeof isWorkflow>[0], type: string): boolean =>
-  isWorkflow(definition) && repairVerbs.has(type);
+  isWorkflow(definition) && (type === "cancel" || isRefusable(type));
 
-/** Why a run has refused a repair, by its answer. Any other `error` there is the run's own. */
+/** The `error` with which a run refuses a repair. */
+export const repairError = (type: RefusableRepair, why: string): string =>
+  `Cannot ${refusableRepairs[type]} the run: ${why}`;
+
+/**
+ * Why a run has refused a repair, by its answer. Any other `error` there is the run's own. Only the
+ * text tells them apart, because stored answers and older boxes have no field for a refusal.
+ */
 export function refusalOfRepair(
   type: string,
   { error }: Readonly<Record<string, unknown>>,
 ): string | undefined {
-  const verb = repairVerbs.get(type);
-  if (verb === undefined || typeof error !== "string") return undefined;
-  return error.startsWith(`Cannot ${verb} the run: `) ? error : undefined;
+  if (!isRefusable(type) || typeof error !== "string") return undefined;
+  return error.startsWith(repairError(type, "")) ? error : undefined;
 }
 
 /** The note of a run that has ended as `failed`. It has `key` and `error`. */

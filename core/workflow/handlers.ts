@@ -2,6 +2,7 @@
 
 import type { ActivityResult } from "../contract/activity.ts";
 import type { AnyMessage } from "../contract/agent.ts";
+import { repairError } from "../contract/is_workflow.ts";
 import type { Json } from "../data/data.ts";
 import { mapValues } from "../data/record.ts";
 import type { Cause } from "../error.ts";
@@ -67,21 +68,21 @@ export function clientHandlers(
       const problem = runner.rewind(run, ctx);
       ctx.answer({
         ...answerOf(run),
-        ...problem && { error: `Cannot rewind the run: ${problem}` },
+        ...problem && { error: repairError(rewindType, problem) },
       });
     },
     [repairType]({ durable: run }, named, ctx) {
       const { refusal, choices } = runner.repair(run, ctx, named as Named) ?? {};
       ctx.answer({
         ...answerOf(run),
-        ...refusal && { error: `Cannot repair the run: ${refusal}` },
+        ...refusal && { error: repairError(repairType, refusal) },
         ...choices && { choices },
       });
     },
     [deleteType]({ durable: run }, _, ctx) {
       const problem = validateDeletion(run);
       if (problem !== undefined) {
-        return ctx.answer({ ...answerOf(run), error: `Cannot delete the run: ${problem}` });
+        return ctx.answer({ ...answerOf(run), error: repairError(deleteType, problem) });
       }
       report(run, ctx, untakenSignals(run));
       ctx.answer(answerOf(newRun()));
