@@ -11,9 +11,11 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
+import { parseCursor } from "../../core/messages/cursor.ts";
 import { resultType } from "../../core/messages/inspection.ts";
 import { advanceList, beginList } from "../../core/messages/list_steps.ts";
 import { pick, type Random, randomInteger } from "../../core/random.ts";
+import { keyAfter } from "../../core/store.ts";
 import { compareListed, matches } from "../../sim/checks/plain_list.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Play, Scenario, Stage } from "../../sim/search/scenario.ts";
@@ -102,8 +104,8 @@ function drawQuestion(random: Random) {
 }
 
 /** The answer that these versions give, by plain comparisons. `last` has ended the page before. */
-function expectedOf(question, versions: readonly Version[]) {
-  const { last, orderBy } = question;
+function expectedOf(question, last: Version | undefined, versions: readonly Version[]) {
+  const { orderBy } = question;
   const all = versions.filter(({ index }) => index && matches(index, question))
     .filter((each) => last === undefined || compareListed(last, each, orderBy) < 0);
   if (question.type === "ovid.count") {
@@ -138,9 +140,23 @@ function choicesOf<T>([first, ...rest]: readonly (readonly T[])[]): T[][] {
  */
 function isExplained(question, shown, allowed: Version[][], isOneStep: boolean): boolean {
   const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
-  if (isOneStep) return choicesOf(allowed).some((each) => same(expectedOf(question, each), shown));
-  return shown.items.every((item) =>
-    allowed.flat().some((version) => same(expectedOf(question, [version]).items, [item]))
+  return (question.ends ?? [undefined]).some((last) =>
+    isOneStep
+      ? choicesOf(allowed).some((each) => same(expectedOf(question, last, each), shown))
+      : shown.items.every((item) =>
+        allowed.flat().some((version) => same(expectedOf(question, last, [version]).items, [item]))
+      )
+  );
+}
+
+/**
+ * The versions at which a sharded page may have ended. Its first round fixes the cursor, and the
+ * entity there may have moved or gone by the second, so the last item need not be at the cursor.
+ */
+function endsOf(question, cursor: string, allowed: Version[][]): Version[] {
+  const place = parseCursor(cursor, question.orderBy);
+  return allowed.flat().filter(({ key, index }) =>
+    index && matches(index, question) && place?.endsWith(keyAfter(key))
   );
 }
 
@@ -182,7 +198,7 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
       const question = nextPage ?? drawQuestion(random);
       const oldest = entities.map(({ acked }) => acked - 1);
       const isList = question.type === "ovid.list";
-      const { last: _, ...query } = question;
+      const { ends: _, ...query } = question;
       const asked = isList ? beginList(query).question : query;
       world.operator.ask("card", asked, (result) => {
         if (result.type !== resultType) violated(`A list has failed: ${result.why}`);
@@ -205,7 +221,7 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
           ? {
             ...query,
             after,
-            last: items.at(-1),
+            ends: isOneStep ? items.slice(-1) : endsOf(question, after, allowed),
             ...random() < 0.5 && { ask: undefined, onlyKeys: true },
           }
           : undefined;

@@ -45,7 +45,8 @@ for (const [name, place] of Object.entries(places)) {
 
   Deno.test(`${name}: pages and counts show only durable and current writes, under faults`, () => {
     const scenario = cardScenario(place);
-    for (const seed of [1n, 2n, 3n]) {
+    // With shards, the last seed deletes the entity at a page's cursor between the page's rounds.
+    for (const seed of [1n, 2n, 3n, 146835n]) {
       assertEquals(runScenario(scenario, seed, { brief: true }).failure, undefined, `seed ${seed}`);
     }
   });
