@@ -84,7 +84,7 @@ export interface Flow<
   readonly version: number;
   /**
    * The wall-clock time, in milliseconds, at which the latest wait ended, or at which a stuck run
-   * went on. Stable on replay.
+   * went on, unless that time would change its next steps or its result. Stable on replay.
    */
   readonly wallNow: number;
   /** Returns a uniform random number in [0, 1). A replay gets the same numbers. */

@@ -2,12 +2,13 @@
 // result yet get made-up ones, which are never stored. So a preview can be wrong, and it is made
 // again before each step that really begins.
 
+import { isEqual } from "../data/equal.ts";
 import { unlessThrown } from "../error.ts";
 import { Execution } from "./execution.ts";
 import { StepFailedError, type Workflow } from "./flow.ts";
 import { Matcher, type Matching, type Request } from "./matcher.ts";
 import type { Outcome } from "./outcome.ts";
-import { type Ending, isWait, type Run, type SetAsideStep } from "./run.ts";
+import { type Ending, isWait, nameOfStep, type Run, type SetAsideStep } from "./run.ts";
 import type { StuckError } from "./stuck.ts";
 import type { Command } from "./tasks.ts";
 import { readStored, sampleValue } from "./values.ts";
@@ -20,7 +21,11 @@ export interface Preview {
   readonly trouble: StuckError | undefined;
   /** How the run would end now. */
   readonly ending: Ending | undefined;
-  /** The steps that the code asks for now. */
+  /** Whether the run would restart now. */
+  readonly restarts: boolean;
+  /** The kind and name of each step that the code would begin now. */
+  readonly begins: readonly string[];
+  /** In a repaired run, the steps that the code asks for now. */
   readonly certain: readonly Request[];
   /** The numbers of the steps that it then waits for. */
   readonly awaited: ReadonlySet<number>;
@@ -29,6 +34,14 @@ export interface Preview {
   readonly unmatched: readonly SetAsideStep[];
   /** The numbers of the cancelled steps that the code now waits for, and that will never end. */
   readonly stalled: readonly number[];
+}
+
+/** Whether the code begins the same steps in two previews, and ends alike. Arguments may differ. */
+export function isSamePath(one: Preview, other: Preview): boolean {
+  const pathOf = ({ trouble, ending, restarts, begins }: Preview) => (
+    { isStuck: trouble !== undefined, ending, restarts, begins }
+  );
+  return isEqual(pathOf(one), pathOf(other));
 }
 
 /** Whether a step is new, or does its work again. */
@@ -56,6 +69,8 @@ export function preview(
     trouble = error as StuckError;
   }
   const matcher = execution.matcher ?? new Matcher(run);
+  const restarts = execution.restart !== undefined;
+  const begins = execution.commands.map(([command]) => nameOfStep(command));
   const certain = [...matcher.requests.values()];
   const awaited = new Set(execution.isOver ? [] : execution.open.keys());
   const failing = fails ? certain.filter(mayFail) : [];
@@ -80,6 +95,8 @@ export function preview(
   return {
     trouble,
     ending,
+    restarts,
+    begins,
     certain,
     awaited,
     later,

@@ -8,7 +8,7 @@ import type { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { inputOf } from "./history.ts";
 import type { Matching, Request } from "./matcher.ts";
-import { cancelledSteps, mayFail, type Preview, preview } from "./preview.ts";
+import { cancelledSteps, isSamePath, mayFail, type Preview, preview } from "./preview.ts";
 import type { RunRecord } from "./records.ts";
 import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
 import { idOf, matters, resumedHistory, wasStarted, withCancelFirst } from "./set_aside.ts";
@@ -43,22 +43,28 @@ export function needsPlan({ repair }: Run, execution: Execution): boolean {
     matcher.requests.values().some(({ command, earlier }) => !earlier && matcher.hasAlike(command));
 }
 
-/** @param resumedAt The present, if the clock of the run must move there. */
+/**
+ * @param resumedAt The present, if the run's clock should move there. The clock stays if moving it
+ *   would change the code's path: a signal that came in time must not count as late because the
+ *   run was stuck.
+ */
 export function planRepair(workflow: Workflow, run: Run, key: string, resumedAt?: number): Plan {
-  const plan = () => planMatching(workflow, run, key, []);
-  if (resumedAt === undefined) return withDoubts(workflow, key, plan());
+  const unmoved = planMatching(workflow, run, key, []);
+  if (resumedAt === undefined) return withDoubts(workflow, key, unmoved);
   const resumedAfter = (steps: number) => {
     const resumption: Resumption = ["resumed", resumedAt, { steps }];
     const resumed = { ...run, history: resumedHistory(run, resumption) };
     return planMatching(workflow, resumed, key, [resumption]);
   };
-  const { certain = [], unmatched = [] } = run.repair === undefined ? {} : plan().preview;
+  const { certain, unmatched, trouble } = unmoved.preview;
   const afterAll = run.steps.length + certain.length;
   const firstNew = certain.find(({ earlier, isRedone }) => earlier === undefined || isRedone);
   const draft = resumedAfter(firstNew?.number ?? afterAll);
   // A rewind must not repeat a step only because the step has the old time in its arguments.
   const repeatsMore = run.repair?.isForced && draft.preview.unmatched.length > unmatched.length;
-  return withDoubts(workflow, key, repeatsMore ? resumedAfter(afterAll) : draft);
+  const moved = repeatsMore ? resumedAfter(afterAll) : draft;
+  const movesClock = trouble !== undefined || isSamePath(unmoved.preview, moved.preview);
+  return withDoubts(workflow, key, movesClock ? moved : unmoved);
 }
 
 type Draft = Omit<Plan, "doubts"> & { readonly run: Run };

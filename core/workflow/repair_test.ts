@@ -258,6 +258,47 @@ for (const replays of [false, true]) {
     assertEquals(run.status(), { status: "done", output: 1e6 });
   });
 
+  const decisions = {
+    "its output": function* (_flow, isInTime) {
+      yield* [];
+      return isInTime;
+    },
+    "its next step": function* (flow, isInTime) {
+      return yield* flow.run(isInTime ? "a" : "undo", null);
+    },
+    "whether it restarts": function* (flow, isInTime) {
+      return isInTime || (yield* flow.restart(null));
+    },
+    "whether it is stuck": function* (_flow, isInTime) {
+      yield* [];
+      return (isInTime ? { isInTime } : undefined).isInTime;
+    },
+  };
+  for (const [what, decide] of Object.entries(decisions)) {
+    for (const mend of ["a deploy", "workflow.repair", "workflow.rewind"]) {
+      test(`after ${mend}, a signal is still in time for code that decides ${what} by it`, (start) => {
+        const code = (hasOldStep, read = (_) => {}) =>
+          function* (flow) {
+            const dueAt = flow.wallNow + 6000;
+            if (hasOldStep) yield* flow.run("b", "old");
+            read(yield* flow.signal("yes"));
+            return yield* decide(flow, flow.wallNow <= dueAt);
+          };
+        const run = start(code(true, (got) => got.no.n));
+        run.finish("old");
+        run.advance(4000);
+        run.request("yes");
+        run.advance(5e6);
+        assertEquals(run.status().status, "stuck");
+        run.deploy(code(mend === "a deploy"));
+        if (mend !== "a deploy") run.request(mend, mend === "workflow.repair" ? { keep: [1] } : {});
+        run.advance(60_000);
+        if (run.running().includes("a null")) run.finish("a", true);
+        assertEquals(run.status(), { status: "done", output: true });
+      });
+    }
+  }
+
   test("a cancel waits until the code has come to the step that it must undo", (start) => {
     const code = (logs) =>
       function* (flow) {
