@@ -22,6 +22,16 @@ Deno.test("each field of a box's status has a column, or is known to have none",
   );
 });
 
+Deno.test("a status requires no new field", () => {
+  const required = Object.entries(makeStatusSchema().shape)
+    .filter(([, schema]) => !schema.safeParse(undefined).success);
+  assertEquals(
+    required.map(([field]) => field).join(" "),
+    "type box version upMs awaits agents statuses queued held journalBytes links",
+    "Make a new field optional, since older boxes do not send it",
+  );
+});
+
 Deno.test("the help explains each column whose heading does not explain itself", () => {
   const plain = ["BOX", "VERSION", "UP", "AGENTS", "LINKS"];
   const explained = [...plain, ...command.doc.match(/\b[A-Z]+\b/g)];
