@@ -1,6 +1,7 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { GobbyClient } from "./gobby.ts";
 import { CompactedError, RefusedError, SessionError } from "./gobby_error.ts";
+import { lineBytesMax } from "../core/data/lengths.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import { Place } from "../tests/gobby/place.ts";
 import { virtualTimeTest } from "../tests/rigs/clock.ts";
@@ -432,16 +433,21 @@ virtualTimeTest(
     await using place = await new Place(clock).start();
     await using gobby = place.client({ deadlineMs: 60_000 });
     const long = "x".repeat(2_000_000);
+    const longerThanLine = "x".repeat(lineBytesMax + 1);
     const calls = [
-      () => gobby.put("a", long),
-      () => gobby.get(long),
-      () => gobby.get(long, { stale: true }),
-      () => gobby.lock(long),
+      ...[long, longerThanLine].flatMap((text) => [
+        () => gobby.put("a", text),
+        () => gobby.get(text),
+        () => gobby.lock(text),
+      ]),
+      () => gobby.get(longerThanLine, { stale: true }),
     ];
     for (const call of calls) {
       const error = await assertRejects(call, OperationError, "expected at most");
       assert(error.certain);
     }
+    // A stale read that reaches a server is answered: no such key exists.
+    assertEquals((await gobby.get(long, { stale: true })).entry, undefined);
     const watch = gobby.watch({ kind: "prefix", prefix: long });
     await assertRejects(() => watch.started(), RangeError, "keyLength");
     assertEquals(await gobby.get("a"), undefined);

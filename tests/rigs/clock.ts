@@ -5,7 +5,7 @@
 
 import process from "node:process";
 import { assertEquals } from "@std/assert";
-import type { Clock, ClockTimer } from "../../transport/clock.ts";
+import { type Clock, type ClockTimer, systemClock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
 
 /** Real time after which a wait counts as hung. */
@@ -143,9 +143,21 @@ export class TestClock implements Clock {
 export function virtualTimeTest(name: string, body: (clock: TestClock) => Promise<void>): void {
   Deno.test(name, async () => {
     const clock = new TestClock();
+    using _ = takeOverShortPauses(clock);
     await clock.run(body(clock));
     assertEquals(clock.timers, 0, "no timer is left running");
   });
+}
+
+/**
+ * Moves real timers of at most a millisecond to `clock`. A box takes such pauses in real time
+ * whatever its clock, as between the pieces of a large value, so that sockets are read. The test's
+ * clock would meanwhile jump from timer to timer, the further the faster the machine.
+ */
+function takeOverShortPauses(clock: TestClock): Disposable {
+  const { startTimer } = systemClock;
+  systemClock.startTimer = (ms, act) => ms <= 1 ? clock.startTimer(ms, act) : startTimer(ms, act);
+  return { [Symbol.dispose]: () => void (systemClock.startTimer = startTimer) };
 }
 
 /** Callers share one loop, since each would take the turns of another for work. */

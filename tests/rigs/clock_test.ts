@@ -1,7 +1,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { pause } from "../../transport/pause.ts";
-import { TestClock } from "./clock.ts";
+import { TestClock, virtualTimeTest } from "./clock.ts";
 
 Deno.test("TestClock.advance(): fires the timers that are due, in order, each at its time", async () => {
   const clock = new TestClock();
@@ -48,4 +48,12 @@ Deno.test("TestClock.until(): fires only the short timers, and time stands still
   for (const ms of [101, 100]) clock.startTimer(ms, () => fired.push(ms));
   await clock.until("one goes off", () => fired.length > 0, { skipMsMax: 100 });
   assertEquals([fired, clock.now()], [[100], 0]);
+});
+
+virtualTimeTest("virtualTimeTest(): time does not run away during a real pause", async (clock) => {
+  const late = clock.startTimer(1000, () => {});
+  await pause(0);
+  await pause(1);
+  late.stop();
+  assertEquals(clock.now(), 2);
 });
