@@ -26,8 +26,8 @@ export async function checkRepairsEnd(service: Service): Promise<void> {
   // The other runs go on by themselves.
   for (const [key, run] of runs) if (run.after) await checkAsStored(client, key, run);
   assertEquals(effectsOf(service, "held"), []);
-  const retry = { action: "retry", work: "mail", isAll: true } as const;
-  assertEquals((await client.inspect("ovid.work", retry)).wasHeld, true);
+  const release = { action: "release", work: "mail", isAll: true } as const;
+  assertEquals((await client.inspect("ovid.work", release)).wasHeld, true);
 
   for (const [key, { after = [], effects, end }] of runs) {
     for (const message of after) await client.ask({ ...message, key });
