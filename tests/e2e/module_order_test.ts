@@ -1,7 +1,7 @@
-// Projects that rely on how release 0.5.0 loads modules, where tsx or tsc differ.
+// The order in which a box runs CommonJS packages, and the names that it finds in them, where tsx differs.
 
 import { assertEquals } from "@std/assert";
-import { gridOf, Project, teller } from "../../e2e/packages_support.ts";
+import { gridOf, Project, teller } from "./packages_support.ts";
 
 const note = (name: string) => `(globalThis.order ??= []).push("${name}");`;
 
@@ -50,16 +50,3 @@ Deno.test("a package destructures names of CommonJS that no lexer finds", async 
   };
   assertEquals(await saidBy(files, 'import sum from "modern";', "sum"), "3");
 });
-
-for (const name of ["base", "base/tsconfig.json"]) {
-  Deno.test(`extends finds ${name}, which its package does not export`, async () => {
-    const paths = { "@word": ["../../word.ts"] };
-    const files = {
-      ...packageOf("base", "", { exports: { ".": "./index.js" } }),
-      "node_modules/base/tsconfig.json": { compilerOptions: { paths } },
-      "tsconfig.json": { extends: name },
-      "word.ts": 'export default "found";',
-    };
-    assertEquals(await saidBy(files, 'import word from "@word";', "word"), "found");
-  });
-}
