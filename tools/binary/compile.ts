@@ -21,8 +21,8 @@ const nativeLimits =
   "other packages in a worker's ES modules. If you need these, build with --self-extracting.";
 
 /** The files of an executable: the program, and the npm package that `ovid new service` copies. */
-export function executableFiles(program: Files, npmPackage: Files): Files {
-  return new Map(program).set(ARCHIVE, packageArchive(npmPackage));
+export async function executableFiles(program: Files, npmPackage: Files): Promise<Files> {
+  return new Map(program).set(ARCHIVE, await packageArchive(npmPackage));
 }
 
 /**
@@ -82,7 +82,7 @@ async function main(): Promise<void> {
   await Deno.mkdir(dirname(out), { recursive: true });
   console.error("Bundling the program");
   const program = await bundleProgram();
-  const files = executableFiles(program, await packageFiles(program));
+  const files = await executableFiles(program, await packageFiles(program));
   let kind = "self-extracting";
   if (call.has("native") || (Deno.env.get("DENORT_BIN") && !call.has("self-extracting"))) {
     const failure = await writeNative(files, out);

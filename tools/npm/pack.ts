@@ -17,7 +17,7 @@ if (import.meta.main) {
   await writeFiles(folder, files);
   // npm links a folder without installing the packages that it needs, so it can only install the archive.
   const archive = join(dirname(folder), ARCHIVE);
-  await Deno.writeFile(archive, packageArchive(files));
+  await Deno.writeFile(archive, await packageArchive(files));
   console.log(`${folder}: ${manifest.name} ${manifest.version}, for npm publish`);
   console.log(`To use it in a Node project: npm install ${archive}`);
 }

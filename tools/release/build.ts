@@ -40,7 +40,7 @@ export async function build(release: Release, options: BuildOptions): Promise<vo
   const files = await packageFiles(program);
   if (options.executable) {
     await addAsset(folder, executableName(version, system), async (draft) => {
-      await writeSelfExtracting(executableFiles(program, files), draft, options.level);
+      await writeSelfExtracting(await executableFiles(program, files), draft, options.level);
       await tryServiceOfExecutable(draft);
     });
   }
@@ -55,7 +55,7 @@ export async function build(release: Release, options: BuildOptions): Promise<vo
 
 function addArchive(folder: string, name: string, files: Files): Promise<void> {
   return addAsset(folder, name, async (draft) => {
-    await Deno.writeFile(draft, packageArchive(files));
+    await Deno.writeFile(draft, await packageArchive(files));
     await tryServiceOfArchive(draft);
   });
 }
