@@ -115,7 +115,7 @@ export interface Inspections {
     readonly value?: Json;
     /** Skips work that no longer fails or whose handler got its failure, and replaces no result. For actions on many. */
     readonly ifFailing?: boolean;
-    /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `release` or `retry`. */
+    /** Set if `work` is the name of an activity: `hold` then holds its present and future work, until a `release`. */
     readonly isAll?: boolean;
     /** Who takes the action. The box of a client replaces it by what the client has proved. */
     readonly by?: string;

@@ -120,6 +120,6 @@ Deno.test("a hold outlasts a resharding, a restart and a failover", async () => 
     /issue has been held since .* 12 pending\n.*release --all issue/,
   );
   assertEquals(await site.count("status=running"), 12);
-  assertMatch(await site.ovid("work", "retry", "--all", "issue"), /the hold has ended/);
+  assertMatch(await site.ovid("work", "release", "--all", "issue"), /the hold has ended/);
   await eventually("all tickets", async () => await site.count("status=done") === 12, waitMs);
 });

@@ -114,7 +114,7 @@ export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
   }, {
     bug: "a retry cancels",
     misread: ({ action, target }) => [
-      { action: action === "retry" && target !== "all" ? "cancel" : action, target },
+      { action: action === "retry" ? "cancel" : action, target },
     ],
     seed: 1,
   }],

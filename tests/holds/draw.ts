@@ -20,7 +20,7 @@ export type FaultKind = "power cut" | "kill" | "stop" | "partition";
 export type Move =
   | { readonly kind: "submit"; readonly key: string; readonly tenant: string }
   | { readonly kind: "hold" | "release" | "retry" | "cancel" }
-  | { readonly kind: "hold all" | "release all" | "retry all" }
+  | { readonly kind: "hold all" | "release all" | "resume all" }
   | { readonly kind: "fault"; readonly fault: FaultKind; readonly forMs: number }
   | { readonly kind: "change" };
 
@@ -62,7 +62,9 @@ export function drawScript(seed: number): Script {
 function drawMove(dice: Dice): Move {
   if (dice.oneIn(3)) return drawSubmit(dice);
   if (dice.oneIn(3)) {
-    return { kind: dice.pick(["hold all", "hold all", "release all", "release all", "retry all"]) };
+    return {
+      kind: dice.pick(["hold all", "hold all", "release all", "release all", "resume all"]),
+    };
   }
   return { kind: dice.pick(["hold", "hold", "release", "release", "retry", "cancel"]) };
 }

@@ -56,9 +56,9 @@ export class Operator {
     this.command({ action, target: this.#dice.pick(choices ?? history.jobs) });
   }
 
-  /** As `retry --all`, which ends the hold of the activity, and then retries all that fails. */
-  retryAll(): void {
-    this.command({ action: "retry", target: "all" });
+  /** As `release --all` and then `retry --failing`, at the end of an outage. */
+  releaseAndRetry(): void {
+    this.command({ action: "release", target: "all" });
     const { items } = failingPage.parse(this.#service.ask({ type: "ovid.failing", limit: 100 }));
     for (const [target, id] of this.#ids) {
       if (!items.some((item) => item.id === id)) continue;

@@ -52,8 +52,8 @@ function make(move: Move, operator: Operator, service: Service, dice: Dice): voi
       return operator.command({ action: "hold", target: "all" });
     case "release all":
       return operator.command({ action: "release", target: "all" });
-    case "retry all":
-      return operator.retryAll();
+    case "resume all":
+      return operator.releaseAndRetry();
     case "fault":
       // So soon that it often meets the next command on its way.
       return service.fail(move.fault, { afterMs: dice.below(100) / 10, forMs: move.forMs });

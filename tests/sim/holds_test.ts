@@ -8,7 +8,8 @@ Deno.test("no attempt starts under a hold or above its limits, and no work is lo
   const { problems, marks } = search({ from: 1, seeds: 80 });
   assertEquals(problems, []);
   const wanted = [
-    ...["hold", "release", "retry"].flatMap((action) => [`${action} of one`, `${action} --all`]),
+    ...["hold", "release"].flatMap((action) => [`${action} of one`, `${action} --all`]),
+    "retry of one",
     "cancel of one",
     "a release under the hold of its activity",
     "an interruption under its own hold",

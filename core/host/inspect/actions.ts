@@ -53,8 +53,10 @@ export function actOnWork(
 
 /** Holds or releases all work of an activity. Returns whether it was held before. */
 export function actOnActivity(step: Step, action: WorkAction, name: string): boolean {
-  if (action === "cancel" || action === "resolve") {
-    throw new Refusal("only hold, release and retry apply to all work of an activity");
+  if (action !== "hold" && action !== "release") {
+    throw new Refusal(
+      "only hold and release apply to all work of an activity; act on its failing work by id, or with --failing",
+    );
   }
   const wasHeld = isActivityHeld(step, name);
   const declared = Object.keys(step.instance.definition.activities ?? {});
@@ -64,7 +66,7 @@ export function actOnActivity(step: Step, action: WorkAction, name: string): boo
     throw new Refusal(`it has no activity ${JSON.stringify(name.slice(0, 100))}, ${known}`);
   }
   if (action === "hold" && !wasHeld) holdActivity(step, name);
-  if (action !== "hold" && wasHeld) releaseActivity(step, name);
+  if (action === "release" && wasHeld) releaseActivity(step, name);
   return wasHeld;
 }
 
@@ -84,7 +86,7 @@ function isSkipped(step: Step, action: WorkAction, work: Work): boolean {
 function validateGivenUp(step: Step, action: WorkAction, work: Work): string | undefined {
   if (!work.isGivenUp || action === "cancel") return undefined;
   if (!isUnhandled(step, work)) return "it has given up, and its handler was told so";
-  if (!work.retryOrigin) return "ovid compact has erased its input, or Ovid 0.3.0 did not keep it";
+  if (!work.retryOrigin) return "ovid compact has erased its input, or the input was never stored";
   return action === "retry" ? undefined : "it has given up; retry runs it again";
 }
 

@@ -31,7 +31,10 @@ for (const limits of [null, {}]) {
       held: 2,
       heldActivities: ["call"],
     });
-    assertEquals(actOnAll(agent, "retry").wasHeld, true);
+    assertMatch(actOnAll(agent, "retry").why, /only hold and release/);
+    agent.inspect("work", { action: "retry", work: id });
+    assertEquals(startedWithin(agent, 100_000), []);
+    assertEquals(actOnAll(agent, "release").wasHeld, true);
     assertEquals(startedWithin(agent, 1).sort(), ["a", "b"]);
     assertEquals(agent.inspect("failing", {}).holds, undefined);
   });
@@ -54,7 +57,7 @@ Deno.test("a hold needs a declared activity, and no key", () => {
   const agent = new Accounts(accountOf(), null);
   assertMatch(actOnAll(agent, "hold", { work: "cal" }).why, /no activity "cal", expected .*call/);
   assertMatch(actOnAll(agent, "hold", { key: "a" }).why, /takes no key/);
-  assertMatch(actOnAll(agent, "cancel").why, /only hold, release and retry/);
+  assertMatch(actOnAll(agent, "cancel").why, /only hold and release/);
 });
 
 /** An agent whose entities each have an activity that has failed, and must wait for a minute. */

@@ -111,7 +111,7 @@ const outages = {
   "a hold"(agent) {
     agent.inspect("work", { action: "hold", work: "call", isAll: true });
     agent.run(5000, 100);
-    agent.inspect("work", { action: "retry", work: "call", isAll: true });
+    agent.inspect("work", { action: "release", work: "call", isAll: true });
   },
 };
 
