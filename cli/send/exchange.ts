@@ -2,14 +2,10 @@
 // repeated. It cannot use `AgentClient`, since --as names the client, and a late answer to an
 // earlier run must not count.
 
-import {
-  type BoxLink,
-  BoxLinks,
-  type BoxLinksOptions,
-  type Welcome,
-} from "../../client/box_links.ts";
+import { type BoxLink, BoxLinks, type BoxLinksOptions } from "../../client/box_links.ts";
 import { errorOfFailure, kindOf } from "../../client/question.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { Served } from "../../core/contract/definition.ts";
 import { shellWord } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { failureSender, readFailure } from "../../core/messages/failure.ts";
@@ -59,6 +55,12 @@ export interface Question extends GridAccess {
   readonly timeoutMs: number;
 }
 
+export interface Reply {
+  readonly answer: AnyMessage;
+  /** The agent's requests and queries, according to its box. */
+  readonly served: Served;
+}
+
 type RepeatedQuestion = Question & { readonly kind: "request" | "query" };
 
 /** Sends the message through the links that are up, and settles the answer. */
@@ -73,12 +75,13 @@ interface Sender extends Pick<BoxLinksOptions, "receive" | "up" | "down"> {
 type Answer = PromiseWithResolvers<AnyMessage>;
 
 /** Sends the message, and returns the answer. */
-export async function exchange(question: Question): Promise<AnyMessage> {
+export async function exchange(question: Question): Promise<Reply> {
   const { id, path, grid, client, transport, homes, addressOf, timeoutMs } = question;
   const answer: Answer = Promise.withResolvers();
   const startedAt = performance.now();
   /** Undefined until a box that has the agent has sent its welcome. */
   let sender: Sender | undefined;
+  let served = readServed(undefined);
   /** Why each link failed before any box with the agent was found. */
   const reasons = new Map<BoxLink, string>();
   let search: Promise<void> | undefined;
@@ -97,7 +100,10 @@ export async function exchange(question: Question): Promise<AnyMessage> {
     wanted: id,
     describe: (address, reason) => `Cannot reach ${address}: ${reason}`,
     receive: (envelope, link) => sender?.receive(envelope, link),
-    up: (link, welcome) => (sender ??= senderFor(question, welcome, answer))?.up(link, welcome),
+    up(link, welcome) {
+      if (sender === undefined) served = readServed(welcome.serves);
+      (sender ??= senderFor(question, served, answer))?.up(link, welcome);
+    },
     async down(link, reason) {
       if (sender !== undefined) return sender.down(link, reason);
       const box = homes[link.place] ?? link.box;
@@ -114,7 +120,7 @@ export async function exchange(question: Question): Promise<AnyMessage> {
     answer.reject(new Error(`No answer from agent ${id} within ${timeoutMs} ms. ${fate}`));
   }, timeoutMs);
   try {
-    return await answer.promise;
+    return { answer: await answer.promise, served };
   } finally {
     isOver = true;
     clearTimeout(timer);
@@ -136,9 +142,9 @@ async function askOtherBoxes(
 }
 
 /** Chooses how to send the message; undefined if it must not be sent. */
-function senderFor(question: Question, { serves }: Welcome, answer: Answer): Sender | undefined {
+function senderFor(question: Question, served: Served, answer: Answer): Sender | undefined {
   const { id, key, message: { type } } = question;
-  const kind = kindOf(type, readServed(serves));
+  const kind = kindOf(type, served);
   if (key !== undefined && kind !== "request") {
     const why = `agent ${id} does not declare it in requests`;
     return void answer.reject(new UsageError(`Cannot use --key for ${type}: ${why}`));

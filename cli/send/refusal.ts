@@ -1,6 +1,10 @@
-// Formats a run's refusal of `workflow.repair` for a terminal, with commands that can be pasted.
+// Recognizes a run's refusal of a request, and formats it for a terminal, with commands that can be
+// pasted. A run refuses in an ordinary answer, so no failure tells `ovid send` of it.
 
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import { refusalOfRepair } from "../../core/contract/is_workflow.ts";
 import {
+  choicesOf,
   linesOfRefusal,
   type RepairChoice,
   type RepairRefusal,
@@ -9,6 +13,25 @@ import { printable } from "../../core/text/escape.ts";
 import { repairType } from "../../core/workflow/protocol.ts";
 import { nextCommand, repeatFlags } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
+
+/**
+ * The refusal in a run's answer to a request of this type; undefined if the run has accepted it.
+ * Call it only for a workflow, since another agent's answer may have the same fields.
+ */
+export function refusalOfRun(type: string, answer: AnyMessage): RepairRefusal | undefined {
+  const { status, otherInput } = answer;
+  if (type === "start" && otherInput === true) {
+    const why = `its key has a run with another input, whose status is ${status}`;
+    const advice = "Use another key, or send workflow.delete once that run has ended";
+    return { error: `Cannot start the run: ${why}. ${advice}`, choices: [] };
+  }
+  if (type === "cancel" && status === "unknown") {
+    const advice = "If a start is on its way, cancel again once it is answered";
+    return { error: `Cannot cancel the run: the key has no run. ${advice}`, choices: [] };
+  }
+  const error = refusalOfRepair(type, answer);
+  return error === undefined ? undefined : { error, choices: choicesOf(answer) };
+}
 
 /** @param key The run's key. Without it, the commands have the `--where` of `call`. */
 export function describeRefusal(refusal: RepairRefusal, call: Call, key?: unknown): string[] {

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { type Call, parseCall } from "../shell/command.ts";
-import { describeRefusal } from "./refusal.ts";
+import { describeRefusal, refusalOfRun } from "./refusal.ts";
 import { shownMax } from "./refusal_groups.ts";
 import { command } from "./send.ts";
 import { Tally } from "./tally.ts";
@@ -19,6 +19,26 @@ const refusalOf = (step: string, value: string): RepairRefusal => ({
 });
 
 const bulk = callWith("--where", "status=stuck", "--where", "startedAt>=2025-01-31");
+
+Deno.test("refusalOfRun() tells each refusal from an answer that only describes the run", () => {
+  const cannotDelete = "Cannot delete the run: it has not ended";
+  const cases = [
+    ["start", { status: "done", otherInput: true }, true],
+    ["start", { status: "failed", error: cannotDelete }, false],
+    ["cancel", { status: "unknown" }, true],
+    ["cancel", { status: "cancelled", error: "it was cancelled" }, false],
+    ["workflow.delete", { status: "running", error: cannotDelete }, true],
+    ["workflow.delete", { status: "unknown" }, false],
+    ["workflow.repair", { status: "unknown", error: "Cannot repair the run: none" }, true],
+    ["workflow.repair", { status: "stuck", error: "TypeError" }, false],
+    ["status", { status: "unknown" }, false],
+    ["approve", { status: "unknown" }, false],
+  ] as const;
+  for (const [type, fields, isRefused] of cases) {
+    const refusal = refusalOfRun(type, { type: "run", ...fields });
+    assertEquals(refusal !== undefined, isRefused, `${type} ${JSON.stringify(fields)}`);
+  }
+});
 
 Deno.test("describeRefusal() gives commands for the same boxes, without the used key", () => {
   const call = callWith("--key", "k1", "--port-offset", "7");

@@ -12,8 +12,8 @@ import { RefusalGroups } from "./refusal_groups.ts";
 export const problemsMax = 20;
 
 /**
- * An entity whose request did not succeed. `refused` means that a run answered that it cannot be
- * repaired, and `unknown` that the request may have had an effect.
+ * An entity whose request did not succeed. `refused` means that a run has refused it, and
+ * `unknown` that the request may have had an effect.
  */
 export type Problem = {
   readonly key: string;

@@ -139,13 +139,18 @@ async function repairOne(shop: Shop, client: Client): Promise<void> {
 async function repairAll(shop: Shop, client: Client): Promise<void> {
   const work = "ovid work g.json orders";
   assertMatch(await shop.type(`${work} hold --failing charge`), /held 121, skipped 1/);
-  assertMatch(await shop.type(`${work} resolve --failing charge 5`, 2), /expected string/);
+  assertMatch(await shop.type(`${work} resolve --failing charge 5`, 1), /expected string/);
+  assertMatch(
+    await shop.type(`${work} retry --all charge`, 2),
+    /release --all NAME, and then retry/,
+  );
   // That x is held hides its result from a list.
   assertMatch(
     await shop.type(`${work} resolve --failing charge '"waived"'`),
     /resolved 120, skipped 2/,
   );
   await untilCount(client, "waived", 120);
+  assertMatch(await shop.type(`${work} resolve --failing charge '"waived"'`, 1), /resolved 0/);
 }
 
 Deno.test("an operator finds and repairs orders on three boxes and two shards", async () => {

@@ -157,14 +157,20 @@ async function repairRuns(bank: Bank): Promise<void> {
     await bank.send(0, "expenses", { type: "start", key, input: null }, "--operator");
   }
   assertMatch(await bank.send(0, "expenses", { type: "cancel", key: "a" }), /cancelled/);
-  assertMatch(
-    await bank.send(1, "expenses", { type: "workflow.delete" }, "--where", "startedAt>=2020-01-01"),
-    /1 done, 1 refused.*refused b: Cannot delete the run/s,
-  );
+  assertMatch(await bank.send(1, "expenses", { type: "cancel", key: "c" }), /^Cannot cancel/);
+  const deleteOpen = { type: "workflow.delete", key: "b" };
+  assertMatch(await bank.send(1, "expenses", deleteOpen), /^Cannot delete the run/);
+  assertMatch(await bank.send(1, "expenses", deleteOpen, "--json"), /^\{.*"Cannot delete the run/);
+  const all = ["--where", "startedAt>=2020-01-01", "--key", "erase"];
+  const deleteAll = (code: number) =>
+    bank.send(code, "expenses", { type: "workflow.delete" }, ...all);
+  assertMatch(await deleteAll(1), /1 done, 1 refused.*refused b: Cannot delete the run/s);
   assertMatch(
     await bank.send(0, "expenses", { type: "cancel" }, "--where", "status=running"),
     /^1 entity.*1 done.*1 cancelled/s,
   );
+  // The same --key asks the run again, and does not only fetch its stored refusal.
+  assertMatch(await deleteAll(0), /^1 entity.*1 done/s);
 }
 
 async function redoOnce(bank: Bank, client: AgentClient): Promise<void> {
@@ -185,6 +191,8 @@ async function redoOnce(bank: Bank, client: AgentClient): Promise<void> {
   for (const input of [1, 2]) {
     await bank.send(0, "bonuses", { type: "start", key: `b${input}`, input }, "--operator");
   }
+  const other = { type: "start", key: "b1", input: 2 };
+  assertMatch(await bank.send(1, "bonuses", other), /^Cannot start the run: .*another input/);
   await bank.send(0, "bonuses", { type: "go", key: "b1" }, "--operator");
   await untilCredited(1100, 1);
   for (const _ of [1, 2]) assertMatch(await redo(1), /1 done, 1 refused.*unfinished/s);

@@ -134,7 +134,7 @@ Deno.test("after a changed input, a repair charges no order again", async () => 
   await incident.untilAllAskForTickets();
   await incident.deploy("currency");
   incident.provider.isIssuing = true;
-  await incident.run("ovid work grid.json checkout retry --all issue");
+  await incident.run("ovid work grid.json checkout retry --failing issue");
   await incident.until("stuck");
   const refusal = await incident.runNext(1);
   assertMatch(refusal, /^200 runs refused: /m);
@@ -156,10 +156,9 @@ Deno.test("after a wrong result, a repair redoes that step and keeps the charge"
     await incident.runNext(1),
     /^Cannot repair the run: .*\n {2}step 2 \(run charge\).*\n {2}step 3 \(run issue\).*\n.*\n {2}ovid send grid\.json checkout .*"key":"o17"/,
   );
-  // Scripts rely on the output and the exit code of this refusal.
   assertMatch(
-    await incident.run(`ovid send grid.json checkout '{"type":"workflow.delete","key":"o17"}'`),
-    /^run \{"status":"running","error":"Cannot delete the run: /,
+    await incident.run(`ovid send grid.json checkout '{"type":"workflow.delete","key":"o17"}'`, 1),
+    /^Cannot delete the run: /,
   );
   await incident.runNext();
   await incident.checkBooks(1);
