@@ -30,7 +30,7 @@ export interface RunnableGrid {
   readonly grid: Grid;
   /** The definition of each type in it. */
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
-  /** Where the definitions came from. */
+  /** Where the definitions came from. @internal */
   readonly types: Loaded["types"];
   /** The files of the plugins that are composites. */
   readonly serviceFiles?: readonly string[] | undefined;

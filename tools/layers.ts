@@ -149,8 +149,8 @@ function layerOf(path: string): string {
   const layer = folders.at(-1) ?? path.split("/", 1)[0] ?? path;
   if (/^(examples|tests)\b/.test(layer)) return layer;
   if (/_(test|bench)\.ts$/.test(path)) return "tests";
-  // What users import: each mod.ts, and the parts of the topmost one. The version is in deno.json.
-  return path.endsWith("/mod.ts") || ["entry", "deno.json"].includes(layer) ? "mod.ts" : layer;
+  // What users import: each mod.ts. The version is in deno.json.
+  return path.endsWith("/mod.ts") || layer === "deno.json" ? "mod.ts" : layer;
 }
 
 function mayImport(from: string, to: string): boolean {

@@ -2,7 +2,7 @@
 // `--static` skips the tests.
 
 import { readArguments } from "./arguments.ts";
-import { config, projectFiles, ROOT } from "./files.ts";
+import { projectFiles, ROOT } from "./files.ts";
 import { writeModules } from "./manual/blocks.ts";
 import { testTier } from "./run_tests.ts";
 import { runSteps, type Step, withStepRunner } from "./steps.ts";
@@ -14,8 +14,7 @@ export const CHECKS: readonly Step[] = [
   { name: "fmt", args: ["fmt", "--check"] },
   { name: "layers", args: ["run", "-A", "tools/layers.ts"] },
   { name: "tidy", args: ["run", "-A", "tools/tidy.ts"], showsOutput: true },
-  // Everything that users can import has a comment, and refers to no type that they cannot import.
-  { name: "api", args: ["doc", "--lint", ...Object.values(config.exports)] },
+  { name: "api", args: ["run", "-A", "tools/api/main.ts"] },
 ];
 
 /** Whether the gate checks the types of a file. The tests in examples/ count as source, since users copy them. */

@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { Folder } from "../../tests/rigs/boxes.ts";
 import config from "../../deno.json" with { type: "json" };
 import { lockedDependency, mayFit } from "./deno_cache.ts";
-import { needsOf } from "./import.ts";
+import { needsHooks } from "./import.ts";
 import { zodVersion } from "./project.ts";
 import { Resolver } from "./resolver.ts";
 
@@ -134,13 +134,13 @@ Deno.test("lockedDependency() reads versions, aliases and peers of a deno.lock",
   ]);
 });
 
-Deno.test("needsOf() spares a plugin the hooks unless it may import a package", async () => {
+Deno.test("needsHooks() spares a plugin the hooks unless it may import a package", async () => {
   const needs = async (text: string, files: Files = {}) => {
     using folder = new Folder();
     for (const [name, content] of Object.entries(files)) {
       folder.write(name, typeof content === "string" ? content : JSON.stringify(content));
     }
-    return (await needsOf(folder.write("src/a.ts", text))).packages;
+    return await needsHooks(folder.write("src/a.ts", text));
   };
   const usual =
     'import { z } from "zod"; import "node:fs"; import "ovid/sim";\n// Comes from "far".';

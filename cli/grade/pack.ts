@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { strToU8, type Zippable, zipSync } from "fflate";
 import { importGraph } from "../../box/plugins/graph.ts";
-import { needsOf } from "../../box/plugins/import.ts";
+import { needsHooks } from "../../box/plugins/import.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
 import { quote } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
@@ -125,7 +125,7 @@ async function addPackages(files: Zippable, lab: string): Promise<void> {
   const modules: string[] = [];
   for (const path of paths.filter((each) => /\.m?[jt]s$/.test(each))) {
     const isNamed = grids.some((text) => text.includes(`${basename(path)}"`));
-    if (isNamed && (await needsOf(path)).packages) modules.push(path);
+    if (isNamed && await needsHooks(path)) modules.push(path);
   }
   const graph = await importGraph(modules).catch(blameUser);
   if (!needsProject(graph)) return;

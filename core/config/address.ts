@@ -44,8 +44,6 @@ export function readBox(text: string): ReadBox {
  *
  * @example
  * ```ts
- * import { parseBox } from "ovid/grid";
- *
  * parseBox("127.0.00.001:05000"); // 127.0.0.1:5000
  * parseBox("[0:0:0:0:0:0:0:1]:5000"); // [::1]:5000
  * ```

@@ -51,7 +51,7 @@ export interface ParseOptions {
  *
  * @example
  * ```ts
- * import { describeProblem, parseGrid } from "ovid/grid";
+ * import { describeProblem } from "./problem.ts";
  *
  * const text = `{ "1": { "type": "dummy", "box": "127.0.0.1:05000" } }`;
  * const { grid, problems } = parseGrid(text, "grid.json");

@@ -54,7 +54,7 @@ export const noSource: Source = {
  *
  * @example
  * ```ts
- * import { describeProblem, parseGrid } from "ovid/grid";
+ * import { parseGrid } from "./parse.ts";
  *
  * const { problems } = parseGrid(`{ "1": { "type": "dummy", "box": "here" } }`, "grid.json");
  * console.error(problems.map(describeProblem).join("\n"));

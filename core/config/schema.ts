@@ -21,8 +21,6 @@ const natsServer = { type: "string", pattern: natsPattern.source };
  *
  * @example
  * ```ts
- * import { gridSchema } from "ovid/grid";
- *
  * console.log(JSON.stringify(gridSchema([]), null, 2));
  * ```
  */

@@ -4,7 +4,6 @@ import { flowRig } from "../../tests/rigs/flows.ts";
 import { failureOf } from "../messages/failure.ts";
 import { toJsonSchema } from "../schema/schema.ts";
 import { CancelledError, StepFailedError } from "./flow.ts";
-import { historyOf } from "./views.ts";
 
 const done = (output) => ({ status: "done", output });
 const cancelled = { status: "cancelled", error: "it was cancelled" };
@@ -199,10 +198,6 @@ for (const replays of [false, true]) {
     }, { protocol: { news: z.object({ n: z.int() }) } });
     const [{ input }] = run.agent.activities;
     run.finish("a", [1]);
-    assertEquals(historyOf(run.state()), {
-      input: 1,
-      results: [{ kind: "run", name: "a", value: [1] }],
-    });
     run.finish("b");
     assertEquals(run.status(), done([input, [1, 2]]));
     assertEquals(run.agent.published.map(({ event }) => event.n), [1, 2]);

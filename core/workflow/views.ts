@@ -1,4 +1,4 @@
-// Read-only views of a run's state, for operators, checks and activities.
+// Read-only views of a run's state, for operators and checks.
 
 import type { Json } from "../data/data.ts";
 import { statusOfSetAside, statusOfStep } from "../contract/step_entries.ts";
@@ -104,45 +104,6 @@ export function verifyRun(workflow: Workflow, run: Run, key: string): string | u
   return trouble?.divergence && isAtRefusedChild(run, trouble.divergence)
     ? undefined
     : trouble?.message;
-}
-
-/** What {@linkcode historyOf} returns. All values are as they were sent, before parsing. */
-export interface RunHistory {
-  /** The input of the run's start, or of its latest restart. */
-  readonly input: Json | undefined;
-  /** The run's signals and the results of its activities, questions and children, oldest first. */
-  readonly results: readonly {
-    readonly kind: "run" | "ask" | "child" | "signal";
-    readonly name: string;
-    /** The result or the signal's fields; undefined if the step failed. */
-    readonly value: Json | undefined;
-    readonly error?: string;
-  }[];
-}
-
-/**
- * Lets an activity read its run's input and results so far, so that a long history need not be
- * passed as the activity's input: `historyOf(await context.state())`.
- *
- * @throws {TypeError} if the state is not that of a workflow's run.
- */
-export function historyOf(state: unknown): RunHistory {
-  const { beginning, history, steps } = asRun(state);
-  const earlier = steps.filter(({ earlierEnd }) => earlierEnd?.event)
-    .sort((a, b) => (a.earlierEnd?.order ?? 0) - (b.earlierEnd?.order ?? 0))
-    .flatMap((step) => resultOf(step, step.earlierEnd?.event));
-  const later = history.flatMap((event): RunHistory["results"] => {
-    if (event[0] === "signal") return [{ kind: "signal", name: event[2], value: event[3] }];
-    return isStepEnd(event) ? resultOf(steps[event[2]], event) : [];
-  });
-  return { input: beginning?.input, results: [...earlier, ...later] };
-}
-
-function resultOf(step: RunStep | undefined, end: StepEnd | undefined): RunHistory["results"] {
-  if (step === undefined || step.kind === "sleep") return [];
-  const { kind, name } = step;
-  if (end?.[0] === "done") return [{ kind, name, value: end[3] }];
-  return end?.[0] === "failed" ? [{ kind, name, value: undefined, error: end[3] }] : [];
 }
 
 /** @throws {TypeError} if the state is not that of a run. */

@@ -75,7 +75,8 @@ export interface Cast<O extends CastOptions = CastOptions> {
  * @example A cast of one agent, and a story of it.
  * ```ts
  * import { defineAgent, plainGrid } from "ovid";
- * import { defineCast, retell, storyOf } from "ovid/sim";
+ * import { retell } from "./golden.ts";
+ * import { storyOf } from "./story.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const echo = defineAgent({

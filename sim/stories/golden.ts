@@ -39,7 +39,8 @@ const rule = "----";
  *
  * @example A store whose box crashes; the text would normally be in a file.
  * ```ts
- * import { retell, storyOf, kvsCast } from "ovid/sim";
+ * import { kvsCast } from "../scenarios/kvs/cast.ts";
+ * import { storyOf } from "./story.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const text = `# What was answered must not be lost in a crash.

@@ -6,7 +6,7 @@ import type { AgentStatus } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DeviceEvent } from "../../core/contract/devices.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import type { Host } from "../../core/host/host.ts";
+import type { AgentInstance } from "../../core/host/handlers/instance.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { ownAgentsOf, requireStandIns, SimulatedActivities } from "./devices/activities.ts";
@@ -472,7 +472,9 @@ export class World {
   }
 
   /** The state of an agent, read-only; undefined while its box is down. */
-  inspect(agent: string): ReturnType<Host["inspect"]> {
+  inspect(
+    agent: string,
+  ): Pick<AgentInstance, "status" | "state" | "definition" | "tainted"> | undefined {
     return this.hostOf(agent)?.inspect(agent as AgentId);
   }
 

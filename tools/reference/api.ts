@@ -1,5 +1,5 @@
 // The generated parts of docs/reference/api/, a page for each entry point. `deno doc` says what that exports, and where each export is
-// declared. Those that a service uses get a section with their members, and the others one line.
+// declared. Those that a service uses get a section with their members.
 
 import { fromFileUrl } from "@std/path";
 import ts from "typescript";
@@ -54,12 +54,7 @@ async function apiBlocks(
     }
     return sectionOf(name, declaration);
   });
-  const others = [...exported].filter(([name]) => !names.includes(name))
-    .sort(([a], [b]) => a.localeCompare(b, "en"))
-    .map(([name, declaration]) =>
-      `- \`${name}\`: ${oneLine(commentOf(declaration).split("\n\n")[0])}`
-    );
-  return { main: [contents, ...sections].join("\n\n"), others: others.join("\n") };
+  return { main: [contents, ...sections].join("\n\n") };
 }
 
 /** What is used of a symbol in the output of `deno doc --json`. Lines count from 0. */

@@ -16,7 +16,7 @@ const rawCommentOf = (node: ts.Node): string | undefined =>
 
 /** Whether a declaration has a comment that offers it to users. */
 export const isOffered = (node: ts.Node): boolean =>
-  !/@(internal|deprecated|ignore)\b/.test(rawCommentOf(node) ?? "@internal");
+  !/@(internal|ignore)\b/.test(rawCommentOf(node) ?? "@internal");
 
 /**
  * The doc comment of a declaration, with a paragraph for each tag.

@@ -99,18 +99,15 @@ Deno.test("what a sandbox asked for bears its agent's name, and goes to devices 
 Deno.test("a sandbox's ovid has what agents are made of, and it is ovid's own", async () => {
   const files = [
     "contract/activity",
-    "data/data",
     "definitions/define",
     "error",
     "id",
     "random",
-    "schema/schema",
     "contract/retry_after",
     "contract/text",
     "config/composite",
     "workflow/define",
     "workflow/flow",
-    "workflow/views",
   ];
   const modules = { "ovid": ovid, "ovid/grid": grid };
   const core = await Promise.all(files.map((file) => import(`../../../core/${file}.ts`)));

@@ -4,7 +4,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "@std/assert";
-import { nodeTcp, OperationError } from "../../../client/mod.ts";
+import { OperationError } from "../../../client/mod.ts";
+import { nodeTcp } from "../../../transport/node_tcp.ts";
 import { messageOf } from "../../../core/error.ts";
 import { pick, type Random } from "../../../core/random.ts";
 import { Load } from "../../e2e/load.ts";

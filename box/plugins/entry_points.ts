@@ -1,0 +1,44 @@
+// The values that each of Ovid's entry points exports. The loader needs their names without running
+// them, since a box never runs most of that code. A test compares this table with the modules.
+
+/** The names of the exported values, by the specifier of their entry point. */
+export const entryPoints: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    "ovid": `agentId CancelledError defineAgent defineWorkflow NonRetryableError plainGrid
+      randomInteger RetryAfterError rig StepFailedError text World`,
+    "ovid/client": `AgentClient CompactedError GobbyClient GroupClient isTaken KvClient
+      OperationError RefusedError SessionError tls`,
+    "ovid/grid": `applyGrid backupGrid defineService loadGrid OvidError restoreGrid revokeKeys
+      startBox startGrid writeKeys`,
+    "ovid/replicate": `builtInMachines defineMachine makePaxosMember makeVrReplica paxosRules
+      vrRules`,
+    "ovid/sim": `checkActivities defineInvariant defineScenario defineScriptedClient defineStandIn
+      defineWorkload kvModel OperationError rig simulate SimulatedHttp SimulationError`,
+  }).map(([specifier, names]) => [specifier, names.split(/\s+/)]),
+);
+
+/** Whether a name may be one of Ovid's types, which all begin with a capital. */
+export function mayNameType(name: string): boolean {
+  return /^[A-Z]/.test(name) && entryPointOf(name) === undefined;
+}
+
+/** The first entry point that exports a value of this name. */
+function entryPointOf(name: string): string | undefined {
+  return entryPoints.keys().find((specifier) => entryPoints.get(specifier)?.includes(name));
+}
+
+/** How the runtime and the bundler report an import of a name that a module lacks. */
+const missingExport =
+  /'([\w/]+)' does not provide an export named '(\w+)'|No matching export in "host:([\w/]+)" for import "(\w+)"/;
+
+/** What to add to the message of an error, if it says that an entry point lacks a name. */
+export function importAdvice(message: string): string | undefined {
+  const [, specifier = "", name = ""] = missingExport.exec(message)?.filter(Boolean) ?? [];
+  const names = entryPoints.get(specifier);
+  if (names === undefined) return undefined;
+  if (names.includes(name)) return `a sandboxed plugin cannot import ${name}`;
+  const home = entryPointOf(name);
+  return home === undefined
+    ? `no entry point of Ovid exports ${name}; see docs/reference/upgrading.md`
+    : `import ${name} from "${home}"`;
+}
