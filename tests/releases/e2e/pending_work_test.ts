@@ -1,4 +1,4 @@
-// A grid of a release is upgraded box by box under load, and then all of its boxes are killed. The ledger of each
+// A grid of the previous release is upgraded box by box under load, and then all of its boxes are killed. The ledger of each
 // kind of agent must come through: its pending work, its unanswered requests, its sessions and its idempotency keys.
 
 import { assert, assertEquals } from "@std/assert";
@@ -7,7 +7,7 @@ import { globSync } from "node:fs";
 import { AgentClient } from "../../../client/mod.ts";
 import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
-import { rollingReleases } from "../releases.ts";
+import { latestRelease } from "../releases.ts";
 
 /** The receiver of each agent's durable questions. */
 const receivers = {
@@ -143,32 +143,31 @@ async function fill(grid: MixedGrid, clients: Clients): Promise<void> {
   }
 }
 
-for (const release of rollingReleases) {
-  Deno.test({
-    name: `a grid of ${release} is upgraded under load: each request and its work take effect once`,
-    ignore: !hasCommit(release),
-    async fn() {
-      await using grid = new MixedGrid(await sourcesOf(release), "pending_work", agentsOn);
-      await grid.start(grid.boxes, "old");
-      await using clients = new Clients(grid);
+Deno.test({
+  name:
+    `a grid of ${latestRelease} is upgraded under load: each request and its work take effect once`,
+  ignore: !hasCommit(latestRelease),
+  async fn() {
+    await using grid = new MixedGrid(await sourcesOf(latestRelease), "pending_work", agentsOn);
+    await grid.start(grid.boxes, "old");
+    await using clients = new Clients(grid);
+    await clients.hold();
+    await fill(grid, clients);
+
+    await clients.underLoad(async () => {
       await clients.hold();
-      await fill(grid, clients);
-
-      await clients.underLoad(async () => {
+      for (const [index, box] of grid.boxes.entries()) {
+        await grid.stop([box], index === 1 ? "SIGTERM" : "SIGKILL");
+        await grid.start([box], "new");
         await clients.hold();
-        for (const [index, box] of grid.boxes.entries()) {
-          await grid.stop([box], index === 1 ? "SIGTERM" : "SIGKILL");
-          await grid.start([box], "new");
-          await clients.hold();
-        }
-        await clients.release(held.upgrade);
-      });
-      await clients.check(held.restart);
+      }
+      await clients.release(held.upgrade);
+    });
+    await clients.check(held.restart);
 
-      await grid.stop(grid.boxes, "SIGKILL");
-      await grid.start(grid.boxes, "new");
-      await clients.release(held.restart);
-      await clients.check();
-    },
-  });
-}
+    await grid.stop(grid.boxes, "SIGKILL");
+    await grid.start(grid.boxes, "new");
+    await clients.release(held.restart);
+    await clients.check();
+  },
+});

@@ -7,12 +7,14 @@ import type { AgentClient } from "../../../client/mod.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { eventually } from "../../eventually.ts";
 import { storedEntities } from "./stored_entities.ts";
+import type { StoredRepairs } from "./stored_repairs.ts";
 import type { StoredRuns } from "./stored_runs.ts";
 
 /** The running boxes of an archive. */
 export interface Service {
   readonly folder: string;
   readonly runs: StoredRuns;
+  readonly repairs: StoredRepairs;
   clientOf(agent: string): AgentClient;
 }
 

@@ -6,13 +6,12 @@ import { join } from "@std/path";
 import type { AgentClient } from "../../../client/mod.ts";
 import { eventually } from "../../eventually.ts";
 import type { Service } from "./check.ts";
-import { type StoredRepair, storedRepairs } from "./stored_repairs.ts";
-
-const runs = Object.entries(storedRepairs);
+import type { StoredRepair } from "./stored_repairs.ts";
 
 /** Checks that each run is as it was stored, and that the hold and the rate limit still apply. */
 export async function checkRepairsAsStored(service: Service): Promise<void> {
   const client = service.clientOf("repairs");
+  const runs = Object.entries(service.repairs);
   for (const [key, run] of runs) await checkAsStored(client, key, run);
   const { holds, limits } = await client.inspect("ovid.failing", {});
   assertEquals(holds?.map(({ name, pending }) => [name, pending]), [["mail", 1]]);
@@ -23,13 +22,14 @@ export async function checkRepairsAsStored(service: Service): Promise<void> {
 /** Drives all runs to their ends, under deploy 3 and once the sleeps are due. */
 export async function checkRepairsEnd(service: Service): Promise<void> {
   const client = service.clientOf("repairs");
+  const runs = Object.entries(service.repairs);
   // The other runs go on by themselves.
   for (const [key, run] of runs) if (run.after) await checkAsStored(client, key, run);
   assertEquals(effectsOf(service, "held"), []);
   const release = { action: "release", work: "mail", isAll: true } as const;
   assertEquals((await client.inspect("ovid.work", release)).wasHeld, true);
 
-  for (const [key, { after = [], effects, end }] of runs) {
+  for (const [key, { after = [], effects, end, setAside = [] }] of runs) {
     for (const message of after) await client.ask({ ...message, key });
     const { status, output, error } = await eventually(`the end of run "${key}"`, async () => {
       const answer = await client.ask({ type: "status", key });
@@ -38,16 +38,23 @@ export async function checkRepairsEnd(service: Service): Promise<void> {
     assertEquals(effectsOf(service, key), effects.flat(), `the effects of run "${key}"`);
     assertEquals<unknown>(status === "done" ? output : { status, error }, end, `run "${key}"`);
     // A sleep has no effect to count. If one ran again, its first run would stay set aside.
-    const { timeline = [] } = await client.inspect("ovid.entity", { key });
-    assertEquals(timeline.filter(({ status }) => status.includes("set aside")), [], `run "${key}"`);
+    const timeline = await timelineOf(client, key);
+    assertEquals(timeline.filter((step) => step.includes("set aside")), setAside, `run "${key}"`);
   }
+}
+
+async function timelineOf(client: AgentClient, key: string): Promise<string[]> {
+  const { timeline = [] } = await client.inspect("ovid.entity", { key });
+  return timeline.map(({ name, status }) => `${name}: ${status}`);
 }
 
 async function checkAsStored(client: AgentClient, key: string, run: StoredRepair): Promise<void> {
   assertEquals((await client.ask({ type: "status", key })).status, run.status, `run "${key}"`);
-  const { timeline = [] } = await client.inspect("ovid.entity", { key });
-  assertEquals(timeline.map(({ name, status }) => `${name}: ${status}`), run.timeline, key);
-  if (run.attempts) assertMatch(timeline[0]?.detail ?? "", run.attempts);
+  assertEquals(await timelineOf(client, key), run.timeline, key);
+  if (run.attempts) {
+    const { timeline = [] } = await client.inspect("ovid.entity", { key });
+    assertMatch(timeline[0]?.detail ?? "", run.attempts);
+  }
   for (const [id, stored] of Object.entries(run.values ?? {})) {
     const { value } = await client.inspect("ovid.entity", { key, value: id });
     assertEquals(value, stored, `${id} of run "${key}"`);

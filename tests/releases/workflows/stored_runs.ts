@@ -1,9 +1,11 @@
 // The runs in the archives, by their keys: what the release was sent, what a test sends, and what must follow.
 // write.ts has checked each value here against the release itself. project/runs.ts has the programs.
 
+import type { Json } from "../../../core/data/data.ts";
+
 export interface Message {
   readonly type: string;
-  readonly [field: string]: string | number | boolean | Readonly<Record<string, string | number>>;
+  readonly [field: string]: Json;
 }
 
 /** How a run ends: its output if it is done. */

@@ -22,13 +22,15 @@ import {
 import { checkRepairsAsStored, checkRepairsEnd } from "./check_repairs.ts";
 import { hourMs, unblockedAt, writtenAt } from "./project/deploy.ts";
 import { storedEntities } from "./stored_entities.ts";
-import { hasRepairs, storedRepairs } from "./stored_repairs.ts";
+import { hasRepairs, repairsOf } from "./stored_repairs.ts";
 import { runsOf } from "./stored_runs.ts";
 
 const [release = "", given = "", ...wanted] = Deno.args;
 const source = resolve(given);
 const library = await import(toFileUrl(join(source, "client/mod.ts")).href);
 const file = "grid.json";
+/** Only an operator may repair a run. */
+const operator = { name: "test", sendsAll: false };
 const starts = [writtenAt + hourMs, unblockedAt + hourMs] as const;
 
 function gridOf(boxes: readonly string[]): Record<string, object> {
@@ -71,13 +73,13 @@ async function send({ clientOf, runs }: Service, deploy: 1 | 2): Promise<void> {
   );
 }
 
-async function sendRepairs({ clientOf }: Service, deploy: 1 | 2): Promise<void> {
+async function sendRepairs({ clientOf, repairs }: Service, deploy: 1 | 2): Promise<void> {
   const client = clientOf("repairs");
   if (deploy === 1) {
     await client.inspect("ovid.work", { action: "hold", work: "mail", isAll: true });
   }
   await Promise.all(
-    Object.entries(storedRepairs).map(async ([key, { before }]) => {
+    Object.entries(repairs).map(async ([key, { before }]) => {
       for (const message of before[deploy - 1] ?? []) {
         await client.ask({ ...message, key });
         await sleep(3000);
@@ -93,10 +95,11 @@ async function write(name: string): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const [{ folder }, grid, clients] = [released, gridOf(boxes), new Map<string, AgentClient>()];
   const connect = (agent: string, at = boxes): AgentClient =>
-    stack.use(new library.AgentClient({ agent, boxes: at, deadlineMs: 60_000 }));
+    stack.use(new library.AgentClient({ agent, boxes: at, operator, deadlineMs: 60_000 }));
   const service: Service = {
     folder,
     runs: runsOf(release),
+    repairs: repairsOf(release),
     clientOf: (agent) => clients.getOrInsertComputed(agent, connect),
   };
   writeFiles(folder, readFiles(fromFileUrl(new URL("project", import.meta.url))));

@@ -1,4 +1,4 @@
-// A workflow with `recover`, for release 0.5.0 and later. Its input names one of several small programs.
+// A workflow whose runs keep their history, and are repaired. Its input names one of several small programs.
 
 import { defineWorkflow, type FlowOf, type Task } from "ovid";
 import { z } from "zod";
@@ -39,6 +39,9 @@ function* locking(flow: Flow, sleepMs: number): Task<string[]> {
   return results;
 }
 
+/** A step whose arguments change in deploy 2. */
+const charge = (flow: Flow): Task<string> => act(flow, deploy === 1 ? "euros" : "cents");
+
 const programs: Record<string, (flow: Flow) => Task<unknown>> = {
   *done(flow) {
     return [yield* act(flow, "flaky book"), yield* note(flow)];
@@ -51,6 +54,20 @@ const programs: Record<string, (flow: Flow) => Task<unknown>> = {
     // Without `recover`, this error would fail the run.
     if (deploy < 3) throw new Error("a bug");
     return [booked, yield* note(flow), yield* act(flow, "ship")];
+  },
+  *changed(flow) {
+    return [yield* charge(flow), yield* note(flow), yield* act(flow, "ship")];
+  },
+  *declined(flow) {
+    return [yield* act(flow, deploy === 1 ? "failing charge" : "charge"), yield* note(flow)];
+  },
+  /** The arguments of its second step tell whether its clock has moved while it was stuck. */
+  *timed(flow) {
+    const began = flow.wallNow;
+    const charged = yield* charge(flow);
+    if (deploy === 1) throw new TypeError("a bug");
+    const quote = yield* act(flow, flow.wallNow - began >= 3000 ? "late quote" : "early quote");
+    return [charged, quote, yield* note(flow)];
   },
   shortSleep: (flow) => locking(flow, 1),
   longSleep: (flow) => locking(flow, 6 * hourMs),
