@@ -14,10 +14,10 @@ export function hasCommit(release: string): boolean {
   return spawnSync("git", ["-C", projectPath(), "cat-file", "-e", tree]).status === 0;
 }
 
-/** Writes the sources of a release into an existing folder, for a caller that changes them. */
-export async function unpackCommit(release: string, folder: string): Promise<void> {
-  const script = 'git archive --format=tar "$1" | tar -x -C "$2"';
-  await run("sh", ["-c", script, "sh", commitOf(release), folder], { cwd: projectPath() });
+/** Writes the sources of a release, or those below `path`, into an existing folder. */
+export async function unpackCommit(release: string, folder: string, path = "."): Promise<void> {
+  const script = 'git archive --format=tar "$1" "$3" | tar -x -C "$2"';
+  await run("sh", ["-c", script, "sh", commitOf(release), folder, path], { cwd: projectPath() });
 }
 
 /** The folder with the sources of a release. They are compiled already, which no deadline of a test allows for. */

@@ -1,0 +1,25 @@
+// The deliberate breaks since the previous release. Each has the step that CHANGELOG.md gives users,
+// and the edits that this step makes to that release's examples, and to the projects in the archives.
+//
+// An edit that matches nothing fails a test, and so does one that a program does not need. When a
+// release is added, the edits of examples go. Those of archives stay, since the archives do.
+
+/** Replaces text in some files. */
+export interface Edit {
+  /**
+   * A glob: `examples/shop/*.ts` for the examples, or `archives/diary.ts` for that file in the
+   * project of every archive. No edit reaches an archive's data.
+   */
+  readonly files: string;
+  /** Each occurrence is replaced. A pattern needs the flag `g`. */
+  readonly find: string | RegExp;
+  /** As for `String.prototype.replaceAll`. */
+  readonly replace: string;
+}
+
+export interface Break {
+  readonly step: string;
+  readonly edits: readonly Edit[];
+}
+
+export const breaks: readonly Break[] = [];
