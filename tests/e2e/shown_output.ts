@@ -6,11 +6,11 @@ import { assert } from "@std/assert";
 /** What varies. Each pattern is narrow, so that a wrong total, exit code or word still fails. */
 const varying: readonly RegExp[] = [
   // The figures in a box's row of `ovid status`, and the box that leads a group.
-  /(?<=^[\d.]+:\d+ )\d+\.\d+\.\d+(?: [\d./]+(?: ?(?:[kMGT]?B|ms|[smh]))?)+$/g,
+  /(?<=^[\d.]+:\d+ )\d+\.\d+\.\d+(?: -| [\d./]+(?: ?(?:[kMGTP]?B|ms|[smhd]))?)+$/g,
   /\d+(?= leads,)/g,
   // Times of day and durations. Simulated times have three decimals, and do not vary.
   /\b\d\d:\d\d:\d\d\.\d+/g,
-  /(?<![\d.])\d+(?:\.\d)? ?m?s\b/g,
+  /(?<![\w.])\d+(?:\.\d)? ?m?s\b/g,
   // The hashes of grids and of simulations.
   /\b(?:[\da-f]{8}){1,2}\b/g,
   // The id of a piece of work, and where it is between its attempts.
@@ -28,10 +28,18 @@ const varying: readonly RegExp[] = [
   /(?<=^down: )(?:none|cat|dog|cat, dog|dog, cat)(?=;)|(?<=suspicions so far: )\d+/g,
 ];
 
-/** The width of a column depends on its values, so the spaces between columns count as one. */
+/**
+ * Replaces each stretch of characters that the patterns match by one `#`. All patterns see the same
+ * text, since a random value can contain what another pattern matches: an id may end in `-3s`.
+ */
 function masked(line: string): string {
+  // The width of a column depends on its values, so the spaces between columns count as one.
   const narrow = line.replace(/(?<=\S) +/g, " ");
-  return varying.reduce((text, pattern) => text.replace(pattern, "#"), narrow);
+  const characters = narrow.split("");
+  for (const { 0: match, index } of varying.flatMap((pattern) => [...narrow.matchAll(pattern)])) {
+    characters.fill("#", index, index + match.length);
+  }
+  return characters.join("").replace(/#+/g, "#");
 }
 
 /** Whether a page that shows `shown` is right. A line that is only `...` stands for any lines. */
