@@ -24,7 +24,7 @@ const name = "secret";
 const ownerOnly = { mode: 0o600 };
 
 /**
- * The secret in the folder of a grid, if any. Releases use the whole text, so the checksum is in a second file.
+ * The secret in the folder of a grid, if any. The whole text is the secret, so the checksum is in a second file.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
@@ -34,7 +34,7 @@ export function readSecret(folder: string): Content<string> | undefined {
     "Stop all boxes of the grid, delete it, and start them with ovid box GRID, which draws a new one";
   const found = readWithSumFile(path, advice);
   if (found === undefined || found.isChecked) return found;
-  // A full disk may have left an empty file to an earlier version.
+  // A full disk may have left an empty file without a checksum.
   if (found.value === "") return undefined;
   if (/^[\da-f]{64}$/.test(found.value)) return found;
   throw damaged(path, advice);
@@ -66,7 +66,7 @@ function secretOf(grid: Grid): Content<string> | undefined {
 }
 
 /**
- * The secret for a box, if there is one. That of a release gets its checksum here.
+ * The secret for a box, if there is one. One without a checksum gets it here.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
