@@ -136,8 +136,7 @@ export function writeDockerFiles(gridFile: string): string[] {
   }
   for (const [name, unedited] of dockerFiles("grid.json")) {
     const path = join(folder, name);
-    const released = unedited.replace(backupRules, "");
-    if (exists(path) && ![unedited, released].includes(textOf(path))) {
+    if (exists(path) && textOf(path) !== unedited) {
       throw refuse(`${path} is there already; move it away`);
     }
   }

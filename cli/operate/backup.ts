@@ -3,7 +3,7 @@
 import { backupGrid } from "../../admin/backup/backup.ts";
 import { checkGridFile } from "../../admin/load.ts";
 import { printable } from "../../core/text/escape.ts";
-import { excludeNewBackup } from "../export/exclude_backups.ts";
+import { checkNewBackup } from "../export/exposed_backups.ts";
 import { clientFlags, readReach, withBoxesOfAt } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
@@ -59,7 +59,7 @@ With certificates, the client must have the right to control.`,
       waitMs,
       onProgress: printError,
     };
-    for (const note of excludeNewBackup(name)) printError(printable(`ovid: ${note}`));
+    for (const note of checkNewBackup(name)) printError(printable(`ovid: ${note}`));
     const backUp = (signal: AbortSignal) => backupGrid(checked, name, { ...options, signal });
     if (everyMs === undefined) {
       await untilStopped(backUp);
