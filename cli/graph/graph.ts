@@ -6,7 +6,7 @@ import type { Draft } from "../../core/config/draft.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { isPartOf } from "../../core/grid/parts.ts";
-import { type Call, type Command, exitCodes, UsageError, warnIgnored } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { graphMermaid } from "./mermaid.ts";
 import { graphOf, type GridGraph, type Spread } from "./model.ts";
@@ -24,6 +24,7 @@ Plugins are not loaded, so none of their code runs.
 An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxes and ${pictureLimits.arrows} arrows; --mermaid and --json have no limit.`,
   operands: [1, 1],
   hasDefaultGrid: true,
+  alternatives: [["json", "mermaid"]],
   flags: {
     "--out FILE": "Output file; default: standard output",
     "--mermaid": "Write a Mermaid flowchart instead of an SVG",
@@ -36,7 +37,6 @@ An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxe
   },
   async run(call) {
     const [path = ""] = call.operands;
-    if (call.has("json") && call.has("mermaid")) warnIgnored("mermaid", "beside --json");
     const graph = await readGraph(path, call);
     const text = call.has("json")
       ? `${JSON.stringify(graph, undefined, 2)}\n`

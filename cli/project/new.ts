@@ -198,11 +198,10 @@ servers of a chatroom, in any language; with --agents, they write agents, and si
 Existing files are never overwritten: exit code 2.`,
   words: [...writers.keys()],
   operands: [2, 2],
-  alternatives: [["typed", "text", "agents"]],
+  alternatives: [["text", "agents"]],
   flags: {
     "--add": "Add the service to the project that is here, in place of writing a new project",
-    "--typed": "An agent with typed messages; the default",
-    "--text": "An agent that speaks text at numbered ports",
+    "--text": "An agent that speaks text at numbered ports, in place of typed messages",
     "--agents": "A lab with a skeleton, a solution and a simulation of agents",
     "--into FOLDER": "Output folder; default: this folder",
   },
@@ -229,7 +228,7 @@ Existing files are never overwritten: exit code 2.`,
 };
 
 async function newService(path: string, call: Call): Promise<string[]> {
-  refuseFlags(call, ["typed", "text", "agents"], "for a service");
+  refuseFlags(call, ["text", "agents"], "for a service");
   const folder = isAbsolute(path) ? path : join(call.value("into") ?? ".", path);
   if (exists(join(folder, "package.json"))) {
     const cannot = `Cannot write service ${basename(resolve(folder))}`;
@@ -261,9 +260,7 @@ function requireServiceName(name: string): void {
 
 async function newLab(name: string, call: Call): Promise<string[]> {
   refuseFlags(call, ["add"], "for a lab. It applies only to a service");
-  if (call.has("typed") || call.has("text")) {
-    throw new UsageError("Cannot use --typed or --text for a lab. They apply only to an agent");
-  }
+  refuseFlags(call, ["text"], "for a lab. It applies only to an agent");
   const folder = isAbsolute(name) ? name : join(call.value("into") ?? ".", name);
   const ofAgents = call.has("agents");
   const files = await writeLab(folder, ofAgents ? agentLab : serverLab);

@@ -86,6 +86,8 @@ export interface Command {
   readonly alternatives?: readonly (readonly string[])[];
   /** Flags that may be given several times. Their values are joined with commas. */
   readonly repeatable?: readonly string[];
+  /** Whether the last value of any other repeated flag counts, as in a program that it imitates. */
+  readonly takesLastValue?: boolean;
   run(call: Call): Promise<number>;
 }
 
@@ -127,14 +129,6 @@ export function givenByUser<T>(read: () => T): T {
   } catch (error) {
     return blameUser(error);
   }
-}
-
-/**
- * Warns that a flag has no effect. It is for uses that an earlier release accepted, which must not
- * become errors.
- */
-export function warnIgnored(flag: string, where: string): void {
-  printError(`ovid: warning: --${flag} has no effect ${where}`);
 }
 
 /** A grid that cannot run, with its problems in the message: exit code 3. */
@@ -205,21 +199,25 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
     /^(--_(=|$)|-[^-])/s.test(arg) && !Object.hasOwn(aliases, arg.slice(1))
   );
   if (own !== undefined) throw unknownFlag(own, flags);
-  const parsed = parseArgs(spelled, {
+  const valued = flags.filter((flag) => flag.value !== undefined).map((flag) => flag.name);
+  const collected = parseArgs(spelled, {
     boolean: flags.filter((flag) => flag.value === undefined).map((flag) => flag.name),
-    string: [...flags.filter((flag) => flag.value !== undefined).map((flag) => flag.name), "_"],
+    string: [...valued, "_"],
     alias: aliases,
-    collect: command.repeatable ?? [],
+    collect: valued,
     unknown: (arg, key) => {
       if (key === undefined) return true;
       unknown.push(arg);
       return false;
     },
   });
-  if (parsed.help === true) return undefined;
+  if (collected.help === true) return undefined;
   const [first] = unknown;
   if (first !== undefined) throw unknownFlag(first, flags);
-  warnOfRepeats(command, spelled, flags, aliases);
+  const parsed: Record<string, unknown> = { ...collected };
+  for (const flag of valued.filter((flag) => !command.repeatable?.includes(flag))) {
+    parsed[flag] = soleValue(command, flag, [parsed[flag] ?? []].flat().map(String));
+  }
   for (const group of command.alternatives ?? []) {
     const [one, other] = group.filter((flag) =>
       [parsed[flag] ?? []].flat().some((value) => value !== false)
@@ -227,7 +225,7 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
     if (other === undefined) continue;
     throw new UsageError(`Cannot use --${one} with --${other}. Leave out one of them`);
   }
-  const operands = parsed._.map(String);
+  const operands = collected._.map(String);
   const [least, most] = command.operands;
   const lacksGrid = operands.length === least - 1 && !operands[0]?.endsWith(".json");
   const grid = command.hasDefaultGrid && lacksGrid ? defaultGrid() : undefined;
@@ -260,21 +258,11 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   };
 }
 
-/** Warns of a repeated flag, since the parser keeps only its last value. */
-function warnOfRepeats(
-  command: Usage,
-  spelled: readonly string[],
-  flags: readonly Flag[],
-  aliases: Readonly<Record<string, string>>,
-): void {
-  const valued = flagsOf(spelled).flatMap((arg) => {
-    const name = /^--?([^=]+)/.exec(arg)?.[1] ?? "";
-    const flag = flags.find((each) => each.name === name || each.name === aliases[name]);
-    return flag?.value === undefined ? [] : [flag.name];
-  });
-  for (const name of new Set(valued.filter((name, index) => valued.indexOf(name) !== index))) {
-    if (!command.repeatable?.includes(name)) warnIgnored(name, "before its last use");
-  }
+/** The only value of a flag that is not repeatable; undefined if the flag was not given. */
+function soleValue(command: Usage, flag: string, values: readonly string[]): string | undefined {
+  if (new Set(values).size <= 1 || command.takesLastValue) return values.at(-1);
+  const given = values.map((value) => JSON.stringify(value)).join(" and ");
+  throw new UsageError(`Cannot use --${flag} with ${given}. Give it only once`);
 }
 
 /**

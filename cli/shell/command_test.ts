@@ -19,15 +19,15 @@ Deno.test("parseCall: reads flags with one dash as Go's programs write them", ()
   assertEquals(parseCall(command, ["--", "-h_"])?.operands, ["-h_"]);
 });
 
-Deno.test("parseCall: refuses a flag that another one would replace, and warns of one given twice", () => {
+Deno.test("parseCall: refuses a flag that another one would replace, or that has two values", () => {
   const either = { ...command, alternatives: [["runs", "debug"]] };
   assertEquals(parseCall(either, ["--runs", "5"])?.value("runs"), "5");
   const fault = "Cannot use --runs with --debug. Leave out one of them";
   assertThrows(() => parseCall(either, ["--debug", "--runs=5"]), UsageError, fault);
-  const twice = warningsOf(() => {
-    assertEquals(parseCall(command, ["-runs=5", "--runs", "6"])?.value("runs"), "6");
-  });
-  assertEquals(twice, ["ovid: warning: --runs has no effect before its last use"]);
+  const twice = ["-runs=5", "--runs", "6"];
+  assertThrows(() => parseCall(command, twice), UsageError, 'Cannot use --runs with "5" and "6"');
+  assertEquals(parseCall({ ...command, takesLastValue: true }, twice)?.value("runs"), "6");
+  assertEquals(parseCall(command, ["--runs=5", "--runs=5"])?.value("runs"), "5");
   assertEquals(parseCall(command, ["--runs=5", "--", "--runs=6"])?.value("runs"), "5");
 });
 

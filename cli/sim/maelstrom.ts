@@ -39,6 +39,7 @@ ended or broke the protocol, or the history is too hard to judge, 2 wrong usage.
   flags,
   aliases: { w: "workload", n: "node" },
   repeatable: ["node"],
+  takesLastValue: true,
   examples: {
     "ovid maelstrom -w broadcast --bin examples/maelstrom/broadcast.js --time-limit 5":
       "Checks that messages reach all nodes",

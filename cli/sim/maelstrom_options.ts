@@ -23,7 +23,6 @@ import {
   givenFlags,
   readChoice,
   UsageError,
-  warnIgnored,
 } from "../shell/command.ts";
 import { readText } from "../shell/files.ts";
 import { isProgram } from "../shell/guarded_command.ts";
@@ -136,6 +135,11 @@ export async function readOptions(call: Call): Promise<Options> {
   };
   warnOfIdleFlags(call, name, options);
   return options;
+}
+
+/** Only warns, so that a command line that Maelstrom accepts also runs here. */
+function warnIgnored(flag: string, where: string): void {
+  printError(`ovid: warning: --${flag} has no effect ${where}`);
 }
 
 function warnOfIdleFlags(call: Call, workload: string, { latency }: Options): void {

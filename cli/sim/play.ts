@@ -3,7 +3,7 @@
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import { importsForPage } from "../../box/plugins/bundled_imports.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
-import { type Call, type Command, exitCodes, readSeed, refuseFlags } from "../shell/command.ts";
+import { type Call, type Command, exitCodes, readSeed } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { findScenario } from "./call.ts";
@@ -22,6 +22,7 @@ export const command: Command = {
     `Prints the address of a page on this machine. The simulation runs in the page itself, in slow motion: kill boxes,
 cut links, take disks, and see what the clients are told. You can undo every step, and the page shows a command that
 repeats the run. Load the page again after you have changed an agent.
+Plugins run in your browser and in this program, and never in a sandbox.
 
 Without SEED, the only faults are yours. With SEED, the run also has the faults of that seed, as in ovid sim.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys()],
@@ -30,7 +31,6 @@ Without SEED, the only faults are yours. With SEED, the run also has the faults 
   flags: {
     ...pageFlag,
     "--file FILE": "Write the page to FILE, which needs no server, and end",
-    "--sandbox": "Not supported: simulated plugins run in your browser, and in this program",
   },
   examples: {
     "ovid play vr": { doc: "Kill the primary of a replicated store", serves: "http://" },
@@ -38,7 +38,6 @@ Without SEED, the only faults are yours. With SEED, the run also has the faults 
       "A page to send to somebody",
   },
   async run(call) {
-    refuseFlags(call, ["sandbox"], "in a page");
     const [name = "", seed] = call.operands;
     if (seed !== undefined) readSeed(seed);
     // Load the scenario once, so that its errors appear before a browser asks for the page.

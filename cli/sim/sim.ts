@@ -23,12 +23,10 @@ import {
   type Command,
   drawSeed,
   exitCodes,
-  givenFlags,
   readSeed,
   refuseFlags,
   UsageError,
   verdictCodes,
-  warnIgnored,
 } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
 import { runBatch, serveSeeds } from "./batch.ts";
@@ -72,6 +70,7 @@ export const command: Command = {
     `\`ovid sim grid.json --runs 100\` tests your own service with generated clients, crashes and lost messages. The grid
 file may name invariants and a workload under "simulation": see docs/testing/simulation.md. The seed, an unsigned 64-bit
 number, decides everything in a run, on every machine. Without SEED, a random one is used and printed.
+Plugins run in this program, with your permissions, and never in a sandbox.
 
 SCENARIO is a module with \`export default defineScenario({ ... })\`, or a built-in one:
 ${scenarioList.join("\n")}
@@ -123,7 +122,6 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--mermaid": "Print the drawing as Mermaid text, and nothing else",
     "--json": "Print the results as JSON, one line per seed",
     ...changeFlags,
-    "--sandbox": "Not supported: simulated plugins run in this program, with your permissions",
     // Hidden: makes this process a worker, which reads one seed per line from standard input.
     "--worker": "",
     // Hidden: the worker also reports which source lines its runs reach.
@@ -149,18 +147,14 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
   },
   async run(call) {
     const [name = "", seed = call.value("seed")] = call.operands;
-    refuseFlags(call, ["sandbox"], "in a simulation, whose steps cannot wait for another process");
     const from = readOrigin(call);
     if (name === "compare") {
-      refuseFlags(
-        call,
-        ["from", "apply-to", "fail-on-untested", "accept-untested"],
-        "in a comparison",
-      );
-      for (const flag of givenFlags(call, notCompared)) warnIgnored(flag, "in a comparison");
+      refuseFlags(call, notCompared, "in a comparison");
       return runComparison(call);
     }
-    if ((call.value("seed") ?? seed) !== seed) warnIgnored("seed", `beside the seed ${seed}`);
+    if ((call.value("seed") ?? seed) !== seed) {
+      throw new UsageError(`Cannot use --seed beside the seed ${seed}. Leave out one of them`);
+    }
     if (call.operands.length > 2) {
       throw new UsageError(
         `Cannot use ${call.operands[2]} as a second seed. For several seeds, add --runs N`,
@@ -231,8 +225,12 @@ function countOptions({ scenario }: Batch, call: Call): CountOptions {
   return { scenario, askForAll: showsAllCounts(call) ? undefined : "add --counts" };
 }
 
-/** The flags that `ovid sim compare` ignores, with a warning. */
+/** The flags that `ovid sim compare` refuses. */
 const notCompared = [
+  "from",
+  "apply-to",
+  "fail-on-untested",
+  "accept-untested",
   "seconds",
   "guided",
   "until-failure",

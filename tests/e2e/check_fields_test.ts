@@ -57,9 +57,10 @@ Deno.test("ovid check --data counts each entity of replicated shards once, by fi
     "reset",
     4,
   ]]);
-  const accepted = await check(0, omitting, "copy", "--accept-loss", "it:owner,other:owner");
+  const accepted = await check(0, omitting, "copy", "--accept-loss", "it:owner");
   assertStringIncludes(accepted, ", ...), accepted");
-  assertStringIncludes(accepted, '--accept-loss has no effect on "other:owner"');
+  const needless = await check(2, omitting, "copy", "--accept-loss", "it:owner,other:owner");
+  assertStringIncludes(needless, 'Cannot use --accept-loss on "other:owner"');
   assertStringIncludes(await check(0, right, "copy"), "none gains a default or loses a value");
 });
 

@@ -206,7 +206,7 @@ Deno.test("where there can be no sandbox, --sandbox is refused, and a built-in t
     ]]
   ) {
     const { code, stderr } = await ovid([...args, "--sandbox"]);
-    assertEquals([code, stderr.includes("Cannot use --sandbox")], [2, true], stderr);
+    assertEquals([code, /(Cannot use|Unknown flag) --sandbox/.test(stderr)], [2, true], stderr);
   }
   await using workshop = new Workshop({ type: "dummy", sandbox: true }, "");
   const { code, stderr } = await ovid(["check", workshop.grid]);

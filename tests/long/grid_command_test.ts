@@ -62,10 +62,12 @@ class Folder implements Disposable {
   }
 }
 
+const flagsOf = (kind: string): string[] => kind === "text" ? ["--text"] : [];
+
 for (const kind of ["typed", "text"]) {
-  Deno.test(`ovid new agent --${kind}: what it writes passes as it is written`, async () => {
+  Deno.test(`ovid new agent, ${kind}: what it writes passes as it is written`, async () => {
     using folder = new Folder({ sources: true });
-    const written = await folder.ovid("new", "agent", "mine", `--${kind}`);
+    const written = await folder.ovid("new", "agent", "mine", ...flagsOf(kind));
     assertEquals([written.code, written.err], [0, ""]);
     const files = [...Deno.readDirSync(folder.path)].map(({ name }) => name).sort();
     const sources = ["mine.json", "mine.ts", "mine_invariant.ts", "mine_test.ts"];
@@ -111,7 +113,7 @@ for (const kind of ["typed", "text"]) {
 Deno.test("ovid new agent: the types of both kinds are right with the generated deno.json", async () => {
   using folder = new Folder({ sources: true });
   const kinds = ["typed", "text"];
-  for (const kind of kinds) await folder.ovid("new", "agent", kind, `--${kind}`);
+  for (const kind of kinds) await folder.ovid("new", "agent", kind, ...flagsOf(kind));
   const files = kinds.flatMap((kind) => [`${kind}.ts`, `${kind}_invariant.ts`, `${kind}_test.ts`]);
   const { code, out, err } = await deno(folder.path, "check", ...files);
   assertEquals(code, 0, out + err);
@@ -128,7 +130,7 @@ Deno.test("ovid new agent: never overwrites, takes no wrong names, and writes wh
     [["new", "agent", "x/"], 'Cannot name an agent "x/", expected a to z'],
     [["new", "agent", "x_test"], 'Cannot name an agent "x_test"'],
     [["new", "agnt", "x"], "Did you mean agent"],
-    [["new", "agent", "x", "--text", "--typed"], "Leave out one of them"],
+    [["new", "agent", "x", "--text", "--agents"], "Leave out one of them"],
     [["new", "agent"], "expected service|agent|lab NAME"],
     [["new", "service", "My Shop"], 'Cannot name a service "My Shop", expected'],
     [["new", "service", "web"], "the project needs that name"],

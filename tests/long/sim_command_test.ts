@@ -60,15 +60,15 @@ Deno.test("ovid sim: a wrong seed, scenario or size is exit 2, and the error say
   assertEquals((await sim("kvs", "18446744073709551615")).code, 0);
 });
 
-Deno.test("ovid sim takes --seed, and warns of flags that have no effect", async () => {
+Deno.test("ovid sim takes --seed, and refuses flags that have no effect", async () => {
   const flag = await sim("kvs", "--seed", "7", "--json");
   assertEquals([flag.code, JSON.parse(flag.out).seed, flag.err], [0, "7", ""]);
-  const both = await sim("kvs", "1", "--seed", "7", "--json", "--mermaid");
-  assertEquals([both.code, JSON.parse(both.out.split("\n")[0] ?? "").seed], [0, "1"]);
-  assertStringIncludes(both.err, "--seed has no effect beside the seed 1");
+  const both = await sim("kvs", "1", "--seed", "7");
+  assertEquals(both.code, 2);
+  assertStringIncludes(both.err, "Cannot use --seed beside the seed 1");
   const compared = await sim("compare", "vr", "--seed", "1", "--shrink");
-  assertEquals(compared.code, 0);
-  assertStringIncludes(compared.err, "--shrink has no effect in a comparison");
+  assertEquals(compared.code, 2);
+  assertStringIncludes(compared.err, "Cannot use --shrink in a comparison");
 });
 
 Deno.test("ovid sim --runs: a batch is the same on one process and on two", async () => {
