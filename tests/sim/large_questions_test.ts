@@ -1,8 +1,8 @@
 // Questions and answers have the same limit of size wherever their agents are. Within one box, a
 // larger one only causes a warning.
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { defineAgent } from "ovid";
+import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { defineAgent, defineWorkflow } from "ovid";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
@@ -83,13 +83,33 @@ Deno.test("agents of one box exchange larger values, with a warning for each", (
   assertEquals(notes.filter((event) => event === largeValueEvent).length, 2);
 });
 
-Deno.test("an activity runs with an input above the limit, with a warning", () => {
-  const { notes } = rig(defineAgent({
+const activities = { send: { input: z.string(), output: z.null() } };
+
+Deno.test("an activity's input above the limit fails its step", () => {
+  const start = (length: number) =>
+    rig(defineAgent({
+      type: "sender",
+      protocol: {},
+      activities,
+      start: (_, ctx) => void ctx.run("send", "x".repeat(length)),
+      on: {},
+    }));
+  // The quotes count too.
+  start(valueBytesMax - 2);
+  assertThrows(() => start(valueBytesMax - 1), Error, "Cannot run send, whose input is too large");
+});
+
+Deno.test("a run is stuck at an activity whose input is above the limit", () => {
+  const agent = rig(defineWorkflow({
     type: "sender",
-    protocol: {},
-    activities: { send: { input: z.string(), output: z.null() } },
-    start: (_, ctx) => void ctx.run("send", "x".repeat(valueBytesMax)),
-    on: {},
+    input: z.null(),
+    output: z.null(),
+    activities,
+    *run(flow) {
+      return yield* flow.run("send", "x".repeat(valueBytesMax));
+    },
   }));
-  assertEquals(notes.filter(({ event }) => event === largeValueEvent).length, 1);
+  const { answer } = agent.request("ann", { type: "start", key: "k", input: null });
+  assertEquals(answer?.status, "stuck");
+  assertStringIncludes(String(answer?.error), "whose input is too large");
 });
