@@ -133,7 +133,6 @@ Deno.test("an activity that throws fails only itself", async () => {
     [throwing({ status: 503 }), '{"status":503}', 2],
     [throwing(cyclic), "it threw a value that cannot be shown", 2],
     [() => Promise.reject(new NonRetryableError("no such card")), "no such card", 1],
-    [throwing(Object.assign(new Error("a copy"), { name: "NonRetryableError" })), "a copy", 1],
   ];
   for (const [code, error, attempts] of cases) {
     let calls = 0;

@@ -1,5 +1,5 @@
-// Small files with a CRC-32C checksum. Earlier releases read some of these files in the folders of
-// other boxes, so each checksum is in a place that those releases ignore:
+// Small files with a CRC-32C checksum. The format of each file fixes where its checksum is, which is
+// a place that a reader of the same file without a checksum ignores:
 //
 //   in the first line    ovid grid 1 5d0f3a1c
 //   in a line of JSON    {"checksum":"5d0f3a1c",...}
@@ -34,7 +34,7 @@ export interface Content<T> {
   readonly isChecked: boolean;
 }
 
-/** What a read does with an intact file that an earlier release wrote without a checksum. */
+/** What a read does with an intact file of format 3 or below, which has no checksum. */
 export type Unchecked = "keep" | "addChecksum";
 
 /** Decodes one kind of file. Both functions return undefined for a text that they do not accept. */
@@ -111,7 +111,7 @@ export function writeCheckedJson(format: FormatName, path: string, fields: objec
 /**
  * Reads what {@linkcode writeCheckedJson} writes, or the same without a checksum.
  *
- * @param isReleased Whether an earlier release could have written these fields without a checksum.
+ * @param isReleased Whether a file without a checksum may have these fields.
  * Must reject unknown keys.
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

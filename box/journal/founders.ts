@@ -17,7 +17,7 @@ const fileName = "founders";
 
 /**
  * A founder's first start: the wall-clock time, and a unique name. If its data come from a restore
- * or an earlier release, the mark has no name, and the founder began at or before `at`.
+ * or predate these marks, the mark has no name, and the founder began at or before `at`.
  */
 type Mark = { readonly at: number; readonly name?: string };
 

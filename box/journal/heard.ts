@@ -24,8 +24,8 @@ function write(folder: string, replicas: readonly AgentId[]): void {
 }
 
 /**
- * The remote replicas that the replicas in the journal `folder` have heard from. Earlier releases
- * read the checksum in the first line as one more replica, which no grid has.
+ * The remote replicas that the replicas in the journal `folder` have heard from. The first line
+ * is the checksum.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

@@ -3,8 +3,7 @@
 //
 //   AGENT 999999999999999 {"ovid.kept":{"version":1,"records":2}}  STATE  records  "RECORD"  "RECORD"
 //
-// Earlier releases preserve such a line too. The high version stops them from reading it as a
-// state.
+// The high version keeps any code from reading such a line as a state.
 
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import {

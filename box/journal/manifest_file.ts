@@ -1,5 +1,5 @@
-// Encodes and decodes agents.json. Earlier releases read every key but the version as an agent, so
-// the checksum is stored in the form of an agent that has left, which they ignore.
+// Encodes and decodes agents.json. Every key but the version stands for an agent, so the checksum
+// is stored in the form of an agent that has left.
 
 import { join } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -17,7 +17,7 @@ export type Manifest = { readonly [agent: string]: Writer };
 export interface Writer {
   readonly type: string;
   readonly version: number;
-  /** For a replica, the type of the agent that it replicates. Older releases did not write this. */
+  /** For a replica, the type of the agent that it replicates. An older file lacks it. */
   readonly of?: string;
   /** Whether the box has run without this agent since the data were written. */
   readonly left?: boolean;
@@ -26,8 +26,8 @@ export interface Writer {
 }
 
 /**
- * Puts the format into the type's name, so that release 0.1.0 refuses that agent. Raising the
- * file's version instead would also stop the 0.1.0 boxes that only read it in a neighbour's folder.
+ * Puts the format into the type's name, so that a box that does not know it refuses that agent.
+ * Raising the file's version instead would also stop a box that only reads a neighbour's folder.
  */
 export function encodeWriter({ format, ...writer }: Writer): Writer {
   if (format === undefined) return writer;

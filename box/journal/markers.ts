@@ -1,6 +1,5 @@
-// The version markers of the small files that Ovid stores. A file without a marker is from an
-// earlier release, and counts as version 1. Each marker is written so that those releases ignore
-// it.
+// The version markers of the small files that Ovid stores. A file without a marker counts as
+// version 1.
 
 import { OvidError } from "../../core/error.ts";
 

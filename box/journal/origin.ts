@@ -26,13 +26,12 @@ export function drawRestoreName(): string {
   return `${markerOf("restored")} ${crypto.randomUUID()}`;
 }
 
-/** Matches the restore names that earlier releases generated. */
+/** Matches the restore names that are stored without a checksum. */
 const releasedName = /^(ovid restored 1 )?[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /**
- * The name of the restore that the data in the journal `folder` come from, if any. Earlier releases
- * read the whole file as the name, even in another box's folder, so the checksum is in a second
- * file.
+ * The name of the restore that the data in the journal `folder` come from, if any. The whole file
+ * is the name, so the checksum is in a second file.
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */

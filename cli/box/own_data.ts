@@ -1,5 +1,5 @@
-// `ovid export` makes each box check that its volume is its own. It uses an environment variable
-// and not a flag, so that exported files also work with an image of an earlier Ovid.
+// `ovid export` makes each box check that its volume is its own. The exported files ask for that
+// by an environment variable.
 
 /** With the value `true`, a box checks and marks its data folder. */
 export const ownDataVariable = "OVID_OWN_DATA";

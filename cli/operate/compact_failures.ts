@@ -10,8 +10,7 @@ const reasons: Readonly<Record<Verdict, string>> = {
   erased: "abandoned when the entity was deleted",
   outlives: "begun by the step that deleted the entity, or by work that went on after it",
   inUse: "of a deleted entity whose key is in use again",
-  unknown:
-    "of a deleted entity; a release before 0.6.0 did not record whether the deleting step began it",
+  unknown: "of a deleted entity; its record does not say whether the deleting step began it",
   notAbandoned: "not abandoned by a deletion",
 };
 

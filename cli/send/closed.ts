@@ -3,9 +3,6 @@
 import { describeClosed } from "../../core/messages/operator.ts";
 
 /** An extra line of advice for the error; empty if the box refused for another reason. */
-export function adviceIfClosed(type: string, reason: unknown, sendsAll = false): string {
-  if (reason !== describeClosed(type)) return "";
-  return sendsAll
-    ? "\nThe box runs a release of Ovid that does not know --operator; upgrade it"
-    : "\nAn operator can send it with --operator";
+export function adviceIfClosed(type: string, reason: unknown): string {
+  return reason === describeClosed(type) ? "\nAn operator can send it with --operator" : "";
 }

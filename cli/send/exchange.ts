@@ -199,7 +199,7 @@ function identify({ client, message, kind, key: given, isById }: RepeatedQuestio
 }
 
 function errorOf(
-  { id, message: { type }, kind, refusal, key, isById, client, operator }: RepeatedQuestion,
+  { id, message: { type }, kind, refusal, key, isById, client }: RepeatedQuestion,
   failure: AnyMessage,
   sent: number,
   advice: string,
@@ -210,7 +210,7 @@ function errorOf(
   const { certain, code, message } = errorOfFailure(id, asked, failure);
   if (code === "invalid" && certain && refusal !== undefined) return refusal;
   const isFinal = certain || code === "tooOld" || code === "tooLarge" || code === "deleted";
-  const closed = adviceIfClosed(type, failure.why, operator?.sendsAll);
+  const closed = adviceIfClosed(type, failure.why);
   return new Error(`Agent ${printable(message)}${isFinal ? "" : advice}${closed}`);
 }
 

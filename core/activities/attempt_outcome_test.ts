@@ -1,16 +1,13 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
-import { isNonRetryable, NonRetryableError } from "../contract/activity.ts";
+import { NonRetryableError } from "../contract/activity.ts";
 import { messageWithCause, outcomeOfThrow, outcomeWith } from "./attempt_outcome.ts";
 
 Deno.test("an error derived from NonRetryableError is final, whatever its name and its copy of the class", async () => {
   const copy = await import(`${import.meta.resolve("../contract/activity.ts")}?copy`);
   // As a minifier does.
   Object.defineProperty(copy.NonRetryableError, "name", { value: "t" });
-  const released = class NonRetryableError extends Error {
-    override readonly name = "NonRetryableError";
-  };
-  const bases: typeof NonRetryableError[] = [NonRetryableError, copy.NonRetryableError, released];
+  const bases: typeof NonRetryableError[] = [NonRetryableError, copy.NonRetryableError];
   for (const base of bases) {
     class Declined extends base {
       constructor() {
@@ -25,10 +22,8 @@ Deno.test("an error derived from NonRetryableError is final, whatever its name a
       assertEquals(outcomeOfThrow(error), { type: "failed", error: "no", isFinal: true });
     }
   }
-  assertEquals(
-    [new TypeError(), "NonRetryableError", null, Object.create(null)].filter(isNonRetryable),
-    [],
-  );
+  const namesake = Object.assign(new Error("no"), { name: "NonRetryableError" });
+  assertEquals(outcomeOfThrow(namesake), { type: "failed", error: "no", isFinal: false });
 });
 
 Deno.test("outcomeOfThrow() lets an attempt be repeated whose fetch was aborted", () => {

@@ -3,7 +3,7 @@
 // references, and a reference means the same wherever the state is embedded.
 //
 // Only the durable states of agents are searched for such objects. The logs and machines of replicas share only what
-// never changes, and replicas of earlier releases must go on reading them.
+// never changes, and their encoding is part of the stored format.
 
 /** The objects within which identity counts. It is a mark on the data, since states travel inside other states. */
 // deno-lint-ignore ovid/pure -- A mark belongs to its object, and ends with it.

@@ -50,7 +50,7 @@ export function scaledIntervalMs(ms: number, electionTimeoutMs: number | undefin
 
 type Times = Readonly<Record<string, number>>;
 
-/** The attrs of an entry's replicas. An entry without times adds none, and so expands as in earlier releases. */
+/** The attrs of an entry's replicas. An entry without times adds none, since they would change its stored fingerprint. */
 export function replicaTimesOf({ electionTimeoutMs, leaseMs }: Timing): Times {
   if (electionTimeoutMs === undefined) return leaseMs === undefined ? {} : { leaseMs };
   // Heartbeats renew the lease.

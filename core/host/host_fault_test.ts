@@ -90,14 +90,14 @@ Deno.test("host: a faulted agent takes no mail and no timers until it is revived
   assertEquals(puppetState(host, "a").seen.length, 1);
 });
 
-Deno.test("host: revive() rebuilds an agent from an image that it is given, whose snapshot may be one string", () => {
+Deno.test("host: revive() rebuilds an agent from an image that it is given", () => {
   const host = boot({
     go() {
       throw new Error("oops");
     },
   });
   host.step(1, [go()]);
-  const snapshot = { version: 1, durable: '{"lines":["kept"]}' as never };
+  const snapshot = { version: 1, durable: ['{"lines":["kept"]}'] };
   host.revive(2, a, { ...image("written"), snapshot });
   assertEquals(puppetState(host, "a").durable.lines, ["kept", "written"]);
 });

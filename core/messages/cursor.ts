@@ -4,7 +4,7 @@
 import { digestOf } from "../data/digest.ts";
 import type { Ordering } from "./list_query.ts";
 
-/** The cursors of a list without `orderBy` are those of release 0.1.0. Any other cursor begins with a digest of its order. */
+/** The cursor of a list with `orderBy` begins with a digest of its order. */
 export function formatCursor(place: string, orderBy?: Ordering): string {
   if (orderBy === undefined) return `c${escaped(place)}_`;
   // A sort value is ASCII with much punctuation, for which Base64 is shorter.

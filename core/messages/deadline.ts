@@ -1,5 +1,5 @@
 // How long the sender of a request will wait, and what it is told while the request is queued. The limits travel in the
-// request's tag, where earlier releases ignore them. Only a request that has them is ever refused as `overloaded`.
+// request's tag. Only a request that has them is ever refused as `overloaded`.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { isCount, receiptType, requestField, type RequestTag } from "../contract/tags.ts";

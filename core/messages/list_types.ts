@@ -16,11 +16,11 @@ type Carried<A, Name, Otherwise> = string extends keyof A ? Otherwise
   : Otherwise;
 
 /**
- * What `index` returns. For an agent of type `any`, that is `any`.
+ * What `index` returns.
  *
  * @internal
  */
-export type IndexOf<A> = 0 extends 1 & A ? A : Carried<A, "~index", IndexFields>;
+export type IndexOf<A> = Carried<A, "~index", IndexFields>;
 
 /** @internal */
 type SortableOf<A> = Carried<Carried<A, "~lists", unknown>, "sortable", string> & string;
@@ -121,8 +121,8 @@ export type AnsweredList<Index = IndexFields, Answer = AnyMessage> = {
 };
 
 /** @internal */
-export type PageOf<A, K, Index = IndexOf<A>> = [K] extends [string] ? AnsweredList<
-    Index,
+export type PageOf<A, K> = [K] extends [string] ? AnsweredList<
+    IndexOf<A>,
     K extends keyof Declared<ProtocolOf<A>> ? AgentAnswer<ProtocolOf<A>, K> : AnyMessage
   >
-  : EntityList<Index>;
+  : EntityList<IndexOf<A>>;

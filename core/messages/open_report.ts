@@ -4,8 +4,6 @@
 //   1. The receiver keeps many answers. Before it answers the next request, it sends a receipt that names a range of numbers.
 //   2. The sender repeats that request, with the open numbers of the range in its tag. So the report reaches the right shard.
 //   3. The receiver forgets the other requests of the range, and refuses their late copies: see ../host/requests/confirmation.ts.
-//
-// Senders of earlier releases ignore the range, and their receivers take a report for an ordinary copy.
 
 import type { AnyMessage } from "../contract/agent.ts";
 import { fieldsOf } from "../data/record.ts";
@@ -52,7 +50,7 @@ export function withReport(message: AnyMessage, report: OpenReport): AnyMessage 
   const tag = requestTagOf(message);
   if (tag === undefined) return message;
   const more = optionsOf(tag);
-  // Options are part of a session's name. Only a tag of four elements has any, in all releases.
+  // Options are part of a session's name. Only a tag of four elements has any.
   const rest = more === undefined ? [{}, { report }] : [{ ...more, report }];
   return { ...message, [requestField]: [tag[0], tag[1], tag[2], ...rest] };
 }

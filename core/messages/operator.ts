@@ -12,7 +12,7 @@ export type Operator = {
   readonly sendsAll: boolean;
 };
 
-/** The fields of an operator's hello. A box of 0.4.0 knows only `repairs`. */
+/** The fields of an operator's hello. */
 export function operatorHello(operator: Operator): Record<string, Json> {
   return { repairs: true, operator };
 }

@@ -1,5 +1,5 @@
 // What a box tells a client in its hello about the agent that the client follows: the types of messages that need the
-// identity of a request (see ../contract/tags.ts). A box that says nothing has an agent without such types, or is older.
+// identity of a request (see ../contract/tags.ts). A box that says nothing has an agent without such types.
 
 import type { AgentParts } from "../contract/agent.ts";
 import type { Served } from "../contract/definition.ts";

@@ -1,6 +1,6 @@
 // How a task ends, and which outcome `all` or `race` gives if its tasks end in different ways.
 
-import { isNonRetryable } from "../contract/activity.ts";
+import { NonRetryableError } from "../contract/activity.ts";
 import { fieldsOf } from "../data/record.ts";
 import { messageOf } from "../error.ts";
 import { CancelledError, StepFailedError } from "./flow.ts";
@@ -34,7 +34,8 @@ export function wrapsCancellation(error: unknown): boolean {
 
 /** Whether an error may end a run that has `recover`. Any other error makes the run stuck. */
 export const isDeliberate = (error: unknown, isRunCancelled: boolean): boolean =>
-  isNonRetryable(error) || error instanceof StepFailedError || error instanceof CancelledError ||
+  error instanceof NonRetryableError || error instanceof StepFailedError ||
+  error instanceof CancelledError ||
   (isRunCancelled && wrapsCancellation(error));
 
 /**

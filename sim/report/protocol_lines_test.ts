@@ -47,7 +47,7 @@ Deno.test("protocolLines() tells of the disk only what matters to a restart", ()
     { ...at, kind: "snapshot", bytes: 2 },
     append,
     append,
-    { ...at, kind: "sync", records: 1, compacted: false },
+    { ...at, kind: "sync", records: 1 },
     { ...at, kind: "crash", why: "its power fails" },
     { ...at, kind: "start", records: 1, tornBytes: 0 },
   );

@@ -41,8 +41,7 @@ const events: readonly (readonly [WorldEvent, string])[] = [
   [{ kind: "append", ...here, append: { agent: a, record: "[1]" } }, "a !  append [1]"],
   [{ kind: "append", ...here, append: { agent: b, record: "[1]" } }, "b !  append [1]"],
   [{ kind: "append", ...here, append: { agent: a, record: "[2]" } }, "a !  append [2]"],
-  [{ kind: "sync", ...here, records: 2, compacted: false }, "b1 synced 2 records"],
-  [{ kind: "sync", ...here, records: 3, compacted: false }, "b1 synced 3 records"],
+  [{ kind: "sync", ...here, records: 2 }, "b1 synced 2 records"],
   [{ kind: "snapshot", ...here, bytes: 2 }, "b1 wrote a snapshot of 2 bytes"],
   [
     { kind: "input", ...here, agent: a, event: { device: "terminal", event: { type: "eof" } } },

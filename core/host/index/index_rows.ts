@@ -11,7 +11,7 @@
 //                                             too old to read it
 //   unindexed [] KEY                          an entity that cannot be indexed: see unindexed.ts
 //   unindexed ["unknown",FIELD] KEY           an unindexed entity whose value of FIELD is unknown
-//   unindexed ["word",WORD] KEY               read only by releases 0.3.0 to 0.5.0: see `words`
+//   unindexed ["word",WORD] KEY               never written or read, only deleted: see `words`
 //
 // VALUE is text, so 7 and "7" share their rows. An entity's `fields` row determines which other
 // rows it has, except `skipped`.
@@ -28,17 +28,13 @@ export const skippedPrefix = "skipped ";
 /** Stands for a missing `fields` row. */
 export const noFields = "{}";
 
-/** The word by which releases 0.3.0 to 0.5.0 know that an entity may hold any `unique` value. */
-export const allWords = "*";
-
 /** The third element in the `fields` row of an entity that the code cannot index. */
 export interface Unindexed {
   /** The fields that may have other values than the row says; `*` for all. */
   readonly unknown: readonly string[];
   /**
-   * Releases 0.3.0 to 0.5.0 stored the words in the entity's data here, and refused the `unique`
-   * values that consist of them. Now it is {@linkcode allWords} if those values are unknown, and
-   * otherwise empty, so that the store stays valid for such a release.
+   * Written empty, since 0.6.0 requires the field. An older store may have words here, and a `word`
+   * row for each, which is deleted with this entry.
    */
   readonly words: readonly string[];
 }

@@ -112,7 +112,7 @@ Deno.test("a refusal names the first five unknown entities", () => {
   assertMatch(failure.why, /^name may be taken, since .* code$/);
 });
 
-Deno.test("the words that release 0.5.0 has stored for an entity refuse all values, and are deleted", () => {
+Deno.test("the words that an older store has for an entity refuse all values, and are deleted", () => {
   const agent = new Accounts(codeOf(index));
   agent.act("a", "note:Ann", "note:red", "note:bad");
   agent.checkpoint();
@@ -123,8 +123,7 @@ Deno.test("the words that release 0.5.0 has stored for an entity refuse all valu
   agent.restart(deploys["index throws"]);
   assertEquals(claim(agent, "e", "Zoe"), "indexing");
   agent.advance(1000);
-  // With this row, release 0.5.0 refuses all values too.
-  assertEquals(words(), ['unindexed ["word","*"] a']);
+  assertEquals(words(), []);
   agent.restart(codeOf(index));
   agent.advance(1000);
   assertEquals([claim(agent, "e", "Ann"), claim(agent, "e", "Zoe"), words()], ["taken", "ok", []]);

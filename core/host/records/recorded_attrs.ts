@@ -111,7 +111,7 @@ export class RecordedAttrs {
    * Whether the journal has the current attrs, so that the next record needs no attrs record first.
    */
   isCurrent = false;
-  /** Whether the journal has records that an earlier release wrote without an attrs record. */
+  /** Whether the journal has older records, which no attrs record precedes. */
   isMissing = false;
   /** Whether the agent has stored nothing yet, in a record or in a snapshot. */
   isBlank = false;

@@ -91,8 +91,8 @@ export interface LedgerSink {
  * Rebuilds an agent's stored state: its durable state, with its ledger if it has one. Yields
  * regularly, since a replay can take long.
  *
- * @param present The agent's current attrs, used where the image has no attrs record, as in data of
- * an earlier release.
+ * @param present The agent's current attrs, used where the image has no attrs record, as in
+ * older data.
  * @param given The current attrs before schema validation.
  * @param sink Receives the ledger, which is then left out of the result.
  * @throws {Error} that says what cannot be read.
@@ -105,7 +105,7 @@ export function* replay(
   sink?: LedgerSink,
 ): Generator<void, unknown> {
   const { snapshot, copy } = image ?? {};
-  // The first attrs record also applies to any records before it, which an earlier release wrote.
+  // The first attrs record also applies to any records before it, which older journals have.
   let attrs = attrsInRecord(
     definition,
     firstAttrsRecord(definition, recordsOf(image)),

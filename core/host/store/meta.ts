@@ -10,7 +10,7 @@ import type { LedgerSummary } from "../rows/stored_ledger.ts";
 export const storeVersion = 1;
 
 /**
- * The format version of a ledger-only store. It is higher so that release 0.1.0 rejects such a
+ * The format version of a ledger-only store. It is higher so that a reader of the lower version rejects such a
  * store, instead of mistaking it for all of the agent's data.
  */
 export const ledgerStoreVersion = 2;

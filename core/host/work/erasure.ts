@@ -76,7 +76,7 @@ function verdictOn(step: Step, work: Activity): Verdict {
   if (work.outlivesEntity) return "outlives";
   if (!work.isErasable) return "notAbandoned";
   if (dataOf(step).entities.has(work.origin.entity ?? "")) return "inUse";
-  // Releases up to 0.5.0 do not record whether a deleting step began the work. That matters only
+  // An older record does not say whether a deleting step began the work. That matters only
   // if the failure is unhandled, since no other can be retried.
   return work.outlivesEntity === undefined && isUnhandled(step, work) ? "unknown" : "erased";
 }

@@ -1,7 +1,7 @@
 // A marker stores one time of day for an activity as a whole, such as when its hold began.
 //
 // Each shard stores a marker as a held alarm, which never fires. Snapshots, replicas and backups
-// thus need no special case, and releases before 0.5.0 keep the entry without acting on it.
+// thus need no special case.
 
 import type { MarkerName } from "../records/ledger.ts";
 import { heldAlarmQueue } from "../rows/queues.ts";
@@ -24,7 +24,7 @@ export function setMarker(step: Step, marker: MarkerName, activity: string, time
     kind: "alarm",
     name: marker,
     key: activity,
-    // Earlier releases can reshard only work that has an entity.
+    // Work without an entity is dropped with the lost state of an agent that has no keys.
     origin: { entity: marker },
     since: Math.floor(time),
     at: 0,
