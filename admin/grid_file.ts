@@ -78,6 +78,8 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox">, OfLoa
   readonly skipped?: Set<string> | undefined;
   /** The text of the file, which is then not read. */
   readonly text?: string | undefined;
+  /** Whether `text` is one that a box has stored. */
+  readonly isStored?: boolean | undefined;
 }
 
 export interface GridFile {
@@ -127,8 +129,8 @@ async function inspectText(
   options: ReadGridOptions,
   services: Services,
 ): Promise<GridFile> {
-  const { runPlugins = true, skipped, insecure = false, nameOption = asInCode } = options;
-  const { grid, draft, problems, source } = parseGrid(text, path, { services });
+  const { runPlugins = true, skipped, insecure = false, nameOption = asInCode, isStored } = options;
+  const { grid, draft, problems, source } = parseGrid(text, path, { services, isStored });
   const file = resolve(path);
   // The parts of an agent on several boxes are made from its own type. A file may name them, as `check --expand` does.
   const agents = new Map(

@@ -85,7 +85,7 @@ const passingFailure =
 /** The same for a text in place of the file, or beside types that run already. */
 export async function loadGridWith(
   path: string,
-  options: LoadGridOptions & Pick<ReadGridOptions, "text" | "running" | "imported">,
+  options: LoadGridOptions & Pick<ReadGridOptions, "text" | "isStored" | "running" | "imported">,
 ): Promise<LoadedGrid> {
   const { insecure = false, nameOption = asInCode, sandbox, activities, pluginFolders } = options;
   const { grid, problems, loaded, serviceFiles, text, draft } = await inspectGrid(path, options);

@@ -10,7 +10,7 @@ export async function loadPlacedAfter(running: string, file: LoadedGrid): Promis
   const { path, written, types } = file;
   if (written === undefined || !hasCopies(written.draft)) return file;
   const { services } = written.draft;
-  const { draft } = parseGrid(running, path, { services });
+  const { draft } = parseGrid(running, path, { services, isStored: true });
   const text = placedText(draft, written.draft, written.text);
   if (text === written.text) return file;
   return await loadGridWith(path, { ...written.options, text, running: types });

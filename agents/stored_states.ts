@@ -54,8 +54,10 @@ export function loadOffline(
   entry: AgentEntry,
   definition: AgentDefinition,
   { image, storage }: StoredData,
+  { takesMisfits = false }: { readonly takesMisfits?: boolean } = {},
 ): AgentInstance {
   const instance = new AgentInstance(entry, definition, () => 0, storage);
+  instance.takesMisfits = takesMisfits;
   finish(instance.rebuild(image));
   return instance;
 }

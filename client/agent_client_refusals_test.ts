@@ -66,7 +66,7 @@ for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard: { by: "key", 
     assertEquals(await refusal(payouts.ask({ ...approve, cents: "1" })), "certain invalid cents");
     const spaced = payouts.ask({ ...approve, "paid by": 1 });
     assertEquals(await refusal(spaced), "certain invalid paid by");
-    for (const type of ["start", "cancel", "status", "workflow.rewind", "aprove"]) {
+    for (const type of ["start", "cancel", "status", "workflow.repair", "aprove"]) {
       assertEquals(await refusal(payouts.ask({ type, key: "a" })), "certain forbidden");
     }
     const keyed = payouts.ask({ type: "cancel", key: "a" }, { idempotencyKey: "k" });

@@ -48,7 +48,7 @@ export interface KeptOptions {
 /** The grid of another version, without its code; undefined if it cannot be read. */
 export function gridOfVersion(file: LoadedGrid, { text }: GridVersion): Grid | undefined {
   const services = file.written?.draft.services;
-  return parseGrid(text, file.path, { services }).grid;
+  return parseGrid(text, file.path, { services, isStored: true }).grid;
 }
 
 /** Adds what running boxes have just said of their own disks. */

@@ -95,6 +95,7 @@ export class Stages {
     return await loadGridWith(path, {
       ...written?.options,
       text,
+      isStored: true,
       running: new Map([...beside?.types ?? [], ...this.#running]),
       imported: this.#imported,
     }).catch((error) => {

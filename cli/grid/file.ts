@@ -1,6 +1,11 @@
 // The flags of the subcommands that read a grid file.
 
-import { type GridFile, inspectGrid, type LoadGridOptions } from "../../admin/grid_file.ts";
+import {
+  type GridFile,
+  inspectGrid,
+  type LoadGridOptions,
+  type ReadGridOptions,
+} from "../../admin/grid_file.ts";
 import { type LoadedGrid, loadGridWith } from "../../admin/load.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Call, Flags } from "../shell/command.ts";
@@ -40,12 +45,16 @@ export function readGridFile(path: string, call: Call, runPlugins: boolean): Pro
 }
 
 /**
- * Loads a grid from its file, or from `text`, and throws unless it can run. The variables of its
+ * Loads a grid from its file, or from a given text, and throws unless it can run. The variables of its
  * `.env` are set before its plugins load.
  */
-export async function requireGrid(path: string, call: Call, text?: string): Promise<LoadedGrid> {
+export async function requireGrid(
+  path: string,
+  call: Call,
+  given: Pick<ReadGridOptions, "text" | "isStored"> = {},
+): Promise<LoadedGrid> {
   const options = readGridOptions(call);
   // By a variable such as LD_PRELOAD, an untrusted folder could run code outside the sandbox.
   if (!options.sandbox?.all) loadEnvFile(path);
-  return await loadGridWith(path, { ...options, text });
+  return await loadGridWith(path, { ...options, ...given });
 }

@@ -72,7 +72,8 @@ certificates, the right to control. An entity that cannot be read is named on st
     using _console = divertConsole();
     const file = await requireGrid(path, call);
     const running = data === undefined ? runningVersionOf(file.grid) : undefined;
-    const loaded = running ? await requireGrid(path, call, running.text).catch(() => file) : file;
+    const stored = running && { text: running.text, isStored: true };
+    const loaded = stored ? await requireGrid(path, call, stored).catch(() => file) : file;
     const agent = findAgent(loaded, name);
     if (agent === undefined) {
       throw new UsageError(

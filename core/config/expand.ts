@@ -73,7 +73,7 @@ function readMade(
   const agents = Object.entries(made).map(([key, agent]) => [`${id}/${key}`, agent]);
   const root = readJson(JSON.stringify(Object.fromEntries(agents)), gridLimits.depthMax, refuse);
   return (root?.members ?? []).flatMap((named) => {
-    const entry = readAgent(named);
+    const entry = readAgent(named, false);
     if (entry === undefined) return [];
     const strange = (entry.boxes ?? [entry.box]).find((box) => box && !boxes.includes(box));
     if (strange !== undefined) {

@@ -43,6 +43,12 @@ export interface ParseOptions {
   readonly shownAs?: string;
   /** The types of entries that stand for several agents; default: those that come with Ovid. */
   readonly services?: Services | undefined;
+  /**
+   * Whether the text is one that a box has stored, which may have keys of its time.
+   *
+   * @internal
+   */
+  readonly isStored?: boolean | undefined;
 }
 
 /**
@@ -75,9 +81,9 @@ export function parseGrid(text: string, file: string, options: ParseOptions = {}
     reportNumber(root, form);
   }
   const others = readOthers(form);
-  const { services = builtInComposites } = options;
+  const { services = builtInComposites, isStored = false } = options;
   const agents = addComposites(
-    readAgents(form, services),
+    readAgents(form, services, isStored),
     services,
     ({ id, type }, why) => {
       const found = `cannot become the agents of ${type}`;
@@ -154,10 +160,10 @@ function reportNumber(root: Field, form: Form): void {
   holder.report(problem);
 }
 
-function readAgents(form: Form, services: Services): Map<AgentId, DraftEntry> {
+function readAgents(form: Form, services: Services, isStored: boolean): Map<AgentId, DraftEntry> {
   const agents = new Map<AgentId, DraftEntry>();
   for (const member of form.agents) {
-    const entry = readAgent(member);
+    const entry = readAgent(member, isStored);
     if (entry !== undefined && !agents.has(entry.id)) agents.set(entry.id, entry);
   }
   for (const member of form.agents) {

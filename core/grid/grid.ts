@@ -4,7 +4,6 @@ import type { Json } from "../data/data.ts";
 import type { Handover } from "./handover.ts";
 import type { AgentId, BoxId, VirtualId } from "../id.ts";
 import { formerOf, groupOf, importerOf, nameOfProxy, proxyOn, roleOf, wholeType } from "./parts.ts";
-import type { Compatibility } from "../contract/compatibility.ts";
 
 /** One agent behind a virtual destination, and the port at which text reaches it. */
 export interface Target {
@@ -28,8 +27,12 @@ export interface AgentSettings {
   readonly cacheMb?: number;
   /** How long one of its handlers may run before it is interrupted; default 10,000. */
   readonly handlerMs?: number;
-  /** The release whose rules it follows; default "0.2". */
-  readonly compatibility?: Compatibility;
+  /**
+   * Only in a stored grid, for its fingerprint: see core/config/legacy/format7_compatibility.ts.
+   *
+   * @internal
+   */
+  readonly compatibility?: string;
   /** Whether the plugin with its type runs in a sandbox; default false. */
   readonly sandbox?: boolean;
 }

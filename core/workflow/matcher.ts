@@ -68,7 +68,7 @@ export class Matcher {
     for (const step of this.unmatched) {
       for (const key of this.#keysOf(step)) this.#index.getOrInsert(key, new Set()).add(step);
     }
-    // After a rewind, a child with a changed input keeps its key. That child then refuses to start,
+    // After a forced repair, a child with a changed input keeps its key. That child then refuses to start,
     // and so does not run twice.
     for (const step of run.repair?.isForced ? steps : [...steps, ...setAside]) {
       if (step.kind === "child") this.#childKeys.add(childKeyOf(step));

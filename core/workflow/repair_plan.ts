@@ -60,7 +60,7 @@ export function planRepair(workflow: Workflow, run: Run, key: string, resumedAt?
   const afterAll = run.steps.length + certain.length;
   const firstNew = certain.find(({ earlier, isRedone }) => earlier === undefined || isRedone);
   const draft = resumedAfter(firstNew?.number ?? afterAll);
-  // A rewind must not repeat a step only because the step has the old time in its arguments.
+  // A forced repair must not repeat a step only because the step has the old time in its arguments.
   const repeatsMore = run.repair?.isForced && draft.preview.unmatched.length > unmatched.length;
   const moved = repeatsMore ? resumedAfter(afterAll) : draft;
   const movesClock = trouble !== undefined || isSamePath(unmoved.preview, moved.preview);
@@ -75,7 +75,7 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
   const isForced = given.repair?.isForced === true;
   for (let run = given;;) {
     const seen = preview(workflow, run, key, matching);
-    const isKept = isForced ? keptByRewind(seen) : () => false;
+    const isKept = isForced ? keptByForce(seen) : () => false;
     const mayBeLoose = (step: SetAsideStep) => step.verdict !== undefined || isKept(step);
     const loose = nextLoose(seen, mayBeLoose, matching.loose);
     const restarted = nextRestarted(seen, isForced);
@@ -124,10 +124,10 @@ function nextLoose(
 }
 
 /**
- * Tells which unmatched waits a rewind keeps. It repeats a changed step. But it neither loses a
+ * Tells which unmatched waits a forced repair keeps. It repeats a changed step. But it neither loses a
  * signal nor prolongs a sleep, and a timeout that has led to further steps stays one.
  */
-function keptByRewind(seen: Preview): (step: SetAsideStep) => boolean {
+function keptByForce(seen: Preview): (step: SetAsideStep) => boolean {
   const requests = requestsOf(seen);
   const names = newNamesOf(requests);
   const repeated = new Set(
@@ -145,7 +145,7 @@ function keptByRewind(seen: Preview): (step: SetAsideStep) => boolean {
 
 /**
  * Whether the code may get the next deferred cancel. Not if it would then miss a set-aside step,
- * since the run would end without the undo of that step. But a rewind repeats no step for that.
+ * since the run would end without the undo of that step. But a forced repair repeats no step for that.
  */
 function isCancelDue(run: Run, seen: Preview, previewOf: (run: Run) => Preview): boolean {
   if (seen.trouble !== undefined || !run.repair?.cancels.length) return false;

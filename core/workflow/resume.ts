@@ -5,7 +5,7 @@ import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { needsPlan, planRepair } from "./repair_plan.ts";
 import { stuckWithDoubts } from "./repair_words.ts";
-import { logRepeats } from "./rewind.ts";
+import { logRepeats } from "./forced_repair.ts";
 import type { Run } from "./run.ts";
 
 /**

@@ -1,6 +1,5 @@
 // Read-only views of a run's state, for operators and checks.
 
-import type { Json } from "../data/data.ts";
 import { statusOfSetAside, statusOfStep } from "../contract/step_entries.ts";
 import type { TimelineEntry } from "../contract/timeline.ts";
 import { plural } from "../text/wording.ts";
@@ -8,16 +7,8 @@ import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { planRepair } from "./repair_plan.ts";
 import { stuckWithDoubts } from "./repair_words.ts";
-import { isAtRefusedChild } from "./rewind.ts";
-import {
-  isOpen,
-  isStepEnd,
-  nameOfStep,
-  type Run,
-  type RunStep,
-  type SetAsideStep,
-  type StepEnd,
-} from "./run.ts";
+import { isAtRefusedChild } from "./forced_repair.ts";
+import { isOpen, nameOfStep, type Run, type RunStep, type SetAsideStep } from "./run.ts";
 import { listedSteps } from "./set_aside.ts";
 
 /** A run's steps, set-aside steps, notices and cancel; then its end, or why it is stuck. */

@@ -51,12 +51,12 @@ browserTest("ovid watch: cancels and repairs runs, only with --control", async (
     boxes: boxes.addresses,
     deadlineMs: 60_000,
   });
-  for (const key of ["a", "b", "old"]) await client.ask({ type: "start", key, input: null });
+  for (const key of ["a", "b"]) await client.ask({ type: "start", key, input: null });
   first.kill("SIGTERM");
   await first.end();
   boxes.writeFile("flow.ts", workflow("pay"));
   await using grid = boxes.run("box", "g.json");
-  for (const key of ["a", "b", "old"]) await client.ask({ type: "pay", key });
+  for (const key of ["a", "b"]) await client.ask({ type: "pay", key });
   await client.ask({ type: "start", key: "<b>c", input: 1 });
 
   const looking = await addressOf(boxes.run("watch", "g.json"));
@@ -82,7 +82,6 @@ browserTest("ovid watch: cancels and repairs runs, only with --control", async (
     await page.getByLabel("2. signal pay").selectOption("redo");
     await page.getByRole("button", { name: "Repair it" }).click();
     await page.getByText('The run answered with the status "running"').waitFor();
-    assertEquals(await page.getByRole("button", { name: "Rewind" }).count(), 0);
     for (
       const [key, verb, status] of [["a", "Repair", "done"], ["b", "Force-cancel", "cancelled"], [
         "<b>c",
@@ -95,9 +94,4 @@ browserTest("ovid watch: cancels and repairs runs, only with --control", async (
     }
   });
   assertMatch(grid.stderr, /operator\.send .*"type":"workflow.repair","key":"a"/);
-
-  // A page of 0.5.0 may still be open.
-  const rewind = JSON.stringify({ ...JSON.parse(body), key: "old", repair: "rewind" });
-  const rewound = await fetch(`${controlling}ask`, { method: "POST", body: rewind });
-  assertEquals(await rewound.json(), { status: "done" });
 });

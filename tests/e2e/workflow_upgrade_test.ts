@@ -75,8 +75,7 @@ Deno.test("ovid check --data names the open runs that swapped steps would stop, 
     await client.ask({ type: "start", key: "over", input: null, wait: true });
     const offered = await (await fetch(`http://127.0.0.1:${http}/openapi.json`)).text();
     assertMatch(offered, /\/trips\/confirm/);
-    assertMatch(offered, /\/trips\/workflow\.rewind/);
-    assertNotMatch(offered, /workflow\.(?!rewind)/);
+    assertNotMatch(offered, /trips\/workflow\./);
     const post = {
       method: "POST",
       headers: { "content-type": "application/json" },

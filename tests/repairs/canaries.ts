@@ -2,8 +2,10 @@
 
 import { unlessThrown } from "../../core/error.ts";
 import type { RunRecord } from "../../core/workflow/records.ts";
+import { setAside } from "../../core/workflow/repair.ts";
+import { isOpen } from "../../core/workflow/run.ts";
 import type { Harm } from "./judge.ts";
-import type { Override } from "./overriding.ts";
+import type { Override } from "../rigs/overriding.ts";
 import { play, type PlayOptions } from "./play.ts";
 
 export interface Canary extends PlayOptions {
@@ -50,9 +52,21 @@ const notedRefusals: Override = (_run, ctx) => ({
   },
 });
 
+/** Goes on with the repair of an open run where Ovid would ask the operator. */
+const forcedRepairs: Override = (run, ctx) => ({
+  answer(message, request) {
+    const refused = String(message.error).startsWith("Cannot repair") ? run() : undefined;
+    if (refused !== undefined && isOpen(refused) && refused.pending === null) {
+      setAside(refused, ctx, { keep: [], redo: [], isForced: true });
+      ctx.setAlarm("resume", ctx.wallNow);
+    }
+    ctx.answer(message, request);
+  },
+});
+
 export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
   "an effect twice without being named": [
-    { bug: "the operator rewinds", habit: "rewinds", seed: 1 },
+    { bug: "a repair ignores its doubts", habit: "namesNothing", override: forcedRepairs, seed: 1 },
   ],
   "a child reopened behind its parent": [
     {
@@ -78,8 +92,9 @@ export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
     seed: 48,
   }],
   "an approval for another request": [{
-    bug: "the operator rewinds a request",
-    habit: "rewinds",
+    bug: "a repair ignores its doubts about a request",
+    habit: "namesNothing",
+    override: forcedRepairs,
     seed: 190,
   }],
   "ended without its undo": [{

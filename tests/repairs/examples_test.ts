@@ -2,12 +2,12 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { z } from "zod";
-import { repairFormat } from "../../core/contract/stored_format.ts";
+import { newestFormat } from "../../core/contract/stored_format.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import type { FlowOf, Task } from "../../core/workflow/flow.ts";
 import { NonRetryableError } from "../../mod.ts";
 import { rig } from "../../sim/rig/rig.ts";
-import { overriding } from "./overriding.ts";
+import { inFormat6, overriding } from "../rigs/overriding.ts";
 
 const text = { input: z.string(), output: z.string() };
 const schemas = {
@@ -20,7 +20,7 @@ const schemas = {
 type Code = (flow: FlowOf<typeof schemas>) => Task<unknown>;
 
 /** A run of some code. Its activities are known by their inputs. */
-function started(code: Code, format = repairFormat) {
+function started(code: Code, format = newestFormat) {
   const definition = defineWorkflow({
     ...schemas,
     type: "order",
@@ -32,7 +32,7 @@ function started(code: Code, format = repairFormat) {
       return null;
     },
   });
-  const agent = rig(overriding(definition, [() => ({ format })]), {
+  const agent = rig(overriding(definition, [inFormat6(() => format === 6)]), {
     peers: ["ann"],
     routes: { parcel: ["parcel"] },
   });
@@ -54,7 +54,7 @@ function started(code: Code, format = repairFormat) {
     children: () => agent.take().sent.filter(({ to }) => to === "parcel"),
     deploy(next: Code) {
       code = next;
-      format = repairFormat;
+      format = newestFormat;
       agent.restart();
     },
   };
@@ -170,7 +170,7 @@ for (const rival of ["activity", "signal"]) {
         yield* flow.race([flow.sleep(60_000), other]);
         yield* flow.run("step", "lost");
       };
-    const run = started(racing(false), repairFormat - 1);
+    const run = started(racing(false), 6);
     if (rival === "signal") run.finish("request");
     run.agent.advance(60_000);
     run.deploy(racing(true));

@@ -11,7 +11,7 @@ import { type Part, partsOf, type Program, sharedSignal } from "./program.ts";
 import type { Service } from "./service.ts";
 
 /** How a canary's operator departs from the manual. */
-export type Habit = "rewinds" | "keepsAll" | "ignoresResults" | "cancelsByForce" | "staysAway";
+export type Habit = "namesNothing" | "keepsAll" | "ignoresResults" | "cancelsByForce" | "staysAway";
 
 /** A step of the timeline. A wait has no `id`. */
 interface Step {
@@ -61,7 +61,7 @@ export class Operator {
     const isAsked = status === "failed" || error.includes("another path");
     if (!isAsked && !isAfterDeploy) return;
     if (error !== "") this.options.tell(`the run is ${status}: ${error}`);
-    if (habit === "rewinds") return void this.service.send({ type: "workflow.rewind" });
+    if (habit === "namesNothing") return void this.service.send({ type: "workflow.repair" });
     const steps = stepsOf(this.service.view());
     const wrong = habit === "ignoresResults" ? [] : steps.filter(({ isWrong }) => isWrong);
     if (status === "failed") this.#tryChildren(steps);

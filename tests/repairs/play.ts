@@ -1,11 +1,11 @@
 // Plays one seed: a run, the deploys that go wrong under it, and its repairs. Then judges it.
 
-import { repairFormat } from "../../core/contract/stored_format.ts";
+import { newestFormat } from "../../core/contract/stored_format.ts";
 import { drawScript, type Incident, type Script } from "./draw.ts";
 import { type Harm, judge } from "./judge.ts";
 import { type Habit, Operator } from "./operator.ts";
 import { Outside } from "./outside.ts";
-import type { Override } from "./overriding.ts";
+import type { Override } from "../rigs/overriding.ts";
 import { partsOf, type Program } from "./program.ts";
 import { Service } from "./service.ts";
 
@@ -53,7 +53,7 @@ class Play {
     const parts = new Map(all.map((part) => [part.id, part]));
     const tell = this.#tell = (line: string) =>
       options.tell?.(`${((this.#service.now - startedAt) / 1000).toFixed(1).padStart(7)} ${line}`);
-    const format = upgrade === undefined ? repairFormat : repairFormat - 1;
+    const format = upgrade === undefined ? newestFormat : 6;
     this.#script = script;
     this.#programs = [program];
     this.#authors = program;
@@ -105,8 +105,7 @@ class Play {
     };
     this.#wait(calmTicks);
     if (this.#hasEnded()) return;
-    // No repair reopens a run that has failed in format 6.
-    if (this.#script.upgrade === "withDeploy" || change === "fatal") service.format = repairFormat;
+    if (this.#script.upgrade === "withDeploy") service.format = newestFormat;
     // After a rollback, even the fix of a later bug brings the change back.
     const isChange = fix === undefined || service.program !== this.#authors;
     if (isChange) this.#operator.fallbacks.push(service.program);
@@ -114,7 +113,7 @@ class Play {
     this.#deploy(`${change} ${JSON.stringify(defect) ?? ""}`, program, defect);
     for (let tick = 0; tick < badTicks; tick++) service.tick();
     cancelIf("beforeFix");
-    service.format = repairFormat;
+    service.format = newestFormat;
     if (fix !== undefined) this.#deploy("the fix", fix);
     if (defect?.kind === "wrong" && this.#hasLeft(defect.id)) this.#beyondRepair.add(defect.id);
     cancelIf("beforeRepair");

@@ -128,7 +128,7 @@ export function orderOf(deployed: () => Program) {
     recover: true,
     output: z.null(),
     routes: ["till"],
-    fromClients: ["start", "status", "cancel", "workflow.repair", "workflow.rewind", ...signals],
+    fromClients: ["start", "status", "cancel", "workflow.repair", ...signals],
     *run(flow, phase) {
       const program = deployed();
       yield* performAll(flow, program[phase] ?? []);

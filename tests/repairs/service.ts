@@ -24,7 +24,7 @@ import {
   tickMs,
   tillProtocol,
 } from "./program.ts";
-import { type Override, overriding } from "./overriding.ts";
+import { inFormat6, type Override, overriding } from "../rigs/overriding.ts";
 
 export const runKey = "k";
 const outsideBox = "127.0.0.1:9";
@@ -39,7 +39,7 @@ export interface ServiceOptions {
 }
 
 export class Service {
-  /** The newest stored format that the workflows may write. */
+  /** The stored format in which the workflows write their steps. */
   format: number;
   program: Program;
   /** How often a box has crashed between a repair and its answer. */
@@ -62,9 +62,10 @@ export class Service {
     const order = orderOf(() => this.program);
     const grid = gridOn(this.#boxes);
     const requests = Object.keys(order.on);
+    const overrides = [this.#plumbing(), inFormat6(() => this.format === 6), override];
     const own = new Map<string, AgentDefinition>([
-      ["order", overriding(order, [this.#plumbing(), override])],
-      ["parcel", overriding(parcel, [this.#plumbing(), override])],
+      ["order", overriding(order, overrides)],
+      ["parcel", overriding(parcel, overrides)],
       ["till", tillOf(outside, () => this.now)],
       ["asker", makeAsker("asker", requests, ["run"])],
       ["vr_client", vrClient],
@@ -100,10 +101,9 @@ export class Service {
     world.start();
   }
 
-  /** Sets the format, and sends events to the till: a subscriber would miss some in each crash. */
+  /** Sends events to the till: a subscriber would miss some in each crash. */
   #plumbing(): Override {
     return (_run, ctx) => ({
-      format: Math.min(this.format, ctx.format),
       publish: (event) => Object(ctx).sendTo("till", event),
     });
   }

@@ -45,7 +45,7 @@ export function placesOf(agent: DumpedAgent, stored: readonly StoredBox[]): Plac
   }
   // A box that has missed a change may still have the data of a place that the agent has left.
   const latest = progress &&
-    parseGrid(progress.change.to.text, "", { services }).grid;
+    parseGrid(progress.change.to.text, "", { services, isStored: true }).grid;
   const images = new Map<AgentId, DurableImage | undefined>();
   for (const [id, image] of boxes.flatMap((box) => imagesIn(box, agent, latest))) {
     if (image && images.get(id)) throw new Error(`two boxes have data of "${id}"`);

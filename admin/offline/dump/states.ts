@@ -43,7 +43,8 @@ export function statesAt(
   }
   const image = single?.images.get(entry.id);
   const storage = { stores: open.use(new DraftStores(image?.stores)) };
-  return openStates(loadOffline(entry, definition, { image, storage }), definition).states;
+  const instance = loadOffline(entry, definition, { image, storage }, { takesMisfits: true });
+  return openStates(instance, definition).states;
 }
 
 /** The states that a group has committed; undefined if it has none yet. */

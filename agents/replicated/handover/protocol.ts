@@ -30,8 +30,8 @@ export const handoverProtocol = {
     supply: z.string(),
     index: count,
     isClosing: z.boolean(),
-    /** The newest stored format that all boxes of the target read; default 4. */
-    format: count.optional(),
+    /** The newest stored format that all boxes of the target read. */
+    format: count,
     /** Set by a target with a store, to request the rows after `bookmark`: see rows.ts. */
     rows: z.object({ bookmark: z.string().optional() }).optional(),
   }),

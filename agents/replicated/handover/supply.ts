@@ -126,7 +126,7 @@ function nextPart(
   const target = placeOf(handover.targets, ctx.from);
   if (target === undefined || instance.tainted) return;
   const format = Math.min(source.format ?? newestFormat, formatNeededBy(definition) ?? 0);
-  if ((pull.format ?? 4) < format) {
+  if (pull.format < format) {
     return void ctx.note("handover.old_format", { to: ctx.from, format });
   }
   // Send rows only from a store on disk. An in-memory store's positions reset at each start, so a

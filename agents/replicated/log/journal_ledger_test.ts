@@ -105,15 +105,15 @@ for (const consensus of ["vr", "paxos"]) {
     assertEquals(many, few);
   });
 
-  Deno.test(`${consensus}: answers and alarms move to the stores after the last member of 0.1.0`, () => {
+  Deno.test(`${consensus}: answers and alarms move to the stores once the last member has one`, () => {
     const { grid, replicas, add, sum, journalOf, dataOf, requireAlike } = open(
       consensus,
       counterOf(),
       "never",
     );
-    for (const each of replicas) grid.ofFormat4.add(each);
+    for (const each of replicas) grid.withoutStores.add(each);
     assertEquals([add("a", { ringMs: 20_000 }), add("b"), dataOf(0).position], [1, 2, 0]);
-    grid.ofFormat4.clear();
+    grid.withoutStores.clear();
     requireAlike();
     assertEquals(journalOf(0).durable, { sum: 2 });
     const snapshot = [...piecesOf(grid.world.dataOn(boxes[0]).images().get(replicas[0]))].join("");
@@ -128,14 +128,14 @@ for (const consensus of ["vr", "paxos"]) {
 
   Deno.test(`${consensus}: a member with old code moves the ledger out of its backlog`, () => {
     const { grid, replicas, add, journalOf, requireAlike } = open(consensus, counterOf(), "never");
-    for (const each of replicas) grid.ofFormat4.add(each);
+    for (const each of replicas) grid.withoutStores.add(each);
     add("a");
     for (const box of boxes) grid.world.crash(box);
     for (const box of boxes.slice(1)) grid.start(box, counterOf(2), 3000);
     add("b");
     grid.start(boxes[0], counterOf(), 3000);
     assertMatch(encodeData(journalOf(0).backlog), /ovid\.ledger/);
-    grid.ofFormat4.clear();
+    grid.withoutStores.clear();
     requireAlike();
     assertEquals([add("b"), journalOf(0).backlog.records], [2, ["1"]]);
     grid.start(boxes[0], counterOf(2));

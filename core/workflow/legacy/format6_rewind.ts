@@ -1,6 +1,5 @@
 // The rewind of formats 5 and 6. It sets aside the steps from the first that the code does not
 // repeat. If the code later asks for an equal step, that step gets the stored result as a new event.
-// A run is rewound this way until all boxes of its agent read format 7.
 
 import { copyJson } from "../../data/data.ts";
 import { assert } from "../../error.ts";
