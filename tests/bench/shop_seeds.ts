@@ -1,4 +1,4 @@
-// Seeds a second of `ovid sim` for the shop on three boxes, beside a release, with the requests and faults of a seed.
+// Seeds a second of `ovid sim` for the shop on three boxes, beside the previous release, with the requests and faults of a seed.
 // Each program simulates its own copy of the example. Both take turns, so that the ratios within a round count.
 // `deno run -A tests/bench/shop_seeds.ts [--seeds N] [--rounds N] [--jobs N] [--compile]`
 //
@@ -11,9 +11,8 @@ import type { Result } from "../../sim/search/run.ts";
 import { readArguments } from "../../tools/arguments.ts";
 import { hasCommit, unpackCommit } from "../e2e/older.ts";
 import { projectPath } from "../e2e/support.ts";
+import { latestRelease as release } from "../releases/releases.ts";
 import { median } from "./support.ts";
-
-const release = "0.1.0";
 
 const call = readArguments("[--seeds N] [--rounds N] [--jobs N] [--compile]");
 const seeds = call.integer("seeds", 2, 1_000_000) ?? 200;

@@ -6,8 +6,9 @@ import { unknownWord, UsageError } from "../../cli/shell/command.ts";
 import { readArguments, runTool } from "../../tools/arguments.ts";
 import { programCommand, projectPath } from "../e2e/support.ts";
 import { sourcesOf } from "../e2e/older.ts";
+import { latestRelease } from "../releases/releases.ts";
 import { installTools, missingOnHost, toolsFolder } from "./host.ts";
-import { oldRelease, parts } from "./parts.ts";
+import { parts } from "./parts.ts";
 
 /** When the first process of a PID namespace ends, the kernel kills all others. That one ends with this process. */
 const isolate = "--pdeathsig KILL unshare --net --mount --pid --mount-proc --kill-child".split(" ");
@@ -28,7 +29,7 @@ async function runIsolated(name: string, folder: string): Promise<boolean> {
     no_proxy: "*",
     ...program && { OVID_PROGRAM: resolve(program) },
     // The part has no network, so it could not fetch the packages of the old release.
-    ...name === "upgrade" && { OLD_SOURCES: await sourcesOf(oldRelease) },
+    ...name === "upgrade" && { OLD_SOURCES: await sourcesOf(latestRelease) },
   };
   // The shell is the first process, since Ctrl-C does not end a first process that has no handler for it.
   const line = [...isolate, "bash", "-c", '"$@"; exit', "bash", command, ...args];

@@ -22,7 +22,7 @@ export class Operator {
   /** The heading and index of each block that was asked for. Two blocks may have the same text. */
   readonly #read = new Set<string>();
   /** The page's shell functions. `ovid apply` gets `--yes`, since it has no terminal to ask on. */
-  functions = edited(
+  readonly functions = edited(
     this.block("Prepare"),
     'eval "$step"',
     'eval "${step/ovid apply/ovid apply --yes}"',

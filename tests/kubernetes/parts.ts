@@ -1,11 +1,9 @@
 // The parts of the task. Each is a sequence of steps on a cluster of its own, with the same checks after each step.
 
 import { assertEquals } from "@std/assert";
-import { edited } from "./operator.ts";
+import { latestRelease } from "../releases/releases.ts";
 import * as steps from "./steps.ts";
 import type { Rig } from "./steps.ts";
-
-export const oldRelease = "0.4.0";
 
 /** Checks that no two boxes share a node. The pod of a box that has left does not count. */
 async function assertSpread({ api, operator }: Rig): Promise<void> {
@@ -64,18 +62,14 @@ async function manual(rig: Rig): Promise<void> {
   assertEquals(unplayed, [steps.forgottenNewHeading], "each block of the page has a step");
 }
 
-/** The pods of the old release do not meet the standard "restricted", so the namespace enforces it only for the upgrade. */
 async function upgrade(rig: Rig): Promise<void> {
   const { operator } = rig;
-  const { functions } = operator;
+  await steps.enforceRestricted(rig);
   operator.install(Deno.env.get("OLD_SOURCES"));
-  operator.functions = edited(functions, " --production", "");
-  await play(rig, `first deploy of ${oldRelease}`, steps.startWithNew);
+  await play(rig, `first deploy of ${latestRelease}`, steps.startWithNew);
   await play(rig, "removing --new", steps.removeNew);
   operator.install();
-  operator.functions = functions;
-  await steps.enforceRestricted(rig);
-  await play(rig, `upgrade from ${oldRelease}`, steps.deploy);
+  await play(rig, `upgrade from ${latestRelease}`, steps.deploy);
 }
 
 async function forgottenNew(rig: Rig): Promise<void> {
