@@ -17,14 +17,14 @@ type Hashes = Record<string, string>;
 export type CodeHashes = {
   /** One hash of {@linkcode Sources.nearby}. */
   readonly code: Hashes;
-  /** A hash for each of {@linkcode Sources.imports}. Boxes of 0.1.0 and 0.2.0 send none. */
+  /** A hash for each of {@linkcode Sources.imports}. */
   readonly imports: Record<string, Hashes>;
 };
 
 /** The texts that a module is made of. */
 interface Sources {
   readonly files: ModuleFiles;
-  /** Its own text, and those others that 0.1.0 and 0.2.0 compare. */
+  /** Its own text, and those of the files beside or below it that it imports. */
   readonly nearby: readonly string[];
   /** The text that each import leads to, by the importer's folder and the specifier. */
   readonly imports: ReadonlyMap<string, string>;
@@ -152,7 +152,7 @@ async function readTexts(module: string, known: Map<string, string>): Promise<So
 const relativeImport =
   /\b(?:from|import)\s*\(?\s*["'](\.\.?\/[^"'\n]+\.(?:[cm]?[jt]sx?|json))["']/g;
 
-/** The texts of a file, and of those beside or below it that it imports. Released boxes must come to the same list. */
+/** The texts of a file, and of those beside or below it that it imports. Boxes and commands of the previous release must come to the same list. */
 function nearbyTexts(file: string, files: ModuleFiles): string[] {
   const texts = new Map([[file, ""]]);
   for (const each of texts.keys()) {

@@ -76,7 +76,7 @@ export function openStates(
   // The replica of a machine is its own agent.
   const log = agent === instance.definition ? undefined : application;
   const ledger = (log && ledgerOf(journalIn(log).durable)) ?? instance.ledger;
-  // The replicas of early releases have their entities in the log, and no store.
+  // Replicas in format 3 have their entities in the log, and no store.
   const logged = log && requireRunnable(agent, log);
   const data = logged === undefined ? instance.stores[0] : undefined;
   if (data?.hasEntities) return { states: statesIn(data.entities), ledger };

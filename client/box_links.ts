@@ -219,9 +219,7 @@ export class BoxLinks {
     if (order > 0) this.#latest = moves;
     own.problem = moves?.isHere === false ? `${own.address} does not have ${wanted}` : undefined;
     if (typeof welcome.lacks === "string") own.problem = welcome.lacks;
-    // Connect to the listed boxes even if the report seems outdated: a restored box of release
-    // 0.2.0 does not say that it was restored, so its report only looks old.
-    for (const place of moves?.places ?? []) this.reach(place);
+    if (order >= 0) moves?.places.forEach((place) => this.reach(place));
     if (moves !== undefined && order > 0) moved?.(moves);
     if (own.problem === undefined) up(own, welcome);
     else down(own);

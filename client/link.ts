@@ -18,7 +18,13 @@ import { idleLine, idleRepeatMs } from "../transport/mesh/idle_clients.ts";
 import { Link } from "../transport/mesh/link.ts";
 import { pause } from "../transport/pause.ts";
 import type { Connection, Transport } from "../transport/transport.ts";
-import { bulkLine, formatFrame, FrameReader, parseFrame, wireVersion } from "../transport/wire.ts";
+import { bulkLine, formatFrame, FrameReader, parseFrame } from "../transport/wire.ts";
+import {
+  describeGap,
+  gapOfWelcome,
+  upgradeAdvice,
+  wireVersion,
+} from "../transport/wire_version.ts";
 import { messageOf } from "../core/error.ts";
 import { isRefused } from "../transport/address.ts";
 
@@ -53,7 +59,7 @@ const unusedMs = 2000;
  *
  * - `absent`: no program listens at the address.
  * - `unreachable`: the dial has failed otherwise.
- * - `refused`: the box does not admit this client.
+ * - `refused`: the box does not admit this client, or its release is too old or too new for it.
  * - `lost`: the connection has ended, or the box is silent.
  */
 export type DownKind = "absent" | "unreachable" | "refused" | "lost";
@@ -85,6 +91,14 @@ export interface ClientLinkOptions {
 /** The reason why a link is down, with its address in it once. */
 export function withAddress(address: string, reason: string): string {
   return reason.includes(address) ? reason : `${address}: ${reason}`;
+}
+
+/** Why a box's hello ends the link; undefined if it does not. */
+function refusalIn(hello: { readonly [key: string]: Json | undefined }): string | undefined {
+  if (typeof hello.refused === "string") return hello.refused;
+  const gap = gapOfWelcome(hello);
+  const advice = gap === "older" ? upgradeAdvice : "Upgrade this program";
+  return gap && `it runs ${describeGap(gap)}. ${advice}`;
 }
 
 /** A link that reconnects until it is closed. */
@@ -208,9 +222,9 @@ export class ClientLink {
           }
           const frame = frames.read(line);
           if (frame.kind === "hello") {
-            const { refused } = frame.hello;
-            wasRefused = typeof refused === "string";
-            if (typeof refused === "string") return link.close(refused);
+            const refusal = refusalIn(frame.hello);
+            wasRefused = refusal !== undefined;
+            if (refusal !== undefined) return link.close(refusal);
             this.#wasGreeted = true;
             mayIdle = this.#options.mayIdle === true && frame.hello.beats === true;
             link.identified(frame.hello.lineBytes);

@@ -5,6 +5,7 @@ import { LineDecoder } from "../transport/lines.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import type { Connection } from "../transport/transport.ts";
 import { TestClock } from "../tests/rigs/clock.ts";
+import { wireVersion } from "../transport/wire_version.ts";
 import { ClientLink } from "./link.ts";
 
 const address = "127.0.0.1:5000";
@@ -124,6 +125,20 @@ Deno.test("ClientLink: a box that refuses it is not dialled again at once", asyn
   await box.clock.advance(2499);
   assertEquals([box.connections, box.downs], [1, ["too many clients are linked"]]);
   await box.clock.advanceUntil("it is dialled anew", () => box.connections === 2, 2600);
+});
+
+Deno.test("ClientLink: it refuses a box whose release is too old or too new", async () => {
+  const reasons = new Map([
+    [1, "it runs an Ovid before 0.6.0. Stop the grid, and upgrade it as a whole"],
+    [wireVersion + 2, "it runs an Ovid that is two or more releases newer. Upgrade this program"],
+  ]);
+  for (const [ovid, reason] of reasons) {
+    const hello = `hello {"ovid":${ovid},"box":"${address}"}`;
+    await using box = await Box.start((line) => line.startsWith("hello") ? hello : undefined);
+    await box.clock.advanceUntil("the refusal", () => box.downs.length > 0);
+    await box.clock.advance(2499);
+    assertEquals([box.connections, box.ups, box.downs], [1, 0, [reason]]);
+  }
 });
 
 Deno.test("ClientLink: it never has the port of another box", async () => {

@@ -112,9 +112,7 @@ export class Subscriptions {
   linked(place: number, subscribes: Json | undefined): void {
     const box = this.#options.links.all[place]?.address;
     if (subscribes === true) this.#refusals.delete(place);
-    else if (subscribes === false) {
-      this.#refusals.set(place, `${box} has no agent of that name that takes mail from clients`);
-    } else this.#refusals.set(place, `${box} runs a version of Ovid without events: upgrade it`);
+    else this.#refusals.set(place, `${box} has no agent of that name that takes mail from clients`);
     renewFeeds(this.#subscriber, this.#ports);
   }
 

@@ -11,7 +11,6 @@ import {
   isWebRequest,
   parseFrame,
   validateForeignMail,
-  validateWireVersion,
 } from "./wire.ts";
 import { slow } from "../tests/rigs/slow.ts";
 
@@ -207,17 +206,6 @@ Deno.test("validateForeignMail: lets through exactly what GoOvid survives", () =
     assertMatch(validateForeignMail(frame, "grid") ?? "nothing", reason);
   }
   assertMatch(validateForeignMail(text("1", "2", 1, "x"), "numeric") ?? "", /no mail/);
-});
-
-Deno.test("validateWireVersion() lets boxes of two successive versions link, and no others", () => {
-  for (const theirs of [undefined, 4, 5, 6]) {
-    assertEquals(validateWireVersion(theirs, 5), undefined);
-  }
-  assertEquals(
-    validateWireVersion(7, 5),
-    "peer speaks version 7 of the wire, and this box version 5: upgrade by version 6 first",
-  );
-  assertMatch(validateWireVersion(3, 5) ?? "", /upgrade by version 4 first/);
 });
 
 Deno.test("wire: a span is named as traceparent does it, and a box that takes only text gets none", () => {

@@ -19,14 +19,12 @@ export class Unavailable extends OvidError {
   /**
    * @param kind `passing` may end at any moment. `lasting` needs a person, or much time. `refused` is a box that does
    * not admit this client. `damage` is that of a store or a file, and `salvage` its repair.
-   * `outdated` is a box of an earlier release.
-   * @param mayBeSound With `damage`: whether only the machine cannot read the store now. Release 0.2.0 does not say.
+   * @param mayBeSound With `damage`: whether only the machine cannot read the store now.
    */
   constructor(
     readonly what: string,
     readonly why: string,
-    readonly kind: "passing" | "lasting" | "refused" | "damage" | "salvage" | "outdated" =
-      "passing",
+    readonly kind: "passing" | "lasting" | "refused" | "damage" | "salvage" = "passing",
     readonly mayBeSound?: boolean,
   ) {
     super("backup.failed", `Cannot back up ${what}: ${why}`);
@@ -52,10 +50,7 @@ export class BoxLink implements AsyncDisposable {
 
   /** @throws {Unavailable} */
   async call<Name extends CallName>(call: Name, input: InputOf<Name>): Promise<ResultOf<Name>> {
-    const { box: name, backsUp } = await this.#link.hello(0).catch((error) => this.#fail(error));
-    if (backsUp !== true) {
-      throw new Unavailable(this.box, "it runs an earlier release of Ovid; upgrade it", "outdated");
-    }
+    const { box: name } = await this.#link.hello(0).catch((error) => this.#fail(error));
     if (name !== this.box) {
       const why = `the box at ${this.#address} is ${JSON.stringify(name)}`;
       throw new Unavailable(this.box, why, "lasting");

@@ -51,7 +51,7 @@ export function requireNotEmptied(survey: Survey, last: Point): void {
   );
 }
 
-/** A point of release 0.2.0 names no agents, so each of its boxes is taken to have had its present ones. */
+/** A stored point without `disks` names no agents, so each of its boxes is taken to have had its present ones. */
 function presumedDisksOf({ layout }: Survey, { files }: Point): Disk[] {
   return layout.filter(({ box }) => files.some((file) => file.box === box));
 }

@@ -29,7 +29,7 @@ export function makePointSchema() {
     time: count,
     grid: z.object({ id: text, foundedAt: z.number(), aliases: z.array(text).readonly() })
       .optional(),
-    /** Undefined in a point of release 0.2.0. */
+    /** Stored points may lack this: see `presumedDisksOf` in emptied.ts. */
     disks: z.array(disk).optional(),
     /** How much the target has of each file, and the CRC-32 of that. */
     files: z.array(copied(filePattern).extend({ tag: text, bytes: count, checksum: count })),

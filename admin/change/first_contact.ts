@@ -10,7 +10,8 @@ import { startTimer, stopTimer } from "../../transport/timer.ts";
 import type { Connection, Listener } from "../../transport/transport.ts";
 import { pollMs } from "./grid_poller.ts";
 import type { Testimony } from "./testimony.ts";
-import { formatFrame, wireVersion } from "../../transport/wire.ts";
+import { formatFrame } from "../../transport/wire.ts";
+import { wireVersion } from "../../transport/wire_version.ts";
 
 /** How long it listens. Every first start of a grid with data takes this much longer. */
 export const listenMs = 5 * pollMs;

@@ -54,7 +54,7 @@ export function gridOfVersion(file: LoadedGrid, { text }: GridVersion): Grid | u
 /** Adds what running boxes have just said of their own disks. */
 export function withTold(reported: Holdings, heard: readonly Testimony[]): Holdings {
   const told = heard.flatMap(({ box, grid }) =>
-    grid?.stored === undefined ? [] : [[box, new Set(grid.stored)] as const]
+    grid === undefined ? [] : [[box, new Set(grid.stored)] as const]
   );
   return new Map([...reported, ...told]);
 }

@@ -204,7 +204,7 @@ function shouldAsk(starting: Starting, others: readonly BoxId[]): boolean {
   if (join || images.has(configAgentOn(box))) return true;
   const named = byPresentNames(images, grid);
   const fits = named.keys().every((id) => grid.agents.get(id)?.box === box);
-  // Data of a release do not say which file they have run.
+  // Data without a grid record do not say which file they have run.
   const isEdited = record === undefined
     ? images.size > 0
     : record.version.fingerprint !== version.fingerprint;

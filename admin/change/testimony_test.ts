@@ -12,7 +12,7 @@ const counts = (own, grid, progress = undefined) => {
   return isOfOwnGrid({ grid: { ...other, knows: true, ...grid }, progress }, own, runs);
 };
 
-Deno.test("isOfOwnGrid() believes a box with the same id, and one of a release", () => {
+Deno.test("isOfOwnGrid() believes a box with the same id, and one without an id", () => {
   assertEquals(counts(settled, { aliases: ["own"] }), true);
   assertEquals(isOfOwnGrid({}, settled, runs), true);
 });

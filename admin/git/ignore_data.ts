@@ -1,5 +1,5 @@
 // Keeps the data of boxes, and the secret of their grid, out of git. The .gitignore is never inside the folder of a grid or
-// of a journal, where a release would take any file for data.
+// of a journal, where a box would take any file for data.
 
 import { basename, dirname, resolve } from "@std/path";
 import { unlessThrown } from "../../core/error.ts";

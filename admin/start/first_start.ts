@@ -146,7 +146,7 @@ export async function beginReplicas(
     here,
     (replica) => stored?.hasTakenPart(replica, definitions, images) ? "withData" : "empty",
   );
-  // A replica that has only waited relies on no promise, but earlier releases have counted the requests that it got.
+  // A replica that has only waited relies on no promise, but stored data may count the requests that it got.
   forgetHeard(folder, foundersOf(empty.filter(({ id }) => images.has(id))));
   const lost = isNew && empty.length > 0
     ? await (await import("./lost_disk.ts")).findLost(

@@ -186,7 +186,7 @@ function repeat(known: ServiceAnswer, takesMore: boolean, lengths: Lengths): Mea
   if (known.kind !== "done") return measure(known, lengths);
   const { result, more } = known;
   if (more === undefined) return measure({ ...known, repeated: true }, lengths);
-  // A master of a release knows only first results. With those alone, the client would send the rest a second time.
+  // Such a call is answered by one result. With that alone, the client would send the rest a second time.
   if (!takesMore) return measure(stale, lengths);
   // Counted as the first time, so that it is no longer than it was then.
   const { length } = measure(done(result), lengths);

@@ -15,8 +15,8 @@ const count = z.int().nonnegative();
 const client = clientName;
 
 /**
- * Which results today's client understands; it says so in each request. Clients that say nothing refuse fields that they
- * do not know: see legacy/older_clients.ts.
+ * Which results today's client understands; it says so in each request. Without it, a server of 0.6.0
+ * sends some answers twice.
  */
 export const clientVersion = 1;
 
@@ -69,7 +69,7 @@ const clientProtocol = {
     forwards: z.boolean().optional(),
   }),
   open: z.object({ client }),
-  /** A server of an earlier release ignores `more`. Its answer then says that only `operation` was carried out. */
+  /** A server may carry out only some of `more`. Its answer says how many. */
   request: z.object({
     client,
     seat: count,

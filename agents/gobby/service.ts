@@ -105,7 +105,7 @@ const executors: Executors = {
 };
 
 /**
- * The machine `gobby_service`. Version 1 is the log of a release, which may have either format. Version 2 has the rules
+ * The machine `gobby_service`. Version 1 is a stored log that may have either format. Version 2 has the rules
  * of format 2, as has a call from outside a group, which names no version.
  */
 export const gobbyService: AnyMachine = defineService({

@@ -10,7 +10,7 @@ export interface ServiceState {
   /** How many operations were carried out that may have changed something. */
   place: number;
   readonly gobby: GobbyState;
-  /** Only while a log that dc2de9db has written to has no version; see legacy/readings.ts. */
+  /** Only while a log with entries of format 1 has no version; see legacy/readings.ts. */
   readings?: Readings;
 }
 

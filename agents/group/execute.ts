@@ -154,7 +154,6 @@ export function executeOnce(
   let outcome: CommandOutcome;
   if (command === null) {
     assert(shared !== undefined, "an entry without a command is shared");
-    application.hasShared = true;
     const each = (operation: Json) => apply(machine, application, operation);
     const results = rules.applyAll(shared.operations, shared.resultsLength, each);
     outcome = { kind: "appliedAll", results };

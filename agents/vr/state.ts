@@ -95,7 +95,7 @@ export const recordSchema = z.discriminatedUnion("kind", [
     kind: z.literal("normal"),
     view: count,
     after: count,
-    /** Which of the staged entries it has. Then `entries` is left out, so that a release stops at this record. */
+    /** Which of the staged entries it has. Then `entries` is left out. */
     staged: z.object({ from: count, to: count }).optional(),
     entries: entries.optional(),
     checkpoint: z.object({ op: count, text: z.string().optional() }).optional(),

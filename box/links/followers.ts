@@ -27,7 +27,7 @@ export interface FollowerOptions extends OperatedBox {
 
 /**
  * What the box's hello tells a client of the agent that it follows: its requests and queries, if it has any, and whether
- * clients may subscribe and inspect, or that the box lacks the agent. An older box says nothing of that.
+ * clients may subscribe and inspect, or that the box lacks the agent.
  */
 export function welcomeFollower(
   hello: Json | undefined,

@@ -11,12 +11,12 @@ import type { BoxOptions } from "../box_options.ts";
 export function makeGridSchema() {
   const texts = z.array(z.string()).readonly();
   return z.object({
-    /** See core/grid/grid_id.ts. A box of a release has no id. */
-    id: z.string().optional(),
-    foundedAt: z.number().optional(),
-    aliases: texts.optional(),
+    /** See core/grid/grid_id.ts. */
+    id: z.string(),
+    foundedAt: z.number(),
+    aliases: texts,
     /** Where the box has its grid file. */
-    path: z.string().optional(),
+    path: z.string(),
     /** The number of the version that runs, or has run before the change that is under way. */
     version: z.int(),
     /** The name of its file, without the folder. */
@@ -30,7 +30,7 @@ export function makeGridSchema() {
     change: z.object({
       version: z.int(),
       file: z.string(),
-      fingerprint: z.string().optional(),
+      fingerprint: z.string(),
       stage: z.int(),
       stages: z.int(),
       doing: z.string(),

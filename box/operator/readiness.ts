@@ -76,8 +76,8 @@ export function readinessOf(
  * early. So the peers are asked.
  */
 export async function comingLinks(
-  { lacks = [], links }: {
-    readonly lacks?: readonly string[] | undefined;
+  { lacks, links }: {
+    readonly lacks: readonly string[];
     readonly links: readonly { readonly peer: string; readonly up: boolean }[];
   },
   expectsLink: (peer: BoxId) => Promise<boolean>,

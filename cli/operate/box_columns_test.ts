@@ -27,8 +27,9 @@ Deno.test("a status requires no new field", () => {
     .filter(([, schema]) => !schema.safeParse(undefined).success);
   assertEquals(
     required.map(([field]) => field).join(" "),
-    "type box version upMs awaits agents statuses queued held journalBytes links",
-    "Make a new field optional, since older boxes do not send it",
+    "type box version upMs awaits lacks agents statuses queued held syncMs syncAgeMs requests " +
+      "replicas journalBytes heard founders objections remarks links report",
+    "Make a new field optional, since boxes of the previous release do not send it",
   );
 });
 

@@ -17,7 +17,6 @@ import {
   askStatus,
   type AskStatusOptions,
   peerMsMax,
-  reportIn,
   type StatusAnswer,
   willLink,
 } from "../../admin/ask_status.ts";
@@ -184,7 +183,7 @@ async function lookUntil<T>(
  */
 function upgradesAt(status: BoxStatus, grid: Pick<Grid, "agents">): Words[] {
   const entryOf = (agent: string) => grid.agents.get(agent as AgentId);
-  return reportIn(status).agents.flatMap(({ agent, findings: { upgrade } }) => {
+  return status.report.agents.flatMap(({ agent, findings: { upgrade } }) => {
     if (upgrade === undefined) return [];
     const boxes = upgrade.waitsFor.map((id) => entryOf(id)?.box ?? id).join(", ");
     const isPart = roleOf(entryOf(agent)?.type ?? "") === "replica";

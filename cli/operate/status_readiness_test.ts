@@ -1,14 +1,14 @@
 import { assertEquals } from "@std/assert";
-import type { StatusAnswer } from "../../admin/ask_status.ts";
 import type { BoxId } from "../../core/id.ts";
+import { answerOf } from "../../tests/rigs/status.ts";
 import { askReadiness } from "./status.ts";
 
 /** What the box `a` awaits. `running` has the peers of each box that answers; no link is up. */
 async function awaited(running: Record<string, string[]>, lacks = ["till"]) {
   const answer = await askReadiness("a" as BoxId, ["a", "b", "c"] as BoxId[], (box) => {
-    const links = running[box]?.map((peer) => ({ peer, up: false }));
-    const said = links ? { status: { awaits: [], lacks, links } } : { fault: "refused" };
-    return Promise.resolve({ box, ...said } as StatusAnswer);
+    const link = { up: false, roundTripMs: null, queuedCharacters: 0 };
+    const links = running[box]?.map((peer) => ({ peer, ...link }));
+    return Promise.resolve(links ? answerOf(box, { lacks, links }) : { box, fault: "refused" });
   });
   return "fault" in answer ? answer.fault : answer.status.awaits;
 }

@@ -1,7 +1,7 @@
 // What is wrong with a running grid, by the statuses of its boxes. Any trouble makes `ovid status`
 // exit with 1, and the page of `ovid watch` red. Lesser problems are in warnings.ts.
 
-import { reportIn, type StatusAnswer } from "../../admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { joinWords, type Words, wordsOf } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { quote } from "../../core/text/wording.ts";
@@ -19,7 +19,7 @@ export function describeAnswer(answer: StatusAnswer): string {
 }
 
 export function lacksAt(answer: StatusAnswer): string[] {
-  const { lacks = [] } = "fault" in answer ? {} : answer.status;
+  const lacks = "fault" in answer ? [] : answer.status.lacks;
   if (lacks.length === 0) return [];
   return [`${answer.box} needs more boxes before it can serve ${lacks.join(", ")}`];
 }
@@ -75,20 +75,15 @@ function memberlessGroupsIn(answers: readonly StatusAnswer[]): Words[] {
 export function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): Words[] {
   if ("fault" in answer) return [[describeAnswer(answer)]];
   const { box, status: { links, clock } } = answer;
-  const report = reportIn(answer.status);
+  const { report } = answer.status;
   const awaits = wordsOf(report, "awaits");
   const unlinked = links.filter(({ up, peer }) => !up && !down?.has(peer)).map(({ peer }) => peer);
-  // A replica without a leader says that it `needs` one, unless its box is of an early release.
-  const leaderless = report.agents.filter(({ findings }) =>
-    findings.leader === null && !findings.needs
-  );
   return [
     ...awaits.length === 0 ? [] : [[`${box} waits for `, ...joinWords(awaits, ", ")]],
     ...unlinked.length === 0 ? [] : [[`${box} has no link to ${unlinked.join(", ")}`]],
     ...lacksAt(answer).map((text) => [text]),
     ...wordsOf(report, "objection").map((words) => [`${box} `, ...words]),
     ...clock === undefined ? [] : [[`${box} ${clock.trouble}`]],
-    ...leaderless.map(({ agent }) => [{ agent }, " hears no leader"]),
     ...report.agents.flatMap(({ agent, findings: { differsFrom } }) => {
       if (differsFrom === undefined) return [];
       const others = joinWords(differsFrom.map((agent) => [{ agent }]), " and ");
@@ -97,11 +92,11 @@ export function troublesAt(answer: StatusAnswer, down?: ReadonlySet<string>): Wo
   ];
 }
 
-type Requests = NonNullable<BoxStatus["requests"]>[number] & { readonly box: string };
+type Requests = BoxStatus["requests"][number] & { readonly box: string };
 
 /** For each agent, what each box has counted of its requests. */
 export function requestsByAgent(answers: readonly StatusAnswer[]): Map<string, Requests[]> {
-  const all = statusesIn(answers).flatMap(({ box, requests = [] }) =>
+  const all = statusesIn(answers).flatMap(({ box, requests }) =>
     requests.map((each) => ({ box, ...each }))
   );
   return Map.groupBy(all, ({ agent }) => agent);

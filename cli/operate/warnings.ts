@@ -2,7 +2,7 @@
 // `ovid watch` share it. Unlike a trouble, a warning changes the exit code only with --strict, so
 // that a script which restarts boxes can go on.
 
-import { reportIn, type StatusAnswer } from "../../admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { type ReportedAgent, textOf, wordsOf } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import type { Findings } from "../../core/host/findings.ts";
@@ -85,7 +85,7 @@ export function reportsByAgent(
  */
 function latestReports(boxes: readonly BoxStatus[]): readonly ReportedAgent[] {
   const all = boxes.flatMap((box) => {
-    const { agents } = reportIn(box);
+    const { agents } = box.report;
     const leaders = agents.filter(({ agent, findings }) => findings.leader === agent);
     const positions = new Map(
       leaders.map(({ agent, findings }) => [groupOf(agent), findings.position]),
@@ -167,9 +167,8 @@ function describeHold(
   lineOf: LineOf,
 ): [problem: string, advice: string] {
   const holders = parts.filter(({ findings }) => heldActivitiesIn(findings).has(name));
-  const counts = holders.map(({ findings }) => heldActivitiesIn(findings).get(name));
-  const pending = counts.reduce((sum: number, each) => sum + (each ?? NaN), 0);
-  const withPending = Number.isNaN(pending) ? "" : `, with ${pending} pending`;
+  const counts = holders.flatMap(({ findings }) => heldActivitiesIn(findings).get(name) ?? []);
+  const withPending = `, with ${counts.reduce((sum, each) => sum + each, 0)} pending`;
   const shardsOf = (part?: { readonly agent: string }) => shardIn(part?.agent ?? "", agent)?.into;
   const all = shardsOf(holders[0]) ?? 1;
   // While the number of shards changes, both the old and the new ones report.
@@ -211,7 +210,7 @@ function warnOfErrors(answers: readonly StatusAnswer[]): Warning[] {
   });
 }
 
-function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
+function warnOfReplicas({ replicas }: BoxStatus): Warning[] {
   return replicas.flatMap(({ group, leading }) => {
     if (leading === undefined || leading.up >= leading.members) return [];
     const summary = `${describeGroup(group)} has only ${leading.up} of ${leading.members} replicas`;
@@ -224,7 +223,7 @@ function warnOfReplicas({ replicas = [] }: BoxStatus): Warning[] {
 /** Warns of a nearly full disk. A full one is an objection of its box, and so a trouble. */
 function warnOfDisk(status: BoxStatus): Warning[] {
   if (status.room !== "low") return [];
-  const [words = ["has a disk that is nearly full"]] = wordsOf(reportIn(status), "lowDisk");
+  const [words = ["has a disk that is nearly full"]] = wordsOf(status.report, "lowDisk");
   return [{
     kind: "disk",
     summary: `The disk of ${status.box} is nearly full`,

@@ -47,8 +47,8 @@ export class TrafficHistory {
     const rates: Counts[][] = [];
     for (const answer of answers) {
       const { box } = answer;
-      if ("fault" in answer || answer.status.requests === undefined) {
-        uncounted.push({ box, reason: "fault" in answer ? "is down" : "runs an earlier release" });
+      if ("fault" in answer) {
+        uncounted.push({ box, reason: "is down" });
         continue;
       }
       const reading = { at: now, upMs: answer.status.upMs, requests: answer.status.requests };

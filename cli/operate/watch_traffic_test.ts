@@ -3,6 +3,7 @@ import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { Histogram } from "../../box/telemetry/metrics/histogram.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import type { BoxId } from "../../core/id.ts";
+import { answerOf } from "../../tests/rigs/status.ts";
 import { TrafficHistory } from "./watch_traffic.ts";
 
 /** So many requests have succeeded, each in the same time. */
@@ -13,9 +14,8 @@ function counted(agent: string, ok: number, ms = 7, others: Record<string, numbe
   return { agent, outcomes: { ok, ...others }, latency, throwing: [], errors: 0 };
 }
 
-const up = (box: string, upS: number, requests?: BoxStatus["requests"]): StatusAnswer => (
-  { box: box as BoxId, status: { upMs: 1000 * upS, requests } as BoxStatus }
-);
+const up = (box: string, upS: number, requests: BoxStatus["requests"]): StatusAnswer =>
+  answerOf(box, { upMs: 1000 * upS, requests });
 const down: StatusAnswer = { box: "a" as BoxId, fault: "refused" };
 
 /** Looks every 10 s, so that each point has one interval. */
@@ -61,13 +61,13 @@ Deno.test("a box that restarts or misses a look causes no spike and no negative 
   assertEquals(ratesOf(down, at(100, 5000), at(110, 5030)), [3]);
 });
 
-Deno.test("an idle grid has a rate of 0 and no latency, and boxes without counts have neither", () => {
+Deno.test("an idle grid has a rate of 0 and no latency, and a box that is down has neither", () => {
   const [idle] = trafficOf([[at(100, 5)], [at(110, 5)]]).points;
   assertEquals([idle?.answered, idle?.medianMs], [0, undefined]);
-  assertEquals(trafficOf([[down, up("b", 10)], [down, up("b", 20)]]), {
+  assertEquals(trafficOf([[down], [down]]), {
     points: [],
     agents: [],
-    uncounted: [{ box: "a", reason: "is down" }, { box: "b", reason: "runs an earlier release" }],
+    uncounted: [{ box: "a", reason: "is down" }],
   });
 });
 

@@ -1,7 +1,7 @@
 // The lines of `ovid status` about agents with `boxes`. Boxes report on parts, but people get one
 // row for each agent or shard, with its status and the replicas that need attention.
 
-import { reportIn, type StatusAnswer } from "../../admin/ask_status.ts";
+import type { StatusAnswer } from "../../admin/ask_status.ts";
 import {
   byId,
   type Mention,
@@ -18,7 +18,7 @@ export type Reported = ReportedAgent & { readonly box: string };
 
 export const reportsIn = (answers: readonly StatusAnswer[]): Reported[] =>
   answers.flatMap(({ box, ...answer }) =>
-    "fault" in answer ? [] : reportIn(answer.status).agents.map((each) => ({ box, ...each }))
+    "fault" in answer ? [] : answer.status.report.agents.map((each) => ({ box, ...each }))
   );
 
 /** The statuses of a grid, divided into those of agents with `boxes` and all others. */

@@ -24,6 +24,6 @@ Deno.test("isSameGrid() is false for boxes that have never met", () => {
   assertEquals(isSameGrid(of("a", "b"), of("c", "d")), false);
 });
 
-Deno.test("readGridId() finds no id in the hello of a release", () => {
+Deno.test("readGridId() finds no id in a hello without one", () => {
   assertEquals([undefined, { id: 1 }, { id: "a" }].map(readGridId), Array(3).fill(undefined));
 });

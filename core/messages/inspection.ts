@@ -2,7 +2,7 @@
 // work. They have tags, as requests and queries do (../contract/tags.ts), and each is answered by `ovid.result` or by a failure.
 //
 // A caller need not know of shards. The proxy asks them all at once for their parts of a list or a count. An action is
-// relayed: it passes from one shard to the next, with what was found so far. A proxy of 0.4.0 or earlier relays every question.
+// relayed: it passes from one shard to the next, with what was found so far.
 
 import type { ThrowSite } from "../contract/activity.ts";
 import type { AnyMessage } from "../contract/agent.ts";
@@ -133,7 +133,7 @@ export interface Results {
     readonly isRestarted?: true;
   };
   "ovid.entities": Page<EntitySummary> & { readonly sortable?: readonly string[] };
-  /** A box of 0.5.0 or earlier ignores `set`, and returns no `correction`. */
+  /** `correction` answers `set`, if the entity exists. */
   "ovid.entity": EntityView & { readonly correction?: CorrectionPreview };
   /** `isStale`: the entity has changed since the preview, so nothing was written. */
   "ovid.correct": { readonly isStale?: true };
@@ -147,7 +147,7 @@ export interface Results {
     readonly work?: WorkView;
     readonly isSkipped?: true;
     /**
-     * With `isAll`: whether the activity was held before; missing if a shard runs a release before 0.5.0.
+     * With `isAll`: whether the activity was held before.
      * For `hold` and `release` of one item: whether it had a hold of its own.
      */
     readonly wasHeld?: boolean;

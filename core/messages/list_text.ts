@@ -21,7 +21,6 @@ function operatorsOf(conditions: readonly TextCondition[]): string | Operators {
   const values = new Set<string>();
   const bounds = new Map<string, string>();
   for (const [field, operator, value] of conditions) {
-    // A box of release 0.1.0 knows only plain values.
     if (operator === "in" && conditions.length === 1) return value;
     if (bounds.has(operator)) {
       const name = JSON.stringify(field.slice(0, 100));

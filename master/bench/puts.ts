@@ -44,7 +44,7 @@ class Client implements AsyncDisposable {
   static async open(address: string, index: number): Promise<Client> {
     const name = `client-${index}`;
     const client = new Client(await tcp.dial(address, never), name);
-    await client.#write(`hello ${JSON.stringify({ ovid: 1, client: name })}\n`);
+    await client.#write(`hello ${JSON.stringify({ client: name })}\n`);
     return client;
   }
 

@@ -46,7 +46,7 @@ async function openPair(transport: Transport) {
       addressOf: (box) => addresses.get(box) ?? "127.0.0.1:0",
       transport,
       random: seededRandom(1n),
-      hello: { ovid: 1 },
+      hello: {},
       events: {
         up: () => meshes.every((each) => each.links().every(({ up }) => up)) && linked.resolve(),
         heard: () => {},

@@ -287,6 +287,8 @@ Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its vo
   assertEquals([await shop.pay("plain", 5), await shop.pay("other", 5)], [5, 5]);
 
   await shop.kill(a);
+  await shop.kill(b);
+  await shop.start(b, "first");
   await shop.start(a, "second");
   assertEquals([(await shop.loss(a))[0], await shop.pay("plain", 1)], ["plain", 1]);
   await shop.kill(a);

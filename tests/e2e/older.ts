@@ -1,7 +1,9 @@
-// The sources of an older build, whose boxes and those of today's must work together.
+// The sources of an older build, for its data, or for boxes that must work with today's.
 
 import { execFile, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
+import { join, toFileUrl } from "@std/path";
+import type { AgentClient } from "../../client/agent_client.ts";
 import { builtOnce } from "../built_once.ts";
 import { commitOf } from "../releases/releases.ts";
 import { projectPath } from "./support.ts";
@@ -26,4 +28,10 @@ export function sourcesOf(release: string): Promise<string> {
     await unpackCommit(release, cwd);
     await run(Deno.execPath(), ["cache", "--quiet", "cli/main.ts", "mod.ts"], { cwd });
   });
+}
+
+/** The client class of a release, for boxes that today's client refuses. */
+export async function clientClassOf(release: string): Promise<typeof AgentClient> {
+  const entry = toFileUrl(join(await sourcesOf(release), "client/mod.ts"));
+  return (await import(entry.href)).AgentClient;
 }

@@ -4,10 +4,11 @@ import { assert, assertEquals } from "@std/assert";
 import { basename } from "@std/path";
 import { Buffer } from "node:buffer";
 import { DatabaseSync } from "node:sqlite";
+import { AgentClient } from "../../client/agent_client.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { eventually } from "../eventually.ts";
 import { testSeed } from "../rigs/seed.ts";
-import { hasCommit, sourcesOf } from "./older.ts";
+import { clientClassOf, hasCommit, sourcesOf } from "./older.ts";
 import { ReplicatedTabs } from "./replicated_tabs.ts";
 import { ovidCommand, type Running } from "./support.ts";
 import type { RealBoxes } from "./real_boxes.ts";
@@ -112,6 +113,7 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
   const { boxes } = tabs;
   const sources = await sourcesOf(release);
   boxes.build = (args) => ovidCommand(args, sources);
+  await tabs.useClient(await clientClassOf(release));
   await found(tabs);
   const hasSnapshot = (box: string) => boxes.filesOf(box, snapshotPattern).length > 0;
   // That takes 64 MB of journal. The grid with shards starts from its journals alone.
@@ -124,6 +126,7 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
     await tabs.serves();
   }
 
+  // The release's client keeps the load up across the upgrade, since today's refuses its boxes.
   boxes.build = ovidCommand;
   await tabs.underLoad(async () => {
     await killAll();
@@ -134,6 +137,7 @@ async function upgrade(tabs: ReplicatedTabs, shards: number): Promise<void> {
     await writeUntilStored(tabs, shards);
     await killAll();
   });
+  await tabs.useClient(AgentClient);
   await verifyAll(tabs);
 }
 

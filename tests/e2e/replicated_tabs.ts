@@ -83,11 +83,7 @@ const askers = 8;
 export class ReplicatedTabs implements AsyncDisposable {
   readonly boxes = new RealBoxes();
   readonly workspace = this.boxes.workspace;
-  readonly #client = new AgentClient({
-    agent: "tabs",
-    boxes: this.boxes.addresses,
-    deadlineMs: 60_000,
-  });
+  #client = this.#connect(AgentClient);
   /** How often each of the entities k0, k1 and so on has been added to. */
   readonly #counts: number[] = [];
   #acknowledged = 0;
@@ -99,6 +95,16 @@ export class ReplicatedTabs implements AsyncDisposable {
     Deno.writeTextFileSync(workspace.file("tab.ts"), agentSource);
     Deno.writeTextFileSync(workspace.file("gate.ts"), activitiesSource(workspace.file("open")));
     Deno.writeTextFileSync(grid, JSON.stringify({ tabs }));
+  }
+
+  #connect(Client: typeof AgentClient): AgentClient {
+    return new Client({ agent: "tabs", boxes: this.boxes.addresses, deadlineMs: 60_000 });
+  }
+
+  /** Asks through a client of this class from now on. */
+  async useClient(Client: typeof AgentClient): Promise<void> {
+    await this.#client.close();
+    this.#client = this.#connect(Client);
   }
 
   /** Creates further entities of 20 KB, each with an alarm and an idempotency key. */

@@ -54,6 +54,8 @@ export class Tabs extends RealBoxes {
   readonly boxes = this.addresses;
   /** How often each entity has been added to. */
   counts = new Map<string, number>();
+  /** The class of the next client. */
+  Client: typeof AgentClient = AgentClient;
   #client: AgentClient | undefined;
 
   /** @param heapMb Limits the heap of each process. */
@@ -104,7 +106,7 @@ export class Tabs extends RealBoxes {
   }
 
   get client(): AgentClient {
-    return this.#client ??= new AgentClient({
+    return this.#client ??= new this.Client({
       agent: "tabs",
       boxes: this.boxes,
       deadlineMs: 300_000,

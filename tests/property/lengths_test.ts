@@ -6,7 +6,7 @@ import { clientNameMax } from "../../agents/gobby/service_operation.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { type AgentId, idLengthMax } from "../../core/id.ts";
-import { jsonLength, lengths, oldLineBytesMax } from "../../core/data/lengths.ts";
+import { jsonLength, lengths, shortLineBytesMax } from "../../core/data/lengths.ts";
 import { formatFrame } from "../../transport/wire.ts";
 
 const most = Number.MAX_SAFE_INTEGER;
@@ -48,7 +48,7 @@ for (const [what, character] of Object.entries(texts)) {
         outcome: { kind: "applied", result: textOf(lengths.part) },
       },
     ];
-    for (const message of messages) assert(lineBytes(message) <= oldLineBytesMax, message.type);
+    for (const message of messages) assert(lineBytes(message) <= shortLineBytesMax, message.type);
   });
 
   Deno.test(`lengths: a line carries a piece of a snapshot, ${what}`, () => {
@@ -56,7 +56,7 @@ for (const [what, character] of Object.entries(texts)) {
     const text = JSON.stringify(textOf(2 * lengths.part)).slice(0, lengths.part);
     assertEquals(text.length, lengths.part);
     const part = { op: most, offset: most, length: most, text };
-    assert(lineBytes({ type: "newState", epoch: most, view: most, part }) <= oldLineBytesMax);
+    assert(lineBytes({ type: "newState", epoch: most, view: most, part }) <= shortLineBytesMax);
   });
 
   Deno.test(`lengths: an operation has room for a call, a line for its answer and news, ${what}`, () => {
@@ -66,6 +66,6 @@ for (const [what, character] of Object.entries(texts)) {
     const command = { kind: "apply", operation: { kind: "batch", term: most, calls } };
     assert(jsonLength(command) <= lengths.operation);
     const events = [textOf(lengths.operation)];
-    assert(lineBytes({ type: "news", client, watch: most, events }) <= oldLineBytesMax);
+    assert(lineBytes({ type: "news", client, watch: most, events }) <= shortLineBytesMax);
   });
 }

@@ -142,7 +142,14 @@ export function act(agent: Rig, term = 4, total?: number): number {
 
 /** Sends the agent a message through the proxy of a box. */
 export function mail(agent: Rig, message: AnyMessage, from = "ann", port = 2): void {
-  agent.deliver(proxy(port), { type: "ovid.mail", door: proxy(port), from, message });
+  agent.deliver(proxy(port), {
+    type: "ovid.mail",
+    door: proxy(port),
+    from,
+    message,
+    number: 0,
+    term: 0,
+  });
 }
 
 export const add = (amount: number, note?: string) => ({
@@ -155,7 +162,7 @@ export const get = { type: "get" };
 export const hand = (port: number, to: string, total: number, term = 4) =>
   `at/${port} hand ${JSON.stringify({ term, to, message: { type: "total", total } })}`;
 export const back = (port: number, from: string, message: Json) =>
-  `at/${port} back ${JSON.stringify({ from, message })}`;
+  `at/${port} back ${JSON.stringify({ from, message, number: 0, term: 0 })}`;
 export const confirm = (id: number) => `r1 leaseRead {"id":${id},"operation":{"kind":"confirm"}}`;
 export function append(id: number, ...amounts: number[]): string {
   const records = amounts.map((amount) => JSON.stringify({ amount }));

@@ -11,6 +11,7 @@ import { Mesh } from "../../transport/mesh/mesh.ts";
 import type { MeshEvents, MeshLimits, MeshOptions } from "../../transport/mesh/mesh_options.ts";
 import type { Connection, Listener, Transport } from "../../transport/transport.ts";
 import type { Dialect } from "../../transport/wire.ts";
+import { wireVersion } from "../../transport/wire_version.ts";
 import { TestClock } from "./clock.ts";
 
 /** Shorter than any timeout of a mesh, so that the pauses between dials can be told from those. */
@@ -108,13 +109,14 @@ export class Rig {
       addressOf: (box) => this.address(box),
       transport: this.#transport,
       random: seededRandom(this.#seed++),
-      hello: { ovid: 1, ...options.hello },
+      hello: { ovid: wireVersion, ...options.hello },
       clock: this.clock,
       limits: { redialMsMax, ...options.limits },
       ...options.entrance === undefined ? {} : { entrance: options.entrance },
       events: {
         up: (peer) => (tell(`up ${peer}`), on?.up?.(peer)),
         down: (peer, reason) => (tell(`down ${peer}: ${reason}`), on?.down?.(peer, reason)),
+        refused: (peer, refusal) => tell(`refused ${peer}: ${refusal}`),
         heard: (peer) => {
           heard.set(peer, (heard.get(peer) ?? 0) + 1);
           on?.heard?.(peer);

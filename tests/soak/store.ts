@@ -10,7 +10,7 @@ import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
 import { gridFolder } from "../../admin/folders.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { hasCommit, sourcesOf } from "../e2e/older.ts";
+import { clientClassOf, hasCommit, sourcesOf } from "../e2e/older.ts";
 import { Running } from "../e2e/support.ts";
 import { Tabs } from "../e2e/tabs.ts";
 import { eventually } from "../eventually.ts";
@@ -47,7 +47,11 @@ async function fillWithRelease(): Promise<boolean> {
     join(sources, "cli/main.ts"),
   ];
   const box = tabs.adopt(new Running([], { line: [...program, "box", tabs.grid, tabs.boxes[0]] }));
+  const { Client } = tabs;
+  tabs.Client = await clientClassOf(release);
   await tabs.fill(entities);
+  await tabs.disconnect();
+  tabs.Client = Client;
   await eventually("the release has written a snapshot", snapshot, 60_000);
   await kill(box);
   copy(data, old);

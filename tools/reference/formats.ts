@@ -15,7 +15,7 @@ import {
 import { ledgerStoreVersion, storeVersion } from "../../core/host/store/meta.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import { traceVersion } from "../../web/viewer/trace.ts";
-import { wireVersion } from "../../transport/wire.ts";
+import { wireVersion } from "../../transport/wire_version.ts";
 import { table, verbatim } from "./markdown.ts";
 
 export function formatBlocks(): Record<string, string> {

@@ -4,7 +4,7 @@
 import { fieldsOf } from "../../core/data/record.ts";
 
 /** The fields of a hello that ask for a service of the box itself. */
-const forBox = ["status", "steward", "starts", "backsUp", "backup", "compact", "trace"];
+const forBox = ["status", "steward", "starts", "backsUp", "compact", "trace"];
 
 /** The fields of a hello that mark any other command. */
 const forAgents = ["command", "repairs"];

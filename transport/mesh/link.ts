@@ -5,9 +5,9 @@
 // overtake them. Nothing can overtake in the system's buffers, which hold megabytes, so boxes also
 // acknowledge what they have read (flow control).
 //
-// A link begins with the line limit of 0.3.0 in both directions. The peer's hello raises it.
+// A link begins with a short line limit in both directions. The peer's hello may raise it.
 
-import { oldLineBytesMax } from "../../core/data/lengths.ts";
+import { shortLineBytesMax } from "../../core/data/lengths.ts";
 import { bulkGrace, largeValueLength } from "../../core/messages/bulk.ts";
 import { assert, messageOf } from "../../core/error.ts";
 import { Backlog, type Share } from "./backlog.ts";
@@ -126,7 +126,7 @@ export class Link {
     this.#events = events;
     this.#clock = clock;
     this.#heardAt = clock.now();
-    this.#peerBytesMax = Math.min(limits.lineBytesMax, oldLineBytesMax);
+    this.#peerBytesMax = Math.min(limits.lineBytesMax, shortLineBytesMax);
     this.#decoder = new LineDecoder(this.#peerBytesMax);
     this.#backlog = limits.backlog ?? new Backlog();
     this.#share = this.#backlog.join(() => this.#dropNewest());
@@ -182,7 +182,7 @@ export class Link {
     const { lineBytesMax } = this.#limits;
     this.#decoder.lineBytesMax = lineBytesMax;
     if (typeof lineBytes !== "number") return;
-    this.#peerBytesMax = Math.min(lineBytesMax, Math.max(lineBytes, oldLineBytesMax));
+    this.#peerBytesMax = Math.min(lineBytesMax, Math.max(lineBytes, shortLineBytesMax));
   }
 
   /** Allows the peer a longer silence, since large values on other links may keep it busy. */
@@ -198,7 +198,7 @@ export class Link {
   /** Why `line` is too long for the peer, as a phrase that completes "the answer is ...". */
   describeExcess(line: string, peer: string): string {
     const remedy = this.#peerBytesMax < this.#limits.lineBytesMax
-      ? `upgrade ${peer} to Ovid 0.4.0 or later`
+      ? `the hello of ${peer} must raise that with "lineBytes"`
       : "send it in parts";
     const bytes = encoder.encode(line).length;
     return `too large for ${peer}: it has ${bytes} bytes, expected at most ${this.#peerBytesMax}; ${remedy}`;
@@ -324,7 +324,7 @@ export class Link {
     if (isComplete) this.longReads?.leave(this);
     else this.#events.bulk?.();
     this.#bulkAt = this.#heardAt;
-    if (this.#decoder.keptBytes <= oldLineBytesMax) return;
+    if (this.#decoder.keptBytes <= shortLineBytesMax) return;
     while (!this.#closed && this.longReads?.enter(this) === false) {
       await new Promise<void>((resume) => this.#clock.startTimer(turnMs, resume));
       // This end has paused its reads, so the wait must not count as the peer's silence.

@@ -1,13 +1,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { answerField } from "../../core/contract/tags.ts";
-import { lineBytesMax, oldLineBytesMax } from "../../core/data/lengths.ts";
+import { lineBytesMax, shortLineBytesMax } from "../../core/data/lengths.ts";
 import { Rig, typedMail, withRig } from "../../tests/rigs/mesh_rig.ts";
 import { MemoryNetwork } from "../memory.ts";
 import { fragmentLength, fragmentsOf, Reassembly } from "./fragments.ts";
 import { LongReads, longReadsMax, stalledMs } from "./long_reads.ts";
 
 const hello = { flowControl: true, fragments: true, lineBytes: lineBytesMax };
-const long = "x".repeat(oldLineBytesMax + 200_000);
+const long = "x".repeat(shortLineBytesMax + 200_000);
 const withPair = (body: (rig: Rig) => Promise<void>) =>
   withRig(new Rig(["a", "b"], new MemoryNetwork()), body);
 const linesOf = (blocks: string[]) => blocks.join("").split("\n").slice(0, -1);
@@ -33,7 +33,7 @@ Deno.test("Mesh reads no long line before a hello", () =>
   withPair(async (rig) => {
     await rig.listen("a", long);
     const b = await rig.start("b", { hello });
-    const reason = `a line is longer than ${oldLineBytesMax} bytes`;
+    const reason = `a line is longer than ${shortLineBytesMax} bytes`;
     await rig.until("the link is closed", () => JSON.stringify(b.notes).includes(reason));
   }));
 

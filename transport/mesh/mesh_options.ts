@@ -64,14 +64,16 @@ export interface ClientCaller extends Proof {
   readonly remote: string;
 }
 
-/** The events of a mesh. For each peer `up` and `down` alternate, and all other events come between the two. */
+/** The events of a mesh. For each peer `up` and `down` alternate, and all other events but `refused` come between the two. */
 export interface MeshEvents {
   /** The link is up, and the peer has spoken. */
   up(peer: BoxId): void;
   /** Something arrived from the peer, if only part of a line; called once for all lines that arrived together. */
   heard(peer: BoxId): void;
   down(peer: BoxId, reason: string): void;
-  /** Called with the peer's wall-clock time. Boxes of earlier releases never send it. */
+  /** The peer runs a release that is too old or too new, and stays down. Called once, however often it links. */
+  refused?(peer: BoxId, refusal: string): void;
+  /** Called with the peer's wall-clock time. */
   time?(peer: BoxId, wallNow: number): void;
   /** The peer has called `tellOfDisks`. */
   disks?(peer: BoxId, disks: Json): void;
@@ -140,6 +142,8 @@ export interface LinkStatus extends LinkCounts {
   readonly kind: PeerKind | undefined;
   /** The contents of the peer's hello. */
   readonly hello: Json | undefined;
+  /** Set if the peer's release is refused: a sentence of which this box is the subject. */
+  readonly refusal: string | undefined;
   readonly remote: string | undefined;
   /** The round-trip time that `Mesh.measure` found last. */
   readonly roundTripMs: number | undefined;

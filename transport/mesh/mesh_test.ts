@@ -3,6 +3,7 @@ import { seededRandom } from "../../core/random.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { type Faults, FaultyTransport } from "../../tests/rigs/faulty_transport.ts";
 import { MemoryNetwork } from "../memory.ts";
+import { wireVersion } from "../wire_version.ts";
 import { meshLimitsDefault } from "./mesh_options.ts";
 import { testMesh } from "../../tests/rigs/mesh_contract.ts";
 import { type Member, Rig, textMail, typedMail, withRig } from "../../tests/rigs/mesh_rig.ts";
@@ -41,7 +42,7 @@ Deno.test("Mesh.links(): counts what passed, and says who the peer is", async ()
     const [here] = b.mesh.links();
     assert(there && here);
     assertEquals([there.peer, there.up, there.kind], [b.box, true, "ovid"]);
-    assertEquals(there.hello, { ovid: 1, box: "b" });
+    assertEquals(there.hello, { ovid: wireVersion, box: "b" });
     assertEquals([there.mailOut, there.broadcastsOut, there.refused, there.ups], [2, 1, 0, 1]);
     assertEquals([here.mailIn, here.broadcastsIn, here.mailOut], [2, 1, 0]);
     assertEquals(here.bytesIn, there.bytesOut);
@@ -281,6 +282,6 @@ Deno.test("Mesh.measure() finds the round trip to each linked peer, and waits fo
       assertEquals(first, 7);
       assertEquals(second, undefined);
     }
-    assertEquals(a.mesh.links()[0]?.hello, { ovid: 1, box: "b" });
+    assertEquals(a.mesh.links()[0]?.hello, { ovid: wireVersion, box: "b" });
   });
 });

@@ -19,6 +19,8 @@ export interface Peer {
   readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
   /** How many messages had been sent to the peer when a ping was last due. */
   mailOutAtPing: number;
+  /** Set from a hello of a refused release until the peer is up. `wasSent` is about the latest link. */
+  refusal?: { readonly text: string; readonly wasSent: boolean } | undefined;
   /** Aborted when the box stops being a peer, or the mesh closes. */
   readonly end: AbortController;
 }
@@ -41,12 +43,13 @@ export function newPeer(self: BoxId, box: BoxId, dialect: Dialect): Peer {
   };
 }
 
-export function statusOf({ box, session, counts }: Peer): LinkStatus {
+export function statusOf({ box, session, counts, refusal }: Peer): LinkStatus {
   return {
     peer: box,
     up: session?.up ?? false,
     kind: session?.kind,
     hello: session?.hello,
+    refusal: refusal?.text,
     remote: session?.link.remote,
     roundTripMs: session?.roundTripMs,
     queuedCharacters: session?.link.queuedCharacters ?? 0,

@@ -6,19 +6,20 @@ import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type AgentId, type BoxId, isToken } from "../../core/id.ts";
 import { isInspection } from "../../core/messages/inspection.ts";
+import { heartbeatMs } from "../../core/messages/membership.ts";
 import type { Clock, ClockTimer } from "../clock.ts";
 import { type Proof, validateBox, validateRight } from "../identity.ts";
 import { type IdleClients, idleLine, idleRepeatMs } from "./idle_clients.ts";
 import { Link, type LinkLimits } from "./link.ts";
 import type { Connection } from "../transport.ts";
+import { type Dialect, formatFrame, type Frame, FrameReader, type NoFrame } from "../wire.ts";
 import {
-  type Dialect,
-  formatFrame,
-  type Frame,
-  FrameReader,
-  type NoFrame,
-  validateWireVersion,
-} from "../wire.ts";
+  describeGap,
+  gapOfPeer,
+  gapOfVersion,
+  type ReleaseGap,
+  upgradeAdvice,
+} from "../wire_version.ts";
 
 /** What a peer understands: everything, or only what GoOvid does. */
 export type PeerKind = "ovid" | "foreign";
@@ -53,6 +54,9 @@ const refuseMs = 200;
 /** How many checks in a row must find a peer silent. */
 const silentChecks = 3;
 
+/** A parked link is closed after this many heartbeats in a row without any input. */
+const parkedBeatsMax = 20;
+
 /** How a peer identifies itself, for the first time or again after a wait. */
 export type Claim = "hello" | "hello again" | "ping";
 
@@ -61,6 +65,7 @@ export interface SessionOwner {
   readonly dialect: Dialect;
   readonly limits: SessionLimits;
   readonly clock: Clock;
+  readonly pingLine: string;
   /**
    * Called when the peer claims to be `box`. Either sets `session.box` and greets the peer, or
    * returns the reason for a refusal, or the milliseconds after which to ask again.
@@ -72,6 +77,8 @@ export interface SessionOwner {
   admitClient(session: Session, client: string): string | undefined;
   /** A box has said its first hello. */
   greeted(session: Session): void;
+  /** The box runs a release that this one cannot work with. The session is parked, and never comes up. */
+  parked(session: Session, gap: ReleaseGap): void;
   /** The peer is measuring the round trip. The owner must send `sentAt` back. */
   echo(session: Session, sentAt: number): void;
   /** The peer has sent its wall-clock time. */
@@ -114,6 +121,7 @@ export class Session {
   #trace: string | undefined;
   #spoke = false;
   #isRefused = false;
+  #isParked = false;
   /**
    * The last input that was a single ping. The decoder returns the same array for a repeat, which
    * then needs no parsing.
@@ -157,6 +165,11 @@ export class Session {
     return this.#kind !== undefined && !this.link.closed;
   }
 
+  /** Whether the peer's release is refused, so that the link carries nothing but heartbeats. */
+  get isParked(): boolean {
+    return this.#isParked;
+  }
+
   /** Whether a heartbeat may be a `ping`; otherwise it must be a `hello`. */
   get pingable(): boolean {
     return this.#kind === "ovid" || this.#owner.clock.now() >= this.#pingFrom;
@@ -190,7 +203,7 @@ export class Session {
     if (this.up) this.#owner.heard(this);
     if (lines === this.#heartbeat) return;
     for (const line of lines) {
-      if (this.link.closed || this.#isRefused) return;
+      if (this.link.closed || this.#isRefused || this.#isParked) return;
       if (this.client !== undefined) this.#setIdle(line === idleLine);
       if (!this.#isIdle) this.#takeFrame(this.#frames.read(line));
     }
@@ -272,12 +285,10 @@ export class Session {
   }
 
   #takeHello(hello: { readonly [key: string]: Json | undefined }, claim: Claim = "hello"): void {
-    const { box, client, ovid, refused } = hello;
+    const { box, client, refused } = hello;
     if (typeof refused === "string") {
       return this.link.close(`the peer refused the link, and said: ${refused}`);
     }
-    const problem = validateWireVersion(ovid);
-    if (problem !== undefined) return this.link.close(problem);
     if (typeof box === "string" && isToken(box)) {
       if (this.client !== undefined) return this.#refuse("it said who it is already");
       if (!this.#isFrom(box, claim, () => this.#takeHello(hello, "hello again"))) return;
@@ -290,6 +301,8 @@ export class Session {
       this.#hello = hello;
       this.link.identified(hello.lineBytes);
       this.#owner.greeted(this);
+      const gap = gapOfPeer(hello);
+      if (gap !== undefined) return this.#park(gap);
     }
     this.#decide("ovid");
     const { time, read, echo, echoed, disks } = hello;
@@ -300,8 +313,32 @@ export class Session {
     if (typeof echoed === "number") this.roundTripMs = this.#owner.clock.now() - echoed;
   }
 
+  // Keeps the link to a box of a refused release open, and ignores its lines. If the link were
+  // closed, one of the boxes would dial again at once, and the other box would log each attempt.
+  #park(gap: ReleaseGap): void {
+    // A hello that comes late must not leave its peer up.
+    if (this.#kind !== undefined) return this.link.close(`it runs ${describeGap(gap)}`);
+    this.#isParked = true;
+    this.#early = [];
+    this.#beatWhileParked(this.link.bytesIn, 0);
+    this.#owner.parked(this, gap);
+  }
+
+  #beatWhileParked(bytesIn: number, silentBeats: number): void {
+    if (silentBeats === parkedBeatsMax) return this.link.close("it has been silent for too long");
+    this.#within(heartbeatMs.busy, () => {
+      this.link.beat(this.#owner.pingLine);
+      this.#beatWhileParked(this.link.bytesIn, this.link.bytesIn === bytesIn ? silentBeats + 1 : 0);
+    });
+  }
+
   // A client says hello once, before anything else, and always speaks Ovid.
   #takeClientHello(client: string, hello: { readonly [key: string]: Json | undefined }): void {
+    const gap = gapOfVersion(hello);
+    if (gap !== undefined) {
+      const advice = gap === "older" ? "Upgrade the client" : upgradeAdvice;
+      return this.#refuse(`the client runs ${describeGap(gap)}. ${advice}`);
+    }
     this.#hello ??= hello;
     const taken = this.box !== undefined || this.client !== undefined || this.#early.length > 0;
     const problem = taken ? "it said who it is already" : this.#owner.admitClient(this, client);

@@ -78,7 +78,7 @@ function committedIn(agent: DumpedAgent, place: Place, open: DisposableStack): S
   }));
 }
 
-/** The replicas of early releases have their entities in a Map. */
+/** Replicas in format 3 have their entities in a Map. */
 function statesInLog({ definition }: DumpedAgent, { durable }: Survivor): States {
   const whole = requireRunnable(definition, durable.checkpoint.application);
   if (whole === undefined) {

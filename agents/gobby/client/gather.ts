@@ -53,8 +53,6 @@ export function gather(step: ClientStep): Call[] {
     assert(!asked.session || call.session !== 0, "an operation that needs a session has one");
     calls.push(call);
     if (call.operation.kind === "acquire") locks.add(call.operation.key);
-    // A master refuses a request as a whole if its first operation is too long, and those of dc2de9db take half as much.
-    if (calls.length === 1 && length > step.lengths.answer / 2) break;
     // What follows the end of a session needs another one.
     if (calls.length >= state.window || call.operation.kind === "closeSession") break;
   }

@@ -78,7 +78,8 @@ Deno.test("a request has at most 256 operations, and as many characters as a mas
     1 + (sent(asking(operations), "request")[0].message.more?.length ?? 0);
   assertEquals(countOf(Array(300).fill(get)), 256);
   assertEquals(countOf(Array(9).fill(put("x".repeat(50_000)))), 3);
-  assertEquals(countOf([put("x".repeat(90_000)), get]), 1);
+  assertEquals(countOf([put("x".repeat(90_000)), get]), 2);
+  assertEquals(countOf([put("x".repeat(200_000)), get]), 1);
   assertEquals(countOf([put(0), put("x".repeat(500_000))]), 1);
 });
 

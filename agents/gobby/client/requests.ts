@@ -176,7 +176,7 @@ function takeResults(
   if (calls[0] !== undefined && !isRead(calls[0].operation)) state.rememberedAt = momentOf(ctx);
   const left = calls.slice(rules.carriedOut(results.length));
   state.asks.unshift(...left.flatMap(({ ask }) => ask ?? []));
-  // A master that takes few operations, as one of an earlier release does, must not be sent all of them each time.
+  // A master that takes few of the operations must not be sent all of them each time.
   const taken = left.length > 0 ? results.length : state.window;
   state.window = Math.min(2 * taken, requestOperationsMax);
   for (const [index, result] of results.entries()) {

@@ -86,6 +86,8 @@ function afterThrow() {
         door: `w/at/${boxes[0]}`,
         from: "guest",
         message: { type },
+        number: 0,
+        term: 0,
       }),
     );
     answer();

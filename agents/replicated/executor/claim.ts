@@ -33,10 +33,7 @@ export function beginClaim(step: ExecutorStep): void {
   tellReplicas(ctx, inner.activities === undefined ? "lead" : "mayLead");
 }
 
-/**
- * Asks the acting executor to drain, now that the local replica is willing to lead. An executor of
- * release 0.2.0 ignores `claims`, and answers at once.
- */
+/** Asks the acting executor to drain, now that the local replica is willing to lead. */
 export function announceClaim({ state, ctx, grid }: ExecutorStep): void {
   state.isClaiming = true;
   ctx.setTimer("claim", drainMsMax);

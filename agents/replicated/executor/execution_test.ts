@@ -28,7 +28,14 @@ const diary = defineAgent({
 
 const boxes = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
 const proxy = `diary/at/${boxes[0]}`;
-const fromProxy = (message) => ({ type: "ovid.mail", door: proxy, from: "guest", message });
+const fromProxy = (message) => ({
+  type: "ovid.mail",
+  door: proxy,
+  from: "guest",
+  message,
+  number: 0,
+  term: 0,
+});
 
 /** Lets the first executor run the agent. Returns a function that gives it messages of a proxy, and returns what it sends. */
 function acting(more = {}) {

@@ -272,7 +272,14 @@ Deno.test("an executor takes mail from the agent's proxies alone, and returns it
   mail(agent, add(1));
   assertEquals(told(agent), [back(2, "ann", add(1))]);
   const id = act(agent);
-  const message = { type: "ovid.mail", door: proxy(2), from: "ann", message: add(1) };
+  const message = {
+    type: "ovid.mail",
+    door: proxy(2),
+    from: "ann",
+    message: add(1),
+    number: 0,
+    term: 0,
+  };
   agent.deliver("ann", message);
   assertEquals(told(agent), []);
   // The proxy on the same box has the agent's name.

@@ -52,7 +52,7 @@ export interface Journal {
   /** The agent's attrs (its settings) in the current term. Records are applied with them. */
   attrs: Json;
   /**
-   * Set from format 4 on. `attrs` moves in here so that an earlier release, which needs it at the
+   * Set from format 4 on. `attrs` moves in here so that a reader of format 3, which needs it at the
    * top level, refuses the checkpoint. `rest` buffers an incomplete bundle.
    */
   newFormat?: { attrs: Json; rest: string };
@@ -79,7 +79,7 @@ export interface Journal {
    */
   stored?: { position: number; rest: string; isArriving: boolean };
   /**
-   * Set from format 5 on. `newFormat` and `stored` move in here so that release 0.1.0, which then
+   * Set from format 5 on. `newFormat` and `stored` move in here so that a reader of format 4, which then
    * finds neither, refuses the checkpoint.
    */
   numbered?: Layout & {

@@ -1,5 +1,5 @@
-// The journal of an agent with `keyedBy`. It starts as the in-memory journal of journal.ts, which
-// earlier releases have too. After the operation `store`, its state only counts the records, and
+// The journal of an agent with `keyedBy`. It starts as the in-memory journal of journal.ts.
+// After the operation `store`, its state only counts the records, and
 // each replica applies them to its own store.
 //
 // A replica executes its log twice: on the live state, and on its checkpoint's state. Both pass
@@ -133,7 +133,7 @@ function moveToStore(execution: Execution): void {
   const hasData = version > 0 || backlog !== undefined;
   begin(execution, hasData ? { whole: { stored, version, later: backlog?.records ?? [] } } : {});
   if (hasData) state.version = state.agreed ?? 1;
-  // Deleting `durable` also makes an earlier release refuse the checkpoint, which it would misread.
+  // Deleting `durable` also makes a reader of format 3 refuse the checkpoint, which it would misread.
   for (const field of ["durable", "backlog", "next", "old"]) Reflect.deleteProperty(state, field);
 }
 

@@ -8,7 +8,7 @@ import { proxyProtocol } from "../protocol.ts";
 export const proxyAttrs = z.strictObject({
   /**
    * The executors of each shard; an unsharded agent counts as one shard. The attr keeps the name
-   * `actors` for compatibility with older boxes.
+   * `actors`, since it is a part of stored fingerprints.
    */
   actors: z.array(z.array(agentIdAttr)),
   /** The field that says which shard a message belongs to. */

@@ -107,8 +107,8 @@ Deno.test("a proxy keeps mail that an executor returns until another one runs th
   const agent = proxy();
   acting(agent, "1", 4);
   const message = { type: "add", amount: 1 };
-  agent.deliver("ann", { type: "ovid.back", from: "ann", message });
-  agent.deliver("1", { type: "ovid.back", from: "ann", message });
+  agent.deliver("ann", { type: "ovid.back", from: "ann", message, number: 0, term: 4 });
+  agent.deliver("1", { type: "ovid.back", from: "ann", message, number: 0, term: 4 });
   add(agent, 2);
   assertEquals(told(agent), who(4));
   acting(agent, "3", 5);

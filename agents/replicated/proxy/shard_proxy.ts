@@ -6,7 +6,7 @@ import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { KnownExecutor } from "../../../core/grid/proxies.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { jsonLength, oldLineBytesMax, roughLength } from "../../../core/data/lengths.ts";
+import { jsonLength, roughLength, shortLineBytesMax } from "../../../core/data/lengths.ts";
 import { scaledIntervalMs, scaledMs } from "../../../core/grid/timing.ts";
 import { requestTagOf } from "../../../core/contract/tags.ts";
 import { deadlineIn, withDeadline } from "../../../core/messages/deadline.ts";
@@ -161,7 +161,7 @@ export function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext
 export function isOvertaken(
   { passed }: ShardProxy,
   { from, number }: Mail,
-  term = Infinity,
+  term: number,
 ): boolean {
   const latest = passed.get(from);
   return latest !== undefined && latest.number > number && latest.term > term;
@@ -202,7 +202,7 @@ export function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void
   const tag = requestTagOf(mail.message);
   const deadline = deadlineIn(tag);
   const isLarge = length >= largeValueLength && deadline !== undefined;
-  if (isLate || length > oldLineBytesMax || tag !== undefined) {
+  if (isLate || length > shortLineBytesMax || tag !== undefined) {
     // Refuse a large request once half of the budget is used. That keeps space for short requests,
     // and the caller need not wait for a timeout.
     if (isLarge && proxy.extraLength >= extraLengthMax / 2) return refuseHeld(mail, ctx);

@@ -179,7 +179,7 @@ Deno.test("Limiter suspects no other work once the work that filled the heap has
   assertEquals([ring(1), ring(900, 2)], [["done", 1], ["done", 900]]);
 });
 
-Deno.test("Limiter takes the report of a box of 0.3.0, which has no id", () => {
+Deno.test("Limiter takes a report without an id", () => {
   const { ring, limiter, time } = newBox();
   const message = {
     type: "ovid.overrun",

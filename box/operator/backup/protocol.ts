@@ -30,16 +30,16 @@ function makeDescriptionSchema() {
     origin: name,
     /**
      * Its last start on an empty disk, with the agents that began without data, and the replicas that have founded their
-     * groups on that disk. Null if it knows of none. A box of release 0.2.0 leaves it out.
+     * groups on that disk. Null if it knows of none.
      */
     emptyStart: z.object({
       id: name,
       at: z.number(),
       agents: z.array(name),
       founders: z.array(name),
-    }).nullish(),
-    /** The box's agents that have nothing to lose with the disk. Release 0.2.0 omits this field. */
-    stateless: z.array(name).optional(),
+    }).nullable(),
+    /** The box's agents that have nothing to lose with the disk. */
+    stateless: z.array(name),
     /** The number of the version of the grid that it runs. */
     version: count,
     stage: z.enum(["running", "changing", "outside"]),
@@ -65,8 +65,8 @@ function makeDescriptionSchema() {
       agent: name.optional(),
       /** What its replica has found wrong with it. */
       damage: name.optional(),
-      /** Whether that fault is its machine's, so that the store may be sound. Release 0.2.0 omits this field. */
-      isUnavailable: z.boolean().optional(),
+      /** Whether that fault is its machine's, so that the store may be sound. */
+      isUnavailable: z.boolean(),
       end: z.object({ log: name, at: count }).optional(),
     })),
   });

@@ -70,7 +70,7 @@ function ofLinks(read: (link: BoxStatus["links"][number]) => Figure): Samples<Fi
 }
 
 function ofReplicas(read: (replica: Replica, meter: Meter) => Figure): Samples<Figure> {
-  return ({ status: { replicas = [] }, meter }) =>
+  return ({ status: { replicas }, meter }) =>
     // A grid that names its replicas by hand may have several of a group on one box.
     Array.from(Map.groupBy(replicas, ({ group }) => group), ([group, all]) => {
       const figures = all.flatMap((replica) => read(replica, meter) ?? []).map(Number);
@@ -88,7 +88,7 @@ function ofRequests(kind: "duration" | "wait"): Samples<Histogram> {
 /** For each agent, a figure from the reports of its shards and parts on this box. */
 function ofAgents(read: (reports: readonly ReportedAgent[]) => Figure): Samples<Figure> {
   return ({ status, meter }) => {
-    const byAgent = Map.groupBy(status.report?.agents ?? [], ({ agent }) => meter.nameOf(agent));
+    const byAgent = Map.groupBy(status.report.agents, ({ agent }) => meter.nameOf(agent));
     return Array.from(meter.agents.keys(), (agent) => [{ agent }, read(byAgent.get(agent) ?? [])]);
   };
 }
@@ -234,7 +234,7 @@ const boxMetrics: readonly Metric[] = [
     "troubles",
     "{trouble}",
     "Troubles of the box that need an operator, such as a damaged store or a wrong clock",
-    ofBox(({ objections = [], clock }) => objections.length + Number(clock !== undefined)),
+    ofBox(({ objections, clock }) => objections.length + Number(clock !== undefined)),
   ),
   gauge("uptime", "s", "Time since the box started", ofBox(({ upMs }) => seconds(upMs))),
   gauge(

@@ -79,12 +79,11 @@ Deno.test("no value is claimed while its field is built, and an old duplicate ca
   assertEquals(tries(), ["taken", "ok", "ok"]);
 });
 
-// A client of 0.1.0 reads the code `indexing` as "no copy has had an effect, or will".
-Deno.test("a client is sent indexing only if its request can never take effect", () => {
+Deno.test("indexing is no certain failure if a copy of the request may still take effect", () => {
   const agent = building();
   assertEquals(agent.act("c", "note:y")[0].code, "indexing");
   const [withKey] = agent.once("1", "c", "note:y");
-  assertEquals([withKey.code, isCertain(withKey)], ["indexingOnce", false]);
+  assertEquals([withKey.code, isCertain(withKey)], ["indexing", false]);
   const [{ id }] = agent.act("d", "ask:once", "wait");
   assertEquals(agent.deliver("peer", { type: "pong", id })[0].code, "later");
 });

@@ -150,7 +150,7 @@ function formatMessage({ type, ...message }: AnyMessage): string {
   const { epoch, view, client: _, command, outcome, lease, replicas, incarnation, ...more } =
     message;
   // Hide the fields for audits, reports and idleness, which the paper does not have.
-  const { audit: _audit, report: _report, quiet: _quiet, patient: _patient, ...shown } = more;
+  const { audit: _audit, report: _report, quiet: _quiet, ...shown } = more;
   const { after, entries: suffix, part, old: __, ...rest } = shown;
   const list = suffix === undefined ? undefined : entries.parse(suffix);
   const isPrepare = type === "prepare" && list !== undefined;

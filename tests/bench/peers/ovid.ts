@@ -29,7 +29,7 @@ export class Guest implements Disposable {
 
   static async open(address: string): Promise<Guest> {
     const guest = new Guest(new LineSocket(await Socket.open(address)));
-    await guest.#socket.write(`hello ${JSON.stringify({ ovid: 1, client: guest.name })}\n`);
+    await guest.#socket.write(`hello ${JSON.stringify({ client: guest.name })}\n`);
     return guest;
   }
 
