@@ -37,6 +37,7 @@ const till = defineAgent({
     plain: z.object({ id: z.int() }),
     counted: z.object({ id: z.int(), total: z.int() }),
   },
+  strict: false,
   requests: { add: "total", wait: "total", release: "total", count: "counted" },
   queries: { get: "total", find: "found" },
   record: z.union([z.int(), z.string()]),

@@ -28,6 +28,7 @@ const counter = defineAgent({
     get: keyed,
     marks: z.object({ marks: z.array(z.int()) }),
   },
+  strict: false,
   requests: { add: "marks", slow: "marks", reset: "marks" },
   queries: { get: "marks" },
   fromClients: ["add", "slow", "nudge", "get"],

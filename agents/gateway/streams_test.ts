@@ -17,7 +17,10 @@ import { openApiOf } from "./openapi.ts";
 /** Has no keys, and a request with the name of the stream's path. */
 const plain = defineAgent({
   type: "plain",
-  protocol: { events: z.object({ times: z.int(), length: z.int() }), done: z.object({}) },
+  protocol: {
+    events: z.object({ times: z.int(), length: z.int() }),
+    done: z.object({ text: z.string().optional() }),
+  },
   requests: { events: "done" },
   on: {
     events(_state, { times, length }, ctx) {

@@ -37,8 +37,7 @@ export class Accidents {
   readonly #known = new Map<Node, boolean>();
 
   /**
-   * @param recovers Whether the workflow has `recover`, with which a plain `Error` is an accident
-   * too.
+   * @param recovers Whether the workflow recovers, so that a plain `Error` is an accident too.
    */
   constructor(tasks: Tasks, recovers: boolean) {
     this.#tasks = tasks;

@@ -25,7 +25,9 @@ function problemsOf(body: string, recover = true): Problem[] {
     `import { CancelledError, defineWorkflow, NonRetryableError, StepFailedError } from "ovid";
     import { refund, pause, risky, refundIfFailed, refundAndThrow, isExpected, isCancel, passBugs, Declined } from "steps.ts";
     import * as ovid from "ovid"; import { assert, isKnown, compensate } from "package";
-    export default defineWorkflow({ recover: ${recover}, *run(flow, x) {\n${code}\n} });`;
+    export default defineWorkflow({ ${
+      recover ? "" : "recover: false,"
+    } *run(flow, x) {\n${code}\n} });`;
   return taskProblems(["main.ts"], {
     read: (file) => file === "steps.ts" ? steps : main,
     resolve: (specifier) => specifier === "steps.ts" ? specifier : undefined,
@@ -230,7 +232,7 @@ Deno.test("taskProblems() warns only if the try block may throw by accident", ()
   );
 });
 
-Deno.test("taskProblems() takes a plain Error for a bug only with recover", () => {
+Deno.test("taskProblems() takes a plain Error for a bug unless recover is false", () => {
   const bodies = [
     "try { yield* pause(flow); throw new Error('no'); } catch { UNDO; }",
     inCatch("if (e.name !== 'Error') throw e; UNDO;"),

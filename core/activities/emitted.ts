@@ -40,7 +40,7 @@ export interface Emitter {
   readonly requests?: Readonly<Record<string, string>> | undefined;
   /** The schemas of its activities. */
   readonly activities?: ActivityDeclarations;
-  /** Whether its activities have the defaults of `recover`. */
+  /** Its option `recover`, on which the defaults of its activities depend. */
   readonly recover?: boolean;
 }
 

@@ -7,7 +7,9 @@ Deno.test("the manual's table has each option of activities, with its default", 
   const page = await Deno.readTextFile(new URL(`../../${path}`, import.meta.url));
   const [table = ""] = /^\| option +\| default .*\n(?:\|.*\n)+/m.exec(page) ?? [];
   const rows = Array.from(table.matchAll(/^\| `(\w+)` +\| (\S+)/gm), (row) => row.slice(1));
-  const defaults = new Map(Object.entries(activityDefaults));
+  const defaults = new Map(
+    Object.entries(activityDefaults).filter(([, value]) => value < Infinity),
+  );
   const expected = Object.keys(activityOptionChecks)
     .map((option) => [option, defaults.get(option)?.toLocaleString("en") ?? "none"]);
   assertEquals(Object.fromEntries(rows), Object.fromEntries(expected), `Update ${path}`);

@@ -42,8 +42,8 @@ import {
 } from "../messages/loss_detector.ts";
 import { reportFor, wantedBy, withReport } from "../messages/open_report.ts";
 import { anything } from "../schema/schema.ts";
-import { bodyFor } from "../schema/fields/message.ts";
-import { parseBy } from "../schema/fields/unknown.ts";
+import { bodyFor, dropFromMessage } from "../schema/fields/message.ts";
+import { parseStored } from "../schema/fields/unknown.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import { ownValue } from "../data/record.ts";
 
@@ -265,7 +265,8 @@ export function readQuestion(
 ): AnyMessage {
   const question = withoutTags(sent);
   const schema = definition.protocol[question.type] ?? anything;
-  const verdict = parseBy(definition, schema, bodyFor(schema, question));
+  const body = bodyFor(schema, question) as AnyMessage;
+  const verdict = parseStored(definition, schema, body, dropFromMessage);
   return verdict.ok && verdict.value !== question
     ? { ...verdict.value as object, type: question.type }
     : question;

@@ -9,7 +9,6 @@ const body = z.object({ value: z.json(), note: z.json().optional() });
 
 const relay = defineAgent({
   type: "relay",
-  strict: true,
   protocol: { put: body, kept: body, check: body, checked: body },
   requests: { put: "kept" },
   routes: ["checker"],

@@ -48,6 +48,7 @@ function agentWith(body: Body, option: Option, given: typeof known, seen: Record
   return rig(
     defineAgent({
       type: "echo",
+      strict: false,
       ...option,
       protocol: { put: body, get: body, is: body, news: body, ask: body, told: body },
       requests: { put: "is" },
@@ -146,22 +147,21 @@ function assertAll(found: Record<string, unknown>, wanted: unknown): void {
 }
 
 for (const [library, [plain, strict]] of Object.entries(libraries)) {
-  Deno.test(`unknownFields "drop" covers all that enters and leaves, with ${library}`, () => {
-    assertAll(throughAgent(plain, { unknownFields: "drop" }, more), known);
-    assertAll(throughWorkflow(plain, { unknownFields: "drop" }, more), known);
+  Deno.test(`unknownFields is "drop" by default, for all that enters and leaves, with ${library}`, () => {
+    assertAll(throughAgent(plain, {}, more), known);
+    assertAll(throughWorkflow(plain, {}, more), known);
   });
 
-  Deno.test(`unknownFields "keep" is the default, with ${library}`, () => {
-    for (const option of [{}, { unknownFields: "keep" }] as const) {
-      const { result, ...messages } = throughAgent(plain, option, more);
-      assertAll(messages, more);
-      assertEquals(result, library === "arktype" ? more : known);
-      assertEquals(throughWorkflow(plain, option, more).output, more);
-    }
+  Deno.test(`unknownFields "keep" lets them pass, with ${library}`, () => {
+    const option = { unknownFields: "keep" } as const;
+    const { result, ...messages } = throughAgent(plain, option, more);
+    assertAll(messages, more);
+    assertEquals(result, library === "arktype" ? more : known);
+    assertEquals(throughWorkflow(plain, option, more).output, more);
   });
 
   Deno.test(`a strict message takes exactly its fields, with ${library}`, () => {
-    for (const option of [{}, { unknownFields: "drop" }] as const) {
+    for (const option of [{}, { unknownFields: "keep" }] as const) {
       assertAll(throughAgent(strict, option, known), known);
       assertAll(throughWorkflow(strict, option, known), known);
       const agent = agentWith(strict, option, known, {});

@@ -91,8 +91,7 @@ Deno.test("only the fields that a schema keeps count towards the size of a resul
     assertEquals(outcomeOf(z.object({ id: z.int() }), length), { type: "done", value: { id: 1 } });
   }
   assertEquals(outcomeOf(z.object({ raw: z.string() }), valueBytesMax), {
-    type: "failed",
-    error: "its result is too large: it has 4194314 bytes of JSON, expected at most 4194304",
-    isFinal: true,
+    type: "done",
+    unstorable: "its result is too large: it has 4194314 bytes of JSON, expected at most 4194304",
   });
 });

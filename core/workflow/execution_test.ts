@@ -167,7 +167,7 @@ Deno.test("a run returns a result of the largest size, and can catch a larger on
       } catch (error) {
         return error.cause.code;
       }
-    });
+    }, { activities: { a: { input: z.any(), output: z.any(), attempts: 3 } } });
     run.request("start");
     run.finish("a", result);
     return run.status();

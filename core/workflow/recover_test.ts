@@ -13,7 +13,7 @@ const detailsOf = (run) => run.definition.timeline(run.state()).map(({ detail })
 const idsOf = (run) => run.agent.activities.map(({ id }) => id);
 
 function started(code, parts = {}) {
-  const run = flowRig(code, { recover: true, ...parts });
+  const run = flowRig(code, parts);
   run.request("start", { input: 1 });
   return run;
 }
@@ -158,8 +158,8 @@ Deno.test("each step of a long run can be reached, page by page", () => {
   assertEquals(seen, [...entries.keys()]);
 });
 
-Deno.test("without recover, a run stores no inputs, attempts or history", () => {
-  const run = started(twoSteps, { recover: undefined });
+Deno.test("with recover: false, a run stores no inputs, attempts or history", () => {
+  const run = started(twoSteps, { recover: false });
   failAttempts(run, "a", 1);
   run.finish("a", "receipt");
   run.finish("b", "ticket");
@@ -167,7 +167,7 @@ Deno.test("without recover, a run stores no inputs, attempts or history", () => 
 });
 
 Deno.test("workflow.delete refuses an open run, and frees the key of an ended one", () => {
-  for (const recover of [true, undefined]) {
+  for (const recover of [undefined, false]) {
     const run = started(twoSteps, { recover });
     assert(!run.definition.fromClients.includes("workflow.delete"));
     assertMatch(run.request("workflow.delete").answer.error, /has not ended/);

@@ -17,7 +17,7 @@ Deno.test("isRepairableStep() accepts exactly the entries that a repair can redo
     yield* flow.signal("yes", { timeoutMs: 10 });
     yield* flow.race([flow.run("a", "charge"), flow.sleep(1e6)]);
     yield* flow.run("b", "ship");
-  }, { recover: true });
+  });
   const statuses = new Set();
   const events = [
     () => run.request("start", { input: null }),

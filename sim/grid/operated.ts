@@ -187,9 +187,7 @@ function watchInvariants(stage: Stage<string>, options: OperatedOptions, runners
  * easier to read without them.
  */
 export function enableBatches(world: World, agents: OwnAgents): void {
-  const isService = agents.some(([, { requests, queries, activities }]) =>
-    requests ?? queries ?? activities
-  );
+  const isService = agents.some(([, definition]) => definition["~isService"]);
   const plain = [...world.grid.agents.values()].filter(({ id }) =>
     agents.some(([name, definition]) => name === id && priorityOf(id, definition) === "agent")
   );

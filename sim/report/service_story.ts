@@ -13,7 +13,7 @@ import { entryAt, Log } from "./narrative/log.ts";
 import { recordOutages } from "./narrative/outages.ts";
 import { Recorder, type Recording } from "./narrative/recorder.ts";
 import { partsOf, tell } from "./narrative/tell.ts";
-import { isService, type Tracer, tracing } from "./narrative/traced.ts";
+import { type Tracer, tracing } from "./narrative/traced.ts";
 import type { RunEnd } from "./narrative/workflow_ends.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import { type Changes, makePlan, programOf } from "../search/plan.ts";
@@ -111,7 +111,7 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   const grid = stages?.all ?? first;
   const agents = ownAgentsOf(grid, definitions);
   const whole = new WholeAgents(grid.agents.values());
-  const standsAlone = stages === undefined && agents.values().some(isService);
+  const standsAlone = stages === undefined && agents.values().some((each) => each["~isService"]);
   if (!standsAlone && stages === undefined && whole.names.size === 0) return undefined;
   let recorder: Recorder | undefined;
   let recording: Recording = { entries: [], runEnds: new Map() };

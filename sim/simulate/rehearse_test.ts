@@ -21,7 +21,7 @@ const durable = defineAgent({
   on: {
     add(state, { amount }, ctx) {
       ctx.append(amount + ctx.attrs.bonus);
-      ctx.reply({ type: "total", value: state.durable.value });
+      ctx.answer({ type: "total", value: state.durable.value });
     },
   },
 });

@@ -11,13 +11,13 @@ const [sizes = "2000,20000", shards = "1", kind = "ask"] = Deno.args;
 
 const head = `import { defineAgent, defineWorkflow } from "ovid"; import { z } from "zod";
 const protocol = { take: z.object({ key: z.string() }), ok: z.object({}) };
-const plain = { strict: true, input: z.null(), output: z.null() };
+const plain = { input: z.null(), output: z.null() };
 export default `;
 
 const receiver = kind === "child"
   ? `defineWorkflow({ ...plain, type: "seats", *run(flow) { yield* flow.sleep(10); return null; } });`
   : `defineAgent({
-  type: "seats", strict: true, keyedBy: "key", protocol, requests: { take: "ok" },
+  type: "seats", keyedBy: "key", protocol, requests: { take: "ok" },
   durable: z.object({ isTaken: z.boolean().default(false) }),
   on: { take(_, __, ctx) { ctx.update({ isTaken: true }); ctx.answer({ type: "ok" }); } },
 });`;

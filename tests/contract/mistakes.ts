@@ -1,4 +1,4 @@
-// A beginner's mistakes in a service. With `strict` each fails, and has no effect. Without it, a
+// A beginner's mistakes in a service. Each fails, and has no effect. With `strict: false`, a
 // request that nothing can answer is reported. Right programs that answer late meet neither.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
@@ -170,12 +170,12 @@ const withStrict: Record<string, Check> = {
   },
   async "a call that does not survive a crash throws, and names its replacement"(office) {
     const advice = {
-      send: /Use ctx.ask$/,
-      sendTo: /Use ctx.askTo$/,
-      reply: /Use ctx.answer$/,
-      setTimer: /Use ctx.setAlarm$/,
-      clearTimer: /Use ctx.clearAlarm$/,
-      askPlainly: /Leave the option out$/,
+      send: /Use ctx.ask, or set strict: false$/,
+      sendTo: /Use ctx.askTo, or set strict: false$/,
+      reply: /Use ctx.answer, or set strict: false$/,
+      setTimer: /Use ctx.setAlarm, or set strict: false$/,
+      clearTimer: /Use ctx.clearAlarm, or set strict: false$/,
+      askPlainly: /Leave the option out, or set strict: false$/,
     };
     for (const [call, wanted] of Object.entries(advice)) {
       assertMatch(`${(await office.ask(write("a", ["answer", call]))).why}`, wanted);

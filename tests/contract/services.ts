@@ -98,7 +98,7 @@ const rows: Record<string, Row> = {
     const ask = () =>
       office.ask(office.tagged({ type: "quote", key, price: "50", more: 1 }, { key: "quote" }));
     const first = await ask();
-    assertEquals(first["lines"], ['{"price":100,"more":1,"units":1}']);
+    assertEquals(first["lines"], ['{"price":100,"units":1}']);
     yield;
     assertEquals(await ask(), first);
     assertEquals((await office.ask({ type: "quote", key, price: "x" }))["code"], "invalid");

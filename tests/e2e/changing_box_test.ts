@@ -128,6 +128,7 @@ export default defineAgent({
   type: "greeter",
   attrs: z.object({ word: z.string() }),
   protocol: { greet: z.object({ to: z.string() }), greeted: z.object({ text: z.string() }) },
+  strict: false,
   requests: { greet: "greeted" },
   record: z.object({}),
   durable: () => ({ count: 0 }),

@@ -47,8 +47,8 @@ class Shop extends RealBoxes {
 
   constructor(agents: (a: string, b: string) => object) {
     super({ boxes: 2 });
-    this.writeFile("plain.ts", till(""));
-    this.writeFile("careful.ts", till("recover: true,"));
+    this.writeFile("plain.ts", till("recover: false,"));
+    this.writeFile("careful.ts", till(""));
     this.writeFile("clock.ts", clock);
     this.edit(agents);
   }

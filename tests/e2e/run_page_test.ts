@@ -10,7 +10,6 @@ import { freePorts, Running, Workspace } from "./support.ts";
 const workflow = `import { defineWorkflow } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
   type: "trip",
-  recover: true,
   input: z.object({ steps: z.int(), ending: z.string() }),
   output: z.string(),
   activities: { book: { input: z.string(), output: z.string() } },

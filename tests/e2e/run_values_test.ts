@@ -9,7 +9,7 @@ import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
 const workflow = `import { defineWorkflow } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
-  type: "job", strict: true, input: z.string(), output: z.null(),
+  type: "job", recover: false, input: z.string(), output: z.null(),
   progress: z.object({ length: z.int() }),
   signals: { go: z.object({ text: z.string(), times: z.int() }) },
   activities: { repeat: { input: z.object({ text: z.string(), times: z.int() }), output: z.string() } },
@@ -95,7 +95,7 @@ browserTest(
       "job.js",
       `import { defineWorkflow } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
-  type: "job", strict: true, recover: true, input: z.null(), output: z.null(),
+  type: "job", input: z.null(), output: z.null(),
   activities: { pay: { input: z.int(), output: z.string(), retryMs: 1 } },
   *run(flow) {
     yield* flow.all(Array.from({ length: 6000 }, (_, index) => flow.run("pay", index + 1)));

@@ -51,8 +51,6 @@ export default defineWorkflow({
 const bonus = `import { defineWorkflow } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
   type: "bonus",
-  strict: true,
-  recover: true,
   input: z.int(),
   output: z.null(),
   protocol: { credit: z.object({ account: z.int(), amount: z.int() }), ok: z.object({}) },

@@ -16,7 +16,7 @@ function broken(
   const workspace = new Workspace().copyAsIs("examples", example);
   const text = Deno.readTextFileSync(workspace.file(file));
   assert(text.includes(right));
-  const edited = text.replace(right, wrong).replace("strict: true", `strict: ${strict}`);
+  const edited = text.replace(right, wrong).replace("requests:", `strict: ${strict}, $&`);
   Deno.writeTextFileSync(workspace.file(file), edited);
   return {
     sim: (...args: string[]) => ovid(["sim", "grid.json", "1", ...args], { cwd: workspace.path }),
@@ -80,7 +80,7 @@ Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own 
 });
 
 Deno.test("ovid sim: a call without an answer is named, with what its agent did last", async () => {
-  // With `strict`, the step itself would fail.
+  // In a strict agent, the step itself would fail.
   using counter = broken("survivor", "counter.ts", "ctx.answer(", "void (", { strict: false });
   const { code, stdout } = await counter.sim("--set=clients=1", "--without=all");
   assertEquals(code, 11);

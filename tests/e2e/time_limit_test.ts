@@ -17,6 +17,7 @@ export default defineAgent({
     match: named.extend({ text: z.string().regex(/^(a+)+$/) }),
     is: z.object({ count: z.int() }),
   },
+  strict: false,
   requests: { add: "is", spin: "is", arm: "is", match: "is", rush: "is", tell: "is" },
   queries: { peek: "is" },
   timers: ["ring", "far"],

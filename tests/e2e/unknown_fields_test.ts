@@ -24,10 +24,10 @@ export default defineAgent({
 });`;
 
 const plugins: Record<string, string> = {
-  drop: plugin("drop", 'unknownFields: "drop",'),
+  lenient: plugin("lenient", "strict: false,"),
   keep: plugin("keep", 'unknownFields: "keep",'),
-  unset: plugin("unset", 'unknownFeilds: "drop",'),
-  strict: plugin("strict", 'unknownFields: "drop",', "strictObject"),
+  unset: plugin("unset", 'unknownFeilds: "keep",'),
+  strict: plugin("strict", "", "strictObject"),
 };
 
 /** Writes the plugins, and a grid whose gateway exposes them. */
@@ -69,28 +69,17 @@ for (const [where, place] of Object.entries(places)) {
       return response.ok ? answer : response.status;
     };
     const more = { name: "Ann", role: "admin" };
-    // With shards, the first unknown field is in an answer.
-    const isAnswerFirst = where === "in shards";
-    if (isAnswerFirst) await edit("unset", "a", { name: "Ann" });
     for (const user of "abcd") {
-      assertEquals(await edit("unset", user, more), more);
+      assertEquals(await edit("unset", user, more), { role: "member" });
       assertEquals(await edit("keep", user, more), more);
-      assertEquals(await edit("drop", user, more), { role: "member" });
+      assertEquals(await edit("lenient", user, more), { role: "member" });
       assertEquals(await edit("strict", user, more), 400);
       assertEquals(await edit("strict", user, { name: "Ann" }), { role: "member" });
     }
-    box.kill("SIGTERM");
-    await box.end();
-    const detail = isAnswerFirst
-      ? { type: "is", field: "name" }
-      : { type: "edit", field: "changes.role" };
-    assertEquals(logged().match(/\w+ field\.unknown \{.*?\}/g), [
-      `unset field.unknown ${JSON.stringify(detail)}`,
-    ]);
   });
 }
 
-Deno.test("ovid check warns of a misspelt option, and of an exposed agent without unknownFields", async () => {
+Deno.test("ovid check warns of a misspelt option", async () => {
   using workspace = new Workspace();
   const box = `127.0.0.1:${freePorts(1)[0]}`;
   const grid = writeGrid(workspace, box, { boxes: [box] });
@@ -98,10 +87,9 @@ Deno.test("ovid check warns of a misspelt option, and of an exposed agent withou
     const { code, stderr } = await ovid(["check", grid, flag]);
     assertEquals(
       [code, stderr.match(/warning: \S+/g)],
-      [0, Array(2).fill("warning: unset.type")],
+      [0, ["warning: unset.type"]],
       stderr,
     );
     assertMatch(stderr, /unknown option "unknownFeilds".*\. Did you mean "unknownFields"\?/);
-    assertMatch(stderr, /a gateway exposes, and which does not set unknownFields/);
   }
 });

@@ -12,7 +12,6 @@ export function courierOf({ queueConcurrency, ...limits }: Limits): AgentDefinit
   return defineAgent({
     type: "courier",
     keyedBy: "key",
-    recover: true,
     protocol: {
       submit: jobInput.extend({ key: z.string() }),
       submitted: z.object({ id: z.string() }),

@@ -10,8 +10,8 @@ Deno.test("the simulation of the shop passes", async () => {
 
 const settle = '{ type: "settle", item, units, isSold: status === "paid" }';
 
-/** With `strict`, these calls would throw at once. */
-const withoutStrict = [["order.ts", "strict: true", 'unknownFields: "drop"'], [
+/** A strict agent would refuse these calls. */
+const withoutStrict = [["order.ts", "requests:", "strict: false, requests:"], [
   "order.ts",
   '"hold", item, units })',
   '"hold", item, units }, { durable: true })',

@@ -22,4 +22,11 @@ export interface Break {
   readonly edits: readonly Edit[];
 }
 
-export const breaks: readonly Break[] = [];
+export const breaks: readonly Break[] = [{
+  step: "Set strict: false in a service that takes or sends plain messages, or sets timers.",
+  edits: [{
+    files: "archives/diary.ts",
+    find: /(?<!strict: false,\n)^ {2}requests: \{/gm,
+    replace: "  strict: false,\n$&",
+  }],
+}];

@@ -24,7 +24,6 @@ function started(code: Code, format = newestFormat) {
   const definition = defineWorkflow({
     ...schemas,
     type: "order",
-    recover: true,
     input: z.null(),
     output: z.null(),
     *run(flow) {

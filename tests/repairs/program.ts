@@ -77,7 +77,6 @@ const declare = <Name extends string>(names: readonly Name[]) =>
 
 export const parcel = defineWorkflow({
   type: "parcel",
-  recover: true,
   input: stepInput,
   output: z.string(),
   activities: declare(["reserve", "pack", "release"]),
@@ -125,7 +124,6 @@ export function orderOf(deployed: () => Program) {
   return defineWorkflow({
     ...schemas,
     type: "order",
-    recover: true,
     output: z.null(),
     routes: ["till"],
     fromClients: ["start", "status", "cancel", "workflow.repair", ...signals],

@@ -230,6 +230,7 @@ function tillOf(outside: Outside, now: () => number): AgentDefinition {
   return defineAgent({
     type: "till",
     protocol: tillProtocol,
+    strict: false,
     requests: { charge: "receipt", post: "receipt" },
     on: {
       charge: (_, { input }, ctx) => ctx.answer(serve("charge", input, ctx.request)),

@@ -50,9 +50,9 @@ export const keyedCounter: AgentDefinition = defineAgent({
   on: {
     add({ durable }, { amount }, ctx) {
       ctx.append(amount);
-      ctx.reply({ type: "total", total: durable.total });
+      ctx.answer({ type: "total", total: durable.total });
     },
-    read: ({ durable }, _, ctx) => ctx.reply({ type: "total", total: durable.total }),
+    read: ({ durable }, _, ctx) => ctx.answer({ type: "total", total: durable.total }),
   },
 });
 

@@ -58,7 +58,7 @@ const notebook = (type: string, keying: object) =>
     on: {
       note({ durable }, message, ctx) {
         ctx.append(message.number);
-        ctx.reply({ ...message, type: "noted", numbers: [...durable.numbers] });
+        ctx.answer({ ...message, type: "noted", numbers: [...durable.numbers] });
       },
     },
   });

@@ -18,6 +18,7 @@ export function accountOf(more: object = {}): AgentDefinition {
       ping: z.object({ key: z.string() }),
       pong: z.object({}),
     },
+    strict: false,
     requests: { act: "notes" },
     queries: { get: "notes" },
     asks: { ping: "pong" },

@@ -71,6 +71,7 @@ function tickets(options: AskOptions, waits = false): Service {
   const booking = defineAgent({
     ...parts,
     type: "booking",
+    strict: false,
     requests: { go: "ok" },
     asks: { take: "ok" },
     timers: ["later"],

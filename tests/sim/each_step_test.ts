@@ -17,6 +17,7 @@ function counterWith(flaw?: "isNotStored") {
       more: z.object({ key: z.string() }),
       ok: z.object({}),
     },
+    strict: false,
     requests: { go: "ok" },
     init: () => ({ count: 0 }),
     record: z.object({ count: z.int() }),

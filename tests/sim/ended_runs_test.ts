@@ -11,7 +11,6 @@ import { shards } from "./shards_trials.ts";
 
 const flow = defineWorkflow({
   type: "flow",
-  recover: true,
   input: z.null(),
   output: z.int(),
   signals: { page: z.object({ text: z.string() }) },

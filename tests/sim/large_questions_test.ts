@@ -26,6 +26,7 @@ const talker = defineAgent({
   },
   durable: z.object({}),
   routes: ["ann"],
+  strict: false,
   requests: { fill: "filled" },
   asks: { fill: "filled" },
   on: {

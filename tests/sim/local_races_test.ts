@@ -46,6 +46,7 @@ function door(trigger: string, place: object, hops: number): Service {
     type: "door",
     keyedBy: "key",
     protocol,
+    strict: false,
     requests: { go: "ok" },
     asks: { take: "ok" },
     timers: ["due"],

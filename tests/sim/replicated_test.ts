@@ -235,6 +235,7 @@ Deno.test("a failure's states show each entity of an agent on three boxes with i
     type: "cart",
     keyedBy: "key",
     protocol: { add: z.object({ key: z.string() }), total: z.object({}) },
+    strict: false,
     requests: { add: "total" },
     timers: ["expire"],
     record: z.object({}),

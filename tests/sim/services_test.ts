@@ -26,6 +26,7 @@ function orderWith(wait: "alarm" | "timer" | "periodic" = "alarm") {
     type: "order",
     keyedBy: "order",
     protocol: { place: z.object({ order: z.string() }), state: z.object({ status: z.string() }) },
+    strict: false,
     requests: { place: "state" },
     activities: {
       charge: { input: z.object({ cents: z.int() }), output: z.boolean(), attempts: Infinity },

@@ -43,11 +43,11 @@ Deno.test("canary: a bug deep in a workflow fails the run, and the story tells i
   }
 });
 
-Deno.test("canary: with recover, an error that escapes is a failure", async () => {
+Deno.test("canary: an error that escapes is a failure", async () => {
   const type = workflow(function* (flow) {
     yield* flow.run("book", null);
     throw new Error("no such seat");
-  }, { recover: true });
+  });
   for (const place of [oneBox, shards]) {
     const { failure } = await failureOf(gridOf(type, place));
     assertMatch(failure, /^A workflow gets stuck, .*Error: no such seat, after step 1/);

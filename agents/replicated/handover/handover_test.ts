@@ -29,6 +29,7 @@ const notesOf = (version: number): AgentDefinition =>
       remind: z.object({ at: z.number() }),
       count: z.object({ count: z.int() }),
     },
+    strict: false,
     requests: { put: "count" },
     timers: ["remind"],
     record: z.string(),

@@ -27,6 +27,7 @@ const counterOf = (version = 1, more = {}) =>
       plain: z.object({}),
       sum: z.object({ sum: z.int() }),
     },
+    strict: false,
     requests: { add: "sum" },
     timers: ["ring"],
     record: z.int(),

@@ -7,6 +7,7 @@ import { asNew } from "../../../agents/new_group.ts";
 import { withParts } from "../../../agents/replicated/definitions.ts";
 import { AgentClient } from "../../../client/agent_client.ts";
 import { parseGrid } from "../../../core/config/parse.ts";
+import { NonRetryableError } from "../../../core/contract/activity.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { defineWorkflow } from "../../../core/workflow/define.ts";
 import { virtualTimeTest } from "../../../tests/rigs/clock.ts";
@@ -57,7 +58,7 @@ const sale = defineWorkflow({
   retentionMs: 20_000,
   *run(flow, { ms, fails }) {
     if (ms > 0) yield* flow.sleep(ms);
-    if (fails) throw new Error("sold out");
+    if (fails) throw new NonRetryableError("sold out");
     return null;
   },
 });

@@ -12,6 +12,7 @@ const deskWith = (routes?: string[]) =>
       take: z.object({}),
       done: z.object({}),
     },
+    strict: false,
     requests: { open: "done" },
     asks: { take: "done" },
     ...routes && { routes },

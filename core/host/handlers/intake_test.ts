@@ -17,6 +17,8 @@ const echoOf = (fields = {}) =>
       pass: z.object({ key: z.string(), durable: z.boolean(), text: z.string().default("") }),
       plain: z.object({ key: z.string(), id: z.int(), text: z.string() }),
     },
+    strict: false,
+    unknownFields: "keep",
     requests: { say: "said" },
     asks: { say: "said" },
     record: z.json(),

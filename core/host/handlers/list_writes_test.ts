@@ -21,6 +21,7 @@ const cardWith = (unindexable?: string) =>
       get: z.object({ key, act: z.string().optional() }),
       found: z.object({}),
     },
+    strict: false,
     queries: { get: "found" },
     durable: fields,
     index({ color, rank, tags }) {

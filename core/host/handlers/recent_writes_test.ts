@@ -25,6 +25,7 @@ function start(more = {}) {
     type: "cell",
     keyedBy: "key",
     protocol: { set: keyed, get: keyed, found: z.object({}), hint: z.object({}) },
+    strict: false,
     queries: { get: "found" },
     durable: z.object({ count: z.int().default(0) }),
     ...more,

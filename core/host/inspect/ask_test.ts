@@ -8,7 +8,7 @@ function shelf(get, fields = {}, keys: unknown[] = ["a", "b", "c"]) {
   const agent = new Accounts(defineAgent({
     type: "shelf",
     keyedBy: "key",
-    unknownFields: "drop",
+    strict: false,
     protocol: {
       act: z.object({ key, acts: z.array(z.string()) }),
       get: z.object({ key: z.string(), ...fields }),

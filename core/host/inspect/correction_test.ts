@@ -185,7 +185,7 @@ test("of a large state shows only the fields that change", (agent) => {
 
 Deno.test("a correction works beside record and apply, if durable is a schema", () => {
   const apply = (state, seats) => void (state.seats += seats);
-  const on = { sell: (_, __, ctx) => ctx.append(-1) };
+  const on = { sell: (_, __, ctx) => (ctx.append(-1), ctx.answer({ type: "ok" })) };
   const agent = new Shows(showOf({ record: z.int(), apply, on }));
   agent.sell("a");
   agent.correct({ seats: 10 });

@@ -16,7 +16,7 @@ const passingOn = (second) =>
   };
 
 function atLastStep(result) {
-  const run = flowRig(passingOn("y"), { progress: z.int() });
+  const run = flowRig(passingOn("y"), { progress: z.int(), recover: false });
   run.request("start", { input: null });
   run.finish("x", result);
   run.advance(10);

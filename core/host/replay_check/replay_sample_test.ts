@@ -164,6 +164,7 @@ Deno.test("canary: start, timers, results and queries are checked too", () => {
   using it = rigged({
     ...applying,
     protocol: { get: z.object({}), got: z.object({}) },
+    strict: false,
     queries: { get: "got" },
     timers: ["ring"],
     activities: { work: { input: z.null(), output: z.null() } },

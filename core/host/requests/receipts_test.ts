@@ -18,6 +18,7 @@ const party = defineAgent({
     drop: keyed,
     done: z.object({}),
   },
+  strict: false,
   requests: { wait: "done" },
   asks: { wait: "done" },
   routes: ["peer"],

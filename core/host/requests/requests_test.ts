@@ -27,6 +27,7 @@ const parts = {
 
 const counter = defineAgent({
   ...parts,
+  strict: false,
   requests: { add: "total", hold: "total" },
   queries: { read: "total" },
   on: {

@@ -7,6 +7,7 @@ import { MapStores } from "../rows/map_store.ts";
 const definition = defineAgent({
   type: "meter",
   protocol: { add: z.object({}), tick: z.object({}), total: z.object({ total: z.int() }) },
+  strict: false,
   requests: { add: "total" },
   timers: ["due"],
   record: z.int(),

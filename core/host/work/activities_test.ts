@@ -9,7 +9,7 @@ import { MapStores } from "../rows/map_store.ts";
 const dayMs = 86_400_000;
 const keyed = z.object({ job: z.string() });
 
-const jobsOf = ({ throws = false, recover = false, ...options } = {}) =>
+const jobsOf = ({ throws = false, recover = undefined, ...options } = {}) =>
   defineAgent({
     type: "job",
     keyedBy: "job",
@@ -180,7 +180,7 @@ test(
   },
 );
 
-test("with recover, they outlast any outage", { recover: true }, (agent, first, startedIn) => {
+test("they outlast any outage", {}, (agent, first, startedIn) => {
   let latest = first;
   for (let round = 0; round < 30; round++) {
     agent.end(failure(latest));
@@ -203,12 +203,12 @@ function timeoutsOf(agent, first, count) {
   return seconds;
 }
 
-test("with recover, a default timeout doubles up to an hour", { recover: true }, (agent, first) => {
+test("a default timeout doubles up to an hour", {}, (agent, first) => {
   assertEquals(timeoutsOf(agent, first, 9), [30, 60, 120, 240, 480, 960, 1920, 3600, 3600]);
   assertMatch(errorOf(agent), /within 3600000 ms; set timeoutMs of activity work/);
 });
 
-for (const options of [{ recover: true, timeoutMs: 30_000 }, { recover: true, attempts: 5 }, {}]) {
+for (const options of [{ timeoutMs: 30_000 }, { attempts: 5 }, { recover: false }]) {
   test(`the timeout stays with ${JSON.stringify(options)}`, options, (agent, first) => {
     assertEquals(timeoutsOf(agent, first, 3), [30, 30, 30]);
     assertEquals(errorOf(agent), "it did not end within 30000 ms");

@@ -110,7 +110,7 @@ Deno.test("releasing one item keeps its wait, and the hold on its activity", () 
 });
 
 Deno.test("release does not run an activity again whose result could not be stored", () => {
-  const agent = new Accounts(accountOf({ strict: true }), null);
+  const agent = new Accounts(accountOf(), null);
   agent.act("a", "call:x");
   const [{ id, run }] = agent.started();
   agent.end({ type: "done", id, run, unstorable: "its result is no JSON" });

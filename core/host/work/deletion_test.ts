@@ -17,6 +17,7 @@ const waiter = defineAgent({
   type: "waiter",
   keyedBy: "key",
   protocol: { do: z.object({ key: z.string(), acts: z.array(z.string()) }), done: z.object({}) },
+  strict: false,
   requests: { do: "done" },
   asks: { do: "done" },
   timers: ["end"],

@@ -34,6 +34,7 @@ const orders = defineAgent({
     reserve: z.strictObject({ type: z.literal("reserve"), units: z.int() }),
     reserved: z.strictObject({ type: z.literal("reserved"), ok: z.boolean() }),
   },
+  strict: false,
   requests: { place: "state" },
   queries: { get: "state" },
   asks: { reserve: "reserved" },
@@ -338,6 +339,7 @@ for (const hasHandler of [true, false]) {
     const agent = new Stepper(defineAgent({
       type: "doubter",
       protocol: { go: empty, take: empty, taken: empty },
+      strict: false,
       requests: { take: "taken" },
       asks: { take: "taken" },
       on: {

@@ -2,7 +2,6 @@
 // lead to such a field are copied. A schema's output will not do: arktype keeps unknown fields, and an answer must leave
 // without being transformed.
 
-import { valueAt } from "../../data/record.ts";
 import { parseKeeping } from "../parse.ts";
 import { quickCheck } from "../quick_check.ts";
 import { anything, type Schema, validate, type Validation } from "../schema.ts";
@@ -32,6 +31,29 @@ export function parseBy(
   if (rules.unknownFields !== "drop") return parseKeeping(schema, value);
   if (quickCheck(schema)(value)) return { ok: true, value: dropUnknown(schema, value) };
   return validateBy(rules, schema, value);
+}
+
+/** A value that is about to be stored or sent: without its unknown fields, if the definition drops them. */
+export const knownBy = <T>({ unknownFields }: FieldRules, schema: Schema<unknown>, value: T): T =>
+  unknownFields === "drop" ? dropUnknown(schema, value) as T : value;
+
+/**
+ * Like {@linkcode parseBy}, for the input of pending work. Fields are dropped before a value is
+ * stored. So it has an unknown field only if the code that stored it named or kept that field, and
+ * the field stays.
+ *
+ * @param drop Drops unknown fields, as {@linkcode dropUnknown} does.
+ */
+export function parseStored<T>(
+  rules: FieldRules,
+  schema: Schema<unknown>,
+  value: T,
+  drop: (schema: Schema<unknown>, value: T) => unknown = dropUnknown,
+): Validation<unknown> {
+  if (rules.unknownFields !== "drop" || drop(schema, value) !== value) {
+    return parseKeeping(schema, value);
+  }
+  return quickCheck(schema)(value) ? { ok: true, value } : validate(schema, value);
 }
 
 /** Like `validate`. With "drop", the output has no unknown fields even if the schema's library keeps them. */
@@ -226,13 +248,4 @@ function restricted(value: unknown, models: readonly unknown[]): unknown {
     .map(([name, part]) => [name, partAt(part, name)] as const);
   const isWhole = kept.length === all.length && kept.every(([name, part]) => part === value[name]);
   return isWhole ? value : Object.fromEntries(kept);
-}
-
-/** The path of the first field of `value` that is missing in `known`, which {@linkcode dropUnknown} has made of it. */
-export function firstDropped(value: unknown, known: unknown): (string | number)[] {
-  if (!hasParts(value) || known === undefined) return [];
-  const kept = (name: string): unknown => valueAt(known, [name]);
-  const name = Object.keys(value).find((name) => value[name] !== kept(name));
-  if (name === undefined) return [];
-  return [Array.isArray(value) ? Number(name) : name, ...firstDropped(value[name], kept(name))];
 }

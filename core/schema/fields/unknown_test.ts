@@ -3,7 +3,7 @@ import { scope, type } from "arktype";
 import { fc } from "../../../tests/rigs/fast_check.ts";
 import * as v from "valibot";
 import { z } from "zod";
-import { dropUnknown, firstDropped } from "./unknown.ts";
+import { dropUnknown } from "./unknown.ts";
 
 const [za, zb] = [z.object({ a: z.int() }), z.object({ b: z.int() })];
 const [va, vb] = [v.object({ a: v.number() }), v.object({ b: v.number() })];
@@ -127,13 +127,4 @@ Deno.test("dropUnknown() agrees with zod on nested schemas without transforms", 
     ),
     { numRuns: 300 },
   );
-});
-
-Deno.test("firstDropped() gives the path of an unknown field", () => {
-  const value = { all: [known, sent] };
-  assertEquals(firstDropped(value, dropUnknown(z.object({ all: z.array(za) }), value)), [
-    "all",
-    1,
-    "x",
-  ]);
 });

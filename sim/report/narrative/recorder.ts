@@ -6,6 +6,7 @@ import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
+import { continuesWork } from "../../../core/host/work/durable_questions.ts";
 import { askOptionsOf } from "../../../core/definitions/strict.ts";
 import type { Fault } from "../../../core/messages/envelope.ts";
 import { messageOf } from "../../../core/error.ts";
@@ -38,7 +39,7 @@ import { Messages, type Sent } from "./messages.ts";
 import { addNote, addRemark } from "./notes.ts";
 import { describeChange, describeUpdate, type Snapshot, snapshotOf } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
-import { type ContextCall, type HandlerCall, isService, type Tracer } from "./traced.ts";
+import { type ContextCall, type HandlerCall, type Tracer } from "./traced.ts";
 
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;
@@ -232,7 +233,7 @@ export class Recorder {
         return this.#attempts.begin(String(result), { name: String(first), entity, step });
       case "note":
         // Omit the notes of a service, which mostly come from its host.
-        if (isService(ctx.instance.definition)) return;
+        if (ctx.instance.definition["~isService"]) return;
         return void step.effects.push(`note ${first} ${formatValue(second ?? null)}`);
       case "delete":
         return forgetVolatile(life, entity);
@@ -292,7 +293,8 @@ export class Recorder {
     for (const target of targets) this.#messages.add(target, number ?? message, { ...sent });
     const text = `${to}: ${formatMessage(message, keyedBy)}`;
     if (number === undefined) return addChange(step, `send ${text}`);
-    const { durable, timeoutMs } = optionsOfQuestion(ctx, call);
+    const asked = optionsOfQuestion(ctx, call);
+    const { timeoutMs, durable = continuesWork(ctx, targets, message, asked) } = asked;
     const options = [
       ...durable ? [] : ["not durable"],
       ...(timeoutMs ?? Infinity) === Infinity ? [] : [`timeout ${timeoutMs} ms`],

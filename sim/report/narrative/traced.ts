@@ -42,14 +42,6 @@ export type Tracer = (
 
 type Handler = (...args: never[]) => unknown;
 
-/** Whether an agent is a user's service: it has entities, requests or queries. */
-export function isService(
-  { type, keyedBy, requests = {}, queries = {} }: AgentDefinition,
-): boolean {
-  return roleOf(type) === undefined &&
-    (keyedBy !== undefined || Object.keys({ ...requests, ...queries }).length > 0);
-}
-
 /** Returns a function that gives the traced copy of a definition, and caches it. */
 export function tracing(tracer: Tracer): (definition: AgentDefinition) => AgentDefinition {
   const copies = new Map<AgentDefinition, AgentDefinition>();

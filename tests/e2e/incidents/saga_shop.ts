@@ -11,7 +11,7 @@ export function filesOf(change: Change | undefined, url: string): Record<string,
     "checkout.ts": `import { defineWorkflow, StepFailedError } from "ovid"; import { z } from "zod";
 const call = { input: z.record(z.string(), z.string()), output: z.string(), retryMs: 100 };
 export default defineWorkflow({
-  type: "checkout", strict: true, recover: true, input: z.string(), output: z.string(),
+  type: "checkout", input: z.string(), output: z.string(),
   fromClients: ["start", "result"],
   activities: { seat: call, charge: call, issue: call, refund: call },
   *run(flow, card) {

@@ -17,7 +17,7 @@ const call = { input: z.string(), output: z.string(), retryMs: 10${
       recover ? "" : ", attempts: Infinity"
     } };
 export default defineWorkflow({
-  type: "checkout", strict: true, recover: ${recover}, input: z.string(), output: z.string(),
+  type: "checkout", recover: ${recover}, input: z.string(), output: z.string(),
   fromClients: ["start", "result"], activities: { charge: call, issue: call },
   *run(flow, card) {
     const receipt = yield* flow.run("charge", card);
@@ -29,7 +29,7 @@ export default defineWorkflow({
 });`,
     "nightly.ts": `${imports}
 export default defineWorkflow({
-  type: "nightly", strict: true, recover: ${recover}, input: z.null(), output: z.never(),
+  type: "nightly", recover: ${recover}, input: z.null(), output: z.never(),
   activities: { report: { input: z.null(), output: z.string(), retryMs: 1 } },
   *run(flow) {
     yield* flow.run("report", null);
@@ -39,7 +39,7 @@ export default defineWorkflow({
 });`,
     "show.ts": `${imports}
 export default defineAgent({
-  type: "show", strict: true, keyedBy: "show", fromClients: [], requests: { adjust: "ok" },
+  type: "show", keyedBy: "show", fromClients: [], requests: { adjust: "ok" },
   protocol: { adjust: z.object({ show: z.string(), seats: z.int() }), ok: z.object({}) },
   durable: z.object({ seats: z.int().default(180) }),
   on: {

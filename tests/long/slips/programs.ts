@@ -6,8 +6,6 @@ import { z } from "zod";
 export default defineAgent({
   type: "order",
   keyedBy: "order",
-  strict: true,
-  recover: true,
   protocol: {
     add: z.object({ order: z.string(), item: z.string(), cents: z.int() }),
     pay: z.object({ order: z.string() }),
@@ -84,8 +82,6 @@ import { z } from "zod";
 
 export default defineWorkflow({
   type: "expense",
-  strict: true,
-  recover: true,
   input: z.object({ cents: z.int() }),
   output: z.string(),
   activities: { pay: { input: z.object({ cents: z.int() }), output: z.string() } },

@@ -6,6 +6,7 @@ import { defineAgent } from "../../../core/definitions/define.ts";
 defineAgent({
   type: "note",
   protocol: { read: z.object({}), text: z.object({ body: z.string(), edits: z.int() }) },
+  strict: false,
   requests: { read: "text" },
   routes: ["reader"],
   on: {

@@ -54,6 +54,7 @@ const parts = {
     read: keyed,
     diary: z.object({ lines: z.array(z.string()), sum: z.string(), times: z.array(z.number()) }),
   },
+  strict: false,
   requests: {
     write: "diary",
     look: "diary",

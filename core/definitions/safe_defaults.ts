@@ -1,0 +1,32 @@
+// Decides whether an agent is a service, and gives it the defaults that follow from that.
+
+import type { AgentDefinition } from "../contract/definition.ts";
+
+type SafeDefaults = Pick<AgentDefinition, "~isService" | "strict" | "recover" | "unknownFields">;
+
+/**
+ * An explicit option wins. Any other agent gets no value for what only a service has, so that a
+ * service which spreads its definition still gets the defaults of a service.
+ */
+export function safeDefaultsOf(definition: AgentDefinition): SafeDefaults {
+  const { requests, queries, strict, recover = true, unknownFields = "drop" } = definition;
+  const isService = Object.keys({ ...requests, ...queries }).length > 0;
+  return {
+    "~isService": isService,
+    recover,
+    ...isService && strict === undefined && { strict: true },
+    // A service that sets `strict: false` to send plain messages must not leak fields for that.
+    ...(isService || strict) && { unknownFields },
+  };
+}
+
+/**
+ * The definition itself if it has its defaults, or else a copy with them. A program can make an
+ * object that passes for a definition without `defineAgent`, as by spreading another one.
+ */
+export function withSafeDefaults(definition: AgentDefinition): AgentDefinition {
+  const defaults = safeDefaultsOf(definition);
+  const hasAll = Object.entries(defaults)
+    .every(([name, value]) => Reflect.get(definition, name) === value);
+  return hasAll ? definition : Object.freeze({ ...definition, ...defaults });
+}
