@@ -23,14 +23,14 @@ The manual is in ${manual}; \`README.md\` there lists its pages.
 Begin with \`services/entities.md\`, and read on about activities, workflows, calling agents, lists and unit tests.
 
 - An agent (\`agent.ts\`) is a state machine with one durable state for each value of its \`keyedBy\` field.
-  Every message that it handles needs that field. Set \`strict: true\` and \`recover: true\` in agents and workflows.
+  Every message that it handles needs that field.
 - Give each message a schema in \`protocol\`. Name its answer in \`requests\`, or in \`queries\` if it changes nothing.
 - Handlers are synchronous: no \`await\`, network, files, timers, or module variables that change.
   Use \`ctx.wallNow\`, \`ctx.random()\` and \`ctx.setAlarm\` for the time, for chance and for acting later.
 - Change \`durable\` only with \`ctx.update({ ... })\`. Each of its fields is optional or has a constant default.
 - Reply with \`ctx.answer({ type, ... })\`, not with \`return\`. To refuse a request, answer so: a throw is a bug.
-- All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It may run twice,
-  so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.
+- All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It is retried until it
+  succeeds and may run twice, so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.
 - A workflow (\`defineWorkflow\`) is a generator that is replayed: write \`yield*\` before each step, and do no I/O in it.
 - Add each new agent or workflow to \`agents\` in \`grid.json\`, with its \`activities\`, and its stand-in and invariants under
   \`simulation\`. If you add it to the gateway's \`expose\`, list in its \`fromClients\` what HTTP callers may send.

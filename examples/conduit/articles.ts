@@ -19,7 +19,6 @@ export const favoriteProtocol = { addFavorites: key.extend({ by: z.int() }), ok:
 export default defineAgent({
   type: "article",
   keyedBy: "article",
-  strict: true,
   protocol: {
     ...favoriteProtocol,
     publish: key.extend({ draft }),

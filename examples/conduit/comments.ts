@@ -14,7 +14,6 @@ const state = z.object({ note: draft.extend({ id: z.int(), createdAt: z.number()
 export default defineAgent({
   type: "comment",
   keyedBy: "comment",
-  strict: true,
   protocol: { add: key.extend({ draft }), remove: key, get: key, state },
   requests: { add: "state", remove: "state" },
   queries: { get: "state" },

@@ -31,7 +31,6 @@ function toggle(ids: readonly string[], id: string, isOn: boolean): string[] {
 export default defineAgent({
   type: "user",
   keyedBy: "user",
-  strict: true,
   protocol: {
     ...favoriteProtocol,
     register: key.extend({ account }),

@@ -6,7 +6,6 @@ import { z } from "zod";
 export default defineAgent({
   type: "members",
   doc: "Remembers who has joined.",
-  strict: true,
   protocol: {
     join: z.object({ name: z.string() }),
     joined: z.object({ names: z.array(z.string()) }),

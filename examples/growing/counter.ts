@@ -7,7 +7,6 @@ export default defineAgent({
   type: "counter",
   doc: "Counts for each name.",
   keyedBy: "name",
-  strict: true,
   protocol: {
     add: z.object({ name: z.string(), amount: z.int() }),
     get: z.object({ name: z.string() }),

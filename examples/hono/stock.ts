@@ -9,7 +9,6 @@ export default defineAgent({
   type: "stock",
   doc: "Counts the units of each product, and never hands out more than it has.",
   keyedBy: "product",
-  strict: true,
   protocol: {
     change: z.object({ product, by: z.int().min(-1000).max(1000) }),
     changed: z.object({ isDone: z.boolean(), units: z.int() }),

@@ -7,7 +7,6 @@ export default defineAgent({
   type: "my_counter",
   doc: "A durable counter: adds each amount once, and answers with the total.",
   // The messages that it receives and sends.
-  strict: true, // Selects the safe defaults for a service.
   protocol: {
     add: z.object({ amount: z.int().min(-1000).max(1000) }),
     get: z.object({}),

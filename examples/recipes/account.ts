@@ -6,7 +6,6 @@ import { z } from "zod";
 export default defineAgent({
   type: "account",
   keyedBy: "account",
-  strict: true,
   protocol: {
     transfer: z.object({ account: z.string(), to: z.string(), cents: z.int().positive() }),
     credit: z.object({ account: z.string(), cents: z.int().positive() }),

@@ -7,7 +7,6 @@ import { claims, name } from "./name.ts";
 export default defineAgent({
   type: "member",
   keyedBy: "member",
-  strict: true,
   protocol: {
     ...claims,
     rename: z.object({ member: z.string(), name }),

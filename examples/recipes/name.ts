@@ -14,7 +14,6 @@ export const claims = {
 export default defineAgent({
   type: "name",
   keyedBy: "name",
-  strict: true,
   protocol: claims,
   requests: { claim: "owned", release: "owned" },
   fromClients: [], // Only members claim and release names.

@@ -9,8 +9,6 @@ const contents = z.object({ owner: z.string(), text: z.string().max(10_000) }).n
 export default defineAgent({
   type: "note",
   keyedBy: "note",
-  strict: true,
-  recover: true,
   protocol: { save: z.object({ note, contents }), saved: z.object({}) },
   requests: { save: "saved" },
   activities: {

@@ -33,8 +33,6 @@ export function nextTime(now: number, hour: number, timeZone: string): number {
 
 export default defineWorkflow({
   type: "schedule",
-  strict: true,
-  recover: true,
   fromClients: ["start", "status", "cancel"],
   input: z.object({
     hour: z.int().min(0).max(23),

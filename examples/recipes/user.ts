@@ -17,7 +17,6 @@ const state = z.object({
 export default defineAgent({
   type: "user",
   keyedBy: "user",
-  strict: true,
   protocol: {
     register: z.object({ user, password }),
     logIn: ofSession,

@@ -9,8 +9,6 @@ const customer = z.string().min(1).max(100);
 export default defineAgent({
   type: "meter",
   keyedBy: "customer", // Each customer has a state of its own, which this field of a message picks.
-  strict: true, // Selects the safe defaults for a service.
-  recover: true, // An activity is retried until it succeeds, however long an outage lasts.
   // The messages that it receives and sends.
   protocol: {
     add: z.object({ customer, amount: z.int().min(1).max(1000) }),
@@ -21,7 +19,8 @@ export default defineAgent({
   requests: { add: "usage" },
   queries: { get: "usage" },
   timers: ["bill"],
-  // Calls to other systems. Their code is in activities.ts, and for tests in stand_in.ts.
+  // Calls to other systems, which are retried until they succeed.
+  // Their code is in activities.ts, and for tests in stand_in.ts.
   activities: {
     charge: { input: z.object({ amount: z.int() }), output: z.string() },
   },

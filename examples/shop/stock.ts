@@ -19,7 +19,6 @@ export default defineAgent({
   version: 2, // Version 1 had `record` and `apply`.
   keyedBy: "item",
   attrs: z.object({ unitsOfEach: z.int() }),
-  strict: true,
   protocol: stockProtocol,
   requests: { hold: "held", settle: "counts" }, // Each takes effect once, however often it arrives.
   queries: { count: "counts" },

@@ -11,8 +11,6 @@ const status = z.enum(["none", "pending", "confirmed"]);
 export default defineAgent({
   type: "account",
   keyedBy: "user",
-  strict: true,
-  recover: true,
   protocol: {
     signUp: keyed.extend({ email: z.email() }),
     confirm: keyed.extend({ code: z.string() }),

@@ -6,7 +6,6 @@ import { z } from "zod";
 export default defineAgent({
   type: "counter",
   doc: "Counts, and never forgets.",
-  strict: true,
   protocol: { add: z.object({ amount: z.int() }), total: z.object({ value: z.int() }) },
   requests: { add: "total" },
   record: z.object({ amount: z.int() }),

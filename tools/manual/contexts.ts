@@ -52,7 +52,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   "docs/reference/grid.md": { "": using("defineService") },
   "docs/services/activities.md": {
-    "recover: true": inAgent(durable("status: z.string().optional()")),
+    "activities: {\n  charge": inAgent(durable("status: z.string().optional()")),
     "activities: { refund": inAgent("onResult: { refund() {} },"),
     "activities": inAgent("onResult: { reindex() {}, render() {} },"),
     "async reply": using(

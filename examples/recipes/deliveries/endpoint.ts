@@ -9,8 +9,6 @@ export const backlogMax = 1000;
 export default defineAgent({
   type: "endpoint",
   keyedBy: "endpoint",
-  strict: true,
-  recover: true,
   protocol: {
     configure: z.object({ endpoint: z.string(), url: z.url({ protocol: /^https?$/ }).nullable() }),
     notify: z.object({ endpoint: z.string(), event: z.json() }),

@@ -8,8 +8,6 @@ const place = z.object({ concert: z.string(), after: z.string().optional() });
 
 export default defineWorkflow({
   type: "refunds",
-  strict: true,
-  recover: true,
   input: place,
   output: z.null(),
   protocol: { refund: protocol.refund, ok: protocol.ok },

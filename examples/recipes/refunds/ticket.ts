@@ -12,8 +12,6 @@ export const protocol = {
 export default defineAgent({
   type: "ticket",
   keyedBy: "ticket",
-  strict: true,
-  recover: true,
   protocol,
   requests: { sell: "ok", refund: "ok" },
   activities: {

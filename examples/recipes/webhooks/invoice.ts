@@ -18,8 +18,6 @@ export const report = z.object({
 export default defineAgent({
   type: "invoice",
   keyedBy: "invoice",
-  strict: true,
-  recover: true,
   protocol: {
     issue: z.object({ invoice, cents }),
     report,

@@ -5,8 +5,6 @@ import { z } from "zod";
 
 export default defineWorkflow({
   type: "expense",
-  strict: true,
-  recover: true,
   fromClients: ["start", "decide", "status", "result"],
   input: z.object({ cents: z.int() }),
   output: z.string(),

@@ -49,8 +49,6 @@ type Flow = FlowOf<typeof parts>;
 export default defineWorkflow({
   ...parts,
   type: "assistant",
-  strict: true,
-  recover: true,
   fromClients: ["start", "status", "cancel", "say", "decide", "stop"],
   input: messages.default([]),
   output: z.null(),

@@ -8,8 +8,6 @@ const dayMs = 24 * hourMs;
 
 export default defineWorkflow({
   type: "report",
-  strict: true,
-  recover: true,
   fromClients: ["start", "status", "cancel"],
   input: z.object({ hour: z.int().min(0).max(23) }),
   output: z.never(),

@@ -5,8 +5,6 @@ import { z } from "zod";
 
 export default defineWorkflow({
   type: "book",
-  strict: true,
-  recover: true,
   fromClients: ["status"], // Only a shelf starts a book.
   input: z.object({ pages: z.array(z.string()).max(10_000) }),
   output: z.number(),

@@ -6,8 +6,6 @@ import book from "./book.ts";
 
 export default defineWorkflow({
   type: "shelf",
-  strict: true,
-  recover: true,
   fromClients: ["start", "status", "result", "cancel"],
   input: z.array(book.input).max(1000),
   output: z.array(book.output),

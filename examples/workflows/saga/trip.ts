@@ -7,8 +7,6 @@ const part = z.enum(["flight", "hotel", "car"]);
 
 export default defineWorkflow({
   type: "trip",
-  strict: true,
-  recover: true,
   fromClients: ["start", "status", "result", "cancel"],
   input: z.object({ nights: z.int().min(1).max(30) }),
   output: z.array(z.string()),
