@@ -1,8 +1,9 @@
-// Rejects what must never be committed: notes of unfinished work, large files, merge conflicts, and
-// the names of a developer's own machine or registry. A long source file only gets a warning, so
-// that a small change does not force an unrelated split.
+// Rejects what must never be committed: notes of unfinished work, large files, merge conflicts, the
+// names of a developer's own machine or registry, and docs that teach old releases or unsafe options.
+// A long source file only gets a warning, so that a small change does not force an unrelated split.
 
 import { join } from "@std/path";
+import { commitOf, latestRelease, releases } from "../tests/releases/releases.ts";
 import { conclude, projectFiles, ROOT } from "./files.ts";
 import { findAbridgedOutput } from "./manual/output.ts";
 
@@ -17,6 +18,10 @@ const BUILT = /^(ovid|run\.svg|[^/]*\.tgz)$/;
 const COMMENT = /^\s*(\/\/|\/\*|\*[ /]|\*$)/;
 
 const TEXT = /\.(ts|md|json|txt|lock)$|^\.ci\/run$|^LICENSE$/;
+
+/** The versions and commits of the releases that this code cannot work with, but for their data. */
+const OLD_RELEASES = releases.slice(0, releases.indexOf(latestRelease))
+  .flatMap((release) => [release, commitOf(release)]);
 
 interface Refusal {
   readonly files: RegExp;
@@ -55,6 +60,19 @@ const REFUSALS: readonly Refusal[] = [
     files: /^(?!tests\/conformance\/).*\.(ts|md)$/,
     pattern: /[,:] want (a|an|the|one|no) /,
     reason: 'an error says "expected"',
+  },
+  {
+    files: /^(?!CHANGELOG\.md$|docs\/reference\/(formats|upgrading)\.md$)(docs\/|.*\.md$)/,
+    pattern: new RegExp(`(?<![\\d.@])(${OLD_RELEASES.map(RegExp.escape).join("|")})(?!\\.?\\d)`),
+    reason:
+      `only the changelog, formats.md and upgrading.md name a release before ${latestRelease}`,
+  },
+  {
+    // cli/project/ has the templates of `ovid new`, in which a backtick is escaped.
+    files:
+      /^(README\.md$|docs\/(?!reference\/)|examples\/|cli\/project\/(\w+_files|added_service|assistant_guide)\.ts$)/,
+    pattern: /`(strict|recover)\\?`|\b(strict|recover): (true|false)\b/,
+    reason: "the defaults are the safe ones, and only docs/reference/ explains this option",
   },
 ];
 

@@ -1,5 +1,6 @@
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { dirname, join } from "@std/path";
+import { commitOf, latestRelease, releases } from "../tests/releases/releases.ts";
 import { checkFiles, findUntidy } from "./tidy.ts";
 
 // Assembled here, so that this file itself passes the check.
@@ -85,4 +86,32 @@ Deno.test("checkFiles() refuses any file above 1 MB, unless it is the output of 
     problems.map((problem) => problem.split(": ", 2)),
     refused.map((path) => [path, "has 1000001 bytes, expected at most 1000000"]),
   );
+});
+
+Deno.test("findUntidy() lets only three pages name a release before the previous one", () => {
+  const old = releases.slice(0, releases.indexOf(latestRelease));
+  assert(old.length > 0);
+  for (const name of old.flatMap((release) => [release, commitOf(release)])) {
+    const text = `As in ${name}.\n`;
+    for (const path of ["README.md", "box/decisions.md", "docs/reference/limits.md"]) {
+      assertEquals(findUntidy(path, text).length, 1, `${path}: ${name}`);
+    }
+    for (
+      const path of ["CHANGELOG.md", "docs/reference/formats.md", "docs/reference/upgrading.md"]
+    ) {
+      assertEquals(findUntidy(path, text), []);
+    }
+    assertEquals(findUntidy("docs/a.md", `10.${name}, ${name}.7 and pg@${name}\n`), []);
+  }
+  assertEquals(findUntidy("docs/a.md", `As in ${latestRelease}.\n`), []);
+});
+
+Deno.test("findUntidy() keeps strict and recover out of the guide, examples and templates", () => {
+  const paths = ["README.md", "docs/a.md", "examples/a/b.ts", "cli/project/assistant_guide.ts"];
+  for (const line of ["  strict: true,", "`recover: false`", "With `recover`,", "\\`strict\\`"]) {
+    for (const path of paths) assertEquals(findUntidy(path, line).length, 1, `${path}: ${line}`);
+    assertEquals(findUntidy("docs/reference/services.md", line), []);
+  }
+  const others = '`--strict`, `strict-serializable`, "strict": true, z.strictObject, and recover';
+  for (const path of paths) assertEquals(findUntidy(path, others), []);
 });
