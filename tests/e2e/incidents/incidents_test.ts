@@ -56,6 +56,7 @@ browserTest("after seven incidents, each order has one charge and one ticket", a
     shows: { type: "./show.ts", boxes },
   });
   // The shop begins without recover, so its open runs take up the option with the first deploy.
+  // Until then, the schedule limits its attempts.
   write(["typeError", "activity", "plainError"], false);
   site.startBoxes("--new");
   await site.whole();

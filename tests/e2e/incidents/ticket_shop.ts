@@ -29,8 +29,10 @@ export default defineWorkflow({
 });`,
     "nightly.ts": `${imports}
 export default defineWorkflow({
-  type: "nightly", recover: ${recover}, input: z.null(), output: z.never(),
-  activities: { report: { input: z.null(), output: z.string(), retryMs: 1 } },
+  type: "nightly", input: z.null(), output: z.never(),
+  activities: { report: { input: z.null(), output: z.string(), retryMs: 1${
+      recover ? "" : ", attempts: 10"
+    } } },
   *run(flow) {
     yield* flow.run("report", null);
     yield* flow.sleep(86_400_000);
