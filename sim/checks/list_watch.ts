@@ -148,10 +148,7 @@ export class ListWatch {
       entities.push(...items);
       if (next !== undefined) return this.#ask("list", { ...query, limit, after: next }, takePage);
       this.#judge("list", validateList(reading, entities));
-      // Without sortable fields, count only at the end: an extra message during the faults would
-      // change the runs of seeds from earlier releases.
-      if (isLast || sortable.length > 0) this.#count(query.where, isLast);
-      else this.#end(false);
+      this.#count(query.where, isLast);
     };
     this.#ask("list", { ...query, limit }, takePage);
   }
