@@ -266,8 +266,7 @@ function soleValue(command: Usage, flag: string, values: readonly string[]): str
 }
 
 /**
- * Refuses a FILE flag that names the same file as an operand, and warns if it names an image format
- * other than SVG.
+ * Refuses a FILE flag that names the same file as an operand, or an image format other than SVG.
  */
 function checkFileFlags(
   flags: readonly Flag[],
@@ -283,7 +282,7 @@ function checkFileFlags(
       throw new UsageError(`Cannot use ${use} as well. Name another file`);
     }
     if (/\.(png|jpe?g|gif|webp|pdf)$/i.test(file)) {
-      printError(`ovid: warning: ${use} will not be in that format; pictures are SVG`);
+      throw new UsageError(`Cannot use ${use}: Ovid does not write that format. Pictures are SVG`);
     }
   }
 }

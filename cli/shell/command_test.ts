@@ -31,14 +31,12 @@ Deno.test("parseCall: refuses a flag that another one would replace, or that has
   assertEquals(parseCall(command, ["--runs=5", "--", "--runs=6"])?.value("runs"), "5");
 });
 
-Deno.test("parseCall: warns of an SVG under the name of a PNG, and refuses to write to the file that the command reads", () => {
+Deno.test("parseCall: refuses to write an SVG under the name of a PNG, or to the file that the command reads", () => {
   const draws = { ...command, flags: { "--out FILE": "Output" } };
   assertEquals(parseCall(draws, ["a.json", "--out=b.json"])?.value("out"), "b.json");
   const fault = 'Cannot use "./a.json" for --out as well. Name another file';
   assertThrows(() => parseCall(draws, ["a.json", "--out=./a.json"]), UsageError, fault);
-  assertEquals(warningsOf(() => parseCall(draws, ["b.json", "--out=a.png"])), [
-    'ovid: warning: "a.png" for --out will not be in that format; pictures are SVG',
-  ]);
+  assertThrows(() => parseCall(draws, ["b.json", "--out=a.png"]), UsageError, "Pictures are SVG");
 });
 
 function warningsOf(act: () => void): string[] {
