@@ -44,8 +44,8 @@ export async function checkImports(file: string): Promise<void> {
 /** @param isWhole Whether packages are entered, and an `import()` must be found too. */
 async function followImports(files: readonly string[], isWhole: boolean): Promise<ImportGraph> {
   const resolver = new Resolver();
-  // This warns of a tsconfig.json that cannot be read, even if no file needs it yet.
-  for (const file of files) resolver.projects.tsconfig(file);
+  // A tsconfig.json that cannot be read is refused, even if no file needs it yet.
+  for (const file of files) resolver.projects.requireTsconfig(file);
   const found = new Map<string, Map<string, Resolved>>();
   const follow = (args: OnResolveArgs): OnResolveResult => {
     if (args.kind === "entry-point") return { path: args.path };

@@ -10,6 +10,9 @@ export class LoadError extends Error {
   }
 }
 
+/** The error for a tsconfig.json that cannot be read, or whose base is missing. */
+export class TsconfigError extends Error {}
+
 /** The error for a module that does not compile; one line for each problem, with its position. */
 export class BundleError extends Error {
   override readonly name = "BundleError";

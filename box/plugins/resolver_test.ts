@@ -1,4 +1,4 @@
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join } from "@std/path";
 import { Folder } from "../../tests/rigs/boxes.ts";
 import config from "../../deno.json" with { type: "json" };
@@ -184,26 +184,35 @@ Deno.test("Resolver follows the paths of a tsconfig.json, and of those that it e
   }
 });
 
-Deno.test("Resolver gives Ovid's zod to the plugins that a project's zod 3 cannot run", () => {
-  const getsOvids = (text: string, files: Files = {}, version = "3.25.76") =>
-    meaning("zod", { ...installed("zod", version), "src/a.ts": text, ...files }) === "zod";
-  const head = 'import { z } from "zod";';
-  const verdicts = {
-    [`${head} defineAgent(z.number().int()); // z.int()`]: false,
-    [`${head} z.iso.date()`]: true,
-    [`${head} z.string().meta({})`]: true,
-    'import * as zod from "zod"; zod.email()': true,
-    'import { int, object } from "zod";': true,
-    'import { object, type ZodType } from "zod";': false,
+Deno.test("Resolver gives a project its zod 3, and refuses a file that calls a function of zod 4", () => {
+  const zodOf = (text: string, version = "3.25.76") =>
+    meaning("zod", { ...installed("zod", version), "src/a.ts": text });
+  const own = "./node_modules/zod/index.js";
+  assertEquals(zodOf("z.number().int(); quiz.email(); z.literal(1); // z.int()"), own);
+  assertEquals(zodOf("defineAgent({})", "3.23.8"), own);
+  assertEquals(zodOf("z.int()", "4.0.0"), own);
+  const calls = {
+    "z.int()": "z.int()",
+    "z.iso.date(": "z.iso.date()",
+    "z.literal([1": "z.literal([...])",
   };
-  for (const [text, verdict] of Object.entries(verdicts)) {
-    assertEquals(getsOvids(text), verdict, text);
+  for (const [text, call] of Object.entries(calls)) {
+    assertEquals(
+      zodOf(`export default () => ${text}`),
+      `Cannot import "zod": the file calls ${call}, but "zod" is the project's zod 3.25.76, so import "zod/v4" for the functions of zod 4`,
+    );
   }
-  assertEquals(getsOvids(`${head} defineAgent({})`, {}, "3.23.8"), true);
-  assertEquals(getsOvids(`${head} defineWorkflow({})`, {}, "3.23.8"), true);
-  assertEquals(getsOvids(head, {}, "3.23.8"), false);
-  const sharing = `${head} import "./schemas.ts";`;
-  const neighbour = { "src/b.ts": `${sharing} defineAgent(z.int())`, "src/schemas.ts": head };
-  assertEquals(getsOvids(sharing, neighbour), true);
-  assertEquals(getsOvids(head, neighbour), false);
+});
+
+Deno.test("Resolver refuses a name that a tsconfig.json which cannot be read may have as an alias", () => {
+  const files = { ...installed("pg", "1.0.0"), "node_modules/base/hidden.json": {} };
+  const configs = [
+    ["{ a }", "Cannot read ./tsconfig.json: invalid symbol at 1:3"],
+    [{ extends: "./gone" }, 'Cannot find "./gone", which ./tsconfig.json:1:12 extends'],
+    [{ extends: "base/hidden.json" }, 'Cannot find "base/hidden.json"'],
+  ] as const;
+  for (const [config, problem] of configs) {
+    const base = { "node_modules/base/package.json": { exports: {} }, "tsconfig.json": config };
+    assertStringIncludes(meaning("pg", { ...files, ...base }), problem);
+  }
 });

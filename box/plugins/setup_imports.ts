@@ -1,6 +1,6 @@
 // Finds the CommonJS packages that a user's files import only for their effect, such as
-// `import "dotenv/config"`. These run before all ES modules. Releases up to 0.5.0 ran every
-// CommonJS file that early, so their programs may have such an import below modules that need it.
+// `import "dotenv/config"`. These run before all ES modules. Such an import may stand below
+// modules that need its effect.
 
 import { isPackageUrl, statementsOf } from "./commonjs_imports.ts";
 import { isCommonJsUrl, moduleAt } from "./module_urls.ts";

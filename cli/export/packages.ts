@@ -41,9 +41,10 @@ function tsconfigsOf({ modules, resolver }: ImportGraph): Map<string, string> {
   const byPath = Map.groupBy(plans, ({ file }) => join(dirname(file), "tsconfig.json"));
   return new Map(Array.from(byPath, ([path, plans]) => {
     const compilerOptions = Object.assign({}, ...plans.map((plan) => plan.compilerOptions));
-    const exclude = plans.filter((plan) => !plan.compilerOptions.experimentalDecorators)
-      .map(({ file }) => basename(file));
-    return [path, `${JSON.stringify({ compilerOptions, exclude }, undefined, 2)}\n`];
+    const files = plans.filter(({ compilerOptions: own }) =>
+      "experimentalDecorators" in own || "useDefineForClassFields" in own
+    ).map(({ file }) => basename(file));
+    return [path, `${JSON.stringify({ compilerOptions, files }, undefined, 2)}\n`];
   }));
 }
 
@@ -254,7 +255,10 @@ function placesOfTsconfig(projects: Projects, module: string): string[] {
 export function placesOfPackages(graph: ImportGraph): { project: string[]; cached: string[] } {
   const { modules, resolver } = graph;
   const { projects } = resolver;
-  const configured = modules.keys().filter((module) => resolver.planFor(module)?.configs.length);
+  // A tsconfig.json may be in a mounted folder, and is refused without the files that it extends.
+  const configured = ownModules(graph).filter((module) =>
+    resolver.planFor(module)?.configs.length || (projects.tsconfig(module)?.files.length ?? 0) > 1
+  );
   const project = new Set(configured.flatMap((module) => placesOfTsconfig(projects, module)));
   for (const [file] of mainsOf(graph)) project.add(file);
   if (!needsProject(graph)) return { project: [...project], cached: [] };

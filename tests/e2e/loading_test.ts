@@ -6,10 +6,10 @@ import { join } from "@std/path";
 import { mapValues } from "../../core/data/record.ts";
 import { buildExecutable } from "../binary/executable.ts";
 import { gridOf, Project, teller } from "./packages_support.ts";
-import { byMeaning, likeBefore, likeTsx } from "./typescript_samples.ts";
+import { byMeaning, despiteOptions, likeTsx } from "./typescript_samples.ts";
 import { assertSays, filesOf, npmInstall, reload, service, work } from "./typescript_support.ts";
 
-const samples = { ...likeTsx, ...likeBefore, ...byMeaning };
+const samples = { ...likeTsx, ...despiteOptions, ...byMeaning };
 const said = mapValues(samples, ({ says }) => says);
 const otherJsx = { "importSource/tsconfig.json": { compilerOptions: { jsx: "preserve" } } };
 

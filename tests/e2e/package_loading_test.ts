@@ -1,6 +1,6 @@
 // How a user's imports load: through links, by aliases, with two versions of zod, and between CommonJS and ES modules.
 
-import { assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { gridOf, Project, teller } from "./packages_support.ts";
 
 /** A plugin that prints a value while it loads. */
@@ -78,14 +78,24 @@ Deno.test("the paths of a tsconfig.json work in boxes, sandboxes and the check o
   await project.fine("test", "--check", "a_test.ts");
 });
 
-Deno.test("a plugin that was written for zod 4 loads in a project with zod 3", async () => {
-  using project = new Project().write({
-    "package.json": {},
-    "schemas.ts": 'import { z } from "zod"; export const pair = (of) => z.tuple([of, of]);',
-    "a.ts": printer('import { pair } from "./schemas.ts";', "pair(z.int()).parse([1, 2])"),
-    "grid.json": gridOf(),
-  });
-  await project.install("npm", "install", "--no-audit", "--prefer-offline", "zod@3.25.76");
-  await assertPrints(project, "1,2");
-  await project.fine("check", "grid.json");
+Deno.test("a plugin that needs zod 4 is refused in a project with zod 3, until it imports zod/v4", async () => {
+  const plugins = {
+    "3.25.76": printer("", "z.int().parse(1)"),
+    "3.23.8": teller("", "1"),
+  };
+  for (const [version, plugin] of Object.entries(plugins)) {
+    using project = new Project().write({
+      "package.json": {},
+      "a.ts": plugin,
+      "grid.json": gridOf(),
+    });
+    await project.install("npm", "install", "--no-audit", "--prefer-offline", `zod@${version}`);
+    for (const command of ["check", "box"]) {
+      const { code, stdout, stderr } = await project.run(command, "grid.json");
+      assertEquals(code, 3, stderr);
+      assertStringIncludes(stdout + stderr, `zod ${version}, so import "zod/v4"`);
+    }
+    project.write({ "a.ts": plugin.replace('"zod"', '"zod/v4"') });
+    await project.fine("check", "grid.json");
+  }
 });

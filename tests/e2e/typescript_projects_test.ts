@@ -74,19 +74,29 @@ Deno.test("a plugin and two modules of activities share one run of a file, also 
   await assertSays(project, ["app", "flow", "other"], 2);
 });
 
-Deno.test("a package's standard decorator that cannot be recognised names the option", async () => {
-  using project = service({
-    "tsconfig.json": { compilerOptions: { experimentalDecorators: true } },
-    "node_modules/hidden/package.json": { type: "module" },
-    "node_modules/hidden/index.js": "export const [traced] = [(method) => () => method()];",
-    "app.ts": 'import { traced } from "hidden"; export default class { @traced run() {} }',
-  });
-  const { code, stdout, stderr } = await project.run("check", "grid.json", "--run-plugins");
-  assertEquals(code === 0, false);
-  assertStringIncludes(stdout + stderr, 'remove "experimentalDecorators" from');
+Deno.test("a standard decorator beside experimentalDecorators fails to load, with the step", async () => {
+  const declarations = [
+    'import { traced } from "hidden";',
+    'import { traced } from "./typed.ts";',
+    "const traced = (_: any, about: any) => void console.log(about.name);",
+    "const traced = (_: any, { name }: any) => void console.log(name);",
+    "function traced(_: any, it: any) { it.addInitializer(() => {}); }",
+  ];
+  for (const declaration of declarations) {
+    using project = service({
+      "tsconfig.json": { compilerOptions: { experimentalDecorators: true } },
+      "node_modules/hidden/package.json": { type: "module" },
+      "node_modules/hidden/index.js": "export const [traced] = [(method) => () => method()];",
+      "typed.ts": "export function traced(_method: unknown, _it: ClassMethodDecoratorContext) {}",
+      "app.ts": `${declaration} export default class { @traced run() {} }`,
+    });
+    const { code, stdout, stderr } = await project.run("check", "grid.json", "--run-plugins");
+    assertEquals(code, 3, declaration);
+    assertStringIncludes(stdout + stderr, 'remove "experimentalDecorators" from');
+  }
 });
 
-Deno.test("a tsconfig.json that cannot be read is a warning with its place", async () => {
+Deno.test("a tsconfig.json that cannot be read is an error with its place", async () => {
   const mistakes = {
     '{ "compilerOptions": {\n"strict": true "jsx": "react" } }': "comma expected at 2:16",
     '{\n  "extends": "./base" }': "tsconfig.json:2:14",
@@ -98,20 +108,31 @@ Deno.test("a tsconfig.json that cannot be read is a warning with its place", asy
       "app.ts": 'export { default } from "./card.tsx";',
       "card.tsx": "export default () => 1;",
     });
-    const warns = (stderr: string) => {
-      assertStringIncludes(stderr, project.file("tsconfig.json"));
-      assertStringIncludes(stderr, place);
-    };
-    for (const command of ["check grid.json", "export folder grid.json --out out"]) {
-      const { code, stderr } = await project.run(...command.split(" "));
-      assertEquals(code, 0, stderr);
-      warns(stderr);
+    for (
+      const command of ["check grid.json", "export folder grid.json --out out", "box grid.json"]
+    ) {
+      const { code, stdout, stderr } = await project.run(...command.split(" "));
+      assertEquals(code === 0, false, command);
+      assertStringIncludes(stdout + stderr, project.file("tsconfig.json"));
+      assertStringIncludes(stdout + stderr, place);
     }
-    await using box = project.start("box", "grid.json");
-    await box.up();
-    await assertSays(project, 1);
-    warns(box.stderr);
   }
+});
+
+Deno.test("a reload refuses a broken tsconfig.json, and a new activity process does not read it", async () => {
+  using project = service({
+    "tsconfig.json": {},
+    "app.ts": "class A { n = 1 } export default () => new A().n;",
+  });
+  await using box = project.start("box", "grid.json", "--watch");
+  await box.up();
+  const pid = await assertSays(project, 1);
+  project.write({ "tsconfig.json": "{ a }", ...work(2) });
+  await box.until("it is refused", () => box.stderr.includes("invalid symbol at 1:3"));
+  Deno.kill(pid, "SIGKILL");
+  await assertSays(project, 1);
+  await reload(project, box, { "tsconfig.json": {} });
+  await assertSays(project, 1, 2);
 });
 
 Deno.test("errors in a compiled file name the user's line", async () => {

@@ -32,13 +32,8 @@ export const packages = {
   "node_modules/.orm/client/default.js":
     'exports.Model = require("fs").readFileSync(__dirname + "/schema.txt", "utf8");',
   "node_modules/traces/package.json": { name: "traces", type: "module" },
-  "node_modules/traces/index.js": `export const wrap = (method) => () => "wrapped " + method();
-export const labelled = (label) => (_method, about) => () => label + " " + about.name;
-export const either = (_, about) => void (either.kind = typeof about === "object" ? about.kind : "key");`,
-  "node_modules/routes/package.json": { name: "routes" },
-  "node_modules/routes/index.js": `const names = [];
-const route = (_method, about) => void names.push(about.name);
-module.exports = { names, route };`,
+  "node_modules/traces/index.js":
+    `export const either = (_, about) => void (either.kind = typeof about === "object" ? about.kind : "key");`,
   "node_modules/modern/package.json": { name: "modern", type: "module" },
   "node_modules/modern/index.js": "/** Takes Options. */ export const Client = 'client';",
 };
@@ -100,6 +95,20 @@ class User { @note name!: string; static make = () => new User(); greet(@note to
   constructor(private readonly text: string) {}
 }`,
         'new Word("abc")["size"]',
+      ),
+    },
+  },
+  declaredField: {
+    says: "1200,",
+    files: {
+      "tsconfig.json": { compilerOptions: { target: "ES2021" }, exclude: ["defined.ts"] },
+      "row.ts": "export class Row { constructor(fields: object) { Object.assign(this, fields); } }",
+      "defined.ts":
+        'import { Row } from "./row.ts"; export class Bill extends Row { cents!: number }',
+      "main.ts": main(
+        `import { Row } from "./row.ts"; import { Bill } from "./defined.ts";
+class Invoice extends Row { cents!: number }`,
+        "[Invoice, Bill].map((Kind) => new Kind({ cents: 1200 }).cents)",
       ),
     },
   },
@@ -193,31 +202,8 @@ export { PathLike } from "node:fs"; export { ZodTypeAny } from "zod";`,
   },
 };
 
-/** These say the same in Ovid 0.3.0, which read no compiler options. */
-export const likeBefore: Readonly<Record<string, Sample>> = {
-  standardDecorators: {
-    says: "method,4",
-    files: {
-      ...options({ experimentalDecorators: true }),
-      "kind.ts": "export function kind(_: unknown, about: any) {\n  return () => about.kind;\n}",
-      "twice.ts": `const twice = (method: any) => () => 2 * method();
-export class B { @twice two() { return 2; } }`,
-      "main.ts": main(
-        'import { kind } from "./kind.ts"; import { B } from "./twice.ts"; class A { @kind run() {} }',
-        "[new A().run(), new B().two()]",
-      ),
-    },
-  },
-  fields: {
-    says: "name",
-    files: {
-      ...options({ useDefineForClassFields: false, experimentalDecorators: true }),
-      "main.ts": main(
-        "const mark = () => {}; @mark class A { /** @see it */ name?: string; static sql = `= @id` }",
-        "Object.keys(new A())",
-      ),
-    },
-  },
+/** These depend on no compiler option, or go against one. */
+export const despiteOptions: Readonly<Record<string, Sample>> = {
   classicJsx: {
     says: "own,pragma",
     files: {
@@ -289,42 +275,13 @@ class Order { @Check((n, ctx) => n > 0) amount = 1; @Sized size = 2; @Logged tot
       ),
     },
   },
-  wrappedByPackage: {
-    says: "wrapped 1",
+  decoratorOfEitherKind: {
+    says: "key",
     files: {
       ...flag,
       "main.ts": main(
-        `import { wrap } from "traces";
-function traced(method: any, ctx: any) { return wrap(method); }
-class A { @traced one() { return 1; } }`,
-        "new A().one()",
-      ),
-    },
-  },
-  contextInHelper: {
-    says: "run",
-    files: {
-      ...flag,
-      "names.ts": `export const names: string[] = [];
-const add = (about: any) => names.push(about?.name);
-export const marks = { route: (_: any, it: any) => void add(it) };`,
-      "main.ts": main(
-        'import { marks, names } from "./names.ts"; class A { @marks.route run() {} }',
-        "names",
-      ),
-    },
-  },
-  decoratorsOfPackages: {
-    says: "new run,list,key",
-    files: {
-      ...flag,
-      "a.ts": 'import { labelled } from "traces"; export class A { @labelled("new") run() {} }',
-      "b.ts": 'import { route } from "routes"; class B { @route list() {} }',
-      "c.ts": 'import { either } from "traces"; class C { @either size = 1; }',
-      "main.ts": main(
-        `import { A } from "./a.ts"; import "./b.ts"; import "./c.ts";
-import { names } from "routes"; import { either } from "traces";`,
-        "[new A().run(), names.at(-1), either.kind]",
+        'import { either } from "traces"; class C { @either size = 1; }',
+        "either.kind",
       ),
     },
   },

@@ -2,7 +2,6 @@
 
 import type { Outline } from "./outline.ts";
 import { dottedName, isCall, type Node } from "./syntax.ts";
-import { isPath } from "../own_files.ts";
 
 /** Replaces the text from `start` up to `end`. */
 export interface Edit {
@@ -41,15 +40,13 @@ export function classNameEdits({ classes }: Outline): Edit[] {
 }
 
 /**
- * Checks the decorators of packages, in a file with experimental ones. A standard decorator would
- * throw there, or return a function that is then ignored.
+ * Checks each decorator as it is applied, in a file with experimental ones. A standard decorator
+ * would throw there, read a context that is not there, or return a function that is then ignored.
  */
 export function decoratorCheckEdits(outline: Outline, text: string, config: string): Edit[] {
   const calleeOf = (node: Node): Node => isCall(node) ? calleeOf(node.callee) : node;
   const edits = outline.decorators.flatMap(({ expression, target }) => {
     const name = dottedName(calleeOf(expression));
-    const from = outline.imports.get(name.split(".")[0] ?? "")?.from;
-    if (from === undefined || isPath(from)) return [];
     const advice =
       `If @${name} is a standard decorator, remove "experimentalDecorators" from ${config}`;
     return [
@@ -60,8 +57,15 @@ export function decoratorCheckEdits(outline: Outline, text: string, config: stri
   return edits.length === 0 ? [] : [...edits, insertion(text.length, `\n${checkedDecorator}`)];
 }
 
-const checkedDecorator =
-  `function ovid$checked(decorator: any, mayReturnAny: boolean, advice: string) {
+// An experimental decorator gets a key. So one that only reads a context's fields from it is a standard one.
+const checkedDecorator = String
+  .raw`function ovid$checked(decorator: any, mayReturnAny: boolean, advice: string) {
+  const [, pattern, name, body] = /^[^(=]*\(\s*\w+\s*,\s*(?:(\{)|(\w+)\s*\))(.*)/s.exec("" + decorator) ?? [];
+  const uses = name ? body.split(new globalThis.RegExp("(?<![\\w.])" + name + "\\b")).slice(1) : [];
+  const field = /^\??\.(?:kind|name|addInitializer|access|static|private|metadata)\b/;
+  if (pattern || (uses.length > 0 && uses.every((rest) => field.test(rest)))) {
+    throw new TypeError("A decorator expects a context, and would get a key. " + advice);
+  }
   return decorator && ((...args: unknown[]) => {
     let result;
     try {
