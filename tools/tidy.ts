@@ -12,7 +12,7 @@ const README_LINES_MAX = 140;
 const FILE_BYTES_MAX = 1_000_000;
 
 /** Outputs in the project's folder that git ignores, and that may have any size. */
-const BUILT = /^(ovid|run\.svg|[^/]*\.tgz)$/;
+const BUILT = /^(run\.svg|[^/]*\.tgz)$/;
 
 /** A line of a comment, which does not count towards the length of a file. */
 const COMMENT = /^\s*(\/\/|\/\*|\*[ /]|\*$)/;

@@ -78,7 +78,7 @@ Deno.test("checkFiles() only warns of a source file above 600 lines", async () =
 Deno.test("checkFiles() refuses any file above 1 MB, unless it is the output of a build", async () => {
   const full = "é".repeat(500_000);
   const refused = ["a.json", "tests/a.json.br", "tests/a.tgz"];
-  const large = [...refused, "dist/ovid", "ovid", "ovid-0.3.0.tgz"].map((
+  const large = [...refused, "dist/ovid", "ovid-1.2.3.tgz"].map((
     path,
   ) => [path, `${full}x`]);
   const { problems } = await check({ "full.br": full, ...Object.fromEntries(large) });

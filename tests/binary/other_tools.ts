@@ -109,9 +109,9 @@ export async function tryTools(test: Deno.TestContext, archive: string): Promise
     // A test that fails leaves its client open, and jest would wait for that for ever.
     await fine(bin("jest"), ["client.test.js"], { cwd, timeoutMs: 200_000 });
   });
-  await test.step("the examples load in node_modules, also by the command's former name", async () => {
+  await test.step("the examples load in node_modules", async () => {
     const args = ["check", "node_modules/ovid/examples/service/grid.json", "--run-plugins"];
-    await fine(join(cwd, "node_modules/ovid/ovid"), args, { cwd });
+    await fine(bin("ovid"), args, { cwd });
   });
   await test.step("pnpm installs and runs it", () => tryInstaller(bin("pnpm"), archive));
   for (const linker of ["node-modules", "pnp"]) {

@@ -6,13 +6,13 @@ import { join } from "@std/path";
 import { ifThere } from "../../box/if_there.ts";
 import { conclude, projectFiles, ROOT } from "../files.ts";
 
-/** What the build and npm write beside `lib`, between the two runs. */
-const WRITTEN = ["ovid", "package-lock.json"];
+/** What npm writes between the two runs. */
+const WRITTEN = "package-lock.json";
 
 export async function hashSources(root: string): Promise<string> {
   const hash = createHash("sha256");
   for (const path of await projectFiles(root)) {
-    if (WRITTEN.includes(path)) continue;
+    if (path === WRITTEN) continue;
     const bytes = await Deno.readFile(join(root, path));
     hash.update(`${path}\0${bytes.length}\0`).update(bytes);
   }

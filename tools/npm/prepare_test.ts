@@ -7,7 +7,7 @@ Deno.test("hashSources() changes with a source, and not with what an install wri
   Deno.writeTextFileSync(clone.file("mod.ts"), "1");
   const before = await hashSources(clone.path);
   Deno.mkdirSync(clone.file("lib"));
-  for (const name of ["ovid", "lib/main.js", "package-lock.json"]) {
+  for (const name of ["lib/main.js", "package-lock.json"]) {
     Deno.writeTextFileSync(clone.file(name), "");
   }
   assertEquals(await hashSources(clone.path), before);
