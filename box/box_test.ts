@@ -18,6 +18,7 @@ import { text } from "../core/contract/text.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
 import { tcp } from "../transport/tcp.ts";
 import { Box } from "./box.ts";
+import { startLoneBox } from "../tests/rigs/lone_box.ts";
 import { openJournal } from "./journal/journal.ts";
 import { memoryJournal, MemoryStore } from "./journal/memory.ts";
 import { Grounds, type Watched } from "../tests/rigs/boxes.ts";
@@ -481,7 +482,7 @@ Deno.test("Box keeps no text of what its disk held once its agents run", async (
   for (let starts = 1; starts <= 3; starts++) {
     const journal = memoryJournal(store);
     assertEquals(journal.images.size, starts === 1 ? 0 : 1);
-    const box = await Box.start({ agents: { counter }, journal, clock });
+    const box = await startLoneBox({ agents: { counter }, journal, clock });
     await box.settle();
     assertEquals(journal.images.size, 0);
     assertEquals(box.host.inspect(agentId("counter"))?.state, { durable: { starts } });

@@ -3,7 +3,7 @@ import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { eventually } from "../tests/eventually.ts";
 import { verySlow } from "../tests/rigs/slow.ts";
-import { Box } from "./box.ts";
+import { startLoneBox } from "../tests/rigs/lone_box.ts";
 import { type JournalFiles, realFiles } from "./journal/files.ts";
 import { openJournal } from "./journal/journal.ts";
 
@@ -38,7 +38,7 @@ verySlow.test("an idle box is not ready while the syncs of its journal hang", as
   };
   const idler = defineAgent({ type: "idler", protocol: {}, on: {} });
   const journal = await openJournal(makeFolder(stack), { files });
-  const box = stack.adopt(await Box.start({ agents: { idler }, journal }), (box) => box.close());
+  const box = stack.adopt(await startLoneBox({ agents: { idler }, journal }), (box) => box.close());
   const { promise, resolve } = Promise.withResolvers<void>();
   stack.defer(resolve);
   stall = promise;

@@ -4,7 +4,7 @@ import { defineAgent } from "../core/definitions/define.ts";
 import { agentId } from "../core/id.ts";
 import { tcp } from "../transport/tcp.ts";
 import { TestClock } from "../tests/rigs/clock.ts";
-import { Box } from "./box.ts";
+import { startLoneBox } from "../tests/rigs/lone_box.ts";
 import { inStretches, stretchMs } from "./turns.ts";
 
 /** Writes to a connection of this process, and tells how often `count` was due until the other end has read it. */
@@ -42,17 +42,15 @@ Deno.test("a box reads its sockets while its agents keep each other busy", async
   const chatter = defineAgent({
     type: "chatter",
     protocol: { chat: z.object({}) },
-    routes: ["next"],
     on: {
       chat(_state, message, ctx) {
         // A step takes at most 1,024 messages, so that this one happens in about every step.
         if (++steps % 1024 === 0) clock.stall(stretchMs);
-        ctx.send("next", message);
+        ctx.sendTo(agentId(ctx.self === "a" ? "b" : "a"), message);
       },
     },
   });
-  const of = (next: string) => ({ definition: chatter, routes: { next: [next] } });
-  const box = await Box.start({ agents: { a: of("b"), b: of("a") }, clock });
+  const box = await startLoneBox({ agents: { a: chatter, b: chatter }, clock });
   box.addGuest(agentId("me"), () => {}).send(agentId("a"), { type: "chat" });
   assertLess(await countUntilRead(() => steps / 1024), 20);
   await box.close();

@@ -1,7 +1,7 @@
 // Lists and counts of a client on a box in this process. What the compiler refuses, the client or the box refuses too.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { Box } from "../box/box.ts";
+import { startLoneBox } from "../tests/rigs/lone_box.ts";
 import type { Protocol } from "../core/contract/agent.ts";
 import { article, articles } from "../tests/rigs/articles.ts";
 import { MemoryNetwork } from "../transport/memory.ts";
@@ -12,7 +12,7 @@ async function open<A extends AgentOrProtocol = typeof article>(
   stack: AsyncDisposableStack,
 ) {
   const transport = new MemoryNetwork();
-  stack.adopt(await Box.start({ agents: { article }, transport }), (box) => box.close());
+  stack.adopt(await startLoneBox({ agents: { article }, transport }), (box) => box.close());
   const options = { agent: "article", boxes: ["127.0.0.1:1"], deadlineMs: 600_000, transport };
   await using writer = new AgentClient<typeof article>(options);
   for (const each of articles) await writer.ask({ type: "put", ...each });

@@ -6,7 +6,7 @@ import { attemptsMsMax } from "../../core/host/drain.ts";
 import { NonRetryableError } from "../../core/contract/activity.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
-import { Box } from "../box.ts";
+import { startLoneBox } from "../../tests/rigs/lone_box.ts";
 import { silent } from "../telemetry/logger.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import type { ActivityCode } from "./activities.ts";
@@ -46,7 +46,7 @@ async function start(call: ActivityCode[string], timeoutMs?: number) {
   const log = { ...silent, warn: (text: string) => void warnings.push(text) };
   const activities = { kim: { call } };
   const clock = new TestClock();
-  const box = await Box.start({ agents: { kim: caller(timeoutMs) }, activities, log, clock });
+  const box = await startLoneBox({ agents: { kim: caller(timeoutMs) }, activities, log, clock });
   const result = Promise.withResolvers<{ ok: boolean; value?: unknown; error?: string }>();
   const me = box.addGuest(
     agentId("me"),
@@ -197,7 +197,8 @@ Deno.test("Box.start() refuses activities that do not fit its agents", async () 
     [{ kim: { call }, tim: { call } }, '"tim": no agent of that name declares any'],
   ];
   for (const [activities, message] of cases) {
-    const start = () => Box.start({ agents: { kim: caller() }, activities: activities as never });
+    const start = () =>
+      startLoneBox({ agents: { kim: caller() }, activities: activities as never });
     await assertRejects(start, TypeError, message);
   }
 });

@@ -7,14 +7,14 @@ import type { Emitted } from "../../core/activities/emitted.ts";
 import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { speaker, subscription } from "../../tests/rigs/speaker.ts";
-import { Box } from "../box.ts";
+import { startLoneBox } from "../../tests/rigs/lone_box.ts";
 import { silent } from "../telemetry/logger.ts";
 import { emitLimits } from "./attempt_channel.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
 async function start(speak: Activities<typeof speaker>["speak"], text = "") {
   const clock = new TestClock();
-  const box = await Box.start({
+  const box = await startLoneBox({
     agents: { speaker },
     activities: { speaker: { speak } },
     log: silent,

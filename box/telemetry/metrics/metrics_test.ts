@@ -13,6 +13,7 @@ import { defineWorkflow } from "../../../core/workflow/define.ts";
 import { virtualTimeTest } from "../../../tests/rigs/clock.ts";
 import { MemoryNetwork } from "../../../transport/memory.ts";
 import { Box } from "../../box.ts";
+import { startLoneBox } from "../../../tests/rigs/lone_box.ts";
 import { silent } from "../logger.ts";
 import { AgentCounts } from "./agent_counts.ts";
 import { catalog } from "./catalog.ts";
@@ -231,7 +232,7 @@ Deno.test("the status forgets errors after a minute", () => {
 Deno.test("a box serves its metrics at a port, and does not start if that is taken", async () => {
   let address;
   const log = { ...silent, info: (line) => address ??= /metrics.listening (\S+)/.exec(line)?.[1] };
-  const box = await Box.start({ agents: { it: note }, metrics: "127.0.0.1:0", log });
+  const box = await startLoneBox({ agents: { it: note }, metrics: "127.0.0.1:0", log });
   try {
     const read = async (path, method) => {
       const response = await fetch(`http://${address}${path}`, { method });
@@ -243,7 +244,7 @@ Deno.test("a box serves its metrics at a port, and does not start if that is tak
     assertEquals(await read("/metrics", "POST"), `405 ${refusal}`);
     assertEquals(await read("/live", "GET"), "200 live\n");
     await assertRejects(
-      () => Box.start({ agents: { it: note }, metrics: address }),
+      () => startLoneBox({ agents: { it: note }, metrics: address }),
       Error,
       "is in use",
     );
