@@ -10,7 +10,7 @@ import {
   namespaceName,
   ownModuleCode,
 } from "./commonjs_modules.ts";
-import { withoutTypes } from "./compile/compiler.ts";
+import { withoutTypes } from "./compiler.ts";
 import { edited } from "./compile/edits.ts";
 import { isTypeScript } from "./compile/plain.ts";
 import { type ImportStatement, importStatementsIn, wantedBy } from "./es_imports.ts";

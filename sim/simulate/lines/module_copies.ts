@@ -6,7 +6,7 @@ import { registerHooks, type ResolveHookSync } from "node:module";
 import { parse } from "@babel/parser";
 import type { StringLiteral } from "@babel/types";
 import { basename } from "@std/path";
-import { withoutTypes } from "../../../box/plugins/compile/compiler.ts";
+import { withoutTypes } from "../../../box/plugins/compiler.ts";
 import { changesImport } from "../../../box/plugins/compile/plan.ts";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
 import { importsIn } from "../../../box/plugins/own_files.ts";

@@ -5,18 +5,18 @@ import { stripTypeScriptTypes } from "node:module";
 import { encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import { dirname, toFileUrl } from "@std/path";
 import type { TransformOptions } from "esbuild";
-import { messageOf } from "../../../core/error.ts";
-import { describeBuildError, withEsbuild } from "../bundled_imports.ts";
-import type { Generation } from "../generation.ts";
-import { isScript } from "../own_files.ts";
-import { realPath } from "../project.ts";
-import { Resolver } from "../resolver.ts";
-import type { Script } from "../rewriter.ts";
-import { scriptOf, withInlineMap } from "../rewriting.ts";
-import { edited } from "./edits.ts";
-import { isTypeScript } from "./plain.ts";
-import { changesImport, type Plan } from "./plan.ts";
-import { transformOptions } from "./transform.ts";
+import { messageOf } from "../../core/error.ts";
+import { describeBuildError, withEsbuild } from "./bundled_imports.ts";
+import type { Generation } from "./generation.ts";
+import { isScript } from "./own_files.ts";
+import { realPath } from "./project.ts";
+import { Resolver } from "./resolver.ts";
+import type { Script } from "./rewriter.ts";
+import { scriptOf, withInlineMap } from "./rewriting.ts";
+import { edited } from "./compile/edits.ts";
+import { isTypeScript } from "./compile/plain.ts";
+import { changesImport, type Plan } from "./compile/plan.ts";
+import { transformOptions } from "./compile/transform.ts";
 
 const computedImport = /\b(?:import|require)\((?!\s*["'][^"']*["']\s*[,)])/;
 
@@ -89,7 +89,7 @@ export class Compiler {
     return !plan.needsLowering || lowerNow !== undefined;
   }
 
-  /** The hooks change such an import (../commonjs_imports.ts), and see only the files that they serve. */
+  /** The hooks change such an import (commonjs_imports.ts), and see only the files that they serve. */
   #importsWholeCommonJs(file: string): boolean {
     const { resolver } = this;
     return this.#wholeImporters.getOrInsertComputed(file, () => {
