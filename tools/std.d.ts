@@ -60,6 +60,10 @@ declare module "@std/assert" {
   export function fail(msg?: string): never;
 }
 
+declare module "@std/async/abortable" {
+  export function abortable<T>(p: Promise<T>, signal: AbortSignal): Promise<T>;
+}
+
 declare module "@std/cli/parse-args" {
   export interface ParseOptions<S extends string> {
     alias?: Readonly<Record<string, string | readonly string[]>>;

@@ -10,6 +10,7 @@ import {
   assertRejects,
   assertThrows,
 } from "@std/assert";
+import { abortable } from "@std/async/abortable";
 import { parseArgs } from "@std/cli/parse-args";
 import { red, stripAnsiCode } from "@std/fmt/colors";
 import { dirname, join } from "@std/path";
@@ -45,6 +46,16 @@ Deno.test("@std/assert: assertThrows() and assertRejects() give the error of the
 Deno.test("@std/assert: a misspelt expectation does not compile", () => {
   // @ts-expect-error the types of the two sides differ
   assertThrows(() => assertEquals(1, "1"), AssertionError);
+});
+
+Deno.test("abortable(): gives the promise's value, or the signal's reason", async () => {
+  const stop = new AbortController();
+  const value = await abortable(Promise.resolve(7), stop.signal);
+  holds<Same<typeof value, number>>();
+  assertEquals(value, 7);
+  const waiting = abortable(new Promise(() => {}), stop.signal);
+  stop.abort(new RangeError("late"));
+  await assertRejects(() => waiting, RangeError, "late");
 });
 
 Deno.test("parseArgs(): strings have their type, other flags have none", () => {
