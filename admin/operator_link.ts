@@ -5,7 +5,7 @@ import { ClientLink, type ClientLinkOptions, type DownKind } from "../client/lin
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { type AgentId, agentId } from "../core/id.ts";
 import type { Hello } from "../transport/mesh/early_listener.ts";
-import { startTimer, stopTimer } from "../transport/timer.ts";
+import { systemClock } from "../transport/clock.ts";
 
 export interface OperatorLinkOptions
   extends
@@ -112,11 +112,11 @@ export class OperatorLink implements AsyncDisposable {
       if (value !== undefined) resolve(value);
     };
     const late = () => new LinkError("timeout", this.#problem ?? `it has not answered in ${ms} ms`);
-    const timer = startTimer(ms, () => reject(late()));
+    const timer = systemClock.startTimer(ms, () => reject(late()));
     this.#waiters.add(wake);
     wake();
     return promise.finally(() => {
-      stopTimer(timer);
+      timer.stop();
       this.#waiters.delete(wake);
     });
   }

@@ -6,7 +6,7 @@ import { readBox } from "../../core/config/address.ts";
 import type { BoxId } from "../../core/id.ts";
 import { EarlyListener } from "../../transport/mesh/early_listener.ts";
 import { validateBox } from "../../transport/identity.ts";
-import { startTimer, stopTimer } from "../../transport/timer.ts";
+import { systemClock } from "../../transport/clock.ts";
 import type { Connection, Listener } from "../../transport/transport.ts";
 import { pollMs } from "./grid_poller.ts";
 import type { Testimony } from "./testimony.ts";
@@ -52,14 +52,14 @@ export function awaitFirstContact(
     // It has nothing to tell yet, and the other box need not wait for that.
     return false;
   });
-  const timer = startTimer(listenMs, over.resolve);
+  const timer = systemClock.startTimer(listenMs, over.resolve);
   async function wait(): Promise<Testimony[]> {
     try {
       (await asked).forEach(hear);
       await over.promise;
     } finally {
       isOver = true;
-      stopTimer(timer);
+      timer.stop();
     }
     await Promise.all(callers.values());
     return heard;

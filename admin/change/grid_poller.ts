@@ -3,7 +3,7 @@
 // empty disk and a file that lacks this one: it must hear from this box before it serves (first_contact.ts).
 
 import type { BoxId } from "../../core/id.ts";
-import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
+import { type ClockTimer, systemClock } from "../../transport/clock.ts";
 
 /** After how long it asks first, and at the latest again. */
 const askMs = { least: 2000, most: 60_000 } as const;
@@ -37,8 +37,8 @@ export class GridPoller {
   readonly #asking = new Map<BoxId, Promise<void>>();
   /** A box that has answered is up, and need not be polled for a while. */
   readonly #answeredAt = new Map<BoxId, number>();
-  #askTimer: Timer | undefined;
-  #pollTimer: Timer | undefined;
+  #askTimer: ClockTimer | undefined;
+  #pollTimer: ClockTimer | undefined;
   #round = 0;
   #isClosed = false;
 
@@ -62,7 +62,7 @@ export class GridPoller {
   poll(): void {
     const { missing, size } = this.#options;
     if (this.#isClosed || this.#pollTimer !== undefined) return;
-    this.#pollTimer = startTimer(pollMs * Math.ceil(size() / pollersMax), () => {
+    this.#pollTimer = systemClock.startTimer(pollMs * Math.ceil(size() / pollersMax), () => {
       this.#pollTimer = undefined;
       const boxes = missing();
       const due = performance.now() - askMs.least;
@@ -80,13 +80,13 @@ export class GridPoller {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    stopTimer(this.#askTimer);
-    stopTimer(this.#pollTimer);
+    this.#askTimer?.stop();
+    this.#pollTimer?.stop();
     await Promise.all(this.#asking.values());
   }
 
   #wait(ms: number): void {
-    this.#askTimer = startTimer(ms, () => {
+    this.#askTimer = systemClock.startTimer(ms, () => {
       for (const box of sampleOf(this.#options.unsure(), this.#round++)) this.ask(box);
       this.#wait(Math.min(2 * ms, askMs.most));
     });

@@ -2,7 +2,7 @@
 
 import { oneOf, quote } from "../../core/text/wording.ts";
 import { assert } from "../../core/error.ts";
-import { startTimer, stopTimer } from "../../transport/timer.ts";
+import { systemClock } from "../../transport/clock.ts";
 import { type Body, type Message, readableBody } from "./message.ts";
 import { Network, type NetworkOptions } from "./network.ts";
 import { Node, type NodeOptions } from "./node.ts";
@@ -137,11 +137,11 @@ export class Cluster implements AsyncDisposable {
     const key = `${client} ${id}`;
     return new Promise((resolve) => {
       const end = (reply?: Body) => {
-        stopTimer(timer);
+        timer.stop();
         this.#waiting.delete(key);
         resolve(reply);
       };
-      const timer = startTimer(msMax, end);
+      const timer = systemClock.startTimer(msMax, end);
       this.#waiting.set(key, { node, end });
       if (!isLost) this.network.send({ src: client, dest: node, body: { ...body, msg_id: id } });
     });

@@ -4,7 +4,7 @@
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Random } from "../../core/random.ts";
 import type { Fate, WorldEvent } from "../../sim/world/event.ts";
-import { startTimer, stopTimer, type Timer } from "../../transport/timer.ts";
+import { type ClockTimer, systemClock } from "../../transport/clock.ts";
 import type { Message } from "./message.ts";
 
 /** How long messages take: the mean, and the distribution around it. */
@@ -57,7 +57,7 @@ interface Place {
 export class Network implements Disposable {
   readonly #options: NetworkOptions;
   readonly #places = new Map<string, Place>();
-  readonly #timers = new Set<Timer>();
+  readonly #timers = new Set<ClockTimer>();
   readonly #startMs = performance.now();
   /** The links that are cut, each in both directions, by keys such as `n0 n1`. */
   readonly #cutLinks = new Map<string, { readonly from: BoxId; readonly to: BoxId }>();
@@ -110,7 +110,7 @@ export class Network implements Disposable {
     };
     const delayMs = this.#drawDelayMs();
     if (delayMs === 0) return arrive();
-    const timer = startTimer(delayMs, () => {
+    const timer = systemClock.startTimer(delayMs, () => {
       this.#timers.delete(timer);
       arrive();
     });
@@ -146,7 +146,7 @@ export class Network implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#timers.forEach(stopTimer);
+    for (const timer of this.#timers) timer.stop();
     this.#timers.clear();
     this.#places.clear();
   }

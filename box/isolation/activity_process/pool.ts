@@ -8,7 +8,7 @@
 //   - Only a guilty attempt fails, and its retries run alone.
 
 import { messageOf, OvidError } from "../../../core/error.ts";
-import { startTimer, stopTimer, type Timer } from "../../../transport/timer.ts";
+import { type ClockTimer, systemClock } from "../../../transport/clock.ts";
 import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
 import type { AttemptRequest, RunningAttempt } from "../../devices/attempt.ts";
 import { RecentMap } from "../../recent_map.ts";
@@ -61,7 +61,7 @@ export class Pool {
   >();
   /** By the file of its activities: the id of the program that was loaded last. */
   readonly #latest = new Map<string, number>();
-  #timer: Timer | undefined;
+  #timer: ClockTimer | undefined;
   #isClosed = false;
 
   constructor(options: PoolOptions) {
@@ -116,7 +116,7 @@ export class Pool {
   /** @param signal The modules that listen for it get it before their processes end. */
   async close(signal: Deno.Signal): Promise<void> {
     this.#isClosed = true;
-    stopTimer(this.#timer);
+    this.#timer?.stop();
     for (const child of this.#children) this.#retire(child, signal);
     await Promise.all(this.#closing.values());
   }
@@ -146,7 +146,7 @@ export class Pool {
   }
 
   #spawn(quarantine: Quarantine | undefined): Child {
-    this.#timer ??= startTimer(1000, () => this.#tick());
+    this.#timer ??= systemClock.startTimer(1000, () => this.#tick());
     const child: Child = new Child({
       ...this.#options,
       quarantine,
@@ -252,7 +252,7 @@ export class Pool {
   }
 
   #tick(): void {
-    this.#timer = startTimer(1000, () => this.#tick());
+    this.#timer = systemClock.startTimer(1000, () => this.#tick());
     const isNeeded = this.isNeeded();
     const kept = Array.from(
       isNeeded ? this.#latest.values() : [],
@@ -269,7 +269,7 @@ export class Pool {
     this.#placeAll();
     if (this.#children.length > 0 || this.#waiting.size > 0) return;
     this.#failing.clear();
-    stopTimer(this.#timer);
+    this.#timer?.stop();
     this.#timer = undefined;
   }
 

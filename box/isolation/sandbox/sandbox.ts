@@ -3,7 +3,7 @@
 // heap ends the whole process.
 
 import { LineDecoder } from "../../../transport/lines.ts";
-import { startTimer, stopTimer } from "../../../transport/timer.ts";
+import { systemClock } from "../../../transport/clock.ts";
 import type { SandboxLimits } from "./limits.ts";
 import {
   answerBytesMax,
@@ -62,14 +62,14 @@ export class Sandbox {
     this.check();
     const waiting = this.#waiting = Promise.withResolvers<SandboxAnswer>();
     const late = `It gave no answer within ${ms} ms, and its process could not say why`;
-    const timer = startTimer(3 * ms + graceMs, () => this.#die(late));
+    const timer = systemClock.startTimer(3 * ms + graceMs, () => this.#die(late));
     const line = new TextEncoder().encode(`${ms} ${JSON.stringify(request)}\n`);
     // Writing to an ended process fails; its end is noticed when its output closes.
     this.#input.write(line).catch(() => {});
     try {
       return await waiting.promise;
     } finally {
-      stopTimer(timer);
+      timer.stop();
     }
   }
 

@@ -5,8 +5,9 @@ interface WakeUp {
   readonly act: () => void;
 }
 
-/** A timer of no length stays Deno's own, and needs no tick. */
-type Timer = WakeUp | { readonly native: object };
+type Timer = ReturnType<typeof setTimeout>;
+
+const neverMs = 2 ** 31 - 1;
 
 /** Stops the clocks, and returns the function that sets them. Call it before Ovid is loaded. */
 export function stopClocks(): (now: number, wallNow: number) => void {
@@ -14,30 +15,31 @@ export function stopClocks(): (now: number, wallNow: number) => void {
   performance.now = () => time.now;
   Date.now = () => time.wallNow;
 
-  // Ovid's timers run on these two functions: see transport/timer.ts.
-  const wakeUps = new Set<WakeUp>();
-  const internal = Reflect.get(Deno, Reflect.get(Deno, "internal"));
-  const { core } = internal;
-  internal.core = {
-    ...core,
-    createSystemTimer(act: () => void, ms: number): Timer {
-      if (ms === 0) return { native: core.createSystemTimer(act, 0, true) };
-      const wakeUp = { at: time.now + ms, act };
-      wakeUps.add(wakeUp);
-      return wakeUp;
-    },
-    cancelTimer(timer: Timer): void {
-      if ("native" in timer) core.cancelTimer(timer.native);
-      else wakeUps.delete(timer);
-    },
-  };
+  const wakeUps = new Map<Timer, WakeUp>();
+  const start = setTimeout;
+  const stop = clearTimeout;
+  Reflect.set(globalThis, "setTimeout", (act: () => void, ms = 0) => {
+    // A timer of no length stays the runtime's own, and needs no tick.
+    if (ms === 0) return start(act, 0);
+    const timer = start(act, neverMs);
+    wakeUps.set(timer, { at: time.now + ms, act });
+    return timer;
+  });
+  Reflect.set(globalThis, "clearTimeout", (timer: Timer) => {
+    wakeUps.delete(timer);
+    stop(timer);
+  });
   stopIntervals();
   stopIntervalsOfThreads();
 
   return (now, wallNow) => {
     time = { now, wallNow };
-    for (const wakeUp of [...wakeUps]) {
-      if (wakeUp.at <= now && wakeUps.delete(wakeUp)) wakeUp.act();
+    const due = [...wakeUps].filter(([, { at }]) => at <= now).sort(([, a], [, b]) => a.at - b.at);
+    for (const [timer, { act }] of due) {
+      // An earlier one may have stopped it.
+      if (!wakeUps.has(timer)) continue;
+      clearTimeout(timer);
+      act();
     }
   };
 }
