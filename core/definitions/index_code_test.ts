@@ -90,3 +90,25 @@ Deno.test("the text of a template counts as text, with its spaces and slashes", 
   const templates = ["user:${a}", "${f(a)}", "${a ? `${b}` : f()}"];
   assertEquals(templates.map((each) => changed(indexWith(each))), ["", "c", "c"]);
 });
+
+Deno.test("a regular expression or a nested template hides no change", () => {
+  const indexWith = (a: string, b = "b") => `({ a, b }) => ({ a: ${a}, b: ${b} })`;
+  for (
+    const [before, after] of [
+      ["/a b/.test(a)", "/ab/.test(a)"],
+      ["/^https:\\/\\//.test(a)", "/^https:\\/\\//.test(a.trim())"],
+      ["`${a ? `x y` : ''}`", "`${a ? `xy` : ''}`"],
+    ]
+  ) assertEquals(changed(indexWith(before), { index: indexWith(after), version: 1 }), "a", before);
+  const index = indexWith("/[(,]/.test(a)", "b.trim()");
+  assertEquals(changed(indexWith("/[(,]/.test(a)"), { index, version: 1 }), "b");
+});
+
+Deno.test("indexCodeOf() gives the digests that stores have", () => {
+  const index = "({ a, b }) => ({ a: a?.[0] ?? 1.5e-3, b: `${a}:${b >= 1_000 && b !== 'x'}` })";
+  assertEquals([...indexCodeOf({ index, version: 1 }).fields], [
+    ["*", 821347078],
+    ["a", 1451469963],
+    ["b", 648895421],
+  ]);
+});

@@ -27,6 +27,10 @@ Deno.test("defineAgent() says what is wrong with sortable and unique", () => {
     "sortable has 5 fields, expected at most 4": { index, sortable: [..."abcde"] },
     'unique names "time" twice': { index, unique: ["time", "time"] },
     '"at", which index does not return, expected one of time': { index, sortable: ["at"] },
+    '"at", which index does not return, expected one of day': {
+      index: ({ at }: Post) => ({ day: `day ${at / 86_400_000}` }),
+      sortable: ["at"],
+    },
   };
   for (const [why, options] of Object.entries(mistakes)) {
     assertThrows(() => define(options), TypeError, why);

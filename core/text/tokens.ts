@@ -1,16 +1,40 @@
-// Splits JavaScript into tokens, well enough to compare two short functions. It is no parser: the text of a nested template
-// or of a regular expression is split as if it were code.
+// Splits JavaScript into tokens, and finds the parts of a function among them. Stores keep digests
+// of an index's tokens (../definitions/index_code.ts). So if the same code is split in another way,
+// lists on its fields wait for one rebuild that they do not need.
+
+import jsTokens from "js-tokens";
+import { assert } from "../error.ts";
 
 export type Tokens = readonly string[];
 
-/** Names, numbers, strings and punctuation, without comments. A template is one token, followed by those of its expressions. */
+/** The pieces of an operator or a number, as they are digested: `?.` has two, and `1.5` has three. */
+const piece = /\w+|=>|[!=]==?|\.\.\.|./g;
+
+/**
+ * Names, literals and punctuation, without comments. A template is one token, followed by those of
+ * its expressions, each in parentheses.
+ */
 export function tokensOf(source: string): Tokens {
-  const token =
-    /\/\/.*|\/\*[^]*?\*\/|`(?:\\.|\$\{[^{}]*\}|\$(?!\{)|[^`\\$])*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|[\p{L}\w$]+|=>|[!=]==?|\.\.\.|\S/gu;
-  return (source.match(token) ?? []).flatMap((each) => {
-    if (!each.startsWith("`")) return /^\/[/*]/.test(each) ? [] : each;
-    return [each, ...each.matchAll(/\$\{([^{}]*)\}/g).flatMap(([, code]) => tokensOf(`(${code})`))];
-  });
+  const tokens: string[] = [];
+  /** For each unfinished template: its index in `tokens`, and its offset in `source`. */
+  const templates: { readonly at: number; readonly start: number }[] = [];
+  let end = 0;
+  for (const { type, value } of jsTokens(source)) {
+    end += value.length;
+    if (type === "Punctuator" || type === "NumericLiteral") {
+      tokens.push(...value.match(piece) ?? []);
+    } else if (type === "TemplateHead") {
+      templates.push({ at: tokens.length, start: end - value.length });
+      tokens.push(value, "(");
+    } else if (type === "TemplateMiddle") tokens.push(")", "(");
+    else if (type === "TemplateTail") {
+      const template = templates.pop();
+      assert(template !== undefined, "a template's head comes before its tail");
+      tokens[template.at] = source.slice(template.start, end);
+      tokens.push(")");
+    } else if (!/Comment|WhiteSpace|LineTerminator/.test(type)) tokens.push(value);
+  }
+  return tokens;
 }
 
 export const isName = (token: string): boolean => /^[\p{L}_$]/u.test(token);
