@@ -1,6 +1,7 @@
-// Parses a `.env` file to the values that the package dotenv gives. The runtime's `parseEnv` takes
-// the next line for the value of `NAME= `, and reports no mistakes. Problems quote nothing, since
-// any part of a line may be a secret.
+// Parses a `.env` file to the values that the package dotenv gives. That package reports neither
+// lines nor mistakes, such as a password that is cut off at `#`, and it loads Node's library: 33 ms,
+// a tenth of the start of `ovid box`. The runtime's `parseEnv` takes the next line for the value of
+// `NAME= `. Problems quote nothing, since any part of a line may be a secret.
 
 export interface Assignment {
   readonly name: string;
