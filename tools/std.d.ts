@@ -85,6 +85,19 @@ declare module "@std/cli/parse-args" {
     & { readonly _: (string | number)[]; readonly [flag: string]: unknown };
 }
 
+declare module "@std/data-structures/binary-heap" {
+  export class BinaryHeap<T> {
+    /** @param compare Negative if `a` comes out before `b`. */
+    constructor(compare?: (a: T, b: T) => number);
+    get length(): number;
+    peek(): T | undefined;
+    pop(): T | undefined;
+    push(...values: T[]): number;
+    clear(): void;
+    toArray(): T[];
+  }
+}
+
 declare module "@std/fmt/colors" {
   export function stripAnsiCode(string: string): string;
   export function dim(str: string): string;

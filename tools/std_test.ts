@@ -12,6 +12,7 @@ import {
 } from "@std/assert";
 import { abortable } from "@std/async/abortable";
 import { parseArgs } from "@std/cli/parse-args";
+import { BinaryHeap } from "@std/data-structures/binary-heap";
 import { red, stripAnsiCode } from "@std/fmt/colors";
 import { dirname, join } from "@std/path";
 import { closestString, levenshteinDistance } from "@std/text";
@@ -67,6 +68,16 @@ Deno.test("parseArgs(): strings have their type, other flags have none", () => {
   assertEquals([args.debug, args.seed, args.number, args._], [true, "7", 3, [
     "grid.json",
   ]]);
+});
+
+Deno.test("BinaryHeap: gives the least item first", () => {
+  const heap = new BinaryHeap<number>((a, b) => a - b);
+  heap.push(3, 1, 2);
+  const least = heap.peek();
+  holds<Same<typeof least, number | undefined>>();
+  assertEquals([least, heap.pop(), heap.length, heap.toArray()], [1, 1, 2, [2, 3]]);
+  heap.clear();
+  assertEquals(heap.pop(), undefined);
 });
 
 Deno.test("the other modules load under their names", () => {

@@ -2,8 +2,8 @@
 // of those steps in their old order. An activity, a question or a child is known by its name and
 // arguments. A wait has no arguments, and is known by its place (waits.ts).
 
+import { BinaryHeap } from "@std/data-structures/binary-heap";
 import { fieldsOf } from "../data/record.ts";
-import { popHeap, pushHeap } from "../heap.ts";
 import { inputOf } from "./history.ts";
 import {
   childKeyOf,
@@ -39,8 +39,7 @@ const comparedMax = 256;
 
 type Due = readonly [EarlierEnd, step: number];
 
-const isEarlier = ([a, first]: Due, [b, second]: Due): boolean =>
-  a.order < b.order || (a.order === b.order && first < second);
+const byOrder = ([a, first]: Due, [b, second]: Due): number => a.order - b.order || first - second;
 
 export class Matcher {
   /** The steps that are not recorded yet, by their numbers. */
@@ -58,7 +57,7 @@ export class Matcher {
   readonly #anchors: number[] = [];
   readonly #childKeys = new Set<string | undefined>();
   readonly #sleeps = new Set<number>();
-  readonly #due: Due[] = [];
+  readonly #due = new BinaryHeap<Due>(byOrder);
 
   constructor(run: Readonly<Run>, matching?: Matching) {
     const { steps, repair: { steps: setAside = [] } = {} } = run;
@@ -113,9 +112,9 @@ export class Matcher {
 
   /** Removes the oldest end that the code may get after so many events and cancels. */
   takeEnd(events: number, cancels: number): EarlierEnd["event"] {
-    const [[end, step] = []] = this.#due;
+    const [end, step] = this.#due.peek() ?? [];
     if (end?.event === undefined || end.events > events || end.cancels > cancels) return undefined;
-    popHeap(this.#due, isEarlier);
+    this.#due.pop();
     return (end.event as readonly unknown[]).with(2, step) as unknown as typeof end.event;
   }
 
@@ -129,7 +128,7 @@ export class Matcher {
     const isRedone = earlier !== undefined && this.#take(number, command, earlier);
     const end = isRedone ? undefined : known.earlierEnd;
     if (end !== undefined) this.earlierEnds.set(number, end);
-    if (end?.event !== undefined) pushHeap(this.#due, [end, number], isEarlier);
+    if (end?.event !== undefined) this.#due.push([end, number]);
     return true;
   }
 

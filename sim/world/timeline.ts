@@ -1,7 +1,7 @@
 // Virtual time, and its pending events. Time passes only when the next event is taken.
 
+import { BinaryHeap } from "@std/data-structures/binary-heap";
 import { OvidError } from "../../core/error.ts";
-import { popHeap, pushHeap } from "../../core/heap.ts";
 
 /**
  * How many events may be pending: agents that answer each message with two would exhaust any
@@ -22,7 +22,7 @@ export class Timeline<E> {
    * A binary heap on (time, order of scheduling), so that the order of events depends on nothing
    * else.
    */
-  readonly #heap: Entry<E>[] = [];
+  readonly #heap = new BinaryHeap<Entry<E>>(byTime);
   readonly #pendingMax: number;
   #sequence = 0;
   #nowUs = 0;
@@ -54,16 +54,16 @@ export class Timeline<E> {
       );
     }
     const entry = { atUs: Math.max(atUs, this.#nowUs), sequence: this.#sequence++, event };
-    pushHeap(this.#heap, entry, isBefore);
+    this.#heap.push(entry);
   }
 
   /** The next event, if it is due by `endUs`; moves the time to it. */
   next(endUs: number): E | undefined {
-    const first = this.#heap[0];
+    const first = this.#heap.peek();
     if (first === undefined || first.atUs > endUs) return undefined;
     this.pass(first.atUs);
     this.#eventsAtOnce++;
-    return popHeap(this.#heap, isBefore)?.event;
+    return this.#heap.pop()?.event;
   }
 
   /** Lets time pass until `atUs`, unless it already has. */
@@ -75,7 +75,7 @@ export class Timeline<E> {
 
   /** All pending events, in an arbitrary order that is the same in every run. */
   *pending(): Generator<E> {
-    for (const { event } of this.#heap) yield event;
+    for (const { event } of this.#heap.toArray()) yield event;
   }
 }
 
@@ -89,6 +89,6 @@ export function toUs(ms: number): number {
   throw new RangeError(`Cannot use ${ms} ms as virtual time, expected 0 or more`);
 }
 
-function isBefore(a: Entry<unknown>, b: Entry<unknown>): boolean {
-  return a.atUs < b.atUs || (a.atUs === b.atUs && a.sequence < b.sequence);
+function byTime(a: Entry<unknown>, b: Entry<unknown>): number {
+  return a.atUs - b.atUs || a.sequence - b.sequence;
 }

@@ -1,9 +1,9 @@
-// The master's deadlines, as plain data: a map by name, and a heap that gives the next one. Every keep-alive prolongs a
+// The master's deadlines: a map by name, and a heap that gives the next one. Every keep-alive prolongs a
 // deadline, which leaves the heap alone: the heap is corrected when the old time comes.
 
+import { BinaryHeap } from "@std/data-structures/binary-heap";
 import { assert } from "../../../core/error.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { popHeap, pushHeap } from "../../../core/heap.ts";
 import { type Deadline, deadlineOf } from "../machine/deadlines.ts";
 import type { GobbyEvent } from "../machine/event.ts";
 import type { GobbyOperation } from "../machine/operation.ts";
@@ -29,13 +29,13 @@ interface Moment {
 export interface DeadlineClock {
   readonly timed: Map<string, Timed>;
   /** The earliest first. A moment that is not the `queuedAt` of its deadline is void. */
-  heap: Moment[];
+  heap: BinaryHeap<Moment>;
   /** How many of the deadlines are those of keys. */
   keys: number;
 }
 
 export function newClock(): DeadlineClock {
-  return { timed: new Map(), heap: [], keys: 0 };
+  return { timed: new Map(), heap: new BinaryHeap(byTime), keys: 0 };
 }
 
 /** The name of an operation's deadline. Operations on the same thing share one deadline. */
@@ -83,9 +83,9 @@ export function prolong(timed: Timed, now: number): void {
 export function takeDue(clock: DeadlineClock, now: number, most: number): string[] {
   const due: string[] = [];
   while (due.length < most) {
-    const [first] = clock.heap;
+    const first = clock.heap.peek();
     if (first === undefined || first.at > now) break;
-    popHeap(clock.heap, isBefore);
+    clock.heap.pop();
     const timed = clock.timed.get(first.name);
     if (timed === undefined || timed.queuedAt !== first.at) continue;
     if (timed.at > now) {
@@ -104,8 +104,8 @@ export function putBack(clock: DeadlineClock, name: string): void {
   if (timed?.queuedAt === Infinity) enqueue(clock, name, timed);
 }
 
-export function nextDue({ heap: [first] }: DeadlineClock): number | undefined {
-  return first?.at;
+export function nextDue({ heap }: DeadlineClock): number | undefined {
+  return heap.peek()?.at;
 }
 
 /** Begins and ends deadlines as events say. */
@@ -143,15 +143,18 @@ function enqueue(clock: DeadlineClock, name: string, timed: Timed): void {
   timed.queuedAt = timed.at;
   // Deadlines that ended early are still in the heap, so it is made anew when it gets large.
   if (clock.heap.length > 2 * clock.timed.size + 64) clock.heap = heapOf(clock);
-  else pushHeap(clock.heap, { at: timed.at, name }, isBefore);
+  else clock.heap.push({ at: timed.at, name });
 }
 
-/** The heap without void moments: a sorted list is one. */
-function heapOf({ timed }: DeadlineClock): Moment[] {
+/** The heap without void moments. */
+function heapOf({ timed }: DeadlineClock): BinaryHeap<Moment> {
   const queued = Array.from(timed, ([name, { queuedAt: at }]) => ({ at, name }));
-  return queued.filter(({ at }) => at < Infinity).sort((a, b) => a.at - b.at);
+  const heap = new BinaryHeap(byTime);
+  // `BinaryHeap.from` passes all items as arguments, and so many would overflow the stack.
+  for (const moment of queued.filter(({ at }) => at < Infinity).sort(byTime)) heap.push(moment);
+  return heap;
 }
 
-function isBefore(a: Moment, b: Moment): boolean {
-  return a.at < b.at;
+function byTime(a: Moment, b: Moment): number {
+  return a.at - b.at;
 }
