@@ -51,6 +51,8 @@ export class AttemptChannel {
   #rest: Promise<void> | undefined;
   /** Why the channel is closed; undefined while it is open. */
   #end: string | undefined;
+  /** Ends the pause between two calls, so that an aborted attempt leaves no timer behind. */
+  readonly #aborted = new AbortController();
 
   constructor(options: AttemptChannelOptions) {
     this.#options = options;
@@ -90,6 +92,7 @@ export class AttemptChannel {
   /** Drops all that waits. */
   abort(error: string): void {
     this.#end = error;
+    this.#aborted.abort();
     this.#waiting.truncate(0);
     this.#waitingLength = 0;
     for (const each of [this.#awaited, this.#reading]) each?.resolve({ error });
@@ -127,7 +130,7 @@ export class AttemptChannel {
       this.#awaited = undefined;
       reading?.resolve(reply);
       if (this.#end !== undefined && this.#waiting.size === 0) continue;
-      await pause(Math.floor(length / emitLimits.lengthPerMs));
+      await pause(Math.floor(length / emitLimits.lengthPerMs), this.#aborted.signal);
     }
     counts.busy--;
     this.#sending = undefined;

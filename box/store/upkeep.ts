@@ -270,7 +270,7 @@ export class StoreUpkeep {
     while (this.#repairs.get(agent) === repair && !this.#stop.signal.aborted) {
       const instance = host.instanceOf(agent);
       const isBuilding = instance?.tainted || this.#reading.has(repair.store) || !this.#isStarted;
-      if (isBuilding) await pause(5);
+      if (isBuilding) await pause(5, this.#stop.signal);
       else if (instance?.ownData?.store.name !== repair.store) return await this.#endRepair(agent);
       else {
         const why = remedy === "salvaged"
@@ -287,7 +287,7 @@ export class StoreUpkeep {
     if (repair === undefined) return;
     const remedy = await repair.prepared;
     while (this.#folder.isSalvageBlocked(repair.store) && !this.#stop.signal.aborted) {
-      await pause(50);
+      await pause(50, this.#stop.signal);
     }
     this.#stop.signal.throwIfAborted();
     const kept = this.#folder.endSalvage(repair.store);
