@@ -37,7 +37,7 @@ async function findFailure(
   }
 }
 
-/** The compiler's errors, with today's entry points; undefined if there are none. */
+/** The compiler's errors, with today's entry points; undefined if it finds none. */
 async function findTypeErrors(
   examples: Workspace,
   paths: readonly string[],
