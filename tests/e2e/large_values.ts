@@ -1,4 +1,4 @@
-// Texts just below the limit of values, and the grid of tests/releases/large_values that stores them.
+// Texts just below the limit of values, and the grid of large_values/ that stores them.
 
 import type { AgentClient } from "../../client/mod.ts";
 import { valueBytesMax } from "../../core/data/lengths.ts";

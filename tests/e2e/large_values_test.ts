@@ -10,7 +10,7 @@ import { deadlineMs, type Site, siteTest } from "./apply_support.ts";
 import { agentsAt, largeTexts, startRuns } from "./large_values.ts";
 import { freePorts, ovid } from "./support.ts";
 
-const project = fromFileUrl(new URL("../releases/large_values", import.meta.url));
+const project = fromFileUrl(new URL("large_values", import.meta.url));
 
 async function startGrid(site: Site, agents: object): Promise<void> {
   writeFiles(site.workspace.path, readFiles(project));

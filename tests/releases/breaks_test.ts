@@ -65,7 +65,7 @@ interface Project {
 
 let projects: readonly Project[] | undefined;
 
-/** The projects of the archives, one for each distinct code. */
+/** The projects of the archives. Those that differ only in their ports count as one. */
 function readProjects(): Project[] {
   const byCode = new Map<string, Project>();
   for (const name of archiveNames("")) {
@@ -73,7 +73,6 @@ function readProjects(): Project[] {
     if (archive.grids === undefined) continue;
     const files = projectOf(archive);
     const code = Object.entries(files).filter(([path]) => path.endsWith(".ts")).sort();
-    // The edits of grid files must see each of those too, but their addresses make no difference.
     const grid: string = archive.grids.at(-1).file;
     const key = JSON.stringify([code, files[grid]?.text.replaceAll(/:\d+"/g, "")]);
     byCode.set(key, { name, files, grid });

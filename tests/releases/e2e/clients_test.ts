@@ -6,7 +6,7 @@ import { hasCommit, sourcesOf } from "../../e2e/older.ts";
 import { followSession } from "../../e2e/session.ts";
 import { onFreePorts, ovidCommand, Running } from "../../e2e/support.ts";
 import { eventually } from "../../eventually.ts";
-import { releasedExamples, unpackExamples } from "../examples.ts";
+import { isGrid, releasedExamples, unpackExamples } from "../examples.ts";
 import type { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 import { agentsOn, newGrid, outputOf, releasedLibrary } from "../rolling/grid.ts";
@@ -114,22 +114,13 @@ Deno.test(
     using examples = unpackExamples(files);
     const build = (args: readonly string[]) =>
       ovidCommand(args, args[0] === "box" ? undefined : sources);
-    const sessions = Object.keys(files).filter((path) => path.endsWith("/session.txt")).sort();
-    for (
-      const name of sessions.filter((path) => /^[$&] ovid box /m.test(files[path].text)).map((
-        path,
-      ) => dirname(path))
-    ) {
-      for (
-        const path of Object.keys(files).filter((path) =>
-          dirname(path) === name && path.endsWith(".json")
-        )
-      ) {
-        Deno.writeTextFileSync(
-          examples.file(path),
-          onFreePorts(Deno.readTextFileSync(examples.file(path))),
-        );
-      }
+    const paths = Object.keys(files).sort();
+    for (const grid of paths.filter(isGrid).map((path) => examples.file(path))) {
+      Deno.writeTextFileSync(grid, onFreePorts(Deno.readTextFileSync(grid)));
+    }
+    for (const path of paths.filter((path) => path.endsWith("/session.txt"))) {
+      if (!/^[$&] ovid box /m.test(files[path].text)) continue;
+      const name = dirname(path);
       await t.step(name, () => followSession(name, examples.file(name), build));
     }
   },

@@ -1,4 +1,4 @@
-// An agent, written against 0.1.0, that adds a line to a page for each write and when work begins or ends.
+// An agent that adds a line to a page for each write and when work begins or ends.
 // Work on a page whose key begins with "held" stays pending until the test releases that page.
 
 import { type ContextOf, defineAgent, type StateOf } from "ovid";
