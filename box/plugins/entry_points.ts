@@ -39,6 +39,6 @@ export function importAdvice(message: string): string | undefined {
   if (names.includes(name)) return `a sandboxed plugin cannot import ${name}`;
   const home = entryPointOf(name);
   return home === undefined
-    ? `no entry point of Ovid exports ${name}; see docs/reference/upgrading.md`
+    ? `no entry point of Ovid exports ${name}; CHANGELOG.md lists the names that were removed`
     : `import ${name} from "${home}"`;
 }
