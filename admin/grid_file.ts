@@ -23,6 +23,7 @@ import type { AgentShape, LookUp } from "../core/config/shape.ts";
 import type { Json } from "../core/data/data.ts";
 import { fieldsOf, mapValues } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
+import { withSafeDefaults } from "../core/definitions/safe_defaults.ts";
 import type { OvidError } from "../core/error.ts";
 import { isReserved } from "../core/grid/gateway.ts";
 import type { Grid } from "../core/grid/grid.ts";
@@ -190,7 +191,7 @@ function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefin
       const cannot = `Cannot use a definition of type ${JSON.stringify(type)}`;
       throw gridError("option.invalid", `${cannot}: ${other} has that type; give it another one`);
     }
-    own.set(type, definition);
+    own.set(type, withSafeDefaults(definition));
   }
   return own;
 }

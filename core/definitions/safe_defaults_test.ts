@@ -58,9 +58,9 @@ Deno.test("withSafeDefaults() gives a plain object the defaults, and leaves a de
   for (const each of [withSafeDefaults(plain), defineAgent(plain)]) {
     assertEquals(rulesOf(each), ofService);
     assertStrictEquals(withSafeDefaults(each), each);
-    const { answer } = rig(each).request("web", { type: "get" });
-    assertEquals(answer, { type: "profile", name: "ann" });
   }
+  const { answer } = rig(plain).request("web", { type: "get" });
+  assertEquals(answer, { type: "profile", name: "ann" });
 });
 
 Deno.test("a workflow is a service, and keeps unknown fields only if it says so", () => {

@@ -3,7 +3,6 @@
 
 import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { type AgentDefinition, validateDefinition } from "../../core/definitions/define.ts";
-import { withSafeDefaults } from "../../core/definitions/safe_defaults.ts";
 import type { Model } from "../checker/model.ts";
 import type { Invariant } from "../checks/invariant.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";
@@ -61,7 +60,7 @@ export function sourceOfObject(grid: GridObject): GridSource {
         `Cannot simulate: agents.${name}.type is not the result of defineAgent: ${problem}`,
       );
     }
-    definitions.push(withSafeDefaults(definition));
+    definitions.push(definition);
     // Drop imported activities, since no simulation runs the real ones.
     return {
       ...entry,

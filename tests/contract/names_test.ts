@@ -61,7 +61,6 @@ function echoes(requests: Record<string, string>, fields: string[]) {
   const schema = z.object({ key: z.string(), ...tableOf(fields, () => z.json()) });
   const shared = {
     keyedBy: "key",
-    unknownFields: "drop",
     protocol: tableOf(Object.entries(requests).flat(), () => schema),
     requests,
     durable: z.object({}),
@@ -74,6 +73,7 @@ function echoes(requests: Record<string, string>, fields: string[]) {
     defineAgent({
       ...shared,
       type: "front",
+      strict: false,
       asks: requests,
       on: tableOf(types, () => ask),
       onAnswer: tableOf(types, () => (_, [answer], ctx) => ctx.answer(answer)),

@@ -5,12 +5,12 @@ import { AgentClient } from "ovid/client";
 import { browserTest, withPage } from "./browser.ts";
 import { freePorts, ovid, Running, Workspace } from "./support.ts";
 
-const sale = `import { defineWorkflow } from "ovid"; import { z } from "zod";
+const sale = `import { defineWorkflow, NonRetryableError } from "ovid"; import { z } from "zod";
 export default defineWorkflow({
   type: "sale", input: z.int(), output: z.null(),
   *run(flow, number) {
     if (number < 2) yield* flow.sleep(3600000);
-    if (number < 5) throw new Error("sold out");
+    if (number < 5) throw new NonRetryableError("sold out");
     return null;
   },
 });`;

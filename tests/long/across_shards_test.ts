@@ -11,6 +11,7 @@ function walletsOf(durable: boolean) {
     type: "wallet",
     keyedBy: "key",
     protocol: { pay: z.object({ key, to: key }), credit: z.object({ key }), ok: z.object({}) },
+    strict: false,
     requests: { pay: "ok", credit: "ok" },
     asks: { credit: "ok" },
     durable: z.object({}),

@@ -3,6 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { randomInteger, seededRandom } from "../../core/random.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
 import { flowRig } from "../rigs/flows.ts";
 import { slow } from "../rigs/slow.ts";
 
@@ -22,7 +23,7 @@ function* stepsOf(flow, { kind, number, parts }) {
   if (kind === "sleep") return yield* flow.sleep(number);
   if (kind === "yes" || kind === "no") return yield* flow.signal(kind, { timeoutMs: 5 * number });
   if (kind === "none") return;
-  if (kind === "throw") throw new Error("on purpose");
+  if (kind === "throw") throw new NonRetryableError("on purpose");
   if (kind === "all" || kind === "race") return yield* flow[kind]([first, second]);
   if (kind === "shield") return yield* flow.shield(first);
   if (kind === "then") return [yield* first, yield* second];

@@ -36,7 +36,7 @@ const forgottenTimeouts: Override = (run, ctx) => ({
 
 const repeatedEvents: Override = (run, ctx) => ({
   publish(event) {
-    for (let left = run()?.repair ? 2 : 1; left > 0; left--) Object(ctx).sendTo("till", event);
+    for (let left = run()?.repair ? 2 : 1; left > 0; left--) Object(ctx).sendPlain("till", event);
   },
 });
 

@@ -104,7 +104,7 @@ export class Service {
   /** Sends events to the till: a subscriber would miss some in each crash. */
   #plumbing(): Override {
     return (_run, ctx) => ({
-      publish: (event) => Object(ctx).sendTo("till", event),
+      publish: (event) => Object(ctx).sendPlain("till", event),
     });
   }
 

@@ -106,7 +106,7 @@ Deno.test("stand-ins and rig.finish() have the limits of a real result", () => {
     const [played, steered] = [rig(chain, { standIn: standInOf(() => value) }), rig(chain)];
     steered.finish("link", value);
     for (const { appended, notes } of [played, steered]) {
-      assertEquals(appended[1], said === "ok" || said === tooLarge ? said : undefined);
+      assertEquals(appended[1], said === "ok" ? said : undefined);
       if (said !== "ok") assertStringIncludes(JSON.stringify(notes), said);
     }
   }

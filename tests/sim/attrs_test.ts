@@ -12,7 +12,7 @@ import { wholeOf } from "../../core/host/store/view.ts";
 
 function counter(isKeyed: boolean) {
   const tell = ({ durable }, { key }, ctx) =>
-    ctx.reply({ type: "total", total: durable.totals.get(key) ?? 0 });
+    ctx.answer({ type: "total", total: durable.totals.get(key) ?? 0 });
   return defineAgent({
     type: "counter",
     attrs: z.object({ label: z.string().default("first") }),

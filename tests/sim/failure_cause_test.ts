@@ -46,6 +46,7 @@ function resultWith(requests: object): unknown {
       [childTypes.start]: z.object({}),
       [childTypes.answer]: z.object({}),
     },
+    strict: false,
     requests,
     activities: { charge: { input: z.null(), output: z.null(), attempts: 2 } },
     record: z.string(),

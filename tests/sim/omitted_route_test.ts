@@ -17,6 +17,7 @@ const copy = defineAgent({
     name: z.object({ key: z.string() }),
     found: z.object({ agent: z.string() }),
   },
+  strict: false,
   requests: { find: "found", name: "found" },
   asks: { name: "found" },
   durable: z.object({}),

@@ -34,6 +34,7 @@ const buyer = defineAgent({
     quote: z.object({ key: z.string() }),
     total: z.object({ count: z.int() }),
   },
+  strict: false,
   requests: { buy: "total" },
   routes: ["till"],
   asks: { quote: "total" },

@@ -37,6 +37,9 @@ const shelf = defineAgent({
   },
 });
 
+/** The strict order has this call too, but never makes it. */
+const setTimer = (ctx) => ctx.setTimer("close", 3000);
+
 /** An order is open until what it waits for has happened. */
 const orderOf = (strict: boolean) =>
   defineAgent({
@@ -57,7 +60,7 @@ const orderOf = (strict: boolean) =>
       open(_, { by }, ctx) {
         ctx.append(by === "nothing" ? "closed" : "open");
         if (by === "throw") throw new Error("no\x1b[2J way");
-        if (by === "timer") ctx.setTimer("close", 3000);
+        if (by === "timer") setTimer(ctx);
         if (by === "question") ctx.ask("shelves", { type: "take", item: "pen" });
         if (by === "name") ctx.ask("depot", { type: "take", item: "pen" }, { durable: true });
         if (by === "charge") ctx.run("charge", 5);

@@ -13,6 +13,7 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
+import { NonRetryableError } from "../../core/contract/activity.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { formatRequest, makeAsker } from "../../sim/workload/asker.ts";
@@ -163,7 +164,7 @@ for (const [name, place] of Object.entries({ "one box": oneBox, "three boxes": {
 Deno.test("a story shows where a child has thrown, and where its parent got that error", () => {
   const child = workflow(function* (flow) {
     yield* flow.sleep(1);
-    throw new Error("sold out"); // Throws.
+    throw new NonRetryableError("sold out"); // Throws.
   }, { type: "leg" });
   const parent = workflow(function* (flow) {
     try {

@@ -28,6 +28,7 @@ const slips: readonly Slip[] = [
   [service, '"reserve", item', '"reserve"', "Property 'item' is missing", 280],
   [service, "{ paid: result.ok }", "{ payed: result.ok }", "'payed' does not exist", 250],
   [service, 'setAlarm("expire"', 'setAlarm("expir"', "Declare this name in timers", 150],
+  [service, 'setAlarm("expire"', 'setTimer("expire"', "or set strict: false", 500],
   [service, 'asks: { reserve: "reserved" },', "", "parameter of type 'never'", 120],
   [service, "get({ durable }, _,", "get({ durable },", "does not exist on type 'Received<", 250],
   [workflow, "yield* flow.signal", "yield flow.signal", "Property 'waitsFor' is missing", 1400],
@@ -35,7 +36,7 @@ const slips: readonly Slip[] = [
   [workflow, '"rejected"', "0", "not assignable to type 'RunResult<", 1300],
 ];
 
-/** Slips that only a running handler shows. Programs of 0.5.0 may have them in code that never runs. */
+/** Slips that only a running handler shows. */
 const accepted: readonly string[] = [
   service.replace(total, 'ctx.answer({ type: "ok" });'),
   service.replace('ctx.answer({ type: "state"', "ctx.update({ paid: true }); $&"),

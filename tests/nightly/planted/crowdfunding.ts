@@ -83,6 +83,7 @@ function campaignWith(bug: Bug) {
       debited,
       done,
     },
+    strict: bug !== "a refund is not durable",
     requests: { open: "done", pledge: "done", callOff: "done", settle: "done" },
     fromClients: ["open", "pledge", "callOff"],
     asks: { debit: "debited", refund: "done", start: "run" },
