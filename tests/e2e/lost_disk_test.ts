@@ -68,6 +68,15 @@ class Shop extends RealBoxes {
     await this.whole();
   }
 
+  /** Waits until box `b` knows that an agent on `a` has data. Box `a` does not wait for that. */
+  async untilPeerKnows(agent: string): Promise<void> {
+    const journal = join(dirname(this.grid), `first-${this.b.split(":")[1]}`, "journal");
+    await eventually(
+      `the second box knows that ${agent} has data`,
+      () => readGridRecord(journal)?.disks?.[this.a]?.agents.some((id) => id.startsWith(agent)),
+    );
+  }
+
   async attempt(...args: string[]): Promise<{ code: number; text: string }> {
     const running = this.run(...args);
     const { code } = await running.end();
@@ -168,6 +177,7 @@ for (const place of ["box", "boxes", "sandbox"]) {
     const flags = { box: [], boxes: ["--new"], sandbox: ["--plugins", "sandbox"] }[place];
     await shop.startBoth(...flags);
     assertEquals(await shop.pay("careful", 5), 5);
+    await shop.untilPeerKnows("careful");
     await shop.stopAll("SIGKILL");
     await shop.start(a, "second", ...flags);
     await shop.start(b, "first", ...flags);
@@ -214,13 +224,7 @@ Deno.test("an edit by hand leaves neither a renamed agent's data nor an alarm be
   await shop.startBoth();
   await shop.pay("plain", 5);
   await shop.remind();
-  // A box tells the others of an agent's first record without waiting for them.
-  await eventually(
-    "the second box knows that clock has data",
-    () =>
-      readGridRecord(join(dirname(shop.grid), `first-${b.split(":")[1]}`, "journal"))?.disks?.[a]
-        ?.agents.includes("clock"),
-  );
+  await shop.untilPeerKnows("clock");
   const edits = {
     "of plain on .* call tills plain again": {
       plain: undefined,
@@ -283,8 +287,8 @@ Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its vo
   const older = await sourcesOf(release);
   shop.build = (args) => ovidCommand(args, older);
   await shop.startBoth();
-  shop.build = ovidCommand;
   assertEquals([await shop.pay("plain", 5), await shop.pay("other", 5)], [5, 5]);
+  shop.build = ovidCommand;
 
   await shop.kill(a);
   await shop.kill(b);
