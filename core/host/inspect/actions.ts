@@ -55,7 +55,7 @@ export function actOnWork(
 export function actOnActivity(step: Step, action: WorkAction, name: string): boolean {
   if (action !== "hold" && action !== "release") {
     throw new Refusal(
-      "only hold and release apply to all work of an activity; act on its failing work by id, or with --failing",
+      "only hold and release apply to all work of an activity; release it, and then act on its failing work",
     );
   }
   const wasHeld = isActivityHeld(step, name);
