@@ -40,5 +40,5 @@ export function importAdvice(message: string): string | undefined {
   const home = entryPointOf(name);
   return home === undefined
     ? `no entry point of Ovid exports ${name}; CHANGELOG.md lists the names that were removed`
-    : `import ${name} from "${home}"`;
+    : `write import { ${name} } from "${home}"`;
 }

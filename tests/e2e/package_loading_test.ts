@@ -25,7 +25,7 @@ Deno.test("a linked folder has the packages above its real place", async () => {
   await project.fine("check", "current/grid.json");
 });
 
-Deno.test("a folder that 8cd9f530 has exported runs behind the links of a ConfigMap", async () => {
+Deno.test("a folder with scopes for its packages runs behind the links of a ConfigMap", async () => {
   using project = new Project().write({
     "..1/deno.jsonc": { scopes: { "./a.ts": { driver: "./node_modules/driver@1/index.js" } } },
     "..1/node_modules/deno.jsonc": {
