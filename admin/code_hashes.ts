@@ -152,7 +152,10 @@ async function readTexts(module: string, known: Map<string, string>): Promise<So
 const relativeImport =
   /\b(?:from|import)\s*\(?\s*["'](\.\.?\/[^"'\n]+\.(?:[cm]?[jt]sx?|json))["']/g;
 
-/** The texts of a file, and of those beside or below it that it imports. Boxes and commands of the previous release must come to the same list. */
+/**
+ * The texts of a file, and of those beside or below it that it imports. Boxes and commands of the
+ * previous release must come to the same list.
+ */
 function nearbyTexts(file: string, files: ModuleFiles): string[] {
   const texts = new Map([[file, ""]]);
   for (const each of texts.keys()) {

@@ -170,7 +170,7 @@ class Run {
         dueAt = Math.max(dueAt + everyMs, performance.now() + everyMs / 2);
       } catch (error) {
         const trouble = onlyUnavailable(error);
-        // A wrong certificate or release will not pass by itself.
+        // A refusal, as for a wrong certificate, will not pass by itself.
         if (!this.hasPoint && trouble.kind === "refused") throw trouble;
         report.trouble(trouble.message);
         await pause(retryMs.boxes, this.#signal);

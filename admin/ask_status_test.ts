@@ -1,0 +1,21 @@
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { forClient } from "../box/operator/status.ts";
+import { answerOf, running } from "../tests/rigs/status.ts";
+import { readStatus } from "./ask_status.ts";
+
+Deno.test("readStatus() gives the whole of a status that is too long to be sent in both forms", () => {
+  const { box, status } = answerOf("b", { agents: [running("it", {}, { text: "x".repeat(2e6) })] });
+  const sent = forClient(status, { report: true, statuses: false });
+  assertEquals(sent.statuses, []);
+  assertEquals(readStatus(box, sent), { box, status });
+  // A command of 0.6.0 reads `statuses` if it gets no report.
+  const flat = forClient(status, { report: true });
+  assertEquals(["report" in flat, flat.statuses], [false, status.statuses]);
+});
+
+Deno.test("readStatus() takes a status without a report for a fault", () => {
+  const { box, status } = answerOf("b");
+  const answer = readStatus(box, forClient(status, {}));
+  assert("fault" in answer);
+  assertStringIncludes(answer.fault, "it runs an Ovid before 0.6.0");
+});
