@@ -383,9 +383,8 @@ for (const { from, to, old } of [moves[0], moves[2], moves[4]]) {
     const boxes = new Boxes(from, to);
     boxes.put(old, 1);
     boxes.until(() => boxes.answers.length === 1);
-    // Release 0.1.0 names no format.
     boxes.passes = ({ message }) =>
-      message.type !== "ovid.pull" || Reflect.deleteProperty(message, "format");
+      message.type !== "ovid.pull" || Reflect.set(message, "format", 4);
     boxes.finish(0);
     boxes.enter(1);
     boxes.run(1000);
