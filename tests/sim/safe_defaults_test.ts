@@ -1,7 +1,7 @@
 // Agents that set no option, in whole grids: no crash loses a job's question, and a run of the
 // simulator ends although activities never give up.
 
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineInvariant, defineStandIn, simulate, SimulationError } from "../../sim/mod.ts";
@@ -109,5 +109,5 @@ Deno.test("a simulation ends with a report if an activity fails for ever", async
     throw new Error("the mailer is down");
   };
   const error = await assertRejects(() => run(down), SimulationError, "the mailer is down");
-  console.log(error.message);
+  assertMatch(error.message, /expected: all pending work to end/);
 });

@@ -54,7 +54,7 @@ function markForErasure(step: Step, id: string, work: Work, isOfThisStep: boolea
  */
 export function failOrphans(step: Step): void {
   const { key = "", caller, answer, isNamed, orphans = [] } = step.scope ?? {};
-  // With `strict`, a request that its first step has not answered is left to abandoned.ts.
+  // In a strict agent, a request that its first step has not answered is left to abandoned.ts.
   const mustAnswer = answer === null && step.instance.definition.strict;
   const all = caller === undefined || isNamed || mustAnswer ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));

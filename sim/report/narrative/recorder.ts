@@ -39,7 +39,7 @@ import { Messages, type Sent } from "./messages.ts";
 import { addNote, addRemark } from "./notes.ts";
 import { describeChange, describeUpdate, type Snapshot, snapshotOf } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
-import { type ContextCall, type HandlerCall, type Tracer } from "./traced.ts";
+import type { ContextCall, HandlerCall, Tracer } from "./traced.ts";
 
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;
@@ -409,7 +409,7 @@ function forgetVolatile({ volatile }: Life, entity: Entity): void {
   }
 }
 
-/** The options with which a question was asked, including those that `strict` implies. */
+/** The options with which a question was asked, including those that hold in a strict agent. */
 function optionsOfQuestion({ instance, scope }: RecordingContext, call: ContextCall): AskOptions {
   return askOptionsOf(instance.definition, call.args[2] as AskOptions | undefined, scope?.isQuery);
 }
