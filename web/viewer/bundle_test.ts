@@ -1,12 +1,9 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
+import { testWithChildren } from "../../tests/rigs/children.ts";
 import { bundleForBrowser } from "./page.ts";
 
-/** The bundler's own process ends shortly after the test. */
-const bundling = { sanitizeOps: false, sanitizeResources: false };
-
-Deno.test(
+testWithChildren(
   "bundleForBrowser() leaves out what only boxes need, and refuses what it cannot read",
-  bundling,
   async () => {
     const script = await bundleForBrowser('import "node:fs"; export const a: number = 1;');
     assertEquals(/\bimport\b/.test(script), false, script);
@@ -18,7 +15,7 @@ Deno.test(
   },
 );
 
-Deno.test("bundleForBrowser() adds what older browsers lack", bundling, async () => {
+testWithChildren("bundleForBrowser() adds what older browsers lack", async () => {
   const script = await bundleForBrowser(
     "export const made = () => new Map([[1, 2]]).getOrInsertComputed(3, (key) => key + 1);",
   );
@@ -32,7 +29,7 @@ Deno.test("bundleForBrowser() adds what older browsers lack", bundling, async ()
   }
 });
 
-Deno.test("bundleForBrowser() leaves out the bundler itself", bundling, async () => {
+testWithChildren("bundleForBrowser() leaves out the bundler itself", async () => {
   const script = await bundleForBrowser('export const load = () => import("esbuild");');
   assertEquals(/\bimport\(|child_process/.test(script), false, script);
 });
