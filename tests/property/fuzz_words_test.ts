@@ -277,7 +277,8 @@ const subjects: readonly Subject[] = [
       "kvs -- 7",
     ),
     pieces: ["--set=", "--without=", "--steps", " ", "=", "--", "-h", "loss"],
-    refusal: /, expected |\. (Did you mean|Leave out one|If it is a value|Name another)/,
+    refusal:
+      /, expected |\. (Did you mean|Leave out one|If it is a value|Name another|Give it only once)/,
     read: readCall,
   },
   {

@@ -235,7 +235,8 @@ for (const [what, [scenarioFor, { storeRules, world }, expected]] of Object.entr
     const whole = scenarioFor();
     const { seed = "", failure = "" } = Array(50).keys()
       .map((at) => runScenario({ ...whole, storeRules }, BigInt(at + 1), { brief: true, world }))
-      .find(({ failure }) => failure !== undefined) ?? {};
+      // One fault can also trip the check of counts, which says nothing about the check of lists.
+      .find(({ failure }) => expected.test(failure ?? "")) ?? {};
     console.log(`${what}: seed ${seed}`);
     assertMatch(failure, expected);
     assertEquals(runScenario(whole, BigInt(seed)).failure, undefined);
