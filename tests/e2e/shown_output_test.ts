@@ -1,5 +1,5 @@
 import { assert, assertFalse } from "@std/assert";
-import fc from "fast-check";
+import { fc } from "../rigs/fast_check.ts";
 import { z } from "zod";
 import { tableOfBoxes } from "../../cli/operate/box_columns.ts";
 import { formatCount } from "../../core/text/wording.ts";
