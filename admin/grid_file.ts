@@ -79,7 +79,7 @@ export interface ReadGridOptions extends Omit<LoadGridOptions, "sandbox">, OfLoa
   readonly skipped?: Set<string> | undefined;
   /** The text of the file, which is then not read. */
   readonly text?: string | undefined;
-  /** Whether `text` is one that a box has stored. */
+  /** Whether the text may be one that a box of an earlier release has taken. */
   readonly isStored?: boolean | undefined;
 }
 

@@ -1,11 +1,6 @@
 // The flags of the subcommands that read a grid file.
 
-import {
-  type GridFile,
-  inspectGrid,
-  type LoadGridOptions,
-  type ReadGridOptions,
-} from "../../admin/grid_file.ts";
+import type { LoadGridOptions, ReadGridOptions } from "../../admin/grid_file.ts";
 import { type LoadedGrid, loadGridWith } from "../../admin/load.ts";
 import { printable } from "../../core/text/escape.ts";
 import type { Call, Flags } from "../shell/command.ts";
@@ -37,11 +32,6 @@ export function readGridOptions(call: Call): LoadGridOptions {
     warn: (text) => printError(printable(`ovid: warning: ${text}`)),
     nameOption: asFlag,
   };
-}
-
-/** Reads and checks a grid file, which may have errors. */
-export function readGridFile(path: string, call: Call, runPlugins: boolean): Promise<GridFile> {
-  return inspectGrid(path, { ...readGridOptions(call), runPlugins });
 }
 
 /**

@@ -21,7 +21,8 @@ import {
   willLink,
 } from "../../admin/ask_status.ts";
 import { type Call, type Command, exitCodes, refuseFlags, UsageError } from "../shell/command.ts";
-import { gridFlags, readGridFile, refused } from "../grid/file.ts";
+import { inspectGrid } from "../../admin/grid_file.ts";
+import { gridFlags, readGridOptions, refused } from "../grid/file.ts";
 import { nextCommand } from "../grid/next_command.ts";
 import { requireBox } from "../grid/boxes.ts";
 import { warnOfExpiry } from "../grid/security.ts";
@@ -101,9 +102,11 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
   },
   async run(call) {
     const [path = "", one] = call.operands;
-    const { grid, problems, source } = await readGridFile(path, call, false);
-    if (grid === undefined) throw refused("ask", path, problems);
     const isProbe = call.has("live") || call.has("ready");
+    // A probe judges one box, which may be of the previous release. So it takes any text that a box may run.
+    const options = { ...readGridOptions(call), runPlugins: false, isStored: isProbe };
+    const { grid, problems, source } = await inspectGrid(path, options);
+    if (grid === undefined) throw refused("ask", path, problems);
     // A box that is taken out of the file must pass its probes until the change has ended.
     const known = isProbe ? withBoxesOfAt(call, grid) : grid;
     const box = one === undefined ? undefined : requireBox(known, one);
