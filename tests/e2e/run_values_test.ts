@@ -63,7 +63,7 @@ browserTest("a run's progress and a result of 4 MiB can be read after a failover
   assert(JSON.parse((await entity("--value", "4.result")).stdout) === whole);
   assertEquals(JSON.parse((await entity("--value", "4.input")).stdout), large);
   const missing = await entity("--value", "5.result");
-  assertMatch(`${missing.code} ${missing.stderr}`, /^2 .*has no value "5.result"/s);
+  assertMatch(`${missing.code} ${missing.stderr}`, /^1 .*has no value "5.result"/s);
 
   await using watch = new Running(["watch", "g.json"], { cwd });
   const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
