@@ -59,6 +59,7 @@ Deno.test("a change is finished though a box is killed whenever it enters a stag
     await add(agent, [box], agent);
   }
   await says(site.start("next.json", c), "stands by");
+  shareFolder({ from: old.path, to: next.path, boxes: [a, b], added: [c] });
   const proposer = new Proposer(old, next);
   const change = await proposer.draft();
   await proposer.propose(change);
