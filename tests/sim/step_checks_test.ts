@@ -109,7 +109,7 @@ const canaries = {
   ],
   "an alarm by the wrong clock": [
     () => ({ add: (_, ctx) => ctx.setAlarm("ring", ctx.now + 1) }),
-    /sets alarm ring for \d+, which is \d+ years ago/,
+    /Cannot set alarm ring for [\d.]+, which looks like a duration/,
   ],
 };
 
@@ -129,7 +129,6 @@ for (const [where, place] of Object.entries(places)) {
         state.alias = state.durable.all;
         ctx.note("cached", squares.size);
         ctx.setAlarm("ring", ctx.wallNow - 1000);
-        ctx.setAlarm("ring", n, "as asked");
         if (n === 1 && ctx.key !== undefined) ctx.delete();
         return squares.getOrInsert(n, n * n) + Math.floor(ctx.random() * 10);
       },

@@ -1,10 +1,14 @@
 // Alarms: timers that are stored as pending work, and so survive a crash. They use wall-clock time.
 
+import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { Intent, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { beginWork, completeWork, endWork, findWork, throwMs } from "./work.ts";
 
 export type Alarm = Work<Extract<Intent, { kind: "alarm" }>>;
+
+/** A time early in 1973. Durations of up to three years are below it, and so are times in seconds. */
+const plausibleTimeMin = 1e11;
 
 /** The work id of an alarm. It is unambiguous, since a name contains no white space. */
 function idOf(name: string, key: string | undefined): string {
@@ -22,6 +26,13 @@ export function setAlarm(
   if (!Number.isFinite(at)) {
     throw new RangeError(
       `Cannot set alarm ${name} for ${at}, expected a time such as ctx.wallNow + 1000`,
+    );
+  }
+  // A workflow's times come from its recorded steps, which must go on as they were recorded.
+  const isImplausible = at > 0 && at < plausibleTimeMin && step.wallNow >= plausibleTimeMin;
+  if (isImplausible && !isWorkflow(step.instance.definition)) {
+    throw new RangeError(
+      `Cannot set alarm ${name} for ${at}, which looks like a duration, ctx.now or seconds. Pass milliseconds since 1970, such as ctx.wallNow + 60_000`,
     );
   }
   // For work with an error, `isDue` would blame a longer wait on a wrong clock, and fire at once.

@@ -55,9 +55,18 @@ for (const [library, schema] of Object.entries(schemas)) {
     assertEquals(records, [[{ "ovid.update": { a: 0, b: 2 } }], [{ "ovid.update": { a: 5 } }]]);
   });
 
-  Deno.test(`ctx.update() clears or resets a field by undefined: ${library}`, () => {
-    const { state } = updated(schema, { a: 1, note: "x" }, { a: undefined, note: undefined });
-    assertEquals(state, { a: 0, b: 0 });
+  Deno.test(`ctx.update() takes undefined only for a field without a default: ${library}`, () => {
+    const { state } = updated(schema, { a: 1, note: "x" }, { note: undefined });
+    assertEquals(state, { a: 1, b: 0 });
+    for (const a of [0, 1]) {
+      const reset = () => updated(schema, { a }, { a: undefined });
+      assertThrows(reset, Error, "durable.a is undefined, but has a default. Write the default");
+    }
+  });
+
+  Deno.test(`undefined in a correction gives a field its default: ${library}`, () => {
+    const record = recordOf({ durable: schema }, { a: 1, b: 2 }, { a: undefined });
+    assertEquals(record, [{ "ovid.update": { a: 0 } }]);
   });
 
   Deno.test(`ctx.update() refuses wrong values and unknown fields: ${library}`, () => {
