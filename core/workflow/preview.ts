@@ -21,6 +21,8 @@ export interface Preview {
   readonly trouble: StuckError | undefined;
   /** How the run would end now. */
   readonly ending: Ending | undefined;
+  /** Whether the code ends with an error, now or after made-up results. */
+  readonly throws: boolean;
   /** Whether the run would restart now. */
   readonly restarts: boolean;
   /** The kind and name of each step that the code would begin now. */
@@ -95,6 +97,7 @@ export function preview(
   return {
     trouble,
     ending,
+    throws: execution.hasThrown,
     restarts,
     begins,
     certain,

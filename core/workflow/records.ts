@@ -19,6 +19,7 @@ import {
   runLimits,
   type RunStatus,
   type RunStep,
+  type Spared,
   type StepEnd,
   type Waiter,
 } from "./run.ts";
@@ -54,6 +55,8 @@ export type RunRecord =
   | readonly [kind: "cancelReleased"]
   /** See cancel_order.ts. */
   | readonly [kind: "cancelFirst"]
+  /** Comes before the code gets the cancel; see cancel_spares.ts. Stored since format 8. */
+  | readonly [kind: "spared", Spared]
   | readonly [kind: "failureTaken"]
   | readonly [kind: "kept", ms: number]
   | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
@@ -84,6 +87,7 @@ const recordKinds: readonly RunRecord[0][] = [
   "cancelReleased",
   "cancelFirst",
   "failureTaken",
+  "spared",
 ];
 
 const isRunRecord = (value: unknown): value is RunRecord =>
@@ -142,6 +146,8 @@ export function applyToRun(run: Run, record: RunRecord): void {
       return addEvent(run, ["cancel", repairOf(run).cancels.shift() ?? run.since]);
     case "cancelFirst":
       return void Object.assign(run, withCancelFirst(run));
+    case "spared":
+      return void (run.spared = record[1]);
     case "failureTaken":
       return void (run.isFailureTaken = true);
     case "kept":

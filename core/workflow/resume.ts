@@ -1,5 +1,6 @@
 // Carries out the plan by which a run goes on that was stuck, or has been repaired.
 
+import { decideSpared, hasWaitingCancel } from "./cancel_spares.ts";
 import { nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
@@ -22,6 +23,7 @@ export function executionByPlan(
   movesClock: boolean,
 ): Execution {
   if (!movesClock && known.findTrouble() === undefined && !needsPlan(run, known)) return known;
+  if (hasWaitingCancel(run)) decideSpared(workflow, run, ctx);
   const plan = planRepair(workflow, run, ctx.key, movesClock ? nowOf(ctx) : undefined);
   const { preview, doubts, records, matching } = plan;
   if (preview.trouble !== undefined) throw preview.trouble;

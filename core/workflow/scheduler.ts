@@ -4,6 +4,8 @@
 //
 // A task is *stopped* in one of two ways. A cancellation throws into it. A restart makes it return,
 // which runs its `finally` blocks but no `catch`, and propagates to its parents like an error.
+//
+// A task that has met a failure may be undoing its work, so a cancellation can spare its steps.
 
 import { notices } from "./notices.ts";
 import type { Instruction, Task } from "./flow.ts";
@@ -17,7 +19,7 @@ import {
   restarting,
   wrapsCancellation,
 } from "./outcome.ts";
-import { nameOfStep, type Notice, type RunStep } from "./run.ts";
+import { nameOfStep, type Notice, type RunStep, type Spared } from "./run.ts";
 
 /** What `all`, `race` and `shield` yield. */
 export interface Fork extends Instruction {
@@ -38,14 +40,16 @@ interface Fiber {
   /** The instruction of the task's current or latest wait. */
   wait: Wait | undefined;
   /**
-   * Set once the task is cancelled or restarted. After that, only another cancel of the run
-   * interrupts its cleanup.
+   * Set once the task is cancelled or restarted. After that, nothing interrupts its cleanup but a
+   * further cancel, which only a history from before format 8 has.
    */
   stop: Stop | undefined;
   /** Set if an ancestor started this task after being cancelled or restarted, without `shield`. */
   readonly inherited: Stop | undefined;
   /** How many waits the task has begun since it, or an ancestor, was cancelled or restarted. */
   lateWaits: number;
+  /** The error that the task, or its parent before it began, has got since it last slept or waited for a signal. */
+  failure: { readonly error: unknown } | undefined;
   /** Whether a child of the task has failed to undo its work. */
   hasFailedUndo: boolean;
   /** Whether a restart has called the generator's `return()`. */
@@ -57,6 +61,8 @@ interface Fiber {
 interface Stop {
   /** The cancellation or restart, until delivered at the task's next wait outside `shield`. */
   due: Outcome | undefined;
+  /** Set if `due` waits for steps that the task takes after a failure. */
+  spared?: Spared;
   /** The wait that the cancellation or restart has interrupted. */
   interrupted: Wait | undefined;
   isReported: boolean;
@@ -79,6 +85,8 @@ interface Join {
 export interface Steps {
   /** Whether the current event was recorded in format 4, and must be replayed by its rules. */
   readonly isFormat4: boolean;
+  /** What an `all` that fails spares of its other tasks. */
+  readonly sparedByAll: Spared | undefined;
   /** Starts a step, and returns its number. `previous` is the step that its task ended last. */
   begin(instruction: Instruction, previous: number): number;
   abandon(step: number): void;
@@ -126,8 +134,8 @@ export class Scheduler {
     this.#wake(fiber, outcome);
   }
 
-  cancel(): void {
-    this.#stop(this.#root, cancelled, this.#isCancelled);
+  cancel(spared: Spared | undefined): void {
+    this.#stop(this.#root, cancelled, this.#isCancelled, spared);
     this.#isCancelled = true;
   }
 
@@ -168,6 +176,7 @@ export class Scheduler {
       stop: undefined,
       inherited,
       lateWaits: 0,
+      failure: undefined,
       hasFailedUndo: false,
       isUnwinding: false,
       signals: [],
@@ -190,6 +199,9 @@ export class Scheduler {
     if (!outcome.ok && fiber.stop?.due && !isCancelled(outcome)) {
       fiber.stop.errors.push(outcome.error);
     }
+    if (!outcome.ok) fiber.failure = isCancelled(outcome) ? undefined : outcome;
+    // The cancellation has come up from a child, and must not interrupt the cleanup as well.
+    if (fiber.stop?.spared && isCancelled(outcome)) fiber.stop.due = undefined;
     try {
       if (outcome === restarting) next = this.#unwind(fiber);
       else if (outcome.ok) next = iterator.next(outcome.value);
@@ -219,7 +231,10 @@ export class Scheduler {
     }
     if (instruction.waitsFor === "restart") return this.#wake(fiber, restarting);
     const { stop } = fiber;
-    if (stop?.due !== undefined && instruction.waitsFor !== "shield") {
+    const { kind } = instruction as Wait;
+    if (kind === "sleep" || kind === "signal") fiber.failure = undefined;
+    const isSpared = stop?.spared === "undo" && fiber.failure !== undefined && !!stop.due;
+    if (stop?.due !== undefined && instruction.waitsFor !== "shield" && !isSpared) {
       for (const error of stop.errors.splice(0)) this.#steps.notice(notices.errorReplaced(error));
       if (stop.due === restarting) this.#reportSkipped(instruction);
       this.#wake(fiber, stop.due);
@@ -228,7 +243,7 @@ export class Scheduler {
       return;
     }
     fiber.wait = instruction;
-    this.#reportIgnoredStop(fiber, instruction);
+    if (!isSpared) this.#reportIgnoredStop(fiber, instruction);
     if (instruction.waitsFor === "step") {
       this.#waiting.set(fiber.awaited = this.#steps.begin(instruction, fiber.previous), fiber);
     } else this.#fork(fiber, instruction as Fork);
@@ -279,11 +294,15 @@ export class Scheduler {
         // The last task of `all` counts, so that the order in which they end makes no difference.
         const decides = join.outcome === undefined && (!isPart || index === tasks.length - 1);
         if (decides) parent.previous = child.previous;
+        if (child.failure === undefined && kind !== "shield") parent.failure = undefined;
         if (isPart) values[index] = outcome.value;
         else this.#settle(join, child, outcome);
         wakeAtEnd();
       });
       child.previous = parent.previous;
+      child.failure = parent.failure;
+      // The child of a spared task is spared as far as its parent would be.
+      if (kind !== "shield" && parent.stop?.due) spare(child, cancelled(), "undo");
       join.children.add(child);
     });
     wakeAtEnd();
@@ -301,7 +320,8 @@ export class Scheduler {
     }
     join.outcome = outcome;
     const how = outcome === restarting ? () => restarting : cancelled;
-    for (const each of join.children) this.#stop(each, how, false);
+    const spared = join.kind === "all" && !outcome.ok ? this.#steps.sparedByAll : undefined;
+    for (const each of join.children) this.#stop(each, how, false, spared);
   }
 
   /** Reports a child's error and signals as dropped, unless the parent receives its outcome. */
@@ -317,22 +337,33 @@ export class Scheduler {
   }
 
   /** Stops a task and its unshielded descendants; with `isRepeated`, even those already stopped. */
-  #stop(fiber: Fiber, how: () => Outcome, isRepeated: boolean): void {
+  #stop(fiber: Fiber, how: () => Outcome, isRepeated: boolean, spared: Spared | undefined): void {
     if (fiber.stop !== undefined && !isRepeated) return;
     const { awaited } = fiber;
     const stop = stopOf(fiber);
     stop.interrupted = fiber.wait;
+    const isUndoing = spared !== undefined && fiber.failure !== undefined;
     if (typeof awaited === "number") {
+      if (isUndoing) return spare(fiber, how(), spared);
       this.#steps.abandon(awaited);
       return this.resume(awaited, how());
     }
     const join = awaited?.kind === "shield" ? undefined : awaited;
-    if (join !== undefined && join.outcome === undefined) join.outcome = how();
+    if (isUndoing && spared === "undo") spare(fiber, how(), spared);
+    else if (join !== undefined && join.outcome === undefined) join.outcome = how();
     else if (join?.outcome === undefined || !isRepeated || !isCancelled(join.outcome)) {
       stop.due = how();
+      // The task may yet get a failure from the tasks that it waits for.
+      if (spared === "undo") stop.spared = spared;
     }
-    for (const child of join?.children ?? []) this.#stop(child, how, isRepeated);
+    for (const child of join?.children ?? []) this.#stop(child, how, isRepeated, spared);
   }
+}
+
+/** Holds back a task's cancellation. If that interrupts a later step, the failure is reported. */
+function spare(fiber: Fiber, due: Outcome, spared: Spared): void {
+  const stop = Object.assign(stopOf(fiber), { due, spared });
+  if (fiber.failure !== undefined) stop.errors.push(fiber.failure.error);
 }
 
 function stopOf(fiber: Fiber): Stop {

@@ -72,7 +72,7 @@ function cancelOf({ isCancelled, status, since, history, repair }: Run): Timelin
   const deferred = isOpen({ status }) ? repair?.cancels.at(-1) : undefined;
   const at = deferred ?? history.findLast(([kind]) => kind === "cancel")?.[1];
   const detail = deferred === undefined
-    ? "a further cancel interrupts each step that has no shield"
+    ? "the run ends once its code does. Only a cancel with force ends it sooner"
     : "the code gets it once it has come to the steps that a repair has set aside";
   return at === undefined
     ? []

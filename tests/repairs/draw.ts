@@ -36,6 +36,8 @@ export interface Incident {
   readonly badTicks: number;
   /** When somebody cancels the run, if at all. */
   readonly cancel?: "beforeFix" | "beforeRepair" | "afterRepair" | "tickAfterRepair";
+  /** How many ticks after that cancel a second one comes, if at all. */
+  readonly secondCancelTicks?: number;
 }
 
 export interface Script {
@@ -47,7 +49,7 @@ export interface Script {
 
 export function drawScript(seed: number): Script {
   const dice = new Dice(seed, "script");
-  const author = new Author(dice);
+  const author = new Author(dice, new Dice(seed, "repeats"));
   const program = dice.oneIn(5)
     ? [author.list(1, 2), author.list(1, 3)]
     : [[...author.list(1, 3), author.part()]];
@@ -64,7 +66,8 @@ export function drawScript(seed: number): Script {
 class Author {
   #lastId = 0;
 
-  constructor(readonly dice: Dice) {}
+  /** @param repeats Draws what comes twice: an undo, a cancel, or the call of an activity. */
+  constructor(readonly dice: Dice, readonly repeats: Dice) {}
 
   list(least: number, most: number, isNested = false): Part[] {
     return Array.from(
@@ -83,6 +86,10 @@ class Author {
   partOf(kind: Part["kind"], isAlone = true): Part {
     const id = ++this.#lastId;
     return { id, ...this.#shapeOf(kind, id, isAlone) };
+  }
+
+  twinOf({ name }: Part & { kind: "act" }): Part {
+    return { id: ++this.#lastId, kind: "act", name, isStamped: false, publishes: false };
   }
 
   #shapeOf(kind: Part["kind"], id: number, isAlone: boolean): Shape {
@@ -108,7 +115,14 @@ class Author {
         return { kind, hasOwnKey: dice.oneIn(3), isSlow: dice.oneIn(4) };
       case "saga": {
         const style = dice.pick(["catch", "guarded", "finally"]);
-        return { kind, style, isShielded: !dice.oneIn(5), body: this.list(1, 2, true) };
+        const hasTwoUndos = this.repeats.oneIn(3);
+        return {
+          kind,
+          style,
+          hasTwoUndos,
+          isShielded: !dice.oneIn(5),
+          body: this.list(1, 2, true),
+        };
       }
       case "all": {
         const branch = () => [this.part({ isNested: true, isAlone: false })];
@@ -148,6 +162,7 @@ function drawIncident(dice: Dice, author: Author, before: Program, ticks: number
       calmTicks: dice.below(isBug ? 0.6 * ticks : ticks),
       badTicks: dice.pick([1, 3, 8, 18]),
       ...dice.oneIn(6) && { cancel },
+      ...author.repeats.oneIn(2) && { secondCancelTicks: author.repeats.below(3) },
     };
   }
 }
@@ -186,6 +201,10 @@ function applyChange(
       return {};
     case "input":
       part.note = (part.note ?? 0) + 1;
+      // The same deploy may call the activity once more, before or after the changed call.
+      if (part.kind === "act" && author.repeats.oneIn(2)) {
+        list.splice(at + author.repeats.below(2), 0, author.twinOf(part));
+      }
       return part.kind === "all" ? undefined : {};
     case "quote":
       if (part.kind !== "act" || part.isQuoted) return undefined;

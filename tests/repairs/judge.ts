@@ -50,7 +50,8 @@ const checks = {
       const isUndone = (...roles: string[]) =>
         effectsOf(seen, part.id, ...roles).at(-1)?.role === roles[1];
       if (part.kind === "child") return isUndone("reserve", "release");
-      return part.kind === "saga" && part.style !== "finally" && isUndone("take", "undo");
+      return part.kind === "saga" && part.style !== "finally" &&
+        (isUndone("take", "undo") || isUndone("hold", "free"));
     }),
   "a step after its cleanup": (seen) =>
     seen.ledger.filter((effect) => {
@@ -159,9 +160,11 @@ function lacksUndo(seen: Evidence, part: Part): boolean {
       .some(({ role, answeredAt }) => role === "reserve" || (role === "pack" && !answeredAt));
   }
   if (part.kind !== "saga") return false;
-  // A cancel stops an undo without a shield, with or without a repair.
-  if (seen.isCancelled && !part.isShielded) return false;
-  if (effectsOf(seen, part.id, "take", "undo").at(-1)?.role !== "take") return false;
+  // A first cancel stops a cleanup without a shield that follows a success.
+  if (seen.isCancelled && !part.isShielded && part.style === "finally") return false;
+  const stands = (role: string, undo: string) =>
+    effectsOf(seen, part.id, role, undo).at(-1)?.role === role;
+  if (!stands("take", "undo") && !stands("hold", "free")) return false;
   // A `catch` undoes nothing once its body has finished, in whichever version.
   return part.style === "finally" ||
     !seen.programs.flatMap(partsOf).some((version) =>

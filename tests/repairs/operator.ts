@@ -122,7 +122,7 @@ export class Operator {
     const { role, id, status } = step;
     if (status.startsWith("failed") || reason.includes("now needs its result")) return [step];
     if (this.options.habit === "keepsAll") return [];
-    if (role === "undo") return steps.filter((each) => each.id === id);
+    if (role === "undo" || role === "free") return steps.filter((each) => each.id === id);
     // A kept step could stand for a new one of its name. And a renamed activity is a new step to
     // Ovid, so she can only accept that it runs again.
     if (this.#isGone(step) || this.#hasDouble(step, reason, steps)) return [step];

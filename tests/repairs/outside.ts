@@ -93,7 +93,9 @@ export class Outside {
     }
     const { defect } = this;
     // A child fails at its second step, so that it has something to undo.
-    if (defect?.id !== id || ["undo", "reserve", "release"].includes(name)) return undefined;
+    if (defect?.id !== id || ["undo", "free", "reserve", "release"].includes(name)) {
+      return undefined;
+    }
     if (defect.kind === "flaky") return new Error("a bug");
     return defect.kind === "fatal" ? new NonRetryableError("a bug") : undefined;
   }

@@ -96,11 +96,16 @@ class Play {
     return { harms, marks };
   }
 
-  #suffer({ change, program, defect, fix, calmTicks, badTicks, cancel }: Incident): void {
+  #suffer(incident: Incident): void {
+    const { change, program, defect, fix, calmTicks, badTicks, cancel } = incident;
     const service = this.#service;
     const cancelIf = (moment: Incident["cancel"]) => {
       if (cancel !== moment) return;
       this.#isCancelled = true;
+      this.#operator.cancel();
+      if (incident.secondCancelTicks === undefined) return;
+      for (let tick = 0; tick < incident.secondCancelTicks; tick++) service.tick();
+      this.#operator.marks.add("a second cancel");
       this.#operator.cancel();
     };
     this.#wait(calmTicks);

@@ -39,8 +39,14 @@ export type Shape =
   | { kind: "race"; isSlow: boolean }
   /** A child run: `reserve` and `pack`, or `release` if those fail. */
   | { kind: "child"; hasOwnKey: boolean; isSlow: boolean }
-  /** `take`, a body, and `undo`. */
-  | { kind: "saga"; style: "catch" | "guarded" | "finally"; isShielded: boolean; body: Part[] }
+  /** `take`, a body, and `undo`. With `hasTwoUndos`, also `hold` after the first, and `free` after the last. */
+  | {
+    kind: "saga";
+    style: "catch" | "guarded" | "finally";
+    isShielded: boolean;
+    hasTwoUndos?: boolean;
+    body: Part[];
+  }
   | { kind: "all"; branches: Part[][] }
   | { kind: "throw"; isTypeError: boolean };
 
@@ -109,7 +115,7 @@ const schemas = {
   activities: declare([
     ...actNames,
     ...["quote", "sign", "post", "warn", "purge", "request", "pay", "reject"] as const,
-    ...["call", "won", "lost", "take", "undo"] as const,
+    ...["call", "won", "lost", "take", "undo", "hold", "free"] as const,
   ]),
   signals: Object.fromEntries(signals.map((name) => [name, approval])),
   protocol: tillProtocol,
@@ -189,12 +195,14 @@ function* perform(flow: Flow, part: Part): Task<unknown> {
 
 function* performSaga(flow: Flow, saga: Part & { kind: "saga" }, first: StepInput): Task<void> {
   const { id, style, isShielded, body } = saga;
-  const undo = () => {
-    const task = flow.run("undo", { id });
-    return isShielded ? flow.shield(task) : task;
-  };
+  function* undoAll(): Task<void> {
+    yield* flow.run("undo", { id });
+    if (saga.hasTwoUndos) yield* flow.run("free", { id });
+  }
+  const undo = () => isShielded ? flow.shield(undoAll()) : undoAll();
   try {
     yield* flow.run("take", first);
+    if (saga.hasTwoUndos) yield* flow.run("hold", { id });
     yield* performAll(flow, body);
   } catch (error) {
     const isMeant = error instanceof StepFailedError || error instanceof CancelledError;

@@ -15,6 +15,8 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
     "redo child",
     "redo post",
     "redo undo",
+    "redo free",
+    "a second cancel",
     "rollback",
     "a child stays failed",
     "a crash during a repair",

@@ -17,7 +17,7 @@ type RunRepair = keyof typeof verbs;
 
 const consequences = {
   cancel:
-    "The run's code gets a CancelledError, and can undo its steps. A stuck run takes the cancel once its code is fixed.",
+    "The run's code gets a CancelledError, and can undo its steps. A stuck run takes the cancel once its code is fixed. A second cancel changes nothing.",
   forceCancel: "The run ends at once. None of its code runs, so its steps keep their effects.",
 } as const;
 
@@ -55,8 +55,6 @@ export function RunRepairs(
       return messageOf(error);
     }
   }
-  // All attempts of one cancel share an idempotency key, since a second cancel would interrupt the
-  // steps that undo the run.
   const open = (repair: RunRepair) => setAsked({ repair, idempotencyKey: newIdempotencyKey() });
   const close = () => setAsked(undefined);
   return [

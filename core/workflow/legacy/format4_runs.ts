@@ -1,7 +1,7 @@
 // Runs whose beginning names no format. Each keeps the rules of format 4 until it ends, also through
-// `flow.restart`, since its code was written for them: a restart runs no `finally` block, a second
-// cancel does nothing, a forced cancel leaves children running, and a `start` with another input
-// gets the first run. ../execution.ts replays such a run by the same rules.
+// `flow.restart`, since its code was written for them: a restart runs no `finally` block, a forced
+// cancel leaves children running, and a `start` with another input gets the first run.
+// ../execution.ts replays such a run by the same rules.
 
 import type { Run } from "../run.ts";
 

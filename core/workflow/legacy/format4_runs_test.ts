@@ -30,7 +30,7 @@ for (const isOld of [true, false]) {
     }
   });
 
-  test("keeps its rule for a second cancel", () => {
+  test("ignores a second cancel", () => {
     const run = started(function* (flow) {
       try {
         yield* flow.signal("yes");
@@ -40,7 +40,7 @@ for (const isOld of [true, false]) {
     });
     run.request("cancel");
     run.request("cancel");
-    assertEquals(run.running(), isOld ? ["undo refund"] : []);
+    assertEquals(run.running(), ["undo refund"]);
   });
 
   test("keeps its rules for children, and for another input", () => {
