@@ -275,7 +275,8 @@ Deno.test("Driver goes on while an agent keeps what no snapshot can hold, and ma
     await driver.idle();
   };
   const { durable } = host.inspect(adderId)?.state as { durable: { at?: unknown } };
-  durable.at = () => 0;
+  // No step searches so large a field.
+  durable.at = [...Array(300).keys(), () => 0];
   await add20();
   durable.at = Array.from({ length: 300 }).reduce((inner) => [inner], 0);
   await add20();

@@ -84,12 +84,14 @@ export function guardMap(map: AnyMap, save: (key: unknown) => void): unknown[] {
 
 export function releaseMap(map: AnyMap): void {
   guards.delete(map);
-  Object.setPrototypeOf(map, own);
+  // A Map that was frozen meanwhile keeps the prototype, which does nothing without a guard.
+  Reflect.setPrototypeOf(map, own);
 }
 
-/** Whether a value is a Map that has no guard yet. */
+/** Whether a value is a Map that has no guard yet, and can get one. */
 export function isFreeMap(value: unknown): value is Map<unknown, unknown> {
-  return value instanceof Map && Object.getPrototypeOf(value) === Map.prototype;
+  return value instanceof Map && Object.getPrototypeOf(value) === Map.prototype &&
+    Object.isExtensible(value);
 }
 
 // Node 20 has no `getOrInsert` that a guard could call.

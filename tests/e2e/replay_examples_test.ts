@@ -41,7 +41,9 @@ function forced(scenario: Scenario): { checked: number; warnings: unknown[] } {
   };
   try {
     const { failure = "" } = runScenario(scenario, 1n, { brief: true });
-    if (/a replay of its records|is a query, and has/.test(failure)) result.warnings.push(failure);
+    if (
+      /a replay of its records|is a query, and has|A restart would change|in place/.test(failure)
+    ) result.warnings.push(failure);
     return result;
   } finally {
     ReplaySample.prototype.monitorOf = monitorOf;

@@ -1,17 +1,22 @@
-// A change in place reaches the log and `ovid status` of real boxes, wherever the agent runs.
+// On real boxes, wherever the agent runs, a change in place fails its step, and a getter in an initial state gets a warning.
 
-import { assertEquals, assertMatch } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { RealBoxes } from "./real_boxes.ts";
 
 const order = `import { defineAgent } from "ovid";
 import { z } from "zod";
+const key = z.object({ order: z.string() });
 export default defineAgent({
   type: "order",
   keyedBy: "order",
-  protocol: { pay: z.object({ order: z.string() }), done: z.object({}) },
+  protocol: { pay: key, get: key, done: z.object({ status: z.string().optional() }) },
   requests: { pay: "done" },
-  durable: z.object({ status: z.string().default("new") }),
+  queries: { get: "done" },
+  durable: () => ({ status: "new", get total() { return 0; } }),
+  record: z.null(),
+  apply() {},
   on: {
+    get: ({ durable }, _, ctx) => ctx.answer({ type: "done", status: durable.status }),
     pay({ durable }, _, ctx) {
       Object.assign(durable, { status: "paid" });
       ctx.answer({ type: "done" });
@@ -20,7 +25,7 @@ export default defineAgent({
 });
 `;
 
-Deno.test("ovid status warns of a change in place with box, boxes, shard and a sandbox", async () => {
+Deno.test("a change in place fails, and a getter gets a warning, with box, boxes, shard and a sandbox", async () => {
   await using grid = new RealBoxes({ boxes: 1 });
   const { addresses: boxes, addresses: [box] } = grid;
   const places = {
@@ -40,16 +45,19 @@ Deno.test("ovid status warns of a change in place with box, boxes, shard and a s
   await grid.whole();
   const names = Object.keys(places);
   for (const name of names) {
-    await grid.fine("send", "grid.json", name, '{"type":"pay","order":"a"}');
+    const send = (type: string) => ["send", "grid.json", name, `{"type":"${type}","order":"a"}`];
+    assertMatch(await grid.fine(...send("get")), /new/);
+    await assertRejects(() => grid.fine(...send("pay")), Error, "durable.status in place");
+    assertMatch(await grid.fine(...send("get")), /new/);
   }
   const status = await grid.fine("status", "grid.json");
   for (const name of names) {
-    assertMatch(status, new RegExp(`warning: ${name} has a state .* durable.status after on.pay`));
-    assertMatch(grid.logs, new RegExp(`${name} state.unstored .*on.pay.*durable.status`));
+    assertMatch(status, new RegExp(`warning: ${name} has a state .* durable.total after on.get`));
+    assertMatch(grid.logs, new RegExp(`${name} state.unstored .*on.get.*durable.total`));
   }
   const { unstored } = JSON.parse(await grid.fine("status", "grid.json", "--json"));
   assertEquals(
     unstored,
-    names.map((agent) => ({ agent, handler: "on.pay", field: "durable.status" })),
+    names.map((agent) => ({ agent, handler: "on.get", field: "durable.total" })),
   );
 });

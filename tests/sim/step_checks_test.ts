@@ -74,7 +74,7 @@ const outside = /of it.* depends on something outside its state/;
 const canaries = {
   "a change outside apply": [
     () => ({ add: ({ durable }) => void (durable.seen = true) }),
-    /leaves durable.seen as true, but a replay/,
+    /has changed durable.seen in place/,
   ],
   "an apply that counts in its module": [
     (module) => ({ apply: ({ all }) => void all.push(module.count++) }),

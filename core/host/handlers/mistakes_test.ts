@@ -66,3 +66,78 @@ Deno.test("an alarm for a duration or a time in seconds fails its step, unless t
   for (const at of [-1, 0, 1e11, 1_700_000_000_000]) assertEquals(whyAt(at), undefined);
   assertEquals(whyAt(60_000, 1000), undefined);
 });
+
+/** Stores what `update` returns for each message. Returns the last failure and the state. */
+function updating(durable: z.ZodType, update: (durable, message) => object, ...messages: object[]) {
+  const agent = new Stepper(defineAgent({
+    type: "it",
+    protocol: { go: z.looseObject({}), done: z.object({}) },
+    requests: { go: "done" },
+    unknownFields: "keep",
+    durable,
+    on: {
+      go({ durable }, message, ctx) {
+        ctx.update(update(durable, message));
+        ctx.answer({ type: "done" });
+      },
+    },
+  }));
+  const answers = messages.map((each, at) => agent.request("ann", at + 1, { type: "go", ...each }));
+  return { why: answers.at(-1)?.[0].why, durable: agent.durable };
+}
+
+const cents = z.number().transform((euros) => 100 * euros);
+const price = z.object({ cents, note: z.string().optional() });
+const priced = z.object({
+  cents: cents.default(0),
+  price: price.optional(),
+  prices: z.array(price).default([]),
+  amounts: z.array(cents).default([]),
+});
+
+Deno.test("new input that equals the stored output of its transform fails its step", () => {
+  const updates = [
+    (euros) => ({ cents: euros }),
+    (euros) => ({ cents: euros, amounts: [] }),
+    (euros) => ({ price: { cents: euros, note: "new" } }),
+    (euros) => ({ prices: [{ cents: euros }] }),
+    (euros) => ({ amounts: [euros] }),
+  ];
+  for (const update of updates) {
+    const after = (euros: number) =>
+      updating(priced, (_, message) => update(message.euros), { euros: 5 }, { euros });
+    assertMatch(`${after(500).why}`, /equals the stored one, so its transform would be skipped/);
+    assertEquals([after(5).why, after(501).why], [undefined, undefined]);
+  }
+});
+
+Deno.test("a handler may write back the state's own objects, even if its message has the same", () => {
+  const first = { cents: 5, price: { cents: 5 }, prices: [{ cents: 5 }], amounts: [5] };
+  const stored = { cents: 500, price: { cents: 500 }, prices: [{ cents: 500 }], amounts: [500] };
+  const cases = [
+    [(old) => ({ ...old }), {}],
+    [(old) => ({ cents: old.cents }), {}, { euros: 7 }],
+    [(old) => ({ prices: [...old.prices, { cents: 500 }] }), {
+      prices: [{ cents: 500 }, { cents: 50_000 }],
+    }],
+  ];
+  for (const [update, changes, message = { euros: 500 }] of cases) {
+    const { why, durable } = updating(
+      priced,
+      (old, { euros }) => euros === 5 ? first : update(old),
+      { euros: 5 },
+      message,
+    );
+    assertEquals([why, durable], [
+      undefined,
+      JSON.parse(JSON.stringify({ ...stored, ...changes })),
+    ]);
+  }
+});
+
+Deno.test("a copy of a transformed value fails its step, since it may be new input", () => {
+  const update = (old, { euros }) => ({ price: euros === 5 ? { cents: 5 } : { ...old.price } });
+  const { why, durable } = updating(priced, update, { euros: 5 }, { euros: 7 });
+  assertMatch(`${why}`, /durable.price equals the stored one/);
+  assertEquals(durable.price, { cents: 500 });
+});

@@ -20,6 +20,7 @@ export function checkEntity(step: CheckedStep, effects: Effects, result: unknown
   if (scope?.isChanged) instance.requireLoadable(durable);
   if (scope?.isChanged && instance.definition.index) {
     const fields = indexFieldsOf(instance.definition, durable, scope.key);
+    instance.guard.requireUnchanged("index");
     if (scope.claims) requireUnique(step, scope.claims, fields);
     if (scope.key !== undefined) instance.listWrites?.noteFields(scope.key, fields);
   }

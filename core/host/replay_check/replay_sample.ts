@@ -1,4 +1,5 @@
-// Checks for a sample of an agent's steps that a restart would give the state that the step leaves, and warns if not.
+// Checks for a sample of the steps of an agent with `apply` that a restart would give the state that the step leaves, and
+// fails the step if not. It finds what ../handlers/state_guard.ts cannot afford to look for in each step.
 //
 // Each handler has a budget that grows with time, and a check is charged by the size of its state. So a handler that is
 // seldom called is always checked, even in its rare branches, and the cost for a busy one has a limit.
@@ -66,10 +67,20 @@ export class ReplaySample {
     } finally {
       instance.durable.observer = undefined;
     }
-    const loss = replay ? this.#findLoss(name, step, replay, state.durable, before) : before.loss;
+    // The guard's error does not depend on the sample, so it comes first.
+    instance.guard.requireStored();
+    const loss = replay && this.#findLoss(name, step, replay, state.durable, before);
     if (loss !== undefined) {
+      // The next call is checked too, so that a retry does not get through.
+      this.#dueAt.delete(name);
+      throw new TypeError(
+        `A restart would change ${loss.field} after ${name}: ${loss.why}. Change the state only in apply, and only from its record`,
+      );
+    }
+    // An earlier step or `durable` has caused this one, so failing this step would not remove it.
+    if (before.loss !== undefined) {
       this.#dueAt.set(name, now + budgets.pauseMs);
-      noteLoss(step, name, loss);
+      noteLoss(step, name, before.loss);
     }
     return result;
   }

@@ -78,7 +78,7 @@ Deno.test("DurableState: after a throw, the state and the ledger are those of th
 });
 
 Deno.test("DurableState: a state that has no savepoint is rebuilt from the journal", () => {
-  for (const ballast of ["x".repeat(savepointLengthMax), new class {}()]) {
+  for (const ballast of ["x".repeat(savepointLengthMax), [...Array(300).keys(), new class {}()]]) {
     const { act, counts } = meter(ballast);
     // The first steps were also replayed, by the check of a sample.
     counts.applied = 0;

@@ -49,11 +49,8 @@ Deno.test("a store in memory: a capture has the entities as they were", () => {
 });
 
 Deno.test("a store in memory: an entity that is not plain data starts from its records", () => {
-  const { agent, join } = rooms(() =>
-    new class {
-      visits = 0;
-    }()
-  );
+  const { agent, join } = rooms(() => // No step searches so large a field.
+  ({ visits: 0, ballast: [...Array(300).keys(), new class {}()] }));
   agent.options = { checks: false };
   agent.restart();
   join("a");

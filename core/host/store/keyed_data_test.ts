@@ -126,11 +126,11 @@ Deno.test("a handler that throws leaves nothing, and costs only its own entity",
   const [failure, ...others] = agent.act(
     "a",
     "note:2",
-    "spoil",
     "clear",
     "call:x",
     "ask",
     "delete",
+    "spoil",
     "throw",
   );
   assertEquals([failure.why, others], ["a bug", []]);
@@ -271,9 +271,9 @@ Deno.test("an entity that cannot be written keeps its records, and the others ar
   agent.checkpoint();
   assertStringIncludes(
     String(agent.act("a", "note:unwritable")[0].why),
-    "Cannot store a RegExp at durable.a.pattern",
+    "Cannot store a RegExp at durable.pattern",
   );
-  // As on a box, which makes no such check.
+  // As an earlier release has stored them.
   agent.image.records.push('["a","unwritable"]', '["c","unwritable"]', '["b","2"]');
   agent.restart();
   agent.checkpoint();

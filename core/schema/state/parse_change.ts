@@ -7,6 +7,7 @@ import { ownValue } from "../../data/record.ts";
 import type { Parser } from "../node.ts";
 import type { SchemaIssue, Validation } from "../schema.ts";
 import { differencesOf, fillDefaults, hasKind, isMisfit, optionFor } from "./differences.ts";
+import type { Skip } from "./skipped_transform.ts";
 import { StoredParts } from "./stored_parts.ts";
 import {
   anyType,
@@ -26,18 +27,20 @@ export function parseChange(
   type: ValueType,
   value: unknown,
   stored: unknown,
-  onSkip?: () => void,
+  onSkip?: (skip: Skip) => void,
 ): Verdict {
   const whole = type.parse(value);
   if (whole.ok && isEqual(value, whole.value)) return whole;
   if (typeof stored !== "object") return completed(type, whole);
   const verdict = parsePart(type, value, new StoredParts([stored]));
-  if (verdict.ok && whole.ok && !isEqual(verdict.value, whole.value)) onSkip?.();
+  if (verdict.ok && whole.ok && !isEqual(verdict.value, whole.value)) {
+    onSkip?.({ given: value, kept: verdict.value, parsed: whole.value });
+  }
   // The schema may accept what one of its parts refuses, as with `catch`.
   return completed(type, !verdict.ok && whole.ok ? whole : verdict);
 }
 
-/** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may have been changed in place. */
+/** Makes sure that a parsed value has its type: a default may lack defaults, and a stored part may be a misfit. */
 export function completed(type: ValueType, verdict: Verdict): Verdict {
   if (!verdict.ok || verdict.value === undefined) return verdict;
   const found = differencesOf(type, verdict.value);

@@ -30,8 +30,8 @@ const real: Rows<Real> = {
     await grid.ask(add(1));
     for (const what of ["function", "instance", "cycle"]) {
       const asked = grid.ask(keep(what));
-      if (isReplicated) await assertRejects(() => asked, OperationError, "Cannot store");
-      else await asked;
+      if (what === "cycle" && !isReplicated) await asked;
+      else await assertRejects(() => asked, OperationError, "Cannot store");
     }
     await grid.crash();
     assertEquals((await grid.ask(add(1)))["sum"], 2);

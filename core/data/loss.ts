@@ -1,0 +1,76 @@
+// Finds what a store would give back as something else: a subclass, a class instance or a getter.
+
+import { dataDepthMax, type Fields, isPlainObject, kindName } from "./data.ts";
+import { isObject } from "./record.ts";
+
+/** A value that would not come back as it is. */
+export interface LostValue {
+  readonly path: (string | number)[];
+  /** Such as "a getter". */
+  readonly kind: string;
+}
+
+/** What an error says after the kind and the place of such a value. */
+export const lossAdvice: string =
+  "A durable state holds JSON, Maps, Sets, Dates, bigints and bytes, without functions, class instances, subclasses or getters";
+
+/**
+ * @param kept What a schema has made of the value. A part that it has dropped, or has converted to
+ * a primitive, is not searched.
+ */
+export function findLoss(value: unknown, kept: unknown = value, depth = 0): LostValue | undefined {
+  if (typeof kept === "function" || typeof kept === "symbol") return lost(kindName(kept));
+  // Whatever encodes the value refuses a deeper one.
+  if (!isObject(value) || !isObject(kept) || depth > dataDepthMax) return undefined;
+  if (!isStoredClass(value)) return lost(kindName(value));
+  if (!isStoredClass(kept)) return lost(kindName(kept));
+  if (Array.isArray(value)) return findInList(value, kept, depth);
+  if (!isPlainObject(value)) {
+    const items = itemsOf(value);
+    const found = findInList(items, kept === value ? items : itemsOf(kept), depth);
+    // The index of an item means nothing to a user.
+    if (value instanceof Map && found) found.path[0] = nameOf(items, Number(found.path[0]));
+    return found;
+  }
+  for (const name in value) {
+    if (Object.getOwnPropertyDescriptor(value, name)?.get && Object.hasOwn(kept, name)) {
+      return { path: [name], kind: "a getter" };
+    }
+    const part = value[name];
+    if (typeof part === "string" || typeof part === "number") continue;
+    const found = findLoss(part, (kept as Fields)[name] ?? null, depth + 1);
+    if (found !== undefined) return (found.path.unshift(name), found);
+  }
+}
+
+const lost = (kind: string): LostValue => ({ path: [], kind });
+
+function findInList(list: readonly unknown[], kept: object, depth: number): LostValue | undefined {
+  for (let at = 0; at < list.length; at++) {
+    const found = findLoss(list[at], (kept as unknown[])[at] ?? null, depth + 1);
+    if (found !== undefined) return (found.path.unshift(at), found);
+  }
+}
+
+/** The elements of a Set, or the keys and values of a Map in turn. */
+function itemsOf(value: object): unknown[] {
+  const items: unknown[] = [];
+  // During a snapshot, a Map's own `forEach` would first save all of its values: see capture_guard.ts.
+  if (value instanceof Map) Map.prototype.forEach.call(value, (v, k) => items.push(k, v));
+  return value instanceof Set ? [...value] : items;
+}
+
+function nameOf(items: readonly unknown[], at: number): string | number {
+  const key = items[at - at % 2];
+  return typeof key === "string" || typeof key === "number" ? key : Math.floor(at / 2);
+}
+
+function isStoredClass(value: object): boolean {
+  // Names are compared, since a class may be that of another realm. A Buffer counts as any other bytes.
+  if (Array.isArray(value)) {
+    return value.constructor === Array || value.constructor.name === "Array";
+  }
+  if (isPlainObject(value) || value instanceof Uint8Array) return true;
+  const isBuiltIn = value instanceof Map || value instanceof Set || value instanceof Date;
+  return isBuiltIn && ["Map", "Set", "Date"].includes(value.constructor.name);
+}

@@ -1,0 +1,144 @@
+// Notices changes in place, by comparing objects with a list of what they held. Unlike freezing, this also works for
+// bytes, and for sloppy-mode code, whose writes to a frozen object are ignored without an error.
+//
+// Each step runs these loops, so they treat plain objects and arrays without a call.
+
+import type { Fields } from "./data.ts";
+
+export interface Change {
+  readonly object: object;
+  /** The key of the changed part, if the object is an array or a plain one. */
+  readonly key: string | number | undefined;
+}
+
+/** Objects, and what each held when it was added. */
+export class Watch {
+  /** For each object: itself, the index at which the next one begins, and its keys and values. */
+  readonly #slots: unknown[] = [];
+  #sizes: (readonly [collection: object, size: number])[] | undefined;
+
+  /** Watches only how many items an object has, if it is a collection. */
+  addSize(object: object): void {
+    (this.#sizes ??= []).push([object, sizeOf(object)]);
+  }
+
+  /** Watches an object, but not the objects in it. */
+  add(object: object): void {
+    this.addDeep(object, Infinity, () => true);
+  }
+
+  /**
+   * Watches an object at any depth. Returns false, and adds nothing, if it has more than about `partsMax` keys and
+   * values, as a cycle has.
+   *
+   * @param isSkipped Says which inner objects need no watching.
+   */
+  addDeep(object: object, partsMax: number, isSkipped?: (part: object) => boolean): boolean {
+    const slots = this.#slots;
+    const start = slots.length;
+    const limit = start + partsMax;
+    const found = [object];
+    for (let next = 0; next < found.length; next++) {
+      const each = found[next] as object;
+      const first = slots.push(each, 0);
+      if (Array.isArray(each)) {
+        if (first + each.length > limit) return (slots.length = start, false);
+        for (let at = 0; at < each.length; at++) slots.push(each[at]);
+        slots.push(each.length > namedLengthMax ? 0 : Object.values(each).length);
+      } else if (each.constructor === Object) {
+        for (const name in each) slots.push(name, (each as Fields)[name]);
+      } else if (first + sizeOf(each) > limit) return (slots.length = start, false);
+      else listContent(each, slots);
+      if (slots.length > limit) return (slots.length = start, false);
+      slots[first - 1] = slots.length;
+      if (each instanceof Uint8Array) continue;
+      for (let at = first; at < slots.length; at++) {
+        const part = slots[at];
+        if (typeof part === "object" && part !== null && !isSkipped?.(part)) found.push(part);
+      }
+      // Each object that waits will take two slots. This bounds the queue if objects are shared.
+      if (slots.length + found.length - next > limit) return (slots.length = start, false);
+    }
+    return true;
+  }
+
+  /** The first object that has changed. */
+  findChange(): Change | undefined {
+    const slots = this.#slots;
+    for (let at = 0, end = 0; at < slots.length; at = end) {
+      const object = slots[at] as object;
+      end = slots[at + 1] as number;
+      let next = at + 2;
+      let isSame = true;
+      if (Array.isArray(object)) {
+        const { length } = object;
+        isSame = length === end - next - 1 &&
+          slots[end - 1] === (length > namedLengthMax ? 0 : Object.values(object).length);
+        for (let at = 0; isSame && at < length; at++) isSame = Object.is(object[at], slots[next++]);
+      } else if (object.constructor === Object) {
+        for (const name in object) {
+          isSame &&= name === slots[next] && Object.is((object as Fields)[name], slots[next + 1]);
+          next += 2;
+        }
+        isSame &&= next === end;
+      } else isSame = hasContent(object, slots, next, end);
+      if (!isSame) return { object, key: changedKey(object, slots.slice(at + 2, end)) };
+    }
+    const resized = this.#sizes?.find(([object, size]) => sizeOf(object) !== size);
+    return resized && { object: resized[0], key: undefined };
+  }
+}
+
+/** In a longer array, no named property is looked for, since that takes a copy of the array. */
+const namedLengthMax = 64;
+
+/** How many items a collection has; 0 for any other object. */
+function sizeOf(object: object): number {
+  if (Array.isArray(object)) return object.length;
+  if (object instanceof Map || object instanceof Set) return object.size;
+  return object instanceof Uint8Array ? object.length : 0;
+}
+
+/** Lists what an object holds that is neither an array nor a usual plain object. */
+function listContent(object: object, slots: unknown[]): void {
+  if (object instanceof Uint8Array) {
+    slots.push(new Uint8Array(object));
+  } else {
+    // During a snapshot, a Map's own `forEach` would first save all of its values: see capture_guard.ts.
+    if (object instanceof Map) Map.prototype.forEach.call(object, (v, k) => slots.push(k, v));
+    else if (object instanceof Set) object.forEach((element) => slots.push(element));
+    else if (object instanceof Date) slots.push(object.getTime());
+    for (const name in object) {
+      // Immer freezes a Map or a Set by giving it methods of its own.
+      const part: unknown = Reflect.get(object, name);
+      if (typeof part !== "function") slots.push(name, part);
+    }
+  }
+}
+
+function hasContent(object: object, slots: unknown[], start: number, end: number): boolean {
+  if (object instanceof Uint8Array) return hasBytes(object, slots[start] as Uint8Array);
+  const content: unknown[] = [];
+  listContent(object, content);
+  return content.length === end - start &&
+    content.every((part, at) => Object.is(part, slots[start + at]));
+}
+
+function hasBytes(bytes: Uint8Array, before: Uint8Array): boolean {
+  for (let at = 0; at < before.length; at++) if (bytes[at] !== before[at]) return false;
+  return bytes.length === before.length;
+}
+
+function changedKey(object: object, before: readonly unknown[]): string | number | undefined {
+  if (Array.isArray(object)) {
+    const at = object.findIndex((element, at) => !Object.is(element, before[at]));
+    return at < 0 || object.length !== before.length - 1 ? undefined : at;
+  }
+  if (object.constructor !== Object) return undefined;
+  const old = new Map<unknown, unknown>();
+  for (let at = 0; at < before.length; at += 2) old.set(before[at], before[at + 1]);
+  return [...Object.keys(object), ...old.keys() as Iterable<string>].find((name) =>
+    old.has(name) !== Object.hasOwn(object, name) ||
+    !Object.is((object as Fields)[name], old.get(name))
+  );
+}

@@ -1,0 +1,316 @@
+// A change in place, or a value that would not come back, fails its step. The hosts here have no checks, as on a box.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type } from "arktype";
+import { Buffer } from "node:buffer";
+import { defineAgent } from "ovid";
+import * as v from "valibot";
+import { z } from "zod";
+import { Stepper } from "../../../tests/rigs/stepper.ts";
+import { pick, type Random, randomInteger, seededRandom } from "../../random.ts";
+
+type Act = (durable, ctx) => unknown;
+
+const updated = { durable: z.object({ a: z.any().optional(), b: z.any().optional() }) };
+
+/** Runs an agent each of whose handlers calls the function that the test has passed last. */
+function hosted(parts: object, define = (definition) => defineAgent(definition)) {
+  const key = z.object({ key: z.string() });
+  let act: Act = () => {};
+  let count = 0;
+  const serve = ({ durable }, _, ctx) => void (act(durable, ctx), ctx.answer({ type: "done" }));
+  const agent = new Stepper(define({
+    type: "it",
+    protocol: { go: key, get: key, done: z.object({}) },
+    requests: { go: "done" },
+    queries: { get: "done" },
+    timers: ["ring"],
+    activities: { work: { input: z.null(), output: z.null() } },
+    on: { go: serve, get: serve },
+    onTimer: { ring: ({ durable }, ctx) => void act(durable, ctx) },
+    onResult: { work: ({ durable }, _, ctx) => void act(durable, ctx) },
+    ...parts,
+  }));
+  agent.options = { checks: false };
+  agent.restart();
+  const ask = (type: string) => agent.request("ann", ++count, { type, key: "k" });
+  /** Returns the step's error, or "" if it has none. */
+  const step = (next: Act, kind = "go"): string => {
+    if (kind === "alarm" || kind === "result") {
+      act = (_, ctx) => kind === "alarm" ? ctx.setAlarm("ring", 0) : ctx.run("work", null);
+      agent.started();
+      ask("go");
+    }
+    act = (durable, ctx) => (act = () => {}, next(durable, ctx));
+    if (kind === "alarm") agent.advance(1);
+    else if (kind === "result") {
+      const { id, run } = agent.started().at(-1);
+      agent.end({ type: "completed", id, run, value: null });
+    } else ask(kind);
+    return agent.errors.splice(0).join();
+  };
+  const read = () => {
+    let copy;
+    assertEquals(step((durable) => copy = structuredClone(durable), "get"), "");
+    return copy;
+  };
+  return { agent, step, read };
+}
+
+function drawValue(random: Random, depth: number, mayBeLarge: boolean): unknown {
+  const isLarge = mayBeLarge && random() < 0.4;
+  const length = isLarge ? pick(random, [40, 300]) : randomInteger(random, 0, 2);
+  const parts = () =>
+    Array.from({ length }, () => drawValue(random, depth - 1, mayBeLarge && !isLarge));
+  const named = () => parts().map((part, at) => [`k${at}`, part] as const);
+  const leaves = [
+    () => 1,
+    () => "x",
+    () => NaN,
+    () => null,
+    () => new Date(7),
+    () => Uint8Array.of(1),
+  ];
+  const collections = [
+    parts,
+    () => Object.fromEntries(named()),
+    () => new Map(named()),
+    () => new Set(parts()),
+  ];
+  return pick(random, depth > 0 && random() < 0.8 ? collections : leaves)();
+}
+
+/** Draws a change of some object in a value. It changes each equal value alike. */
+function drawChange(random: Random, value: object): (value) => unknown {
+  const partsOf = (each) =>
+    each instanceof Map || each instanceof Set ? [...each.values()] : Object.values(each);
+  const inner = [...partsOf(value).entries()].filter(([, part]) => part instanceof Object);
+  if (inner.length > 0 && random() < 0.75) {
+    const [at, part] = pick(random, inner);
+    const change = drawChange(random, part);
+    return (each) => change(partsOf(each)[at]);
+  }
+  const first = (each) => each.keys().next().value;
+  const hasParts = partsOf(value).length > 0;
+  const changes = value instanceof Date
+    ? [(date) => date.setTime(8), (date) => date.setUTCFullYear(2000)]
+    : value instanceof Uint8Array
+    ? [(bytes) => bytes[0]++, (bytes) => bytes.fill(9)]
+    : value instanceof Map
+    ? [(map) => map.set("new", 2), (map) => map.set(first(map), 2), (map) => map.named = 2]
+    : value instanceof Set
+    ? [
+      (set) => set.add(2),
+      ...hasParts ? [(set) => set.delete(first(set)), (set) => set.clear()] : [],
+    ]
+    : Array.isArray(value)
+    ? [(list) => list.push(2), (list) => list[0] = 2, ...hasParts ? [(list) => list.pop()] : []]
+    : [
+      (object) => object.added = 2,
+      (object) => Object.assign(object, { [Object.keys(object)[0]]: 2 }),
+      ...hasParts ? [(object) => delete object[Object.keys(object)[0]]] : [],
+    ];
+  return pick(random, changes);
+}
+
+/** Calls `defineAgent` from code in sloppy mode. */
+const defineSloppily = new Function("define", "return (parts) => [define(parts)][0]")(defineAgent);
+
+const styles = {
+  "ctx.update": { parts: updated, mayBeLarge: true },
+  "sloppy code": { parts: updated, mayBeLarge: true, define: defineSloppily },
+  apply: {
+    parts: {
+      durable: () => ({}),
+      record: z.tuple([z.string(), z.int()]),
+      apply: (durable, [name, seed]) => void (durable[name] = valueOf(seed, false)),
+    },
+    mayBeLarge: false,
+  },
+};
+
+const valueOf = (seed: number, mayBeLarge: boolean) =>
+  drawValue(seededRandom(BigInt(seed)), 3, mayBeLarge);
+
+for (const [style, { parts, mayBeLarge, define }] of Object.entries(styles)) {
+  for (const keys of [{}, { keyedBy: "key" }]) {
+    Deno.test(`drawn changes in place fail, and the state stays that of a model: ${style}${keys.keyedBy ? ", keyed" : ""}`, () => {
+      for (let seed = 1n; seed <= 6n; seed++) {
+        const random = seededRandom(seed);
+        const { agent, step, read } = hosted({ ...parts, ...keys }, define);
+        const model = {};
+        for (let round = 0; round < 12; round++) {
+          const [name, drawn] = [pick(random, ["a", "b"]), randomInteger(random, 1, 1e6)];
+          const store: Act = (_, ctx) =>
+            style === "apply"
+              ? ctx.append([name, drawn])
+              : ctx.update({ [name]: valueOf(drawn, mayBeLarge) });
+          const kind = pick(random, ["go", "get", "alarm", "result"]);
+          const after = { ...model, [name]: valueOf(drawn, mayBeLarge) };
+          const order = kind === "get" ? "alone" : pick(random, ["alone", "before", "after"]);
+          const change = drawChange(random, order === "after" ? after : model);
+          const error = step((durable, ctx) => {
+            if (order === "after") store(durable, ctx);
+            change(durable);
+            if (order === "before") store(durable, ctx);
+          }, kind);
+          const where = `seed ${seed}, round ${round}`;
+          assertMatch(error, /in place|read only|not extensible|Cannot delete/, where);
+          assertEquals(read(), model, where);
+          assertEquals(step(store), "", where);
+          assertEquals(read(), Object.assign(model, after), where);
+          // The failed alarm or result runs again, and now changes nothing.
+          agent.advance(60_000);
+        }
+        agent.restart();
+        assertEquals(read(), model);
+      }
+    });
+  }
+}
+
+const rows = (length: number) => Array.from({ length }, (_, n) => ({ n }));
+
+Deno.test("a sort fails for a list of any length, and a write that sloppy code makes does too", () => {
+  const write = new Function("durable", "durable.a[0].n = 7");
+  for (const length of [2, 1000, 50_001]) {
+    const { step } = hosted(updated);
+    step((_, ctx) => ctx.update({ a: Array.from({ length }, (_, n) => n) }));
+    assertMatch(step(({ a }) => a.sort((x, y) => y - x), "get"), /in place|read only/);
+  }
+  for (const length of [2, 1000]) {
+    const { step } = hosted(updated, defineSloppily);
+    step((_, ctx) => ctx.update({ a: rows(length) }));
+    assertMatch(step(write), /on.go has changed durable.a\[0\].n in place/);
+  }
+});
+
+Deno.test("a handler cannot hide a change by catching the error of its next update", () => {
+  const { step, read } = hosted(updated);
+  const error = step((durable, ctx) => {
+    durable.a = 1;
+    try {
+      ctx.update({ b: 1 });
+    } catch {
+      // The step fails all the same.
+    }
+  });
+  assertMatch(error, /on.go has changed durable.a in place/);
+  assertEquals(read(), {});
+});
+
+Deno.test("an index that changes the state fails the step", () => {
+  const { step } = hosted({ ...updated, keyedBy: "key", index: ({ a }) => ({ a: a.sort() }) });
+  assertMatch(step((_, ctx) => ctx.update({ a: [2, 1] })), /index has changed durable.a/);
+});
+
+Deno.test("a change of a value after ctx.update fails, unless a later update stores it", () => {
+  const { step, read } = hosted(updated);
+  for (const change of [(given) => given.a[1].n++, (given) => given.a = 1]) {
+    const given = { a: rows(500) };
+    const error = step((_, ctx) => (ctx.update(given), change(given)));
+    assertMatch(error, /has changed the value for durable.a after ctx.update/);
+    assertEquals(read(), {});
+  }
+  const a: number[] = [];
+  assertEquals(step((_, ctx) => [1, 2].forEach((n) => (a.push(n), ctx.update({ a })))), "");
+  a.push(3);
+  assertEquals(read(), { a: [1, 2] });
+});
+
+Deno.test("with apply, a change of a large field or of what is looked up in it fails", () => {
+  // These fields are too large for the sample.
+  const length = 25_000;
+  const { step, read } = hosted({
+    durable: () => ({ list: rows(length), map: new Map(rows(length).entries()) }),
+    record: z.int(),
+    apply: ({ list, map }, n) => void (list.push({ n }), map.set(n, map.get(n)).get(n).n++),
+  });
+  assertEquals(step(({ map }, ctx) => (map.get(1), ctx.append(1), ctx.append(1))), "");
+  const before = JSON.stringify(read(), (_, part) => part instanceof Map ? [...part] : part);
+  const changes: Act[] = [
+    ({ list }) => list.pop(),
+    ({ list }) => list.reverse(),
+    ({ list }) => list.find(({ n }) => n === 900).n++,
+    ({ map }) => map.set(5, 0),
+    ({ map }, ctx) => {
+      const row = map.get(7);
+      ctx.append(7);
+      row.n++;
+    },
+  ];
+  for (const change of changes) assertMatch(step(change), /changed durable.(list|map).* in place/);
+  assertEquals(JSON.stringify(read(), (_, part) => part instanceof Map ? [...part] : part), before);
+  let kept;
+  step(({ list }) => kept = list, "get");
+  assert(!Object.hasOwn(kept, "find"));
+});
+
+Deno.test("storing a subclass, a class instance or a getter fails, by ctx.update or by apply", () => {
+  class Tally extends Map {}
+  class Money {
+    cents = 1;
+  }
+  const total = { enumerable: true, get: () => 1 };
+  const values = [
+    [z.map(z.string(), z.int()), () => new Tally(), "a Tally"],
+    [z.set(z.int()), () => new (class Tags extends Set {})(), "a Tags"],
+    [z.array(z.int()), () => new (class Stack extends Array {})(), "a Stack"],
+    [z.date(), () => new (class Day extends Date {})(0), "a Day"],
+    [z.object({ cents: z.int() }), () => new Money(), "a Money"],
+    [z.object({ total: z.int() }), () => Object.defineProperty({}, "total", total), "a getter"],
+  ];
+  for (const [schema, make, kind] of values) {
+    const updating = hosted({ durable: z.object({ a: z.array(schema).default([]) }) });
+    const error = updating.step((_, ctx) => ctx.update({ a: [make()] }));
+    assertMatch(error, new RegExp(`durable.a\\[0\\].* is ${kind}`));
+    const applying = hosted({
+      keyedBy: "key",
+      durable: () => ({ a: [] }),
+      record: z.null(),
+      apply: ({ a }) => void a.push(make()),
+    });
+    assertMatch(
+      applying.step((_, ctx) => ctx.append(null)),
+      new RegExp(`store ${kind} at durable.a`),
+    );
+    assertEquals([updating.read(), applying.read()], [{ a: [] }, { a: [] }]);
+  }
+});
+
+Deno.test("a Buffer may be stored, and an instance that the schema converts", () => {
+  const { step, read } = hosted({
+    durable: z.object({ a: z.any().optional(), b: z.coerce.string().optional() }),
+  });
+  assertEquals(step((_, ctx) => ctx.update({ a: Buffer.of(1), b: new URL("a:b") })), "");
+  assertEquals(read(), { a: Uint8Array.of(1), b: "a:b" });
+});
+
+Deno.test("each library transforms the new element of a list whose others are frozen", () => {
+  const trim = (text: string) => text.trim();
+  const schemas = [
+    z.object({ a: z.array(z.object({ s: z.string().transform(trim) })).default([]) }),
+    v.object({ a: v.optional(v.array(v.object({ s: v.pipe(v.string(), v.trim()) })), []) }),
+    type({ a: type({ s: type("string").pipe(trim) }).array().atMostLength(400).default(() => []) }),
+  ];
+  for (const durable of schemas) {
+    const { step, read } = hosted({ durable });
+    const add = (count: number): Act => ({ a }, ctx) =>
+      ctx.update({ a: [...a, ...rows(count).map(() => ({ s: " x" }))] });
+    assertEquals([step(add(300)), step(add(1))], ["", ""]);
+    step(({ a }) => assert(Object.isFrozen(a[0])));
+    assertEquals(read(), { a: Array(301).fill({ s: "x" }) });
+  }
+});
+
+Deno.test("a snapshot that has begun is written whole, though a step then freezes a large Map", () => {
+  const { agent, step, read } = hosted(updated);
+  const a = new Map(rows(300).entries());
+  step((_, ctx) => ctx.update({ a }));
+  agent.restart();
+  for (const isFrozen of [false, true]) {
+    const [{ durable }] = agent.host.capture().values();
+    assertEquals(read(), { a });
+    assertMatch([...durable].join(""), /\[299,\{"n":299\}\]/, `frozen before: ${isFrozen}`);
+  }
+});
