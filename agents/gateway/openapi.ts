@@ -60,9 +60,10 @@ const callErrors = {
 };
 const requestErrors = {
   ...callErrors,
-  409: "Another entity has this value of a unique field",
+  409: "Another entity has this value of a unique field, or the run of a signal has not started",
   410: "The entity was deleted while the request waited",
-  422: "The idempotency key was used for a different request",
+  422:
+    "The idempotency key was used for a different request, or the key of a run for another input",
 };
 
 const idempotencyKey = {

@@ -19,13 +19,7 @@ import type { Call } from "../shell/command.ts";
  * Call it only for a workflow, since another agent's answer may have the same fields.
  */
 export function refusalOfRun(type: string, answer: AnyMessage): RepairRefusal | undefined {
-  const { status, otherInput } = answer;
-  if (type === "start" && otherInput === true) {
-    const why = `its key has a run with another input, whose status is ${status}`;
-    const advice = "Use another key, or send workflow.delete once that run has ended";
-    return { error: `Cannot start the run: ${why}. ${advice}`, choices: [] };
-  }
-  if (type === "cancel" && status === "unknown") {
+  if (type === "cancel" && answer.status === "unknown") {
     const advice = "If a start is on its way, cancel again once it is answered";
     return { error: `Cannot cancel the run: the key has no run. ${advice}`, choices: [] };
   }

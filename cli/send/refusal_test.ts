@@ -23,7 +23,6 @@ const bulk = callWith("--where", "status=stuck", "--where", "startedAt>=2025-01-
 Deno.test("refusalOfRun() tells each refusal from an answer that only describes the run", () => {
   const cannotDelete = "Cannot delete the run: it has not ended";
   const cases = [
-    ["start", { status: "done", otherInput: true }, true],
     ["start", { status: "failed", error: cannotDelete }, false],
     ["cancel", { status: "unknown" }, true],
     ["cancel", { status: "cancelled", error: "it was cancelled" }, false],

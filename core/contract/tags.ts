@@ -59,6 +59,8 @@ export type TagOptions = {
   readonly shard?: number;
   /** Set for a durable question, whose session never ends. */
   readonly durable?: true;
+  /** The identity of a durable question. Unlike its number, it is the same after a restore. */
+  readonly identity?: string;
   /** Set if the message has an `id` only in case its receiver declares no such request. */
   readonly addedId?: true;
 };
@@ -74,8 +76,8 @@ export function isRequestTag(value: unknown): value is RequestTag {
   if (!Array.isArray(value) || !isCount(value[0]) || !isCount(value[1])) return false;
   if (!isCount(value[2]) || value[2] >= value[0]) return false;
   if (value[3] === undefined) return true;
-  const { key, session, shard = 0 } = fieldsOf(value[3]);
-  return value[3] !== null && isName(key) && isName(session) && isCount(shard);
+  const { key, session, identity, shard = 0 } = fieldsOf(value[3]);
+  return value[3] !== null && isName(key) && isName(session) && isName(identity) && isCount(shard);
 }
 
 /** The tag of a message; undefined if it has none that is valid. */

@@ -36,11 +36,7 @@ for (const replays of [false, true]) {
       assertEquals(run.request(type).answer?.status, "unknown");
     }
     const waiting = [run.request("start", { input: 1, wait: true }), run.request("result")];
-    assertEquals(run.request("start", { input: 2 }).answer, {
-      type: "run",
-      status: "running",
-      otherInput: true,
-    });
+    assertEquals(run.request("start", { input: 2 }).answer?.code, "keyReused");
     assertEquals(run.running(), ["a 1"]);
     run.finish("a", "x");
     run.advance(499);
@@ -77,7 +73,7 @@ for (const replays of [false, true]) {
     assertEquals(run.status(), { status: "failed", error: "sold out" });
   });
 
-  test("keeps early signals in order, also from before its start", () => {
+  test("keeps early signals in order, and refuses those before its start", () => {
     const run = flowRig(function* (flow) {
       yield* flow.run("a", 1);
       const got = [yield* flow.race([flow.signal("yes"), flow.signal("no"), flow.run("b", 1)])];
@@ -86,9 +82,10 @@ for (const replays of [false, true]) {
       }
       return got;
     }, { replays });
-    assertEquals([run.request("no").answer?.status, run.alarms()], ["unknown", ["delete"]]);
-    run.request("yes");
+    assertEquals([run.request("no").answer?.code, run.state()], ["notStarted", undefined]);
     run.request("start");
+    run.request("no");
+    run.request("yes");
     run.request("yes", { n: 2 });
     assertEquals(run.alarms(), []);
     run.finish("a");

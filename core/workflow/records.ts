@@ -7,6 +7,7 @@ import { assert } from "../error.ts";
 import { withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import { applyRewind, reuseRewound } from "./legacy/format6_rewind.ts";
+import { withoutValues } from "./retention.ts";
 import {
   type Beginning,
   type Closing,
@@ -59,6 +60,8 @@ export type RunRecord =
   | readonly [kind: "spared", Spared]
   | readonly [kind: "failureTaken"]
   | readonly [kind: "kept", ms: number]
+  /** An ended run drops its values. Since format 8. */
+  | readonly [kind: "dropped"]
   | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
   | readonly [kind: "answered", Waiter, count: number];
 
@@ -88,6 +91,7 @@ const recordKinds: readonly RunRecord[0][] = [
   "cancelFirst",
   "failureTaken",
   "spared",
+  "dropped",
 ];
 
 const isRunRecord = (value: unknown): value is RunRecord =>
@@ -132,7 +136,7 @@ export function applyToRun(run: Run, record: RunRecord): void {
     case "rewound":
       return applyRewind(run, record[2]);
     case "repaired":
-      return applyRepair(run, record);
+      return replaceRun(run, repairedRun(run, record[1], record[2]));
     case "resumed":
       // Without `startedAt`, the index of a run from format 4 has the time of its first event.
       run.startedAt ??= run.history[0]?.[1] ?? record[1];
@@ -152,6 +156,8 @@ export function applyToRun(run: Run, record: RunRecord): void {
       return void (run.isFailureTaken = true);
     case "kept":
       return void (run.keptMs = record[1]);
+    case "dropped":
+      return replaceRun(run, withoutValues(run));
     case "retried":
       return void (stepOf(run, record[1]).retries = record[2]);
     default:
@@ -210,12 +216,11 @@ function addSteps(run: Run, [, at, begun, closings, isAll]: RunRecord & { 0: "st
   for (const event of reuseRewound(run, steps, at)) addEvent(run, event);
 }
 
-function applyRepair(run: Run, [, at, verdicts]: RunRecord & { 0: "repaired" }): void {
-  const repaired = repairedRun(run, at, verdicts);
+function replaceRun(run: Run, next: Run): void {
   for (const field of Object.keys(run)) {
-    if (!(field in repaired)) Reflect.deleteProperty(run, field);
+    if (!(field in next)) Reflect.deleteProperty(run, field);
   }
-  Object.assign(run, repaired);
+  Object.assign(run, next);
 }
 
 function endSetAside(run: Run, event: StepEnd): void {

@@ -11,7 +11,7 @@ import {
   isPostponed,
   isQueued,
   ledgerOf,
-  numberIn,
+  numberOf,
   type Work,
 } from "../../core/host/records/ledger.ts";
 import { rateTimer } from "../../core/host/work/rate_limit.ts";
@@ -96,7 +96,7 @@ export function checkQueues(runner: Runner): void {
     const all = activitiesOf(runner).filter(([, work]) => work.name === name && work.queue)
       // Later activities may have started before an operator retried this one.
       .filter(([, work]) => !(work.isRetried && isQueued(work)))
-      .sort(([a], [b]) => numberIn(a) - numberIn(b));
+      .sort((a, b) => numberOf(...a) - numberOf(...b));
     for (const [value, line] of Map.groupBy(all, ([, work]) => work.queue?.value)) {
       const [, early] = line.slice(concurrency).find(([id]) => running.has(id)) ?? [];
       if (early === undefined) continue;

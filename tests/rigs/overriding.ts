@@ -16,7 +16,7 @@ export type Override = (
 export const inFormat4: Override = (run, ctx) => ({
   append(record) {
     if (record[0] !== "began" || run()?.beginning !== undefined) return ctx.append(record);
-    const [kind, at, { format: _f, digests: _d, ...beginning }, taken] = record;
+    const [kind, at, { format: _f, digests: _d, identity: _i, ...beginning }, taken] = record;
     ctx.append([kind, at, beginning, taken]);
   },
 });

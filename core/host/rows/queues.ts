@@ -20,7 +20,7 @@
 // `window NAME VALUE ORDER ID`, latest first. See ../work/value_queues.ts.
 
 import { rowKeyOf, sortable, type StoreReader, textOfRowKey } from "../../store.ts";
-import { isPostponed, isQueued, numberIn, type Work } from "../records/ledger.ts";
+import { isPostponed, isQueued, numberOf, type Work } from "../records/ledger.ts";
 
 export const freshAlarmQueue = "alarm set";
 
@@ -121,7 +121,10 @@ function orderOf(work: Work): number {
 }
 
 export function queueKeyOf(id: string, work: Work, queue: string = queueOf(work)): string {
-  return `${prefixOf(queue)}${sortable(orderOf(work))} ${rowKeyOf(id)}`;
+  // New activities of one millisecond sort by the numbers in their ids, or else by this fraction.
+  const number = work.kind === "activity" && queue.startsWith("new ") ? work.number : undefined;
+  const fraction = number === undefined ? "" : `.${sortable(number)}`;
+  return `${prefixOf(queue)}${sortable(orderOf(work))}${fraction} ${rowKeyOf(id)}`;
 }
 
 export function parseQueueKey(key: string): { readonly order: number; readonly id: string } {
@@ -160,7 +163,7 @@ export function placeKeyOf(id: string, work: Work | undefined): string | undefin
   if (work?.queue === undefined || work.kind !== "activity") return undefined;
   const isWaiting = work.turn === undefined;
   const prefix = placePrefixOf(isWaiting ? "waiting" : "window", work.name, work.queue.value);
-  const order = isWaiting ? numberIn(id) : Number.MAX_SAFE_INTEGER - numberIn(id);
+  const order = isWaiting ? numberOf(id, work) : Number.MAX_SAFE_INTEGER - numberOf(id, work);
   return `${prefix}${sortable(order)}\x02${rowKeyOf(id)}`;
 }
 

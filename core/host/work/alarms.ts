@@ -3,6 +3,7 @@
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { Intent, Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
+import { newIdentity } from "./identity.ts";
 import { beginWork, completeWork, endWork, findWork, throwMs } from "./work.ts";
 
 export type Alarm = Work<Extract<Intent, { kind: "alarm" }>>;
@@ -40,7 +41,19 @@ export function setAlarm(
     throw new RangeError(`Cannot set alarm ${name} with an error for more than ${throwMs.most} ms`);
   }
   const id = idOf(name, key);
-  beginWork(step, id, { kind: "alarm", name, ...key !== undefined && { key } }, { at, error });
+  const identity = identityOfAlarm(step, id);
+  const fields = { ...key !== undefined && { key }, ...identity !== undefined && { identity } };
+  beginWork(step, id, { kind: "alarm", name, ...fields }, { at, error });
+}
+
+/**
+ * An alarm's time is no part of its identity: after a restore, `ctx.wallNow + 1000` is another time.
+ * A workflow's alarms need no identity, since its steps get theirs from their run.
+ */
+function identityOfAlarm(step: Step, id: string): string | undefined {
+  const { definition } = step.instance;
+  const mayBeCause = (definition.activities ?? definition.asks) !== undefined;
+  return mayBeCause && !isWorkflow(definition) ? newIdentity(step, id) : undefined;
 }
 
 /** Clears an alarm. Returns it, or undefined if it was not set. */

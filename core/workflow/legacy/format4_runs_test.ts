@@ -47,7 +47,7 @@ for (const isOld of [true, false]) {
     const children = { other: { input: z.any(), output: z.any() } };
     const run = started((flow) => flow.child("other", 1), { children, replays: false });
     const toChild = () => run.agent.take().sent.filter(({ to }) => to === "other");
-    assertEquals(run.request("start", { input: 2 }).answer.otherInput, isOld ? undefined : true);
+    assertEquals(run.request("start", { input: 2 }).answer.code, isOld ? undefined : "keyReused");
     assertEquals(toChild()[0].message.refusesOtherInput, isOld ? undefined : true);
     run.request("cancel", { force: true });
     assertEquals(toChild().length, isOld ? 0 : 1);

@@ -1,0 +1,67 @@
+// What becomes of a run after its end. With a written `retentionMs` it is deleted, which frees its
+// key. Otherwise it only drops its values, so that a late `start` cannot repeat its effects.
+
+import { identityFormat } from "../contract/stored_format.ts";
+import type { RunContext } from "./context.ts";
+import type { Workflow } from "./flow.ts";
+import { report, untakenSignals } from "./notices.ts";
+import { newRun, type Run } from "./run.ts";
+
+const hourMs = 3_600_000;
+
+const weekMs = 7 * 24 * hourMs;
+
+/** How long after its end a run keeps its values. */
+export function retentionOf(
+  { retentionMs = weekMs }: Workflow,
+  { beginning, status }: Run,
+): number {
+  if (beginning !== undefined) return retentionMs;
+  // A child that was cancelled before its start must outlast a late start, which then does nothing.
+  return Math.max(retentionMs, status === "unknown" ? weekMs : hourMs);
+}
+
+/** Sets the `delete` alarm of a run that has ended. */
+export function scheduleExpiry(workflow: Workflow, run: Run, ctx: RunContext, since: number): void {
+  const ms = retentionOf(workflow, run);
+  if (ms === Infinity) return;
+  if (ms !== run.keptMs) ctx.append(["kept", ms]);
+  ctx.setAlarm("delete", since + ms);
+}
+
+/** Handles the `delete` alarm. A `retentionMs` that has been raised since postpones it. */
+export function expire(workflow: Workflow, run: Run, ctx: RunContext): void {
+  const since = run.history.at(-1)?.[1] ?? run.since;
+  const ms = retentionOf(workflow, run);
+  if (ms > (run.keptMs ?? 0) && since + ms > ctx.wallNow) {
+    return scheduleExpiry(workflow, run, ctx, since);
+  }
+  // Before format 8, a key without a run may hold signals.
+  if (workflow.retentionMs !== undefined || run.status === "unknown") {
+    report(run, ctx, untakenSignals(run));
+    ctx.delete();
+  } else if (ctx.format >= identityFormat) ctx.append(["dropped"]);
+  else ctx.setAlarm("delete", ctx.wallNow + hourMs);
+}
+
+/** An ended run with only its status, its times, and the digests that recognize its input. */
+export function withoutValues(run: Run): Run {
+  const { status, since, startedAt, steps, beginning, error, isUndoFailed } = run;
+  return {
+    ...newRun(),
+    status,
+    since,
+    startedAt: startedAt ?? steps[0]?.since ?? since,
+    ...beginning && {
+      beginning: {
+        version: beginning.version,
+        seed: beginning.seed,
+        ...beginning.format && { format: beginning.format },
+        ...beginning.digests && { digests: beginning.digests },
+      },
+    },
+    ...error !== undefined && { error: "its error was dropped a week after its end" },
+    ...isUndoFailed && { isUndoFailed },
+    hasDroppedValues: true,
+  };
+}
