@@ -499,7 +499,7 @@ export class World {
   }
 
   /** @internal */
-  dataOn(box: string): Pick<SimulatedBox["disk"], "images" | "stores" | "delay"> {
+  dataOn(box: string): Pick<SimulatedBox["disk"], "images" | "stores" | "delay" | "backUp"> {
     return this.#boxes.get("look at", box).disk;
   }
 

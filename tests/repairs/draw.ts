@@ -45,6 +45,8 @@ export interface Script {
   readonly incidents: readonly Incident[];
   /** When the boxes go from format 6 to 7; undefined if they begin with 7. */
   readonly upgrade: "withDeploy" | "withFix" | undefined;
+  /** Whether the grid is now and then restored from a backup. */
+  readonly hasRestores?: boolean;
 }
 
 export function drawScript(seed: number): Script {
@@ -59,7 +61,7 @@ export function drawScript(seed: number): Script {
     ? [first, drawIncident(dice, author, first.fix ?? first.program, ticks / 3)]
     : [first];
   const upgrade = dice.oneIn(4) ? dice.pick(["withDeploy", "withFix"]) : undefined;
-  return { program, incidents, upgrade };
+  return { program, incidents, upgrade, hasRestores: new Dice(seed, "restores").oneIn(4) };
 }
 
 /** Draws parts, each with an id of its own. */

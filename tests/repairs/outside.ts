@@ -73,6 +73,23 @@ export class Outside {
     };
   }
 
+  /**
+   * Returns a function that forgets what a restore to this moment cannot prevent from happening
+   * again: events, questions to the till, which is restored too, and inputs with the time in them.
+   * It tells whether other effects stay, which must not happen again.
+   */
+  backUp(): () => boolean {
+    const [effects, events] = [this.ledger.length, this.events.length];
+    return () => {
+      this.events.length = events;
+      const later = this.ledger.splice(effects);
+      this.ledger.push(
+        ...later.filter(({ isQuestion, stamp }) => !isQuestion && stamp === undefined),
+      );
+      return this.ledger.length > effects;
+    };
+  }
+
   /** The requests that somebody approves by now, each with the name of its signal. */
   dueApprovals(now: number): { request: Effect; signal: string }[] {
     return this.ledger.flatMap((request) => {

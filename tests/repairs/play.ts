@@ -1,6 +1,7 @@
 // Plays one seed: a run, the deploys that go wrong under it, and its repairs. Then judges it.
 
 import { newestFormat } from "../../core/contract/stored_format.ts";
+import { Dice } from "./dice.ts";
 import { drawScript, type Incident, type Script } from "./draw.ts";
 import { type Harm, judge } from "./judge.ts";
 import { type Habit, Operator } from "./operator.ts";
@@ -59,6 +60,7 @@ class Play {
     this.#authors = program;
     this.#outside = new Outside(parts, tell);
     this.#service = new Service(this.#outside, { seed, isReplicated, program, format, override });
+    if (script.hasRestores) this.#service.restores = new Dice(seed, "restored ticks");
     const startedAt = this.#service.now;
     const deploy = (program: Program) => this.#deploy("a rollback", program);
     this.#operator = new Operator(this.#service, parts, { seed, habit, tell, deploy });
@@ -81,6 +83,7 @@ class Play {
     const [fault] = service.faults;
     if (fault !== undefined) throw new Error(`A handler has thrown: ${fault}`);
     if (service.crashesInRepairs > 0) marks.add("a crash during a repair");
+    if (service.hasLostEffects) marks.add("a restore to before an effect");
     const { ledger, events } = this.#outside;
     const harms = judge({
       ledger,

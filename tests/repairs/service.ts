@@ -1,5 +1,5 @@
 // The two workflows of the model on simulated boxes: on one, or replicated on three. The outside
-// world has a further box, which never crashes.
+// world has a further box, which only a restore stops.
 
 import { assert } from "@std/assert";
 import { vrClient } from "../../agents/group/client/client.ts";
@@ -24,6 +24,7 @@ import {
   tickMs,
   tillProtocol,
 } from "./program.ts";
+import { backUp } from "../rigs/backup.ts";
 import { inFormat6, type Override, overriding } from "../rigs/overriding.ts";
 
 export const runKey = "k";
@@ -44,6 +45,10 @@ export class Service {
   program: Program;
   /** How often a box has crashed between a repair and its answer. */
   crashesInRepairs = 0;
+  /** Decides after which answers the grid is restored; undefined if it never is. */
+  restores: Dice | undefined;
+  /** Whether a restore has gone back to before an effect. */
+  hasLostEffects = false;
   readonly #world: World;
   readonly #outside: Outside;
   readonly #dice: Dice;
@@ -134,17 +139,35 @@ export class Service {
     // Heartbeats and retries would take most of the test's time. So alarms fire only at ticks.
     world.skip(restMs);
     this.settle();
-    const attempts = this.#attempts.filter(({ isAwaited }) => isAwaited());
-    this.#attempts = attempts.filter(({ dueAt }) => dueAt > this.now);
-    const due = attempts.filter(({ dueAt }) => dueAt <= this.now);
-    for (const { end } of due) end();
-    if (due.length > 0 && this.#dice.oneIn(20)) this.#crashSoon();
+    if (this.#attempts.length > 0 && this.restores?.oneIn(3)) this.#answerAndRestore();
+    if (this.#answerAttempts() && this.#dice.oneIn(20)) this.#crashSoon();
     this.settle();
     for (const { request, signal } of this.#outside.dueApprovals(this.now)) {
       // A failed run drops signals, so the approver tries again until it has been reopened.
       const { status } = this.send({ type: signal, request: request.key });
       if (status !== "failed") request.approvedAt = this.now;
     }
+  }
+
+  /** Answers the attempts that are due. Returns whether there were any. */
+  #answerAttempts(): boolean {
+    const attempts = this.#attempts.filter(({ isAwaited }) => isAwaited());
+    this.#attempts = attempts.filter(({ dueAt }) => dueAt > this.now);
+    const due = attempts.filter(({ dueAt }) => dueAt <= this.now);
+    for (const { end } of due) end();
+    return due.length > 0;
+  }
+
+  /** Lets the next steps have their effects, and then restores the grid to before them. */
+  #answerAndRestore(): void {
+    const restore = backUp(this.#world, [...this.#boxes, outsideBox]);
+    const forget = this.#outside.backUp();
+    if (!this.#answerAttempts()) return;
+    this.settle();
+    this.#outside.tell("  restore");
+    if (forget()) this.hasLostEffects = true;
+    restore();
+    this.settle();
   }
 
   /** The run, as `ovid entity` shows it. */

@@ -20,6 +20,7 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
     "rollback",
     "a child stays failed",
     "a crash during a repair",
+    "a restore to before an effect",
     "a refusal is compared",
   ];
   assertEquals(wanted.filter((mark) => !marks.has(mark)), []);
@@ -40,6 +41,14 @@ Deno.test("workflow.repair does no harm if a failover interrupts it", () => {
   const { problems, marks } = search({ from: 1, seeds: 4 }, { isReplicated: true });
   assertEquals(problems, []);
   assert(marks.has("a crash during a repair"));
+});
+
+Deno.test("the judge of repairs finds an effect twice if a restore changes its key", () => {
+  let causes = 0;
+  const override = (_run, ctx) => ({ setCause: () => ctx.setCause(++causes) });
+  const edit = (script) => ({ ...script, incidents: [], hasRestores: true });
+  const { problems } = search({ from: 1, seeds: 10 }, { edit, override });
+  assert(problems.some((problem) => problem.includes("an effect twice")));
 });
 
 Deno.test("the judge of repairs finds no harm in runs without an incident", () => {

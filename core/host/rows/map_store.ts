@@ -75,6 +75,17 @@ export class MapStores implements Stores {
     return Object.assign(copy, { close() {} });
   }
 
+  /** Copies all stores. Returns a function that replaces the stores by those copies. */
+  backUp(): () => void {
+    const copies = this.all.map((store) => [store.name, [...rowsIn(store)]] as const);
+    return () => {
+      this.#stores.clear();
+      for (const [name, rows] of copies) {
+        this.#stores.getOrInsertComputed(name, this.#newStore).commit(rows);
+      }
+    };
+  }
+
   /** Deletes every store that is not in `names`. */
   keepOnly(names: ReadonlySet<string>): void {
     for (const name of this.#stores.keys()) if (!names.has(name)) this.#stores.delete(name);

@@ -296,6 +296,20 @@ export class Disk {
     this.#startJournal();
   }
 
+  /** Copies what is written. Returns a function that puts the copy back, once the box is down. */
+  backUp(): () => void {
+    const files = [this.#snapshot, this.#snapshotStores, this.#generation] as const;
+    const earlier = [...this.#earlier];
+    const journal = concat(this.#chunks);
+    const restoreStores = this.stores.backUp();
+    return () => {
+      [this.#snapshot, this.#snapshotStores, this.#generation] = files;
+      this.#earlier = [...earlier];
+      this.#chunks = [journal];
+      restoreStores();
+    };
+  }
+
   /** Reads everything, as a box does when it starts, and cuts a torn tail. */
   open() {
     const journal = concat(this.#chunks);
