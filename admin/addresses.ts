@@ -7,6 +7,7 @@ import type { BoxId } from "../core/id.ts";
 import type { OptionNamer } from "../core/text/option_name.ts";
 import { gridError, optionError } from "./error.ts";
 import type { CheckedGrid } from "./load.ts";
+import type { OptionTable } from "../core/text/option_table.ts";
 
 /** How to reach the boxes of a grid. */
 export interface ReachOptions {
@@ -25,6 +26,12 @@ export interface ReachOptions {
    */
   readonly addressOfNew?: ((box: BoxId) => string) | undefined;
 }
+
+export const reachOptions: OptionTable<ReachOptions> = {
+  addresses: true,
+  useSecret: true,
+  addressOfNew: true,
+};
 
 /** The box of `grid` that `text` names, if any. */
 export function findBox({ boxes }: Pick<Grid, "boxes">, text: string): BoxId | undefined {

@@ -1,6 +1,7 @@
 // The errors of running a grid.
 
 import { OvidError } from "../core/error.ts";
+import { validateOptions } from "../core/text/option_table.ts";
 
 /**
  * The `code` of an {@linkcode OvidError} from loading a grid, starting a box, a change, backup, restore or keys. Stored data have
@@ -73,4 +74,14 @@ export function optionError(found: unknown, option: string, expected: string): O
 
 export function hasCode(error: unknown, code: GridErrorCode): boolean {
   return error instanceof OvidError && error.code === code;
+}
+
+/** @throws {OvidError} `option.invalid` for an unknown option. */
+export function requireGridOptions(
+  act: string,
+  options: unknown,
+  table: Record<string, unknown>,
+): void {
+  const problem = validateOptions(options, table);
+  if (problem !== undefined) throw gridError("option.invalid", `Cannot ${act}: ${problem}`);
 }

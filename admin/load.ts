@@ -9,8 +9,21 @@ import type { ActivitiesByAgent } from "../box/devices/activities.ts";
 import { definitionsOf, type Loaded, type LoaderOptions } from "../box/start/loader.ts";
 import type { PluginSource } from "../box/plugins/source.ts";
 import type { SandboxOptions } from "../box/isolation/sandbox/type.ts";
-import { gridError } from "./error.ts";
+import { gridError, requireGridOptions } from "./error.ts";
 import { inspectGrid, type LoadGridOptions, type ReadGridOptions, refused } from "./grid_file.ts";
+import type { OptionTable } from "../core/text/option_table.ts";
+
+const loadOptions: OptionTable<LoadGridOptions> = {
+  definitions: true,
+  activities: true,
+  content: true,
+  pluginFolders: true,
+  insecure: true,
+  sandbox: true,
+  bundled: true,
+  warn: true,
+  nameOption: true,
+};
 
 /** A grid without errors. That is enough for {@linkcode backupGrid} and {@linkcode writeKeys}. */
 export interface CheckedGrid {
@@ -74,8 +87,9 @@ export interface LoadedGrid extends CheckedGrid, RunnableGrid {
  *
  * @throws {OvidError} `grid.unreadable`, `option.invalid`, or `grid.invalid` with one line for each mistake.
  */
-export function loadGrid(path: string, options: LoadGridOptions = {}): Promise<LoadedGrid> {
-  return loadGridWith(path, options);
+export async function loadGrid(path: string, options: LoadGridOptions = {}): Promise<LoadedGrid> {
+  requireGridOptions("load a grid", options, loadOptions);
+  return await loadGridWith(path, options);
 }
 
 /** A plugin that throws is mostly wrong, but it may share a module that connects to a database with its activities. */

@@ -5,9 +5,18 @@ import type { AgentDefinition } from "../core/definitions/define.ts";
 import type { ReplicaOptions } from "./group/replica.ts";
 import { builtInMachines } from "./machines.ts";
 import { definePaxosMember } from "./paxos/member.ts";
-import type { PaxosRules } from "./paxos/rules.ts";
+import { type PaxosRules, paxosRules } from "./paxos/rules.ts";
 import { defineVrReplica } from "./vr/replica.ts";
-import type { VrRules } from "./vr/rules.ts";
+import { type VrRules, vrRules } from "./vr/rules.ts";
+import { requireOptions } from "../core/text/option_table.ts";
+import { mapValues } from "../core/data/record.ts";
+
+/** The options of a replica whose usual rules are `rules`. */
+const optionsWith = (rules: object): Record<keyof VrReplicaOptions, unknown> => ({
+  rules: mapValues({ ...rules }, () => true),
+  machines: true,
+  lengths: true,
+});
 
 /** The options of {@linkcode makeVrReplica}. */
 export type VrReplicaOptions = ReplicaOptions<VrRules>;
@@ -37,6 +46,7 @@ export type VrReplicaOptions = ReplicaOptions<VrRules>;
  * ```
  */
 export function makeVrReplica(options: VrReplicaOptions = {}): AgentDefinition {
+  requireOptions("make a replica", options, optionsWith(vrRules));
   return defineVrReplica({ ...options, machines: options.machines ?? builtInMachines });
 }
 
@@ -52,6 +62,7 @@ export type PaxosMemberOptions = ReplicaOptions<PaxosRules>;
  * {@linkcode makeVrReplica} has an example with a machine of its own.
  */
 export function makePaxosMember(options: PaxosMemberOptions = {}): AgentDefinition {
+  requireOptions("make a member", options, optionsWith(paxosRules));
   return definePaxosMember({ ...options, machines: options.machines ?? builtInMachines });
 }
 

@@ -3,6 +3,7 @@
 import type { Operator } from "../core/messages/operator.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
+import type { OptionTable } from "../core/text/option_table.ts";
 
 /** The options of a client. */
 export interface AgentClientOptions {
@@ -37,6 +38,18 @@ export interface AgentClientOptions {
   readonly operator?: Operator;
 }
 
+export const agentClientOptions: OptionTable<AgentClientOptions> = {
+  agent: true,
+  boxes: true,
+  deadlineMs: true,
+  retryMs: true,
+  questionsMax: true,
+  transport: true,
+  isCommand: true,
+  clock: true,
+  operator: true,
+};
+
 /** The options of one question. */
 export interface QuestionOptions {
   /** Stops waiting. The question may have had an effect, or may still have one. */
@@ -50,3 +63,14 @@ export interface QuestionOptions {
    */
   readonly idempotencyKey?: string | undefined;
 }
+
+/** The options of a list or a count, which change nothing and so need no idempotency key. */
+export const readOptions: OptionTable<Omit<QuestionOptions, "idempotencyKey">> = {
+  signal: true,
+  deadlineMs: true,
+};
+
+export const questionOptions: OptionTable<QuestionOptions> = {
+  ...readOptions,
+  idempotencyKey: true,
+};

@@ -12,6 +12,7 @@ import type { Transport } from "../transport/transport.ts";
 import { Calls } from "./calls.ts";
 import { ClientHost } from "./client_host.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
+import { type OptionTable, requireOptions } from "../core/text/option_table.ts";
 
 /** The options of a client. */
 export interface GroupClientOptions {
@@ -33,6 +34,15 @@ export interface GroupClientOptions {
   readonly warn?: (warning: string) => void;
 }
 
+const clientOptions: OptionTable<GroupClientOptions> = {
+  replicas: true,
+  deadlineMs: true,
+  transport: true,
+  isCommand: true,
+  clock: true,
+  warn: true,
+};
+
 /** The options of one operation. */
 export interface InvokeOptions {
   /** Stops waiting. The operation may have happened, or may still happen. */
@@ -44,6 +54,14 @@ export interface ReconfigureOptions extends InvokeOptions {
   /** Fails unless the group is still in this epoch, as `members` returned it. */
   readonly epoch?: number;
 }
+
+const invokeOptions: OptionTable<InvokeOptions> = {
+  signal: true,
+};
+const reconfigureOptions: OptionTable<ReconfigureOptions> = {
+  ...invokeOptions,
+  epoch: true,
+};
 
 /** A replica that the client knows. */
 export interface GroupReplica {
@@ -95,6 +113,7 @@ export class GroupClient implements AsyncDisposable {
 
   /** Connects to the replicas at once. */
   constructor(options: GroupClientOptions) {
+    requireOptions("create a client", options, clientOptions);
     const { replicas, deadlineMs, transport = nativeTcp, warn = console.warn } = options;
     const names = Object.keys(replicas);
     if (names.length === 0) {
@@ -123,6 +142,7 @@ export class GroupClient implements AsyncDisposable {
    * @throws {OperationError} on failure or timeout. If `certain`, the operation had no effect.
    */
   async invoke(operation: Json, options: InvokeOptions = {}): Promise<Json> {
+    requireOptions("invoke an operation", options, invokeOptions);
     const outcome = await this.#call({ kind: "apply", operation }, options);
     if (outcome.kind === "applied") return outcome.result;
     throw new OperationError(false, `the group answered ${outcome.kind}`);
@@ -134,8 +154,10 @@ export class GroupClient implements AsyncDisposable {
    */
   async reconfigure(
     replicas: readonly string[],
-    { epoch, ...options }: ReconfigureOptions = {},
+    options: ReconfigureOptions = {},
   ): Promise<number> {
+    requireOptions("reconfigure", options, reconfigureOptions);
+    const { epoch } = options;
     const only = epoch === undefined ? {} : { epoch };
     const outcome = await this.#call({ kind: "reconfigure", replicas, ...only }, options);
     if (outcome.kind === "epoch") return outcome.epoch;
@@ -144,6 +166,7 @@ export class GroupClient implements AsyncDisposable {
 
   /** The members of the group, and which of the replicas that the client knows answer. */
   async members(options: InvokeOptions = {}): Promise<GroupMembers> {
+    requireOptions("list the members", options, invokeOptions);
     const outcome = await this.#call({ kind: "members" }, options);
     if (outcome.kind !== "members") {
       throw new OperationError(true, `the group answered ${outcome.kind}`);

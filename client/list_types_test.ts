@@ -99,10 +99,13 @@ Deno.test("a client without a definition takes any field, and the types of relea
   assertEquals(await untyped.countBy("at"), await byProtocol.countBy("at"));
 });
 
-Deno.test("client.list() gives each entity's typed answer, and names those that fail", async () => {
+Deno.test("client.list() gives each entity's typed answer, and lacks one only with partial", async () => {
   await using stack = new AsyncDisposableStack();
   const client = await open(stack);
-  const page = await client.list({ ask: { type: "get", viewer: "ann" } });
+  const ask = { type: "get", viewer: "ann" } as const;
+  const error = await assertRejects(() => client.list({ ask }), OperationError, 'the entity "c"');
+  assertEquals([error.code, error.certain], ["incomplete", true]);
+  const page = await client.list({ ask, partial: true });
   const owned: boolean[] = page.entities.map(({ answer }) => answer.isOwn);
   assertEquals([owned, page.failed?.map(({ key }) => key)], [[true, false, true], ["c"]]);
   // @ts-expect-error: Only a list with `ask` has answers.
@@ -116,8 +119,8 @@ Deno.test("client.list() gives each entity's typed answer, and names those that 
   const untyped = await open<Protocol>(stack);
   const byProtocol = await open<typeof article.protocol>(stack);
   const others = [
-    await untyped.list({ ask: { type: "get", viewer: "ann" } }),
-    await byProtocol.list({ ask: { type: "get", viewer: "ann" } }),
+    await untyped.list({ ask: { type: "get", viewer: "ann" }, partial: true }),
+    await byProtocol.list({ ask: { type: "get", viewer: "ann" }, partial: true }),
   ];
   for (const { entities } of others) assertEquals(entities[0]?.answer.isOwn, true);
 });

@@ -5,6 +5,7 @@ import type { AnyMessage } from "../core/contract/agent.ts";
 import { type Missed, missed } from "../core/messages/events.ts";
 import { Queue } from "../core/host/queue.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
+import type { OptionTable } from "../core/text/option_table.ts";
 
 /** The options of a subscription. */
 export interface SubscribeOptions {
@@ -17,6 +18,13 @@ export interface SubscribeOptions {
   /** How many events may wait for the loop; default 10,000. Beyond that, the oldest are missed. */
   readonly bufferMax?: number;
 }
+
+export const subscribeOptions: OptionTable<SubscribeOptions> = {
+  key: true,
+  signal: true,
+  deadlineMs: true,
+  bufferMax: true,
+};
 
 /**
  * The events of an agent or of one key, in order and without duplicates. An event `{ type:

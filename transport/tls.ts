@@ -10,6 +10,7 @@ import { isUnverified, peerCertificateOf, validateDates, validateOwnDates } from
 import { type Identity, identityIn, revokedBefore } from "./identity.ts";
 import { dialSocket, listenWith, NodeConnection } from "./node_tcp.ts";
 import type { Connection, Listener, Transport } from "./transport.ts";
+import { type OptionTable, requireOptions } from "../core/text/option_table.ts";
 
 /** What one end of a connection shows and accepts, each as PEM text. */
 export interface TlsKeys {
@@ -31,6 +32,12 @@ export interface TlsOptions {
   readonly handshakeMs?: number;
 }
 
+const tlsOptions: OptionTable<TlsOptions> = {
+  keys: true,
+  refused: true,
+  handshakeMs: true,
+};
+
 const revoked = "its certificate is revoked";
 
 /** The most accepted connections with an unfinished handshake. A further one evicts the oldest. */
@@ -50,6 +57,7 @@ const handshakesMax = 256;
  * ```
  */
 export function tls(options: TlsOptions): Transport {
+  requireOptions("use TLS", options, tlsOptions);
   const keyring = new Keyring(options.keys);
   return {
     listen: (address) => listen(address, keyring, options),

@@ -1,7 +1,8 @@
 // The options and results of `applyGrid`: the types around apply.ts.
 
-import type { ReachOptions } from "../addresses.ts";
+import { type ReachOptions, reachOptions } from "../addresses.ts";
 import type { GridPlan } from "./plan.ts";
+import type { OptionTable } from "../../core/text/option_table.ts";
 
 /** How to change a grid. */
 export interface ApplyGridOptions extends ReachOptions {
@@ -22,6 +23,18 @@ export interface ApplyGridOptions extends ReachOptions {
   /** Ends the call. A change that has been proposed goes on without it. */
   readonly signal?: AbortSignal | undefined;
 }
+
+export const applyOptions: OptionTable<ApplyGridOptions> = {
+  ...reachOptions,
+  plan: true,
+  deleteData: true,
+  rehearseMs: true,
+  confirm: true,
+  onProgress: true,
+  timeoutMs: true,
+  identity: true,
+  signal: true,
+};
 
 /** A step of {@linkcode applyGrid}. `text` says it in a line. */
 export type ApplyStep =

@@ -4,7 +4,7 @@ import { readBox } from "../../core/config/address.ts";
 import { formatRevocation, type Right } from "../../transport/identity.ts";
 import { exists } from "../../box/if_there.ts";
 import { writeAll } from "../../box/streams.ts";
-import { gridError } from "../error.ts";
+import { gridError, requireGridOptions } from "../error.ts";
 import { ignoreKey, keysHere } from "./ignore_keys.ts";
 import { isInRepository } from "../git/ignore_rules.ts";
 import { describeFileError } from "../files.ts";
@@ -12,6 +12,7 @@ import { fileNameOf } from "../folders.ts";
 import { clientName, type KeyFiles, ownFiles, writePem } from "./key_files.ts";
 import { type CheckedGrid, checkGridFile } from "../load.ts";
 import { authorityKeyOf, securityFiles } from "./security.ts";
+import type { OptionTable } from "../../core/text/option_table.ts";
 
 export const daysDefault = 365;
 export const authorityDays = 3650;
@@ -32,6 +33,14 @@ export interface WriteKeysOptions {
   /** Gets what the operator should know, such as that there is a new authority. Default: it is dropped. */
   readonly warn?: ((text: string) => void) | undefined;
 }
+
+const writeOptions: OptionTable<WriteKeysOptions> = {
+  client: true,
+  may: true,
+  renew: true,
+  days: true,
+  warn: true,
+};
 
 /** What {@linkcode writeKeys} has done. */
 export interface WrittenKeys {
@@ -61,6 +70,7 @@ export async function writeKeys(
   grid: CheckedGrid | string,
   options: WriteKeysOptions = {},
 ): Promise<WrittenKeys> {
+  requireGridOptions("write keys", options, writeOptions);
   const { client, may, renew = false, days = daysDefault, warn = () => {} } = options;
   const files = await keyFilesOf(grid, warn);
   if (!Number.isInteger(days) || days < 1 || days > authorityDays) {
@@ -95,8 +105,10 @@ export async function writeKeys(
 export async function revokeKeys(
   grid: CheckedGrid | string,
   name: string,
-  { warn = () => {} }: Pick<WriteKeysOptions, "warn"> = {},
+  options: Pick<WriteKeysOptions, "warn"> = {},
 ): Promise<void> {
+  requireGridOptions("revoke keys", options, { warn: true } satisfies OptionTable<typeof options>);
+  const { warn = () => {} } = options;
   const files = await keyFilesOf(grid, warn);
   const { box } = readBox(name);
   if (box === undefined && !clientName.test(name)) {

@@ -17,6 +17,8 @@ import { BoxProcess } from "./box_process.ts";
 import { DataFolder } from "./data_folder.ts";
 import { type LocalGrid, localGrid } from "./local_grid.ts";
 import type { StartGridOptions, TestGrid } from "./options.ts";
+import { requireOptions } from "../../core/text/option_table.ts";
+import { agentClientOptions } from "../../client/agent_options.ts";
 
 const lookMs = 50;
 
@@ -60,6 +62,8 @@ export class ChildGrid implements TestGrid {
   };
 
   readonly client: TestGrid["client"] = (agent, options) => {
+    const { agent: _agent, boxes: _boxes, ...known } = agentClientOptions;
+    requireOptions("create a client", options, known);
     this.#stopped.signal.throwIfAborted();
     const boxes = lookUp("agent", agent, this.#local.homes).map(this.address);
     return this.#keep(new AgentClient({ transport: nodeTcp, ...options, agent, boxes }));

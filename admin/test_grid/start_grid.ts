@@ -1,6 +1,15 @@
 // `startGrid`: real boxes for a test. The code that runs them needs Node's library, so only a call loads it.
 
 import type { StartGridOptions, TestGrid } from "./options.ts";
+import { requireGridOptions } from "../error.ts";
+import type { OptionTable } from "../../core/text/option_table.ts";
+
+const startOptions: OptionTable<StartGridOptions> = {
+  env: true,
+  log: true,
+  deadlineMs: true,
+  command: true,
+};
 
 /**
  * Starts each box of a grid as a child process, from Node or Deno, and waits until all serve. Boxes and gateways get free
@@ -22,6 +31,7 @@ export async function startGrid(
   grid: string | URL,
   options: StartGridOptions = {},
 ): Promise<TestGrid> {
+  requireGridOptions("start a grid", options, startOptions);
   const { ChildGrid } = await import("./child_grid.ts");
   return await ChildGrid.start(grid, options);
 }

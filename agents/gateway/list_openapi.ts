@@ -30,6 +30,17 @@ const offset = {
   description: 'How many entities to skip; not with "after"',
 };
 const field = { ...text, description: "The field of the index whose values are counted" };
+const partial = {
+  type: "boolean",
+  default: false,
+  description: 'Whether the page may lack entities, and name them in "failed"',
+};
+const valuesMax = {
+  type: "integer",
+  minimum: 1,
+  maximum: pageLimits.most,
+  description: "How many values to return; default: all",
+};
 const closed = { additionalProperties: false };
 
 const arrayOf = (items: Fields): Fields => ({ type: "array", items });
@@ -71,6 +82,7 @@ export function describeListOperations(
     after,
     offset,
     field,
+    partial,
     orderBy: { oneOf: sortable.map((name) => ({ ...objectOf({ [name]: direction }), ...closed })) },
     ask: {
       description: "A query for each entity, without its key",
@@ -94,10 +106,14 @@ export function describeListOperations(
       .filter((name) =>
         (name !== "orderBy" || sortable.length > 0) && (name !== "ask" || asks.length > 0)
       );
-    const options = Object.fromEntries(names.map((name) => [name, inBody[name]]));
+    const own = operation === "countBy" && { limit: valuesMax };
+    const options = Object.fromEntries(names.map((name) => [name, { ...inBody, ...own }[name]]));
     return {
       description,
-      parameters: [filter, ...names.map((name) => parameterOf([name, inQuery[name]]))],
+      parameters: [
+        filter,
+        ...names.map((name) => parameterOf([name, { ...inQuery, ...own }[name]])),
+      ],
       body: {
         ...objectOf(operation === "countBy" ? { field } : {}, { where, ...options }),
         ...closed,
@@ -148,12 +164,12 @@ function pageOf(asks: readonly AskSchemas[]): Fields {
   const answer = { description: 'The answer to "ask"', anyOf: asks.map(({ answer }) => answer) };
   const failed = {
     ...arrayOf(objectOf({ key: text, code: text, why: text })),
-    description: 'The entities for which "ask" has failed; omitted if all have answered',
+    description: 'With "partial": the entities that the page lacks; omitted if it is whole',
   };
   return objectOf({
     entities: arrayOf(objectOf({ key: text, index }, asks.length > 0 ? { answer } : {})),
   }, {
-    ...asks.length > 0 && { failed },
+    failed,
     next: { ...text, description: "Missing on the last page. An earlier one may be short" },
   });
 }

@@ -3,13 +3,14 @@
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { roughLength } from "../../core/data/lengths.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Results } from "../../core/messages/inspection.ts";
+import type { FailedEntity, Results } from "../../core/messages/inspection.ts";
 import {
   advanceCount,
   advanceList,
   beginCount,
   beginList,
   type CountProgress,
+  describeIncomplete,
   largestCounts,
   type ListProgress,
   type ListQuery,
@@ -26,6 +27,8 @@ interface OpenList {
   readonly progress: ListProgress<ListQuery, Entity>;
   /** The rough length of the page so far. */
   length: number;
+  /** The entities whose place is unknown, as of the latest step. They may belong in a page that ends early. */
+  lost?: readonly FailedEntity[] | undefined;
 }
 
 interface OpenCount {
@@ -67,6 +70,7 @@ export function advanceListing(listing: Listing, result: object): GatewayAnswer 
   const isSkipping = progress.offset > 0;
   advanceList(progress, result as Results["ovid.list"]);
   if (progress.question === undefined) return pageAnswer(listing);
+  listing.lost = (result as Results["ovid.list"]).lost;
   if (!isSkipping) listing.length += roughLength(result);
   return listing.length >= pageLengthMax ? pageAnswer(listing) : undefined;
 }
@@ -77,7 +81,14 @@ export function partialAnswer(listing: Listing | undefined): GatewayAnswer | und
   return canResume ? pageAnswer(listing) : undefined;
 }
 
-function pageAnswer({ progress: { page: { items, failed, next } } }: OpenList): GatewayAnswer {
+function pageAnswer({ progress: { query, question, page }, lost }: OpenList): GatewayAnswer {
+  const { items, next } = page;
+  const failed = question && lost ? [...page.failed ?? [], ...lost] : page.failed;
+  const option = "partial=true to the path /entities/list";
+  const lack = query.partial
+    ? undefined
+    : describeIncomplete({ items, ...failed && { failed } }, option);
+  if (lack !== undefined) return errorAnswer(500, lack, true, { code: "incomplete" });
   // An answer has no `type`, as at the query's own path.
   const entities = items.map((item) =>
     item.answer === undefined
@@ -90,6 +101,10 @@ function pageAnswer({ progress: { page: { items, failed, next } } }: OpenList): 
 function countAnswer({ progress, field, limit }: OpenCount): GatewayAnswer {
   const { count, problem } = progress;
   if (problem !== undefined) return errorAnswer(500, problem, true, { code: "tooLarge" });
-  const body = field === undefined ? { count } : { counts: largestCounts(progress, limit) };
-  return { status: 200, body: JSON.stringify(body) };
+  const result = field === undefined ? { count } : { counts: largestCounts(progress, limit) };
+  const body = JSON.stringify(result);
+  if (limit !== undefined || body.length <= pageLengthMax) return { status: 200, body };
+  const why =
+    `the ${progress.counts.size} values of ${field} are too many for one answer; pass "limit" or "where"`;
+  return errorAnswer(500, why, true, { code: "tooLarge" });
 }

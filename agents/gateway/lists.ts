@@ -25,13 +25,14 @@ import { beginListing, nextMessageOf } from "./listing.ts";
 import { invalid, pathOf, type Target, targetOf } from "./routes.ts";
 import type { GatewayContext, Question } from "./state.ts";
 import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
+import { validateOptions } from "../../core/text/option_table.ts";
 
 /** The part of the path after the agent. */
 export const listName = "entities";
 
 /** The paths below `/AGENT/entities`, each with its options besides `where`. */
 export const listOperations = {
-  list: ["orderBy", "limit", "after", "offset", "ask"],
+  list: ["orderBy", "limit", "after", "offset", "ask", "partial"],
   count: [],
   countBy: ["field", "limit"],
 } as const;
@@ -104,10 +105,10 @@ export function operationQuestionOf(
   if (query !== "") return invalid("query", "a POST takes all options in its body");
   const body = request.body === "" ? { fields: {} } : readBody(request, { code: "invalid" });
   if (body.refusal !== undefined) return body.refusal;
-  const known = ["where", ...names];
-  const unknown = Object.keys(body.fields).find((name) => !known.includes(name));
-  if (unknown === undefined) return questionOfOptions(body.fields, target, operation, "body");
-  return invalid("body", `it has ${quote(unknown)}, expected only ${known.join(", ")}`);
+  const known = Object.fromEntries(["where", ...names].map((name) => [name, true]));
+  const unknown = validateOptions(body.fields, known);
+  if (unknown !== undefined) return invalid("body", unknown);
+  return questionOfOptions(body.fields, target, operation, "body");
 }
 
 const isOperation = (name: string): name is ListOperation => Object.hasOwn(listOperations, name);
@@ -138,6 +139,7 @@ const parsers: Readonly<Record<string, (text: string) => unknown>> = {
   offset: Number,
   orderBy: parseOrdering,
   ask: parseAsk,
+  partial: (text) => text === "true" || (text === "false" ? false : text),
 };
 
 /** A field with the name of an option needs `where.` before it. */

@@ -108,10 +108,16 @@ for (const [where, home] of Object.entries(homes)) {
 
   Deno.test(`gateway asks each entity of a list on ${where}`, () => {
     const { call, keys } = site(home);
-    const { entities, failed } = call('list?offset=3&ask={"type":"get","pad":3}');
+    const { entities, failed } = call('list?offset=3&partial=true&ask={"type":"get","pad":3}');
     assertEquals([entities.length, entities[0].answer], [1, { text: "d.." }]);
     assertEquals(failed, [{ key: "e", code: "threw", why: "no view" }]);
-    assertEquals(keys("list?ask=get"), "abcd");
+    assertEquals(keys("list", { ask: { type: "get" }, partial: true }), "abcd");
+    for (const query of ["", "&partial=false"]) {
+      const { status, code, error } = call(`list?ask=get${query}`);
+      assertEquals([status, code], [500, "incomplete"]);
+      assertMatch(error, /"e" \(no view\).*partial=true/);
+    }
+    assertEquals(call("list?partial=yes").status, 400);
     assertEquals(call("list", { ask: { type: "get", pad: "x" } }).status, 400);
   });
 }
@@ -141,8 +147,8 @@ Deno.test("gateway refuses wrong lists, and queries that it does not serve", () 
     [/reserved/, "list", { ask: { type: "get", "ovid.relay": {} } }],
     [/not valid JSON/, "list?ask={"],
     [/ask: expected a query/, "list", { ask: null }],
-    [/it has "type"/, "list", { type: "ovid.entities" }],
-    [/it has "limit"/, "count", { limit: 1 }],
+    [/unknown option "type"/, "list", { type: "ovid.entities" }],
+    [/unknown option "limit"/, "count", { limit: 1 }],
     [/in its body/, "list?limit=1", {}],
     [/repeat "tags.in"/, "list?tags=a&tags=b"],
     [/twice/, "list?at.gt=1&at.gt=2"],

@@ -199,6 +199,7 @@ function listOf(summary: string, { description, parameters, result }: ListDescri
     parameters,
     responses: {
       200: { description: "The result", content: { "application/json": { schema: result } } },
+      ...!summary.startsWith("count") && failuresOf({ 500: "The page would lack an entity" }),
       ...summary === "countBy" && failuresOf({ 500: "The field has too many different values" }),
     },
   };

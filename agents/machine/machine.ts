@@ -5,6 +5,7 @@ import type { Data, Json } from "../../core/data/data.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import { quickCheck } from "../../core/schema/quick_check.ts";
 import { type Schema, validate } from "../../core/schema/schema.ts";
+import { type OptionTable, requireOptions } from "../../core/text/option_table.ts";
 
 /**
  * A deterministic machine with states `S`, operations `Op` and results `Result`. Give it to
@@ -49,6 +50,21 @@ export interface Machine<S, Op, Result> {
   /** Only for the journal of an agent on several boxes, which keeps its version itself. */
   readonly journal?: JournalVersions<S, Op>;
 }
+
+const machineOptions: OptionTable<Machine<unknown, unknown, unknown>> = {
+  name: true,
+  doc: true,
+  version: true,
+  operation: true,
+  result: true,
+  initial: true,
+  apply: true,
+  upgrade: true,
+  isComparable: true,
+  isRead: true,
+  key: true,
+  journal: true,
+};
 
 /**
  * What a group asks the journal of an agent about versions.
@@ -105,6 +121,7 @@ export type AnyMachine = Machine<Data, Json, Json>;
  */
 export function defineMachine<S, Op, Result>(machine: Machine<S, Op, Result>): AnyMachine {
   const { name, version = 1 } = machine;
+  requireOptions(`define machine ${name}`, machine, machineOptions);
   if (!Number.isSafeInteger(version) || version < 1) {
     throw new TypeError(
       `Cannot define machine ${name}: version is ${version}, expected a whole number from 1`,

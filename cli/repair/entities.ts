@@ -2,9 +2,13 @@
 
 import { countAll, fillPage } from "../../client/pages.ts";
 import { inColumns } from "../../core/text/wording.ts";
-import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
+import type { EntitySummary, FailedEntity, Page } from "../../core/messages/inspection.ts";
 import { queryLimits } from "../../core/messages/list_query.ts";
-import { largestCounts, type ListQuery } from "../../core/messages/list_steps.ts";
+import {
+  describeIncomplete,
+  largestCounts,
+  type ListQuery,
+} from "../../core/messages/list_steps.ts";
 import { pastable, repeatFlags } from "../grid/next_command.ts";
 import { shortError } from "../operate/pending.ts";
 import { type Call, type Command, exitCodes, givenFlags } from "../shell/command.ts";
@@ -20,6 +24,7 @@ import {
 } from "./inspector.ts";
 import { withDates } from "../../core/text/index_time.ts";
 import { errorCell } from "./work_text.ts";
+import { printable } from "../../core/text/escape.ts";
 
 export const command: Command = {
   name: "entities",
@@ -37,7 +42,7 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
   hasDefaultGrid: true,
   repeatable: ["where"],
   alternatives: [
-    ...["failing", "order-by", "ask"].map((flag) => ["count", "count-by", flag]),
+    ...["failing", "order-by", "ask", "partial"].map((flag) => ["count", "count-by", flag]),
     ["count", "count-by", "offset", "after"],
     ["count", "limit"],
   ],
@@ -49,9 +54,10 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
     "--ask QUERY":
       "Show each one's answer to a query, given as its type, or as JSON without the key",
     "--count": "Print only how many there are",
-    "--count-by FIELD": "Count them for each value of a field, the largest count first",
+    "--count-by FIELD": "Count them for every value of a field, or for the --limit most common",
     "--offset N": `Skip the first N, up to ${queryLimits.offset}`,
     ...pagingFlags,
+    "--partial": "Succeed even if the page lacks entities, such as one whose query has failed",
     ...inspectorFlags,
   },
   examples: {
@@ -75,9 +81,21 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
       progress.show(() =>
         `${count} ${isCount ? "counted" : "found"} after ${progress.seconds.toFixed(0)} s`
       );
-    const reading = (isCount ? countLines : listLines)(inspector, call, query, report);
-    print((await reading.finally(() => progress.end())).join("\n"));
-    return exitCodes.fine;
+    if (isCount) {
+      const counting = countLines(inspector, call, query, report);
+      print((await counting.finally(() => progress.end())).join("\n"));
+      return exitCodes.fine;
+    }
+    const page = await fillPage(
+      { ...query, failing: call.has("failing") },
+      (step) => inspector.ask("ovid.entities", step),
+      report,
+    ).finally(() => progress.end());
+    print(listLines(inspector, call, page).join("\n"));
+    const lack = call.has("partial") ? undefined : describeIncomplete(page, "--partial");
+    if (lack === undefined) return exitCodes.fine;
+    printError(`ovid: ${printable(lack)}`);
+    return exitCodes.failure;
   },
 };
 
@@ -111,14 +129,7 @@ async function countLines(
   ];
 }
 
-async function listLines(
-  { agent, ask, lineOf }: Inspector,
-  call: Call,
-  query: ListQuery,
-  report: (count: number) => void,
-): Promise<string[]> {
-  const failing = call.has("failing");
-  const page = await fillPage({ ...query, failing }, (step) => ask("ovid.entities", step), report);
+function listLines({ agent, lineOf }: Inspector, call: Call, page: Page<EntitySummary>): string[] {
   const { items, failed = [], next } = page;
   if (items.length + failed.length === 0) warnOfStrayCharacters(call);
   if (call.has("json")) return [JSON.stringify({ entities: items, failed: page.failed, next })];
@@ -128,7 +139,7 @@ async function listLines(
     if (filters.length === 0) return [`${agent} has no entities`];
     return [`${agent} has no such entities`, `To list all: ${lineOf("entities")}`];
   }
-  const kept = repeatFlags(call, ["where", "order-by", "ask", "failing", "limit"]);
+  const kept = repeatFlags(call, ["where", "order-by", "ask", "failing", "limit", "partial"]);
   return [
     ...items.length > 0 ? [...tableOf(items), ""] : [],
     ...failed.length > 0 ? [...tableOfFailed(failed), ""] : [],

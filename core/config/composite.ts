@@ -9,6 +9,7 @@ import { noFields, plainSchema, type Schema, validate } from "../schema/schema.t
 import type { Sharding } from "../grid/shard.ts";
 import type { Consensus } from "../grid/parts.ts";
 import type { Timing } from "../grid/timing.ts";
+import { type OptionTable, requireOptions } from "../text/option_table.ts";
 
 /** The entry of a composite in a grid file. */
 export interface ServiceEntry<A> {
@@ -63,6 +64,13 @@ export interface ServiceOptions<A> {
   readonly expand: (entry: ServiceEntry<A>) => ServiceAgents;
 }
 
+const serviceOptions: OptionTable<ServiceOptions<unknown>> = {
+  type: true,
+  doc: true,
+  attrs: true,
+  expand: true,
+};
+
 /**
  * Makes a type of entry that stands for several agents. As the default export of a plugin, it can be used in a grid
  * file like an agent: `"thumbnails": { "type": "./pool.ts", "boxes": [...] }`.
@@ -85,8 +93,10 @@ export interface ServiceOptions<A> {
  * ```
  */
 export function defineService<A = Readonly<Record<never, never>>>(
-  { type, doc, attrs: schema, expand }: ServiceOptions<A>,
+  options: ServiceOptions<A>,
 ): Service {
+  requireOptions("define a service", options, serviceOptions);
+  const { type, doc, attrs: schema, expand } = options;
   const attrs = (schema ?? noFields) as Schema<A>;
   return Object.freeze({
     ...defineAgent({ type, doc, attrs, protocol: {}, on: {} }),

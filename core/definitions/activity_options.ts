@@ -1,9 +1,10 @@
 // Checks the options of an activity. `ActivityDeclaration` declares them, and the compiler asks for
 // a check of each one here.
 
-import type { ActivityOption } from "../contract/activity.ts";
+import type { ActivityOption, ActivityQueue } from "../contract/activity.ts";
 import { timerMsMax } from "../contract/agent.ts";
-import { fieldsOf, ownValue } from "../data/record.ts";
+import { fieldsOf, isObject, mapValues } from "../data/record.ts";
+import { type OptionTable, validateOptions } from "../text/option_table.ts";
 
 /** Returns what is wrong with an option's value, in words that begin with the option's name. */
 type OptionCheck = (value: unknown, option: string) => string | undefined;
@@ -23,16 +24,27 @@ export const activityOptionChecks: Readonly<Record<ActivityOption, OptionCheck>>
   queue: validateQueue,
 };
 
-/** Returns the first mistake in the options of one activity; undefined if all are valid. */
-export function validateActivityOptions(options: object): string | undefined {
-  for (const [option, value] of Object.entries(options)) {
-    const check = ownValue<OptionCheck>(activityOptionChecks, option);
-    if (check === undefined) {
-      const known = Object.keys(activityOptionChecks);
-      return `${option} is unknown, expected one of ${known.join(", ")}`;
-    }
-    const problem = value === undefined ? undefined : check(value, option);
-    if (problem !== undefined) return problem;
+const queueOptions: OptionTable<ActivityQueue> = {
+  by: true,
+  concurrency: true,
+};
+
+const declarationOptions = {
+  input: true,
+  output: true,
+  ...mapValues(activityOptionChecks, () => true),
+};
+
+/** Returns the first mistake in the options of the activity at `path`; undefined if all are valid. */
+export function validateActivityOptions(declared: object, path: string): string | undefined {
+  const options = fieldsOf(declared);
+  const queue = isObject(options.queue) ? options.queue : undefined;
+  const unknown = validateOptions(options, declarationOptions, path) ??
+    validateOptions(queue, queueOptions, `${path}.queue`);
+  if (unknown !== undefined) return unknown;
+  for (const [option, check] of Object.entries(activityOptionChecks)) {
+    const problem = options[option] === undefined ? undefined : check(options[option], option);
+    if (problem !== undefined) return `${path}.${problem}`;
   }
 }
 
@@ -50,12 +62,10 @@ function validatePerSecond(value: unknown): string | undefined {
 const queueConcurrencyMax = 1000;
 
 function validateQueue(queue: unknown): string | undefined {
-  const { by, concurrency = 1, ...others } = fieldsOf(queue);
+  const { by, concurrency = 1 } = fieldsOf(queue);
   if (typeof by !== "function") {
     return "queue.by is not a function; write queue: { by: (input, key) => key }";
   }
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) return `queue.${unknown} is unknown, expected by or concurrency`;
   const count = Number.isInteger(concurrency) ? Number(concurrency) : 0;
   if (concurrency === Infinity || (count >= 1 && count <= queueConcurrencyMax)) return undefined;
   return `queue.concurrency is ${concurrency}, expected a whole number from 1 to ${queueConcurrencyMax}, or Infinity`;

@@ -50,13 +50,15 @@ export type Paging = {
 export type ListOptions<Index = IndexFields> = Paging & {
   /** Only those whose index has these values; default: all. */
   readonly where?: Partial<Index> | undefined;
+  /** Whether a page may lack entities, and name them in `failed`; default false: the list fails. */
+  readonly partial?: boolean | undefined;
 };
 
 /** Some entities, in the order of their keys. */
 export type EntityList<Index = IndexFields> = {
   /** The key of each, and what `index` has returned for it. */
   readonly entities: readonly { readonly key: string; readonly index: Index }[];
-  /** The entities that are too large for a message, that the code cannot index, or that a damaged store has lost; usually undefined. */
+  /** With `partial`: the entities that are too large for a message, that the code cannot index, or that a damaged store has lost; usually undefined. */
   readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */
   readonly next?: string | undefined;
@@ -77,7 +79,7 @@ export interface Inspections {
     readonly onlyKeys?: boolean;
     /** Set if the caller can read {@linkcode Page.packed}. */
     readonly mayPack?: boolean;
-    /** The options of a program that no list has. Only the host knows whether one is a field of the index. */
+    /** Sent by clients of 0.6.0, which leave it to the host to refuse an option that is a field of the index. */
     readonly unknownOptions?: readonly string[];
   };
   /** With `by`, each value of that field is counted. */

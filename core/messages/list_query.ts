@@ -35,7 +35,8 @@ const quote = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /** What is wrong with the options of a list or a count, beginning with the option; undefined if nothing is. */
 export function validateQuery(question: AnyMessage): Invalid | undefined {
-  const { where = {}, orderBy, offset = 0, after, ask, unknownOptions = [] } = question;
+  const { where = {}, orderBy, offset = 0, after, ask, partial = false, unknownOptions = [] } =
+    question;
   const problem = validateWhere(where);
   if (problem !== undefined) return invalidAt("where", problem);
   if (orderBy !== undefined && !isOrdering(orderBy)) {
@@ -50,6 +51,7 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
   if (offset !== 0 && after !== undefined) {
     return invalidAt("offset", 'give either "offset" or "after"');
   }
+  if (typeof partial !== "boolean") return invalidAt("partial", "expected true or false");
   if (!Array.isArray(unknownOptions) || unknownOptions.some((name) => typeof name !== "string")) {
     return invalidAt("unknownOptions", "expected an array of names");
   }

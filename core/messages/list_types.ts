@@ -92,7 +92,7 @@ export type CountOptions<A = Protocol> = {
 
 /** Which entities of agent `A` are counted, and how many values are wanted. */
 export type CountByOptions<A = Protocol> = CountOptions<A> & {
-  /** How many values the result has at most, from 1 to 1,000; default 100. */
+  /** How many values the result has at most, from 1 to 1,000; default: all. */
   readonly limit?: number | undefined;
 };
 
@@ -104,6 +104,8 @@ export type PageOptions<A = Protocol, K = undefined> = Paging & CountOptions<A> 
   readonly offset?: number | undefined;
   /** A query for each entity, without the field of its key; default: none. */
   readonly ask?: { readonly type: K } & NoInfer<AskOf<A, K>>;
+  /** Whether a page may lack entities, and name them in `failed`; default false: the list fails. */
+  readonly partial?: boolean | undefined;
 };
 
 /** A page of a list with `ask`. */
@@ -114,7 +116,7 @@ export type AnsweredList<Index = IndexFields, Answer = AnyMessage> = {
     readonly index: Index;
     readonly answer: Answer;
   }[];
-  /** The entities of this page whose query has failed; undefined if all have answered. */
+  /** With `partial`: the entities of this page whose query has failed; undefined if all have answered. */
   readonly failed?: readonly FailedEntity[] | undefined;
   /** The `after` for the next page; undefined at the end. */
   readonly next?: string | undefined;

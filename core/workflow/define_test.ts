@@ -408,7 +408,7 @@ Deno.test("the JSON Schema of a signal allows its key in each part of a union", 
 Deno.test("defineWorkflow() says what is wrong with a definition", () => {
   const mistakes = {
     "run is not a generator": { async *run() {} },
-    "keepMs is unknown": { keepMs: 1 },
+    'unknown option "keepMs"': { keepMs: 1 },
     "retentionMs is -1": { retentionMs: -1 },
     "it needs the schemas": { output: undefined },
     "children.x needs the schemas": { children: { x: {} } },

@@ -44,7 +44,7 @@ export class Store {
   async page(filter: Filter, paging: Paging) {
     const where = await this.#whereOf(filter);
     const [page, total] = await Promise.all([
-      this.articles.list({ where, orderBy, ...paging, ask: { type: "getPreview" } }),
+      this.articles.list({ where, orderBy, ...paging, ask: { type: "getPreview" }, partial: true }),
       this.articles.count({ where }),
     ]);
     const previews = answersOf(page)
@@ -99,7 +99,13 @@ export class Store {
 
   async commentsOn(article: string, paging: Paging) {
     const where = { article };
-    const page = await this.comments.list({ where, orderBy, ...paging, ask: { type: "get" } });
+    const page = await this.comments.list({
+      where,
+      orderBy,
+      ...paging,
+      ask: { type: "get" },
+      partial: true,
+    });
     return answersOf(page).flatMap(({ note }) => note ?? []);
   }
 
@@ -122,7 +128,7 @@ export async function withSlug(title: string, save: (slug: string) => Promise<un
   });
 }
 
-/** An entity that cannot answer is logged, and the rest of its page is served. */
+/** In a partial page, an entity that cannot answer is logged, and the rest of its page is served. */
 function answersOf<T>(page: AnsweredList<unknown, T>) {
   for (const failure of page.failed ?? []) console.error("Cannot read an entity:", failure);
   return page.entities.map(({ answer }) => answer);

@@ -1,7 +1,7 @@
 // Runs the trials of `checkActivities`. Those with the fewest faults come first, so that a failure
 // has a short story.
 
-import { fieldsOf } from "../../core/data/record.ts";
+import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { allFaults, choices, mainFaults } from "./faults.ts";
 import type { ActivitiesSummary, ActivityFunctions } from "./options.ts";
 import { type Options, Server, textOf } from "./server.ts";
@@ -16,6 +16,7 @@ import {
   requireSound,
   requireUsable,
 } from "./verdicts.ts";
+import { validateOptions } from "../../core/text/option_table.ts";
 
 /** How many orders of concurrent calls are tried for each input. */
 const ordersMax = 120;
@@ -26,7 +27,7 @@ export async function search(
   activities: ActivityFunctions,
   given: unknown,
 ): Promise<ActivitiesSummary> {
-  const problem = validateOptions(activities, given);
+  const problem = validateCheck(activities, given);
   if (problem !== undefined) throw new TypeError(`Cannot check activities: ${problem}`);
   const options = given as Options;
   const { key = "entity-1", agent, durable } = options;
@@ -120,7 +121,7 @@ async function trySecondRuns(run: Run, all: readonly Run[], options: Options): P
   }
 }
 
-function validateOptions(activities: unknown, options: unknown): string | undefined {
+function validateCheck(activities: unknown, options: unknown): string | undefined {
   const isFunction = (value: unknown) => typeof value === "function";
   const given = fieldsOf(options);
   const inputs = fieldsOf(given.inputs);
@@ -139,12 +140,8 @@ function validateOptions(activities: unknown, options: unknown): string | undefi
     agent: ["the definition of an agent", (agent) => fieldsOf(agent).protocol !== undefined],
     faultsMax: ["a whole number from 1", (count) => Number.isInteger(count) && Number(count) >= 1],
   };
-  const unknown = Object.keys(given).find((name) => !Object.hasOwn(rules, name));
-  if (unknown !== undefined) {
-    return `unknown option ${JSON.stringify(unknown)}, expected one of ${
-      Object.keys(rules).join(", ")
-    }`;
-  }
+  const unknown = validateOptions(given, mapValues(rules, () => true));
+  if (unknown !== undefined) return unknown;
   for (const [name, [expected, fits]] of Object.entries(rules)) {
     if (given[name] === undefined && !["state", "serve", "inputs"].includes(name)) continue;
     if (!fits(given[name])) {

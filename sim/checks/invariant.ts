@@ -20,6 +20,7 @@ import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import { outsideHandlers } from "../../core/in_handlers.ts";
 import type { Finding } from "../world/failure.ts";
+import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 
 /** An agent as an invariant sees it. */
 export interface AgentView<S> {
@@ -96,6 +97,14 @@ export interface Invariant<M = unknown> {
   atEnd?(view: View, memory: M): Done;
 }
 
+const invariantOptions: OptionTable<Invariant> = {
+  doc: true,
+  memory: true,
+  always: true,
+  eventually: true,
+  atEnd: true,
+};
+
 /**
  * Makes an invariant from its definition, for a module that the "simulation" of a grid names.
  *
@@ -132,6 +141,8 @@ export function defineInvariant<M = undefined>(invariant: Invariant<M>): Invaria
 
 export function validateInvariant(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return "it is not an object";
+  const unknown = validateOptions(value, invariantOptions);
+  if (unknown !== undefined) return unknown;
   const { doc, memory, always, eventually, atEnd } = value as Partial<Invariant>;
   if (typeof doc !== "string" || doc === "") {
     return "doc is empty, expected a sentence on what must be true";

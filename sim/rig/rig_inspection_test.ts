@@ -95,3 +95,23 @@ for (const definition of [keyed, defineAgent(parts)]) {
     if (definition === keyed) assertEquals(agent.entity("a").work, []);
   });
 }
+
+Deno.test("rig.countBy() without a limit counts every value", () => {
+  const agent = rig(defineAgent({
+    type: "tag",
+    keyedBy: "name",
+    protocol: { put: z.object({ name: z.string() }), ok: z.object({}) },
+    requests: { put: "ok" },
+    durable: z.object({ name: z.string().default("") }),
+    index: ({ name }) => ({ name }),
+    on: {
+      put(_, { name }, ctx) {
+        ctx.update({ name });
+        ctx.answer({ type: "ok" });
+      },
+    },
+  }));
+  for (let at = 0; at < 1001; at++) agent.request("web", { type: "put", name: `n${at}` });
+  assertEquals(agent.countBy("name").length, 1001);
+  assertEquals(agent.countBy("name", { limit: 7 }).length, 7);
+});

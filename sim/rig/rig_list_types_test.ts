@@ -15,6 +15,7 @@ Deno.test("a rig lists and counts as a client does", () => {
     where: { tags: { in: ["deno"] } },
     orderBy: { at: "desc" },
     offset: 1,
+    partial: true,
     ask: { type: "get", viewer: "bob" },
   });
   const shown: [number, boolean][] = entities.map(({ index, answer }) => [index.at, answer.isOwn]);

@@ -1,9 +1,14 @@
 // `applyGrid`: combines the change of a running grid (admin/apply/apply.ts) with its rehearsal,
 // since boxes know nothing of the simulator. Both are imported lazily.
 
-import type { AppliedGrid, ApplyGridOptions } from "../../admin/apply/options.ts";
+import {
+  type AppliedGrid,
+  type ApplyGridOptions,
+  applyOptions,
+} from "../../admin/apply/options.ts";
 import { type LoadedGrid, loadGrid } from "../../admin/load.ts";
 import type { CodeWatch } from "./load.ts";
+import { requireGridOptions } from "../../admin/error.ts";
 
 /**
  * Changes a running grid, as `ovid apply GRID --yes` does: it compares the file with the grid that
@@ -49,6 +54,7 @@ export async function applyGrid(
     typeof grid === "string" ? await loadGrid(grid) : grid;
   const hasTwo = typeof second === "string" || "grid" in second;
   const options = hasTwo ? third : second;
+  requireGridOptions("apply a grid", options, applyOptions);
   const given = hasTwo ? await load(first) : undefined;
   return await applyLoaded(given, await load(hasTwo ? second : first), options);
 }

@@ -2,8 +2,9 @@
 // misspelt one.
 
 import { type FaultKind, faultNames } from "../../core/config/fault_kinds.ts";
-import { oneOf, perhaps, show } from "../../core/text/wording.ts";
+import { show } from "../../core/text/wording.ts";
 import { parseSeed } from "../../core/random.ts";
+import { adviceOn, type OptionTable, requireOptions } from "../../core/text/option_table.ts";
 
 /**
  * What runs can leave untested: lines of handlers that never ran, and requests that never changed
@@ -63,22 +64,19 @@ export interface Demand {
   readonly accepted: readonly string[];
 }
 
-const names: readonly (keyof SimulateOptions)[] = [
-  "runs",
-  "seed",
-  "without",
-  "shrink",
-  "signal",
-  "failOnUntested",
-  "acceptUntested",
-];
+const simulateOptions: OptionTable<SimulateOptions> = {
+  runs: true,
+  seed: true,
+  without: true,
+  shrink: true,
+  signal: true,
+  failOnUntested: true,
+  acceptUntested: true,
+};
 
 /** @throws {TypeError} for an unknown option, or a value that cannot be used. */
 export function readOptions(options: SimulateOptions): Settings {
-  if (typeof options !== "object" || options === null) {
-    refuse("options", options, "an object such as { runs: 200 }");
-  }
-  for (const name of Object.keys(options)) requireKnown("option", name, names);
+  requireOptions("simulate", options, simulateOptions);
   const { runs = 100, seed = 1, without = [], shrink = true, signal } = options;
   if (!Number.isSafeInteger(runs) || runs < 1) refuse("runs", runs, "a whole number, at least 1");
   if (typeof seed === "number" && seed > Number.MAX_SAFE_INTEGER) {
@@ -86,7 +84,7 @@ export function readOptions(options: SimulateOptions): Settings {
   }
   const kinds = without === "all" ? faultNames : without;
   if (!Array.isArray(kinds)) refuse("without", without, 'a list of faults, or "all"');
-  for (const kind of kinds) requireKnown("fault", String(kind), faultNames);
+  for (const kind of kinds) requireFault(String(kind));
   if (typeof shrink !== "boolean") refuse("shrink", shrink, "true or false");
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function") {
     refuse("signal", signal, "an AbortSignal");
@@ -118,9 +116,7 @@ function refuse(name: string, value: unknown, wanted: string): never {
   throw new TypeError(`Cannot simulate: ${name} is ${found}, expected ${wanted}`);
 }
 
-function requireKnown(what: string, name: string, known: readonly string[]): void {
-  if (known.includes(name)) return;
-  const meant = perhaps(name, known);
-  const advice = meant === undefined ? `, expected ${oneOf(known)}` : `. ${meant}`;
-  throw new TypeError(`Cannot simulate: unknown ${what} ${show(name)}${advice}`);
+function requireFault(name: string): void {
+  if (faultNames.some((known) => known === name)) return;
+  throw new TypeError(`Cannot simulate: unknown fault ${show(name)}${adviceOn(name, faultNames)}`);
 }

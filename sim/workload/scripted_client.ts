@@ -14,6 +14,7 @@ import type {
 } from "../../core/messages/client_types.ts";
 import type { CountOptions, PageOf, PageOptions, QueryOf } from "../../core/messages/list_types.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
+import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 
 /**
  * What a step yields. Only a {@linkcode ScriptedContext} makes one.
@@ -143,13 +144,18 @@ export function defineScriptedClient<A extends ScriptedAgents = ScriptedAgents>(
   return Object.freeze(definition) as unknown as ScriptedClient;
 }
 
-const parts = ["name", "agents", "clients", "run"];
+const clientOptions: OptionTable<ScriptedClient> = {
+  name: true,
+  agents: true,
+  clients: true,
+  run: true,
+};
 
 export function validateScriptedClient(value: unknown): string | undefined {
   if (!isObject(value)) return "it is not an object, expected { name, agents, *run(client) {} }";
   const { name, agents = {}, clients = [1, 1], run } = fieldsOf(value);
-  const stray = Object.keys(value).find((key) => !parts.includes(key));
-  if (stray !== undefined) return `it has the key ${show(stray)}, expected ${parts.join(", ")}`;
+  const unknown = validateOptions(value, clientOptions);
+  if (unknown !== undefined) return unknown;
   // The name gets a number appended, so "client" would clash with the generated client1 and so on.
   if (typeof name !== "string" || !/^[A-Za-z][A-Za-z_]{0,39}$/.test(name) || name === "client") {
     return `name is ${show(name)}, expected a word such as guest: up to 40 letters, and not client`;

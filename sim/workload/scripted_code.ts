@@ -24,6 +24,7 @@ import type { World } from "../world/world.ts";
 import type { ScriptedClient, ScriptedContext, ScriptedStep } from "./scripted_client.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
 import { validateRequestSize } from "../../core/data/lengths.ts";
+import { validateOptions } from "../../core/text/option_table.ts";
 
 /** What the code of a client waits for. After `ask` and `inspect` it is resumed with the reply. */
 export type Instruction =
@@ -168,7 +169,7 @@ export class ScriptedCode {
         this.#step("count", () => this.#inspect(agent, (errorOf) => countCall(options, errorOf))),
       sleep: (ms: number) => this.#step("sleep", () => this.#sleep(ms)),
       until: (check: () => unknown, options?: unknown) =>
-        this.#step("until", () => this.#until(check, fieldsOf(options).timeoutMs)),
+        this.#step("until", () => this.#until(check, options)),
     };
     // The types of answers follow from definitions that only the user's module knows.
     return Object.freeze(context) as ScriptedContext;
@@ -244,7 +245,10 @@ export class ScriptedCode {
     yield* this.#await({ kind: "sleep", ms: this.#duration("client.sleep got", ms) });
   }
 
-  *#until(check: () => unknown, timeoutMs: unknown): Steps<unknown> {
+  *#until(check: () => unknown, options: unknown): Steps<unknown> {
+    const problem = validateOptions(options, { timeoutMs: true });
+    if (problem !== undefined) this.#refuse(`client.until: ${problem}`);
+    const { timeoutMs } = fieldsOf(options);
     if (typeof check !== "function") this.#refuse("client.until needs a function, as in () => ...");
     const { world } = this.#options;
     const endsAt = world.wallNow +

@@ -11,6 +11,7 @@ import {
   type Stage,
   validateSizes,
 } from "../search/scenario.ts";
+import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 
 /** A request of a client in an exploration. */
 export interface Asked {
@@ -52,6 +53,15 @@ export interface Workload<S extends string = string> {
   play(stage: Stage<S>): Play;
 }
 
+const workloadOptions: OptionTable<Workload> = {
+  sizes: true,
+  agents: true,
+  definitions: true,
+  sometimes: true,
+  asks: true,
+  play: true,
+};
+
 /**
  * Makes a workload from its definition, for a module that the "simulation" of a grid names.
  *
@@ -81,6 +91,8 @@ export function defineWorkload<const S extends string>(workload: Workload<S>): W
 
 export function validateWorkload(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return "it is not an object";
+  const unknown = validateOptions(value, workloadOptions);
+  if (unknown !== undefined) return unknown;
   const { sizes, agents, definitions, play } = value as Partial<Workload>;
   const problem = validateSizes(sizes);
   if (problem !== undefined) return problem;

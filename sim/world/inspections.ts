@@ -31,7 +31,7 @@ export class Inspector {
 
   /** Returns a full page of entities, asking again if the host returns a short page. */
   list<Page>(options: object): Page {
-    return this.#complete("list", (errorOf) => listCall(options, errorOf, console.warn)) as Page;
+    return this.#complete("list", (errorOf) => listCall(options, errorOf)) as Page;
   }
 
   count(options: object): number {

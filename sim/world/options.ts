@@ -3,7 +3,7 @@
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { seedMax } from "../../core/random.ts";
-import { requireProbability } from "./chance.ts";
+import { type Delay, requireProbability } from "./chance.ts";
 import type { DiskOptions } from "./disk/disk.ts";
 import type { NetworkOptions } from "./network.ts";
 import type { GridStages } from "./staging.ts";
@@ -12,6 +12,7 @@ import type { StackOf } from "./thrown.ts";
 import type { OldCode } from "./upgrade.ts";
 import type { Monitor } from "../../core/definitions/monitor.ts";
 import type { Finding } from "./failure.ts";
+import { type OptionTable, requireOptions } from "../../core/text/option_table.ts";
 
 /** The options of a simulated world. */
 export interface WorldOptions {
@@ -112,8 +113,66 @@ export interface RunUntilOptions {
   readonly explain?: () => Finding;
 }
 
-/** @throws {RangeError} if an option is out of range. */
-export function requireRanges({ seed, loss = 0 }: WorldOptions): void {
+export const runUntilOptions: OptionTable<RunUntilOptions> = {
+  withinMs: true,
+  what: true,
+  explain: true,
+};
+
+const delayOptions: OptionTable<Delay> = {
+  minUs: true,
+  maxUs: true,
+  heavyTail: true,
+};
+
+const networkOptions: OptionTable<NetworkOptions> = {
+  latency: delayOptions,
+  loss: true,
+  duplicate: true,
+  reorder: true,
+  late: { ...delayOptions, share: true, type: true },
+};
+
+const diskOptions: OptionTable<DiskOptions> = {
+  sync: delayOptions,
+  tornTails: true,
+  compactBytes: true,
+  bytesPerMs: true,
+  syncs: true,
+  storeRules: true,
+};
+
+export const worldOptions: OptionTable<WorldOptions> = {
+  grid: true,
+  laterGrid: true,
+  definitions: true,
+  standIns: true,
+  old: true,
+  stages: true,
+  seed: true,
+  startedAt: true,
+  network: networkOptions,
+  waitsOnOpenLinks: true,
+  disk: diskOptions,
+  diskBytes: true,
+  ignoresRoom: true,
+  loss: true,
+  checks: true,
+  allowFaults: true,
+  holdsWork: true,
+  monitor: true,
+  transcriptLines: true,
+  sendBeforeSync: true,
+  stackOf: true,
+};
+
+/**
+ * @throws {TypeError} if an option is unknown.
+ * @throws {RangeError} if an option is out of range.
+ */
+export function requireWorldOptions(options: WorldOptions): void {
+  requireOptions("simulate", options, worldOptions);
+  const { seed, loss = 0 } = options;
   if (seed < 0n || seed > seedMax) {
     throw new RangeError(`Cannot simulate: seed is ${seed}, expected 0 to ${seedMax}`);
   }

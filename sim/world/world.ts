@@ -21,7 +21,12 @@ import { Handlers } from "./handlers.ts";
 import type { Load } from "./load.ts";
 import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
 import { Operator } from "./operator.ts";
-import { requireRanges, type RunUntilOptions, type WorldOptions } from "./options.ts";
+import {
+  requireWorldOptions,
+  type RunUntilOptions,
+  runUntilOptions,
+  type WorldOptions,
+} from "./options.ts";
 import { peerStateOf } from "./box/peer_state.ts";
 import { type BoxWakeUp, SimulatedBox } from "./box/simulated_box.ts";
 import { restartMachines } from "./simulated_machine.ts";
@@ -37,6 +42,7 @@ import {
   RunFailure,
   timedOut,
 } from "./failure.ts";
+import { requireOptions } from "../../core/text/option_table.ts";
 
 /** After more events than this at the same time, the world is taken to be stuck. */
 const eventsAtOnceMax = 1_000_000;
@@ -133,7 +139,7 @@ export class World {
    */
   constructor(options: WorldOptions) {
     const { grid, seed } = options;
-    requireRanges(options);
+    requireWorldOptions(options);
     this.seed = seed;
     restartMachines(seed);
     this.startedAt = options.startedAt ?? firstWallMs;
@@ -557,6 +563,7 @@ export class World {
    * last events.
    */
   runUntil(reached: () => boolean, options: RunUntilOptions = {}): void {
+    requireOptions("run the world", options, runUntilOptions);
     const { withinMs = 60_000 } = options;
     const endUs = this.#timeline.nowUs + toUs(withinMs);
     while (!reached()) {

@@ -149,7 +149,7 @@ export const inspectionRows: Record<string, Row> = {
     ]);
     const { entities } = await list({ offset: 2, limit: 2, ask: { type: "read" } });
     assertEquals(entities.map(({ answer }) => answer.of), [keys[2], keys[1]]);
-    const { failed } = await list({ limit: 2, ask: { type: "scribble" } });
+    const { failed } = await list({ limit: 2, ask: { type: "scribble" }, partial: true });
     assertEquals(keysOf(failed), [keys[4], keys[0]]);
     await office.ask({ type: "drop", key: keys[1] });
     const some = { ...where, last: { in: ["a", "d"] } };

@@ -139,7 +139,11 @@ export class Bank {
   }
 
   async checkList(): Promise<void> {
-    const { entities, failed = [] } = await this.client.list({ where: { parity: 1 }, limit: 100 });
+    const { entities, failed = [] } = await this.client.list({
+      where: { parity: 1 },
+      limit: 100,
+      partial: true,
+    });
     const odd = names.filter((name) => (this.cents.get(name) ?? 0) % 2 === 1);
     const keys = entities.map(({ key }) => key);
     const isDue = (name: string) => !failed.some(({ key }) => key === name);

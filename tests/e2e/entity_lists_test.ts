@@ -58,7 +58,7 @@ Deno.test("ovid entities filters, orders, asks and counts", () =>
       return running.stdout + running.stderr;
     };
     const first = await run(
-      "--where at<11 --where tags=t0 --where tags=t1 --order-by at:desc --offset 1 --limit 2 --ask get",
+      "--where at<11 --where tags=t0 --where tags=t1 --order-by at:desc --offset 1 --limit 2 --ask get --partial",
     );
     assertMatch(
       first,

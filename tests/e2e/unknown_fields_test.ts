@@ -26,7 +26,7 @@ export default defineAgent({
 const plugins: Record<string, string> = {
   lenient: plugin("lenient", "strict: false,"),
   keep: plugin("keep", 'unknownFields: "keep",'),
-  unset: plugin("unset", 'unknownFeilds: "keep",'),
+  unset: plugin("unset", ""),
   strict: plugin("strict", "", "strictObject"),
 };
 
@@ -79,17 +79,14 @@ for (const [where, place] of Object.entries(places)) {
   });
 }
 
-Deno.test("ovid check warns of a misspelt option", async () => {
+Deno.test("ovid check refuses a misspelt option", async () => {
   using workspace = new Workspace();
   const box = `127.0.0.1:${freePorts(1)[0]}`;
   const grid = writeGrid(workspace, box, { boxes: [box] });
+  Deno.writeTextFileSync(workspace.file("unset.ts"), plugin("unset", 'unknownFeilds: "keep",'));
   for (const flag of ["--sandbox-ms=60000", "--run-plugins"]) {
     const { code, stderr } = await ovid(["check", grid, flag]);
-    assertEquals(
-      [code, stderr.match(/warning: \S+/g)],
-      [0, ["warning: unset.type"]],
-      stderr,
-    );
+    assertEquals(code, 3, stderr);
     assertMatch(stderr, /unknown option "unknownFeilds".*\. Did you mean "unknownFields"\?/);
   }
 });

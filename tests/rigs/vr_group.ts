@@ -12,6 +12,7 @@ import { type VrRules, vrRules } from "../../agents/vr/rules.ts";
 import { entryAt, opNumber, type ReplicaState } from "../../agents/vr/state.ts";
 import { type PlainAgent, plainGrid } from "../../sim/world/plain_grid.ts";
 import { World, type WorldOptions } from "../../sim/world/world.ts";
+import { worldOptions } from "../../sim/world/options.ts";
 
 /** The options of a simulated group. */
 export interface GroupOptions extends Omit<WorldOptions, "grid" | "definitions"> {
@@ -93,7 +94,13 @@ export class SimulatedGroup {
       administrator,
     ];
     const grid = plainGrid(agents);
-    this.world = new World({ ...options, grid, definitions });
+    const ofWorld = Object.entries(options).filter(([name]) => Object.hasOwn(worldOptions, name));
+    this.world = new World({
+      ...Object.fromEntries(ofWorld),
+      seed: options.seed,
+      grid,
+      definitions,
+    });
     this.world.observe((event) => {
       if (event.kind === "note") {
         this.#note(event.note.agent ?? "", event.note.event, event.note.detail);

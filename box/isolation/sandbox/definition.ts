@@ -41,7 +41,7 @@ function byInSandbox(): never {
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
   const { messages, activities, indexed, stops, judged: _judged, made: _made, ...rest } = shape;
-  const { served, keyChange, keyless, unknownOptions, unsendable, ...verbatim } = rest;
+  const { served, keyChange, keyless, unsendable, ...verbatim } = rest;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
@@ -61,7 +61,6 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
     ...keyChange !== undefined && { "~keyChange": keyChange },
     ...keyless && { "~keyless": keyless },
-    ...unknownOptions && { "~unknownOptions": unknownOptions },
     ...unsendable && { "~unsendable": unsendable },
     ...stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(

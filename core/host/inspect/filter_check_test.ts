@@ -1,11 +1,10 @@
-import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { defineAgent } from "ovid";
 import { rig } from "ovid/sim";
 import { z } from "zod";
 import { a, b, c } from "../../../tests/rigs/change.ts";
 import { inGrids, onHost } from "../../../tests/property/lists/placements.ts";
 import { verySlow } from "../../../tests/rigs/slow.ts";
-import { listCall } from "../../messages/list_calls.ts";
 import { seededRandom } from "../../random.ts";
 
 const item = defineAgent({
@@ -121,23 +120,14 @@ for (const [name, [tier, place]] of Object.entries(places)) {
   });
 }
 
-Deno.test("a list refuses a field of the index outside of where", () => {
-  const agent = rig(item, { peers: ["web"] });
-  for (const put of puts) agent.request("web", put);
-  assertThrows(() => agent.list({ price: 4 }), Error, "price is a field of the index");
-  assertThrows(() => agent.list({ stock: 3 }), Error, "stock is a field of the index");
-  const options = { page: 2, name: undefined, price: 4, where: { price: 4 } };
-  assertEquals(agent.list(options).entities.map(({ key }) => key), ["oil"]);
-});
-
-Deno.test("a list warns of any other unknown option", () => {
-  const warnings = [];
-  const call = listCall({ limit: 1, sort: "name" }, Error, (text) => warnings.push(text));
-  call.next();
-  assertEquals(call.next({ items: [] }).value, { entities: [] });
-  assertEquals(warnings, [
-    'list() ignores the option "sort", expected one of where, orderBy, limit, after, offset, ask',
-  ]);
+Deno.test("a host refuses a field of the index that a client of 0.6.0 has outside of where", () => {
+  const agent = onHost(item, seededRandom(1n));
+  agent.send(puts);
+  const [field, other] = agent.send(
+    ["price", "page"].map((name) => ({ type: "ovid.list", unknownOptions: [name] })),
+  );
+  assertStringIncludes(field.why, "price is a field of the index");
+  assertEquals(other.items.length, puts.length);
 });
 
 Deno.test("a filter may ask for a placeholder that no entity has yet", () => {

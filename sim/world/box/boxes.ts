@@ -3,12 +3,17 @@
 import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import type { SimulatedBox } from "./simulated_box.ts";
+import { type OptionTable, requireOptions } from "../../../core/text/option_table.ts";
 
 /** Whether something concerns only one direction of a link; default false. */
 export interface OneWay {
   /** With true, only messages from the first box to the second are concerned. */
   readonly oneWay?: boolean;
 }
+
+const linkOptions: OptionTable<OneWay> = {
+  oneWay: true,
+};
 
 /**
  * Reads the state of one agent without looking up its box each time. Checkers read states many
@@ -79,8 +84,10 @@ export class Boxes {
     act: string,
     a: string | undefined,
     b: string | undefined,
-    { oneWay = false }: OneWay,
+    options: OneWay,
   ): [from: BoxId, to: BoxId][] {
+    requireOptions(`${act} a link`, options, linkOptions);
+    const { oneWay = false } = options;
     const froms = a === undefined ? this.#grid.boxes : [this.get(act, a).id];
     const tos = b === undefined ? this.#grid.boxes : [this.get(act, b).id];
     const links = froms.flatMap((from) => tos.map((to): [BoxId, BoxId] => [from, to]))

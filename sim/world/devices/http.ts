@@ -27,6 +27,7 @@ import {
   withReserve,
 } from "../../../core/contract/http_rules.ts";
 import type { Observer } from "../transcript.ts";
+import { type OptionTable, requireOptions } from "../../../core/text/option_table.ts";
 
 /** What the device needs from its world. */
 export interface HttpWorld {
@@ -41,6 +42,15 @@ export interface HttpWorld {
   /** Delivers an event to an agent. */
   tell(agent: string, event: DeviceEvent): void;
 }
+
+const requestOptions: OptionTable<HttpRequest> = {
+  id: true,
+  method: true,
+  path: true,
+  query: true,
+  headers: true,
+  body: true,
+};
 
 /** A request and its outcome so far. */
 export class SimulatedExchange {
@@ -135,10 +145,10 @@ export class SimulatedHttp {
   /** Makes a request. It arrives when virtual time advances. */
   request(
     agent: string,
-    { method = "GET", path, query = "", headers = {}, body = "" }: Partial<HttpRequest> & {
-      readonly path: string;
-    },
+    options: Partial<HttpRequest> & { readonly path: string },
   ): SimulatedExchange {
+    requireOptions("make a request", options, requestOptions);
+    const { method = "GET", path, query = "", headers = {}, body = "" } = options;
     const exchange = new SimulatedExchange(++this.#count);
     const port = this.#ports.get(agent);
     if (port === undefined) {

@@ -50,7 +50,7 @@ async function list(load: Load, agent: Agent, options: object) {
   let after: string | undefined;
   do {
     const page = await whenServed(() =>
-      load.client(agent).list({ ...options, limit: 50, ...after && { after } })
+      load.client(agent).list({ ...options, partial: true, limit: 50, ...after && { after } })
     );
     for (const entity of page.entities) {
       rows.push({ key: entity.key, state: Reflect.get(entity, "answer") });
