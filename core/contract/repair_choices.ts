@@ -4,8 +4,17 @@
 /** Steps by their numbers in the timeline, or by their names. */
 export type StepNames = readonly (number | string)[];
 
+/** The time by which a run decides after it has stood still: the present, or that of its latest event. */
+export type Clock = "present" | "earlier";
+
 /** The fields of `workflow.repair`, without the run's key. */
-export type RepairChoice = { readonly keep?: StepNames; readonly redo?: StepNames };
+export type RepairChoice = {
+  readonly keep?: StepNames;
+  readonly redo?: StepNames;
+  /** For the number or name of a kept step, which of the code's calls of that name it is. */
+  readonly pair?: Readonly<Record<string, number>>;
+  readonly clock?: Clock;
+};
 
 /** `error` has one line that begins with {@linkcode commandStart} for each of `choices`, in order. */
 export type RepairRefusal = { readonly error: string; readonly choices: readonly RepairChoice[] };

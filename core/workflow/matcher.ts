@@ -29,13 +29,15 @@ export interface Matching {
 export interface Request {
   readonly number: number;
   readonly command: Command;
+  /** Which of the code's calls of this name it is, counted from 1. */
+  readonly call: number;
   /** The set-aside step that it stands for; undefined if it is new. */
   readonly earlier: SetAsideStep | undefined;
   readonly isRedone: boolean;
 }
 
 /** How many changed steps of one name are compared with a new input. */
-const comparedMax = 256;
+export const comparedMax = 256;
 
 type Due = readonly [EarlierEnd, step: number];
 
@@ -52,6 +54,9 @@ export class Matcher {
   readonly #matching: Matching | undefined;
   /** The unmatched steps, under each of the keys by which a command may find them. */
   readonly #index = new Map<string, Set<SetAsideStep>>();
+  /** How many steps of each name the code has begun, and which of those each step is. */
+  readonly #callCounts = new Map<string, number>();
+  readonly #calls: number[] = [];
   readonly #ids: number[] = [];
   /** For each step, the id of the latest step of its task that is older than the repair. */
   readonly #anchors: number[] = [];
@@ -94,10 +99,14 @@ export class Matcher {
     this.#ids[number] = idOf(this.#run, number);
     this.#anchors[number] = this.#anchors[previous] ?? -1;
     if (command.kind === "sleep") this.#sleeps.add(number);
+    const name = nameOfStep(command);
+    const call = this.#calls[number] = (this.#callCounts.get(name) ?? 0) + 1;
+    this.#callCounts.set(name, call);
     if (number >= this.#run.steps.length) {
-      this.requests.set(number, { number, command, earlier: undefined, isRedone: false });
+      this.requests.set(number, { number, command, call, earlier: undefined, isRedone: false });
     }
-    return !isWait(command) && this.#match(number, command, () => this.#findEqual(command));
+    const find = () => this.#first(`${name} call ${call}`) ?? this.#findEqual(command);
+    return !isWait(command) && this.#match(number, command, find);
   }
 
   /** Like {@linkcode begin}, for a wait whose rival is known. */
@@ -138,7 +147,8 @@ export class Matcher {
       this.#matching?.restarted.has(earlier.id) === true;
     this.unmatched.delete(earlier);
     for (const key of this.#keysOf(earlier)) this.#index.get(key)?.delete(earlier);
-    this.requests.set(number, { number, command, earlier, isRedone });
+    const call = this.#calls[number] ?? 0;
+    this.requests.set(number, { number, command, call, earlier, isRedone });
     return isRedone;
   }
 
@@ -209,6 +219,7 @@ export class Matcher {
 
   #keysOf(step: SetAsideStep): string[] {
     const name = nameOfStep(step);
+    if (step.call !== undefined) return [`${name} call ${step.call}`];
     const isLoose = this.#matching?.loose.has(step.id);
     return [
       name,
@@ -220,7 +231,7 @@ export class Matcher {
 }
 
 /** How many values two inputs have in the same places. */
-function countEqual(a: unknown, b: unknown): number {
+export function countEqual(a: unknown, b: unknown): number {
   if (typeof a !== "object" || a === null) return Number(a !== undefined && a === b);
   const other = fieldsOf(b);
   return Object.entries(a).reduce((sum, [name, value]) => sum + countEqual(value, other[name]), 0);

@@ -2,12 +2,14 @@
 // here: before a repair is accepted, and again before each step that begins while the code has yet
 // to catch up.
 
+import type { Clock } from "../contract/repair_choices.ts";
 import type { Json } from "../data/data.ts";
 import { mustCancelFirst } from "./cancel_order.ts";
 import type { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { inputOf } from "./history.ts";
 import type { Matching, Request } from "./matcher.ts";
+import { findUnpaired, type Unpaired } from "./pairing.ts";
 import { cancelledSteps, isSamePath, mayFail, type Preview, preview } from "./preview.ts";
 import type { RunRecord } from "./records.ts";
 import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
@@ -16,6 +18,7 @@ import { idOf, matters, resumedHistory, wasStarted, withCancelFirst } from "./se
 /** Why an operator must name a step. */
 export type Reason =
   | "otherArguments"
+  | "unpaired"
   | "otherWait"
   | "missing"
   | "undo"
@@ -32,6 +35,9 @@ export interface Plan {
   readonly doubts: ReadonlyMap<number, Reason>;
   /** The other inputs that the code now gives those steps, where no made-up result is involved. */
   readonly newInputs?: ReadonlyMap<number, Json | undefined>;
+  readonly unpaired?: readonly Unpaired[];
+  /** Set if an operator must choose the clock first: how the code goes on by each. */
+  readonly paths?: Readonly<Record<Clock, Preview>>;
 }
 
 /** Whether an execution that has matched only equal steps may have done so wrongly, or too soon. */
@@ -44,27 +50,46 @@ export function needsPlan({ repair }: Run, execution: Execution): boolean {
 }
 
 /**
- * @param resumedAt The present, if the run's clock should move there. The clock stays if moving it
- *   would change the code's path: a signal that came in time must not count as late because the
- *   run was stuck.
+ * @param resumedAt The present, if the run's clock should move there.
+ * @param clock The operator's choice, if moving the clock would change the code's path. Only a
+ *   person can tell a signal that came in time from an offer that has expired meanwhile.
  */
-export function planRepair(workflow: Workflow, run: Run, key: string, resumedAt?: number): Plan {
+export function planRepair(
+  workflow: Workflow,
+  run: Run,
+  key: string,
+  resumedAt?: number,
+  clock?: Clock,
+): Plan {
   const unmoved = planMatching(workflow, run, key, []);
   if (resumedAt === undefined) return withDoubts(workflow, key, unmoved);
-  const resumedAfter = (steps: number) => {
-    const resumption: Resumption = ["resumed", resumedAt, { steps }];
+  const resumedAfter = (steps: number, at = resumedAt) => {
+    const resumption: Resumption = ["resumed", at, { steps }];
     const resumed = { ...run, history: resumedHistory(run, resumption) };
     return planMatching(workflow, resumed, key, [resumption]);
   };
   const { certain, unmatched, trouble } = unmoved.preview;
   const afterAll = run.steps.length + certain.length;
   const firstNew = certain.find(({ earlier, isRedone }) => earlier === undefined || isRedone);
-  const draft = resumedAfter(firstNew?.number ?? afterAll);
+  const first = firstNew?.number ?? afterAll;
+  const draft = resumedAfter(first);
   // A forced repair must not repeat a step only because the step has the old time in its arguments.
   const repeatsMore = run.repair?.isForced && draft.preview.unmatched.length > unmatched.length;
   const moved = repeatsMore ? resumedAfter(afterAll) : draft;
-  const movesClock = trouble !== undefined || isSamePath(unmoved.preview, moved.preview);
-  return withDoubts(workflow, key, movesClock ? moved : unmoved);
+  const isSame = ({ preview }: Draft) => isSamePath(unmoved.preview, preview);
+  const mayAsk = run.beginning?.format === 8;
+  // A clock that moves before the first new step may also move a deadline, and so hide its expiry.
+  const present = mayAsk && first < afterAll && isSame(moved) ? resumedAfter(first + 1) : moved;
+  if (trouble !== undefined || isSame(present)) return withDoubts(workflow, key, moved);
+  if (clock === "present") return withDoubts(workflow, key, present);
+  if (clock === "earlier" || !mayAsk) return withDoubts(workflow, key, unmoved);
+  const paths = { present: present.preview, earlier: unmoved.preview };
+  // An output that changes with each millisecond only tells the time, and decides nothing by it.
+  const tellsTime = Object.values(paths).every(({ ending }) => ending?.status === "done") &&
+    !isSamePath(moved.preview, resumedAfter(first, resumedAt + 1).preview);
+  return tellsTime
+    ? withDoubts(workflow, key, moved)
+    : { ...withDoubts(workflow, key, unmoved), paths };
 }
 
 type Draft = Omit<Plan, "doubts"> & { readonly run: Run };
@@ -213,6 +238,10 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
   if (run.repair?.isForced) return { ...plan, doubts };
   const doubt = ({ id }: SetAsideStep, reason: Reason) => doubts.getOrInsert(id, reason);
   const ifKept = previewIfKept(seen, plan.matching, (each) => preview(workflow, run, key, each));
+  const unpaired = ifKept.loose.size === 0 ? [] : findUnpaired(
+    preview(workflow, run, key, { ...plan.matching, loose: ifKept.loose }, "toEnd"),
+  );
+  for (const step of unpaired.flatMap(({ steps }) => steps)) doubt(step, "unpaired");
   const unmatched = new Set(seen.unmatched.filter(isUnnamed));
   for (const { command, earlier } of requestsOf(ifKept)) {
     if (earlier === undefined || !unmatched.has(earlier)) continue;
@@ -234,7 +263,7 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
       earlier && doubts.get(earlier.id) === "otherArguments" ? [[earlier.id, inputOf(command)]] : []
     ),
   );
-  return { ...plan, doubts, newInputs };
+  return { ...plan, doubts, newInputs, unpaired };
 }
 
 /**

@@ -1,10 +1,18 @@
 // Reads the steps that an operator names in a repair, and words the refusals that ask for names.
 
-import { commandStart, type RepairChoice, type StepNames } from "../contract/repair_choices.ts";
+import {
+  type Clock,
+  commandStart,
+  type RepairChoice,
+  type StepNames,
+} from "../contract/repair_choices.ts";
 import type { Json } from "../data/data.ts";
 import { oneOf, quote, shellLiteral, shellWord } from "../text/wording.ts";
 import type { RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
+import { inputOf } from "./history.ts";
+import { likeliestCalls, type Unpaired } from "./pairing.ts";
+import type { Preview } from "./preview.ts";
 import { repairType } from "./protocol.ts";
 import type { Plan, Reason } from "./repair_plan.ts";
 import { isWait, nameOfStep, type Run, type RunStep, type SetAsideStep } from "./run.ts";
@@ -16,6 +24,8 @@ import { valuesOf } from "./step_values.ts";
 export type Named = {
   readonly keep?: StepNames | undefined;
   readonly redo?: StepNames | undefined;
+  readonly pair?: RepairChoice["pair"] | undefined;
+  readonly clock?: Clock | undefined;
 };
 
 /** Why a repair is refused, and the choices whose commands that text shows. */
@@ -26,6 +36,7 @@ const shownMax = { steps: 20, undone: 3, valueLength: 80 };
 
 const reasons: Readonly<Record<Reason, string>> = {
   otherArguments: "the code gives it other arguments",
+  unpaired: "Ovid cannot tell which of the code's calls it is",
   otherWait: "Ovid cannot tell whether the code waits here for the same thing",
   missing: "the code may not come to it again",
   undo: "the code takes it when a new step fails, so it may be an undo that came too soon",
@@ -39,7 +50,12 @@ const shortNameOf = ({ kind, name }: RunStep): string => name || kind;
 const isRedone = (step: RunStep): boolean => (step as SetAsideStep).verdict === "redone";
 
 /** The steps that an operator has named; or why the names cannot be used. */
-export function readVerdicts(run: Run, { keep = [], redo = [] }: Named): Verdicts | string {
+export function readVerdicts(run: Run, named: Named): Verdicts | string {
+  const { redo = [], pair = {} } = named;
+  const paired = Object.entries(pair).map(([step, call]) =>
+    [/^\d+$/.test(step) ? Number(step) : step, call] as const
+  );
+  const keep = [...named.keep ?? [], ...paired.map(([step]) => step)];
   const listed = listedSteps(run);
   const byName = new Map<string, number[]>();
   listed.forEach((step, at) => {
@@ -77,7 +93,19 @@ export function readVerdicts(run: Run, { keep = [], redo = [] }: Named): Verdict
     [...steps].filter((at) => at < listed.length && !isRedone(listed[at] as RunStep)).sort((a, b) =>
       a - b
     );
-  return { keep: sorted(kept), redo: sorted(redone) };
+  // The steps of a name get consecutive calls. A number is an exception to that, so it comes last.
+  const pairs = [
+    ...new Map(
+      paired.toReversed().flatMap(([step, call]) =>
+        sorted(stepsOf([step], numbered(redo))).map((at, index) =>
+          [at, call && call + index] as const
+        )
+      ),
+    ),
+  ];
+  const [wait] = pairs.find(([at]) => isWait(listed[at] as RunStep)) ?? [];
+  if (wait !== undefined) return `${describeStep(listed, wait)} is a wait, which cannot be paired`;
+  return { keep: sorted(kept), redo: sorted(redone), ...pairs.length > 0 && { pairs } };
 }
 
 const describeStep = (listed: readonly RunStep[], at: number): string =>
@@ -100,6 +128,11 @@ export function stuckWithDoubts(run: Run, doubts: ReadonlyMap<number, Reason>): 
   return Object.assign(error, { needsRepair: true });
 }
 
+export const stuckAtClock = (): StuckError =>
+  new StuckError(
+    `The code decides by flow.wallNow, and would decide otherwise now than before the run stood still. Send the run "${repairType}" to choose`,
+  );
+
 /** A repair that is about to be refused. */
 export interface Refused {
   readonly workflow: Workflow;
@@ -110,48 +143,128 @@ export interface Refused {
   readonly redo: readonly number[];
 }
 
+type Line = string | RepairChoice;
+
 export function describeDoubts(
   refused: Refused,
-  doubts: Plan["doubts"],
-  newInputs: Plan["newInputs"],
+  { doubts, newInputs, unpaired = [] }: Plan,
 ): Refusal {
-  const { run } = refused;
-  const found = placed(run, doubts);
-  const steps = found.map(([at]) => at);
-  const withResult = found.filter(([, reason]) => reason !== "noResult").map(([at]) => at);
-  const [these, them] = steps.length === 1 ? ["this step", "it"] : ["these steps", "them"];
-  const mayBeUndo = found.some(([, reason]) => reason === "undo" || reason === "missing");
-  const listed = listedSteps(run);
-  const ids = listedIds(run);
-  const redone = new Set(refused.redo);
-  const undone = [...run.steps.keys()].filter((at) =>
-    mayBeUndo && at < (steps[0] ?? 0) && !isWait(listed[at] as RunStep) && !redone.has(at)
-  ).slice(-shownMax.undone).reverse();
+  const found = placed(refused.run, doubts);
+  const ids = listedIds(refused.run);
+  const these = found.length === 1 ? "this step" : "these steps";
+  const whyOf = (at: number, reason: Reason) =>
+    [reasons[reason], ...shownValue("now", newInputs?.get(ids[at] ?? -1))].join(", ");
   return refusalOf(refused, [
-    `name ${these} in "keep" or in "redo"`,
-    ...linesOf(
-      refused,
-      found.map((
-        [at, reason],
-      ) => [at, [reasons[reason], ...shownValue("now", newInputs?.get(ids[at] ?? -1))].join(", ")]),
-    ),
-    // These choices come first. After a refund, the others would finish the order unpaid.
-    ...undone.length === 0 ? [] : [
-      `If ${steps.length === 1 ? "it" : "one of them"} has undone an earlier step, redo both:`,
-      ...undone.flatMap((
-        at,
-      ) => [...linesOf(refused, [[at]]), choiceOf(refused, [], [at, ...steps])]),
-    ],
-    ...withResult.length === 0 ? [] : [
-      `${
-        undone.length === 0 ? "To" : "Otherwise, to"
-      } let ${them} stand, even for other arguments:`,
-      choiceOf(refused, withResult, steps.filter((at) => !withResult.includes(at))),
-    ],
-    `To run ${undone.length === 0 ? "" : "only "}${them} again if the code asks for ${them}${
-      childAdvice(listed, steps)
-    }:`,
+    `name ${these} in "keep"${unpaired.length === 0 ? "" : ', in "pair"'} or in "redo"`,
+    ...linesOf(refused, found.map(([at, reason]) => [at, whyOf(at, reason)])),
+    ...unpaired.length === 0 ? verdictChoices(refused, found) : pairChoices(refused, unpaired),
+  ]);
+}
+
+function verdictChoices(refused: Refused, found: readonly (readonly [number, Reason])[]): Line[] {
+  const listed = listedSteps(refused.run);
+  const stepsFor = (...wanted: Reason[]) =>
+    found.filter(([, reason]) => wanted.includes(reason)).map(([at]) => at);
+  const steps = found.map(([at]) => at);
+  const withoutResult = new Set(stepsFor("noResult"));
+  const withResult = steps.filter((at) => !withoutResult.has(at));
+  const them = steps.length === 1 ? "it" : "them";
+  const undos = stepsFor("undo", "missing").filter((at) => !isWait(listed[at] as RunStep));
+  const redone = new Set(refused.redo);
+  const listedToo = new Set(steps);
+  const effects = [...refused.run.steps.keys()].filter((at) =>
+    at < (undos[0] ?? 0) && !isWait(listed[at] as RunStep) && listed[at]?.end?.[0] === "done"
+  );
+  // Each undo needs a step of its own among those that run again.
+  const lacking = undos.length - effects.filter((at) => redone.has(at) || listedToo.has(at)).length;
+  const standing = effects.filter((at) => !redone.has(at) && !listedToo.has(at));
+  const undoing = lacking > 0 && standing.length > 0
+    ? undoChoices(refused, steps, standing, lacking)
+    : [];
+  const hasUndo = stepsFor("undo").length > 0;
+  // After a refund, to keep it or to redo it alone would finish the order unpaid.
+  if (hasUndo && undoing.length > 0) return undoing;
+  const toKeep = `${
+    undoing.length === 0 ? "To" : "Otherwise, to"
+  } let ${them} stand, even for other arguments:`;
+  const toRedo = `To run ${
+    undoing.length === 0 ? "" : "only "
+  }${them} again if the code asks for ${them}`;
+  return [
+    ...undoing,
+    ...withResult.length === 0 || hasUndo
+      ? []
+      : [toKeep, choiceOf(refused, withResult, [...withoutResult])],
+    `${toRedo}${childAdvice(listed, steps)}:`,
     choiceOf(refused, [], steps),
+  ];
+}
+
+/** The choices that redo `steps` together with `count` of the earlier ones, which they may have undone. */
+function undoChoices(refused: Refused, steps: number[], earlier: number[], count: number): Line[] {
+  const linesFor = (undone: number[]) => linesOf(refused, undone.map((at) => [at]));
+  const choiceFor = (
+    undone: number[],
+  ) => [...linesFor(undone), choiceOf(refused, [], [...undone, ...steps])];
+  if (count === 1) {
+    return [
+      `If ${steps.length === 1 ? "it" : "one of them"} has undone an earlier step, redo both:`,
+      ...earlier.slice(-shownMax.undone).reverse().flatMap((at) => choiceFor([at])),
+    ];
+  }
+  return earlier.length <= count
+    ? ["If they have undone these earlier steps, redo them all:", ...choiceFor(earlier)]
+    : [
+      "Redo them together with each of these earlier steps that they have undone:",
+      ...linesFor(earlier.toReversed()),
+    ];
+}
+
+/** Lists the calls that unpaired steps may stand for. It offers a command only if the inputs agree on one. */
+function pairChoices(refused: Refused, unpaired: readonly Unpaired[]): Line[] {
+  const numbers = new Map(listedIds(refused.run).map((id, at) => [id, at + 1]));
+  const calls = unpaired.flatMap(({ calls }) => calls.slice(0, shownMax.steps)).map((
+    { call, command },
+  ) =>
+    [`  call ${call} (${nameOfStep(command)})`, ...shownValue("input", inputOf(command))].join(", ")
+  );
+  const pairs = unpaired.flatMap((each) =>
+    likeliestCalls(each)?.map(({ call }, at) => [numbers.get(each.steps[at]?.id ?? -1), call]) ?? []
+  );
+  const choice = choiceOf(refused, [], []);
+  return [
+    'To let a step stand, give its call in "pair", or 0 if the code has dropped it. The code makes these calls:',
+    ...calls,
+    ...pairs.length < unpaired.flatMap(({ steps }) => steps).length ? [] : [
+      `If ${
+        pairs.slice(0, shownMax.steps).map(([step, call]) => `step ${step} is call ${call}`).join(
+          ", and ",
+        )
+      }, as the inputs suggest:`,
+      { ...choice, pair: { ...choice.pair, ...Object.fromEntries(pairs) } },
+    ],
+  ];
+}
+
+/** The refusal for a run whose code would decide otherwise by the present time. */
+export function describeClocks(refused: Refused, paths: Readonly<Record<Clock, Preview>>): Refusal {
+  const choiceFor = (clock: Clock, how: string): Line[] => {
+    const { trouble, ending, restarts, begins } = paths[clock];
+    if (trouble !== undefined) return [`Deciding ${how} would make it stuck: ${trouble.message}`];
+    const output = ending?.status === "done" ? shownValue("output", ending.output) : [];
+    const next = ending
+      ? [`ends as ${ending.status}`, ...output].join(", ")
+      : restarts
+      ? "restarts"
+      : begins.length === 0
+      ? "waits"
+      : `begins ${begins.at(-1)}`;
+    return [`To decide ${how}, so that it ${next}:`, { ...choiceOf(refused, [], []), clock }];
+  };
+  return refusalOf(refused, [
+    'its code decides by flow.wallNow, and time has passed. Choose a "clock"',
+    ...choiceFor("present", "by the present time"),
+    ...choiceFor("earlier", "as if it had not stood still"),
   ]);
 }
 
@@ -237,7 +350,12 @@ function choiceOf(
     keep: [...new Set([...named.keep?.filter(stays) ?? [], ...namesOf(listed, keep)])],
     redo: [...new Set([...named.redo ?? [], ...redone])],
   };
-  return Object.fromEntries(Object.entries(lists).filter(([, names]) => names.length > 0));
+  const { pair, clock } = named;
+  return {
+    ...Object.fromEntries(Object.entries(lists).filter(([, names]) => names.length > 0)),
+    ...pair && { pair },
+    ...clock && { clock },
+  };
 }
 
 /** A name where it means just these steps, since it also serves other runs; otherwise numbers. */

@@ -1,11 +1,12 @@
 // Carries out the plan by which a run goes on that was stuck, or has been repaired.
 
+import type { Clock } from "../contract/repair_choices.ts";
 import { decideSpared, hasWaitingCancel } from "./cancel_spares.ts";
 import { nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { needsPlan, planRepair } from "./repair_plan.ts";
-import { stuckWithDoubts } from "./repair_words.ts";
+import { stuckAtClock, stuckWithDoubts } from "./repair_words.ts";
 import { logRepeats } from "./forced_repair.ts";
 import type { Run } from "./run.ts";
 
@@ -21,13 +22,15 @@ export function executionByPlan(
   ctx: RunContext,
   known: Execution,
   movesClock: boolean,
+  clock: Clock | undefined,
 ): Execution {
   if (!movesClock && known.findTrouble() === undefined && !needsPlan(run, known)) return known;
   if (hasWaitingCancel(run)) decideSpared(workflow, run, ctx);
-  const plan = planRepair(workflow, run, ctx.key, movesClock ? nowOf(ctx) : undefined);
+  const plan = planRepair(workflow, run, ctx.key, movesClock ? nowOf(ctx) : undefined, clock);
   const { preview, doubts, records, matching } = plan;
   if (preview.trouble !== undefined) throw preview.trouble;
   if (doubts.size > 0) throw stuckWithDoubts(run, doubts);
+  if (plan.paths !== undefined) throw stuckAtClock();
   for (const record of records) ctx.append(record);
   logRepeats(run, ctx, plan);
   const execution = new Execution(workflow, run, ctx.key, { matching });

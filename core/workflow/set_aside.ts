@@ -22,6 +22,8 @@ import {
 export type Verdicts = {
   readonly keep: readonly number[];
   readonly redo: readonly number[];
+  /** Kept steps, each with the call that it stands for. Stored since format 8. */
+  readonly pairs?: readonly (readonly [step: number, call: number])[];
   /** The kept steps that the code is going to ask for. It may leave out only the other kept ones. */
   readonly expected?: readonly number[];
   readonly isForced?: true;
@@ -89,6 +91,7 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
   const keep = new Set(verdicts.keep);
   const redo = new Set(verdicts.redo);
   const expected = new Set(verdicts.expected);
+  const calls = new Map(verdicts.pairs);
   const ids = listedIds(run);
   const steps = listed.flatMap((old, number): SetAsideStep[] => {
     // A child whose start was refused never ran.
@@ -101,6 +104,10 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
     if (earlierEnd !== undefined) Object.assign(step, { end: old.end, earlierEnd });
     if (step.verdict === "redone") return [step];
     if (keep.has(number)) step.verdict = "keep";
+    // An earlier pair counted the calls of the code that ran then.
+    delete step.call;
+    const call = calls.get(number);
+    if (call !== undefined) step.call = call;
     if (expected.has(number)) step.isExpected = true;
     else if (keep.has(number) || redo.has(number)) delete step.isExpected;
     if (!redo.has(number)) return [step];
@@ -206,7 +213,7 @@ export function takeOverSetAside(repair: Repair, begun: readonly RunStep[]): rea
     if (step.isRedone && matters(earlier)) earlier.verdict = "redone";
     else gone.add(earlier);
     if (step.isRedone) return step;
-    const { verdict: _, isExpected: _isExpected, ...unnamed } = earlier;
+    const { verdict: _, isExpected: _isExpected, call: _call, ...unnamed } = earlier;
     const { begunAfter: _after, begunBefore: _before, place: _place, ...taken } = unnamed;
     return { ...step, ...taken, digest: step.digest };
   });

@@ -87,13 +87,17 @@ export class Operator {
     const redo = new Set(wrong);
     const keep = new Set<Step>();
     const numbers = (named: Set<Step>) => [...named].map(({ number }) => number);
-    for (let named = -1; named < 2 * redo.size + keep.size;) {
-      named = 2 * redo.size + keep.size;
+    const pairs = new Map<Step, number>();
+    const countNamed = () => 3 * redo.size + keep.size + pairs.size;
+    for (let named = -1; named < countNamed();) {
+      named = countNamed();
       const refusal = this.#send({
         type: "workflow.repair",
         keep: numbers(keep),
         redo: numbers(redo),
+        pair: Object.fromEntries([...pairs].map(([{ number }, call]) => [number, call])),
       });
+      if (refusal === undefined && pairs.size > 0) this.marks.add("pair");
       if (refusal === undefined) return this.#noteAccepted(keep, redo);
       const doubts = doubtsIn(refusal, steps);
       if (this.#shouldRollBack(doubts, steps)) return this.#rollBack();
@@ -102,7 +106,9 @@ export class Operator {
         for (const each of again) {
           redo.add(each);
           keep.delete(each);
+          pairs.delete(each);
         }
+        if (!redo.has(step) && isUnpaired(reason)) pairs.set(step, callOf(step, refusal));
         if (!redo.has(step)) keep.add(step);
       }
     }
@@ -123,9 +129,9 @@ export class Operator {
     if (status.startsWith("failed") || reason.includes("now needs its result")) return [step];
     if (this.options.habit === "keepsAll") return [];
     if (role === "undo" || role === "free") return steps.filter((each) => each.id === id);
-    // A kept step could stand for a new one of its name. And a renamed activity is a new step to
-    // Ovid, so she can only accept that it runs again.
-    if (this.#isGone(step) || this.#hasDouble(step, reason, steps)) return [step];
+    // A dropped step could stand for the one new call of its name. And a renamed activity is a new
+    // step to Ovid, so she can only accept that it runs again.
+    if (this.#isGone(step)) return [step];
     if (this.#isStrayWait(step, reason, steps)) return [step];
     const mayRepeat = role === "act" || (role === "child" && status.startsWith("done"));
     return mayRepeat && reason.includes("other arguments") && this.#dice.oneIn(3) ? [step] : [];
@@ -153,28 +159,6 @@ export class Operator {
       steps.some((step) => ["warn", "request", "call"].includes(step.role) && this.#isGone(step));
   }
 
-  /**
-   * Whether `keep` might give a step's result to another step. It goes to the first one of that name
-   * that has no equal, and the code may now have a new one before the one that she means. Or
-   * the code has dropped an earlier step of that name, which would be matched first.
-   */
-  #hasDouble({ id, role, name }: Step, reason: string, steps: readonly Step[]): boolean {
-    const groups = this.service.program.flat().map((part) => partsOf([[part]]));
-    const upTo = groups.slice(0, 1 + groups.findIndex((all) => all.some((each) => each.id === id)));
-    const own = upTo.flat().find((each) => each.id === id);
-    const mayDiffer = reason.includes("other arguments") || own?.note !== undefined ||
-      (own?.kind === "act" && (own.isStamped || own.isQuoted));
-    const hasGoneTwin = steps.some((step) =>
-      step.role === role && step.name === name && this.#isGone(step)
-    );
-    if (mayDiffer && hasGoneTwin) return true;
-    return own !== undefined && mayDiffer === true &&
-      upTo.flat().some((other) =>
-        other !== own && other.kind === own.kind && (other.kind !== "act" || other.name === name) &&
-        !steps.some((step) => step.id === other.id && step.role === role && step.name === name)
-      );
-  }
-
   /** She goes back where no naming says what she means, as for the answer to a dropped request. */
   #shouldRollBack(doubts: readonly (readonly [Step, string])[], steps: readonly Step[]): boolean {
     if (this.fallbacks.length === 0 || doubts.length === 0) return false;
@@ -182,7 +166,7 @@ export class Operator {
       const part = this.parts.get(step.id ?? 0);
       const isShared = part?.kind === "approval" && part.signal === sharedSignal;
       return reason.includes("might take a signal") || (isShared && this.#isGone(step)) ||
-        this.#hasDouble(step, reason, steps) || this.#isStrayWait(step, reason, steps);
+        this.#isStrayWait(step, reason, steps);
     });
     return isUnclear || (!this.#hasJustRolledBack && this.#dice.oneIn(10));
   }
@@ -214,6 +198,14 @@ export class Operator {
     if (isQuiet && lookOf(before) !== lookOf(after)) this.refusalsThatChanged.push(refusal);
     return refusal;
   }
+}
+
+const isUnpaired = (reason: string): boolean => reason.includes("which of the code's calls");
+
+/** The call in a refusal whose input has the id of a step; 0 if there is none. */
+function callOf({ id, name }: Step, refusal: string): number {
+  const line = new RegExp(`^ {2}call (\\d+) \\(\\w+ ${name}\\).*"id":${id}\\b`, "m");
+  return Number(line.exec(refusal)?.[1] ?? 0);
 }
 
 const lookOf = ({ state, timeline, work }: EntityView): string =>

@@ -11,6 +11,7 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
   assertEquals(problems, []);
   const wanted = [
     "keep",
+    "pair",
     "redo act",
     "redo child",
     "redo post",

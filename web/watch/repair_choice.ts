@@ -33,7 +33,7 @@ export function withVerdict(
   const numbersOf = (name: number | string, list: Verdict): number[] =>
     steps.filter((each) => hasName(each, name) && verdictOf(choice, each) === list)
       .map(({ number }) => number);
-  return Object.fromEntries(verdicts.flatMap((list) => {
+  const lists = Object.fromEntries(verdicts.flatMap((list) => {
     const names = new Set(
       choice[list]?.flatMap((given) => hasName(step, given) ? numbersOf(given, list) : given),
     );
@@ -41,11 +41,19 @@ export function withVerdict(
     if (list === verdict) names.add(step.number);
     return names.size === 0 ? [] : [[list, [...names]]];
   }));
+  const { keep: _keep, redo: _redo, ...others } = choice;
+  return { ...lists, ...others };
 }
 
 /** A choice in words, such as `keep charge; redo step 1, issue`. */
 export const describeChoice = (choice: RepairChoice): string =>
-  verdicts.flatMap((list) => {
-    const names = choice[list]?.map((given) => typeof given === "number" ? `step ${given}` : given);
-    return names === undefined ? [] : `${list} ${names.join(", ")}`;
-  }).join("; ");
+  [
+    ...verdicts.flatMap((list) => {
+      const names = choice[list]?.map((given) =>
+        typeof given === "number" ? `step ${given}` : given
+      );
+      return names === undefined ? [] : `${list} ${names.join(", ")}`;
+    }),
+    ...Object.entries(choice.pair ?? {}).map(([step, call]) => `step ${step} is call ${call}`),
+    ...choice.clock === undefined ? [] : [`decide by the ${choice.clock} time`],
+  ].join("; ");
