@@ -18,8 +18,8 @@ import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
-import { TaskWarnings } from "../tasks/check_tasks.ts";
 import { versionsOf } from "./plugin_reload.ts";
+import { requireRightTasks } from "../../admin/right_tasks.ts";
 
 export interface GridWatchOptions {
   /** Whether a box has failed, so that any edit is worth a restart. */
@@ -52,6 +52,7 @@ export function watchGrid(
     const { grid: before } = loaded;
     const next = await requireGrid(path, call);
     requireModules(next);
+    await requireRightTasks("run", path, next);
     loaded = next;
     edited.clear();
     const isSame = fingerprintOf(before) === fingerprintOf(next.grid);
@@ -66,7 +67,6 @@ export function watchGrid(
     );
   }
 
-  const taskWarnings = new TaskWarnings((line) => say(`ovid: ${line}`));
   return new FileWatch({
     files: () => [...sources.values()].flatMap(({ inputs }) => inputs),
     async check() {
@@ -81,7 +81,6 @@ export function watchGrid(
           say(`ovid: the grid goes on as it was: ${messageOf(error)}`)
         );
       }
-      await taskWarnings.check(loaded, sources);
     },
     lost: (reason) => say(`ovid: ${path} and its plugins are not watched any more: ${reason}`),
   });

@@ -19,7 +19,9 @@ import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
-import { TaskWarnings } from "../tasks/check_tasks.ts";
+import { checkSources } from "../../box/tasks/check_tasks.ts";
+import { describeProblem } from "../../core/config/problem.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { warnOfUnreadableEntities } from "./unreadable_entities.ts";
 
 /** A module with activities, as it was when its box started. */
@@ -118,6 +120,11 @@ export function watchPlugins(
   };
   const replaceType = async (type: string, code: Code, reload: number) => {
     const replacement = await load(type, code, reload);
+    if (isWorkflow(replacement.definition)) {
+      const problems = await checkSources(["files" in code ? code : await readSources(code.file)]);
+      const errors = problems.filter(({ severity }) => severity === "error");
+      if (errors.length > 0) throw new Error(errors.map(describeProblem).join("\n"));
+    }
     const agents = await box.replace(type, replacement);
     definitions.set(type, replacement.definition);
     if ("files" in code) {
@@ -134,12 +141,6 @@ export function watchPlugins(
     return warnOfUnreadableEntities(box, log, scan.signal);
   };
   void tryEntities();
-  // A parent checks the workflows once for all of its boxes.
-  const taskWarnings = call.has("supervised")
-    ? undefined
-    : new TaskWarnings((line) => log.warn(line));
-  const reloaded = new Map<string, Code>();
-  void taskWarnings?.check({ types }, reloaded);
   const watch = watchModules<Code>({
     modules: plugins,
     read: (file, type) =>
@@ -153,8 +154,6 @@ export function watchPlugins(
       // Only boxes with agents of this type log the reload.
       if (agents.length > 0) log.info(`reloaded ${code.file} for ${agents.join(", ")}`);
       if (agents.length > 0 && module === undefined) void tryEntities();
-      reloaded.set(code.file, code);
-      void taskWarnings?.check({ types }, reloaded);
     },
     failed(type, reason) {
       const what = watched.get(type)?.file ?? `plugin ${type}`;

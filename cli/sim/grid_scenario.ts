@@ -1,6 +1,5 @@
 // Loads the simulation of a grid file for a command, and watches for handlers that do not return.
 
-import { refused } from "../../admin/grid_file.ts";
 import type { Rewriter } from "../../box/plugins/rewriter.ts";
 import type { GridSimulation } from "../../sim/grid/scenario.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
@@ -8,8 +7,8 @@ import { readGridOptions } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import type { Call } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
-import { checkTasks } from "../tasks/check_tasks.ts";
 import { loadSimulation, readSimulatedFile, type SimulatedFile } from "../../sim/simulate/load.ts";
+import { requireRightTasks } from "../../admin/right_tasks.ts";
 
 /**
  * Makes a seed give the same run on every machine, by guarding global functions and fixing the time
@@ -37,22 +36,12 @@ export async function readSimulatedGrid(
   return file;
 }
 
-/**
- * Refuses a workflow with a missing or second `yield*`. The old code of a rehearsal is exempt,
- * since the new may mend it.
- */
-export async function requireRightTasks({ path, loaded }: SimulatedFile): Promise<void> {
-  const mistakes = (await checkTasks(loaded)).filter(({ failsCheck }) => failsCheck);
-  if (mistakes.length === 0) return;
-  throw refused("simulate", path, mistakes.map((each) => ({ ...each, severity: "error" })));
-}
-
 /** @throws {OvidError} `grid.invalid`. */
 export async function loadWatched(
   file: SimulatedFile,
   watch = new HandlerWatch(),
 ): Promise<GridSimulation> {
   const simulation = await loadSimulation(file, { watch });
-  await requireRightTasks(file);
+  await requireRightTasks("simulate", file.path, file.loaded);
   return simulation;
 }

@@ -13,7 +13,8 @@ import { encodeData } from "../../core/data/data.ts";
 import type { Show } from "../../web/viewer/play.ts";
 import { print } from "../shell/output.ts";
 import { loadSimulation } from "../../sim/simulate/load.ts";
-import { readSimulatedGrid, requireRightTasks } from "./grid_scenario.ts";
+import { readSimulatedGrid } from "./grid_scenario.ts";
+import { requireRightTasks } from "../../admin/right_tasks.ts";
 
 export const command: Command = {
   name: "play",
@@ -107,7 +108,7 @@ async function showOf(name: string, call: Call, source: ScriptImports): Promise<
   }
   const file = await readSimulatedGrid(name, call);
   const parts = await loadSimulation(file);
-  await requireRightTasks(file);
+  await requireRightTasks("simulate", file.path, file.loaded);
   const { grid, simulation, workload, model, invariants } = parts;
   const own = (path: unknown) => fromFile(findBelow(String(path), resolve(name)));
   const types = [...file.loaded.types].flatMap(([type, { file }]) =>

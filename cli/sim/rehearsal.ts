@@ -11,11 +11,12 @@ import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import { BadGridError, badValue, type Call, UsageError } from "../shell/command.ts";
-import { loadWatched, readSimulatedGrid, requireRightTasks } from "./grid_scenario.ts";
+import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
 import { printError } from "../shell/output.ts";
 import { codeOf, loadRehearsed, type SimulatedFile } from "../../sim/simulate/load.ts";
 import { oneOf } from "../../core/text/wording.ts";
 import { rehearsalOfChange } from "../../sim/rehearsal/change/rehearsal.ts";
+import { requireRightTasks } from "../../admin/right_tasks.ts";
 
 /**
  * The scenario in which the grid of `path` takes the place of a running one.
@@ -54,7 +55,7 @@ async function loadChange(
   applied: Applied,
 ): Promise<Rehearsal> {
   const [old, next] = await loadRehearsed(before, after, { watch: new HandlerWatch() });
-  await requireRightTasks(after);
+  await requireRightTasks("simulate", after.path, after.loaded);
   const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
   const notLeaving = applied.lost.find((box) => !leaving.includes(box));
   if (notLeaving !== undefined) {

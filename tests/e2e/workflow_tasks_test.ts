@@ -1,5 +1,4 @@
-// A missing `yield*` in a file that a workflow imports fails `ovid check` and `ovid sim`, and `--watch` warns of it.
-// An undo that a bug would run only gets a warning.
+// A box, `ovid check` and `ovid sim` refuse a missing `yield*`, and an undo that a bug would run.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { eventually } from "../eventually.ts";
@@ -24,7 +23,7 @@ Deno.test("check and sim name the line of a missing yield*, and its fix can be r
   const cwd = workspace.path;
   write(workspace, "old", "pause(flow);");
   write(workspace, "new", "yield* pause(flow);");
-  for (const args of [["check", "old.json"], ["sim", "old.json", "1"]]) {
+  for (const args of [["check", "old.json"], ["sim", "old.json", "1"], ["box", "old.json"]]) {
     const { code, stderr } = await ovid(args, { cwd });
     assertEquals(code, 3, stderr);
     assertStringIncludes(stderr, "old_steps.ts:3:1: ");
@@ -36,35 +35,40 @@ Deno.test("check and sim name the line of a missing yield*, and its fix can be r
   }
 });
 
-Deno.test("check warns of an undo that a bug would run, and still passes", async () => {
+Deno.test("check and a box refuse an undo that a bug would run", async () => {
   using workspace = new Workspace();
-  write(workspace, "saga", 'try { JSON.parse("1"); } catch { yield* flow.run("refund", null); }');
-  for (const flags of [[], ["--run-plugins"]]) {
-    const { code, stderr } = await ovid(["check", "saga.json", ...flags], { cwd: workspace.path });
-    assertEquals(code, 0, stderr);
-    assertStringIncludes(stderr, "saga_steps.ts:3:26: warning: this catch block takes the step");
+  write(
+    workspace,
+    "saga",
+    'try { yield* flow.sleep(flow.a.b); } catch { yield* flow.run("refund", null); }',
+  );
+  for (const args of [["check", "saga.json"], ["box", "saga.json", "127.0.0.1:5001"]]) {
+    const { code, stderr } = await ovid(args, { cwd: workspace.path });
+    assertEquals(code, 3, stderr);
+    assertStringIncludes(stderr, "saga_steps.ts:3:38: this catch block takes the step");
   }
 });
 
 for (const which of ["all boxes", "one box"]) {
-  Deno.test(`--watch of ${which} warns of a missing yield*, and a stuck run names its file after a reload`, async () => {
+  Deno.test(`--watch of ${which} refuses a missing yield*, and a stuck run names its file after a reload`, async () => {
     using workspace = new Workspace();
-    write(workspace, "flow", "pause(flow);");
+    write(workspace, "flow", "yield* pause(flow);");
     const grid = workspace.file("flow.json");
     Deno.writeTextFileSync(grid, onFreePorts(Deno.readTextFileSync(grid)));
     const box = which === "one box" ? [JSON.parse(Deno.readTextFileSync(grid)).it.box] : [];
     await using boxes = new Running(["box", grid, ...box, "--watch"]);
     const logs = (words: string) => eventually(words, () => boxes.stderr.includes(words), 60_000);
-    await logs("flow_steps.ts:3:1: warning: pause(...) makes a task that never begins");
     await logs("up, seed");
     const steps = workspace.file("flow_steps.ts");
-    const edited = "\nflow.sleep(1); null.field;";
-    Deno.writeTextFileSync(steps, Deno.readTextFileSync(steps).replace("pause(flow);", edited));
-    await logs("flow_steps.ts:4:1: warning: flow.sleep(...) makes a task that never begins");
+    const original = Deno.readTextFileSync(steps);
+    const edit = (code: string) =>
+      Deno.writeTextFileSync(steps, original.replace("yield* pause(flow);", code));
+    edit("pause(flow);");
+    await logs("flow_steps.ts:3:1: pause(...) makes a task that never begins");
+    edit("\nnull.field;");
     await logs("reloaded");
     const start = JSON.stringify({ type: "start", key: "a", input: null });
     assertEquals((await ovid(["send", grid, "it", start])).code, 0);
     await logs('"line":"flow_steps.ts:4:');
-    assertEquals(boxes.stderr.split("pause(...) makes a task").length, 2, boxes.stderr);
   });
 }

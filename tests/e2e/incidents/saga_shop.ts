@@ -21,7 +21,13 @@ export default defineWorkflow({
       ${either("unguardedBug", "receipt.total.toFixed();")}
       return yield* flow.run("issue", { seat, receipt });
     } catch (error) {
-      ${either("unguardedBug", "", "if (!(error instanceof StepFailedError)) throw error;")}
+      ${
+      either(
+        "unguardedBug",
+        "if (/declined/.test(error.message)) throw error;",
+        "if (!(error instanceof StepFailedError)) throw error;",
+      )
+    }
       yield* flow.shield(flow.run("refund", { receipt }));
       throw error;
     }

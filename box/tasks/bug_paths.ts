@@ -14,7 +14,7 @@ import {
   isMember,
   nameOf,
   type Node,
-} from "../../box/plugins/compile/syntax.ts";
+} from "../plugins/compile/syntax.ts";
 import { type Bindings, type BugValues, equalityOf, truthOf, type Value } from "./bug_values.ts";
 import { combinators, type Tasks } from "./tasks.ts";
 

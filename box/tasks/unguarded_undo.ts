@@ -3,7 +3,7 @@
 // undone.
 
 import type * as ast from "@babel/types";
-import { type Node, nodesBelow } from "../../box/plugins/compile/syntax.ts";
+import { type Node, nodesBelow } from "../plugins/compile/syntax.ts";
 import { Accidents } from "./accidents.ts";
 import { BugPaths, deadEnd, type Exits, type Rest } from "./bug_paths.ts";
 import { type Bindings, BugValues, type Value } from "./bug_values.ts";
@@ -44,10 +44,29 @@ export function findUnguardedUndo(
       const bindings = bindingsAtBug(statement, { tasks, values, accidents });
       return pathOf(new BugPaths(tasks, values))(bindings);
     }).find((step) => step !== undefined);
-  const caught = handler && firstStep((paths) => paths.through(handler.body, deadEnds));
+  const isChecked = handler && !handlesOwnErrors(tasks, statement, accidents);
+  const caught = isChecked && firstStep((paths) => paths.through(handler.body, deadEnds));
   if (handler && caught) return { keyword: "catch", block: handler, step: caught };
   const step = finalizer && firstStep((paths) => pathThroughFinally(statement, paths, accidents));
   return finalizer && step ? { keyword: "finally", block: finalizer, step } : undefined;
+}
+
+/**
+ * Whether a `catch` handles the errors of a computation, such as `JSON.parse`, for good. Its `try`
+ * block takes no step, so it was written for just those errors, and it passes none of them on.
+ */
+function handlesOwnErrors(
+  { syntax }: Tasks,
+  statement: ast.TryStatement,
+  accidents: Accidents,
+): boolean {
+  const { block, handler } = statement;
+  const ownNodes = (root: Node): Node[] =>
+    nodesBelow(root).filter((node) => syntax.functionOf(node) === syntax.functionOf(statement));
+  return !!handler && !ownNodes(block).some(({ type }) => type === "YieldExpression") &&
+    ownNodes(handler).every((node) =>
+      node.type !== "ThrowStatement" || accidents.isDeliberate(node.argument)
+    );
 }
 
 /**

@@ -198,7 +198,7 @@ Deno.test("taskProblems() accepts a finally that skips its step after a bug", ()
 });
 
 Deno.test("taskProblems() warns only if the try block may throw by accident", () => {
-  const undoing = (body: string): string => `try { ${body} } catch { UNDO; }`;
+  const undoing = (body: string): string => `try { ${body} } catch (e) { UNDO; throw e; }`;
   const safe = [
     "yield* flow.run('ship', null);",
     "const id = yield* flow.run('ship', { x, key: flow.key, id: x?.id }); return `sent ${id}`;",
@@ -232,6 +232,13 @@ Deno.test("taskProblems() warns only if the try block may throw by accident", ()
   );
 });
 
+Deno.test("taskProblems() lets a catch handle the error of a computation", () => {
+  const parsing = (body: string): string => `try { x = JSON.parse(x); } catch (e) { ${body} }`;
+  const handling = ["UNDO;", "UNDO; return 1;", "UNDO; throw new NonRetryableError('no');"];
+  assertEquals(refused(handling.map(parsing)), []);
+  assertEquals(missed("catch", [parsing("UNDO; throw e;")]), []);
+});
+
 Deno.test("taskProblems() takes a plain Error for a bug unless recover is false", () => {
   const bodies = [
     "try { yield* pause(flow); throw new Error('no'); } catch { UNDO; }",
@@ -242,14 +249,14 @@ Deno.test("taskProblems() takes a plain Error for a bug unless recover is false"
   assertEquals(missed("catch", [inCatch("UNDO;")], false), []);
 });
 
-Deno.test("taskProblems() gives advice that ends the warning, and does not fail the check", () => {
+Deno.test("taskProblems() gives advice that ends the error", () => {
   const [caught] = problemsOf(inCatch("UNDO;"));
   const [cleanup] = problemsOf("TRY finally { UNDO; }");
   assert(caught !== undefined && cleanup !== undefined);
-  assertEquals([caught.failsCheck, cleanup.failsCheck], [undefined, undefined]);
+  assertEquals([caught.severity, cleanup.severity], ["error", "error"]);
   assertEquals(
     describeProblem(caught).split(". Begin")[0],
-    "main.ts:5:40: warning: this catch block takes the step at main.ts:5 even after a bug, such as a TypeError. " +
+    "main.ts:5:40: this catch block takes the step at main.ts:5 even after a bug, such as a TypeError. " +
       "Fixing the bug cannot take that step back, so the run may finish with its work undone",
   );
   const quoted = ({ hint = "" }: Problem): string[] =>

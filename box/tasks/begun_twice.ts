@@ -1,7 +1,7 @@
 // Finds a task that is begun twice. Conditions are not evaluated, so two uses that may exclude each
 // other pass.
 
-import { isCall, isCast, isFunction, type Node } from "../../box/plugins/compile/syntax.ts";
+import { isCall, isCast, isFunction, type Node } from "../plugins/compile/syntax.ts";
 import type { Syntax, Variable } from "./syntax.ts";
 import { combinators, type Tasks } from "./tasks.ts";
 

@@ -9,7 +9,7 @@ import {
   isMember,
   nameOf,
   type Node,
-} from "../../box/plugins/compile/syntax.ts";
+} from "../plugins/compile/syntax.ts";
 import { combinators, type TaskKind, type Tasks } from "./tasks.ts";
 
 /** A task, or an array or object that holds tasks. */

@@ -133,7 +133,7 @@ Deno.test("taskProblems() accepts right programs", () => {
 
 Deno.test("taskProblems() gives the place and advice, and only warns of a file that it cannot parse", () => {
   assertEquals(problemsOf("  all.pay(flow);").map(describeProblem), [
-    "main.ts:4:3: warning: all.pay(...) makes a task that never begins. Write yield* before it",
+    "main.ts:4:3: all.pay(...) makes a task that never begins. Write yield* before it",
   ]);
   assertEquals(problemsOf("((").map(({ found, failsCheck }) => [found, failsCheck]), [
     ["was not checked for a missing yield*", undefined],

@@ -8,7 +8,7 @@ import {
   isFunction,
   type Node,
   parseScript,
-} from "../../box/plugins/compile/syntax.ts";
+} from "../plugins/compile/syntax.ts";
 
 /** Reads the user's modules, and resolves their imports. */
 export interface Modules {

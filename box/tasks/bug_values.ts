@@ -13,7 +13,7 @@ import {
   nameOf,
   type Node,
   nodesBelow,
-} from "../../box/plugins/compile/syntax.ts";
+} from "../plugins/compile/syntax.ts";
 import type { Variable } from "./syntax.ts";
 import type { Tasks } from "./tasks.ts";
 

@@ -10,7 +10,7 @@ import {
   isMember,
   nameOf,
   type Node,
-} from "../../box/plugins/compile/syntax.ts";
+} from "../plugins/compile/syntax.ts";
 import { arrayExtendedBy } from "./origins.ts";
 import type { Tasks } from "./tasks.ts";
 

@@ -1,0 +1,37 @@
+// Checks the source of a grid's workflows before they run. A run cannot notice a task that never
+// begins, nor that a bug has led it into a `catch`, until a further step has had its effect. Only a
+// grid with a workflow loads the parser.
+
+import { relative } from "@std/path";
+import type { Problem } from "../../core/config/problem.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import { printable } from "../../core/text/escape.ts";
+import { isScript } from "../plugins/own_files.ts";
+import { readSources, type Sources } from "../plugins/sources.ts";
+import type { Loaded } from "../start/loader.ts";
+
+/**
+ * Finds the tasks that never begin, are begun twice or run after a bug, in the workflows and the
+ * user's files that they import.
+ */
+export async function checkTasks({ types }: Pick<Loaded, "types">): Promise<Problem[]> {
+  const workflows = [...types.values()].flatMap(({ file, definition, plugin }) =>
+    file !== undefined && isWorkflow(definition) ? [plugin?.sources ?? readSources(file)] : []
+  );
+  return await checkSources(await Promise.all(workflows));
+}
+
+/** Like {@linkcode checkTasks}, for the texts of workflows. */
+export async function checkSources(workflows: readonly Sources[]): Promise<Problem[]> {
+  if (workflows.length === 0) return [];
+  const { taskProblems } = await import("./task_problems.ts");
+  const own = new Map(workflows.flatMap((each) => [...each.files]));
+  const resolve = (specifier: string, importer: string): string | undefined => {
+    const file = own.get(importer)?.imports.get(specifier) ?? "";
+    // The workflow has loaded, so an import that is missing names only types.
+    return own.has(file) && isScript(file) ? file : undefined;
+  };
+  const read = (file: string): string => own.get(file)?.text ?? Deno.readTextFileSync(file);
+  return taskProblems(workflows.map(({ file }) => file), { read, resolve })
+    .map((problem) => ({ ...problem, file: printable(relative(Deno.cwd(), problem.file)) }));
+}
