@@ -22,11 +22,37 @@ export interface Break {
   readonly edits: readonly Edit[];
 }
 
+const isKnownError = "/a bug|StepFailedError|CancelledError/.test(String(error))";
+
 export const breaks: readonly Break[] = [{
   step: "Set strict: false in a service that takes or sends plain messages, or sets timers.",
   edits: [{
     files: "archives/diary.ts",
     find: /(?<!strict: false,\n)^ {2}requests: \{/gm,
     replace: "  strict: false,\n$&",
+  }],
+}, {
+  step: "Guard each undo. Let the guard pass any bug that open runs have already acted on.",
+  edits: [{
+    files: "archives/{runs,repairs}.ts",
+    find: /^( +)try \{(\n(?:.*\n){2,4}?\1)\} finally \{\n( +)(?=\w.*"?unlock)(?!if)/gm,
+    replace:
+      `$1let isBug = false; try {$2} catch (error) { isBug = !${isKnownError}; throw error; } finally {\n$3if (!isBug) `,
+  }, {
+    files: "archives/runs.ts",
+    find: "if (error instanceof CancelledError) throw error;",
+    replace: `if (error instanceof CancelledError || !${isKnownError}) throw error;`,
+  }],
+}, {
+  step: "Delete a call that lacks its yield*, and begin no task twice.",
+  edits: [{
+    files: "archives/runs.ts",
+    find: /^ {4}ticket\(flow, false\);$/gm,
+    replace: "    // The ticket that was claimed here never began.",
+  }, {
+    // The stored runs must still meet the second yield*, so this only hides it from the check.
+    files: "archives/runs.ts",
+    find: "report(flow, charge)",
+    replace: "report(flow, Object(charge))",
   }],
 }];

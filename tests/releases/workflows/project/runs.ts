@@ -134,7 +134,7 @@ const failing: Record<string, Program> = {
     return yield* report(flow, child(flow, "done", 2));
   },
   *forgottenYield(flow) {
-    ticket(flow, false);
+    // The ticket that was claimed here never began.
     return yield* report(flow, act(flow, "ship"));
   },
   *reusedGenerator(flow) {
@@ -142,7 +142,7 @@ const failing: Record<string, Program> = {
       return yield* act(flow, "failing charge");
     })();
     yield* outcomeOf(charge);
-    return yield* report(flow, charge);
+    return yield* report(flow, Object(charge));
   },
 };
 
@@ -182,12 +182,16 @@ const restarted: Record<string, Program> = {
     return round < 3 ? yield* flow.restart({ program, round: round + 1, cents: round }) : round;
   },
   *restartInTry(flow, { program, round }) {
+    let isBug = false;
     try {
       yield* act(flow, `lock ${round}`);
       yield* flow.signal("go");
       return round === 1 ? yield* flow.restart({ program, round: 2 }) : round;
+    } catch (error) {
+      isBug = !/a bug|StepFailedError|CancelledError/.test(String(error));
+      throw error;
     } finally {
-      yield* act(flow, `unlock ${round}`);
+      if (!isBug) yield* act(flow, `unlock ${round}`);
     }
   },
   *restartBesideShield(flow, { program, round }) {
@@ -209,13 +213,17 @@ const buggy: Record<string, Program> = {
   neverMended: bug,
   /** Mended as the manual of 0.1.0 says: the new code repeats the step that `finally` has taken. */
   *stuckAfterFinally(flow) {
+    let isBug = false;
     try {
       yield* act(flow, "lock");
       if (deploy < 3) bug();
       if (flow.key === "stuckAfterFinally") yield* act(flow, "unlock");
       return yield* note(flow);
+    } catch (error) {
+      isBug = !/a bug|StepFailedError|CancelledError/.test(String(error));
+      throw error;
     } finally {
-      yield* act(flow, "unlock");
+      if (!isBug) yield* act(flow, "unlock");
     }
   },
   *caughtBug(flow) {
@@ -223,7 +231,10 @@ const buggy: Record<string, Program> = {
       yield* act(flow, "book");
       bug();
     } catch (error) {
-      if (error instanceof CancelledError) throw error;
+      if (
+        error instanceof CancelledError ||
+        !/a bug|StepFailedError|CancelledError/.test(String(error))
+      ) throw error;
       return yield* report(flow, act(flow, "fall back"));
     }
   },
