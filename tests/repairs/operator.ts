@@ -165,7 +165,10 @@ export class Operator {
     const isUnclear = doubts.some(([step, reason]) => {
       const part = this.parts.get(step.id ?? 0);
       const isShared = part?.kind === "approval" && part.signal === sharedSignal;
-      return reason.includes("might take a signal") || (isShared && this.#isGone(step)) ||
+      // A wait that followed a dropped step would follow the call that takes its place.
+      const isReplaced = reason.includes("other arguments");
+      return reason.includes("might take a signal") ||
+        ((isShared || isReplaced) && this.#isGone(step)) ||
         this.#isStrayWait(step, reason, steps);
     });
     return isUnclear || (!this.#hasJustRolledBack && this.#dice.oneIn(10));
