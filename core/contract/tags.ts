@@ -63,6 +63,10 @@ export type TagOptions = {
   readonly identity?: string;
   /** Set if the message has an `id` only in case its receiver declares no such request. */
   readonly addedId?: true;
+  /** For a durable question that keeps its order: a digest of the key of the entity that asks. */
+  readonly asker?: string;
+  /** Set if that entity may have given up an earlier question, whose late copy must be refused. */
+  readonly isFence?: true;
 };
 
 export const isCount = (value: unknown): boolean =>
@@ -76,8 +80,9 @@ export function isRequestTag(value: unknown): value is RequestTag {
   if (!Array.isArray(value) || !isCount(value[0]) || !isCount(value[1])) return false;
   if (!isCount(value[2]) || value[2] >= value[0]) return false;
   if (value[3] === undefined) return true;
-  const { key, session, identity, shard = 0 } = fieldsOf(value[3]);
-  return value[3] !== null && isName(key) && isName(session) && isName(identity) && isCount(shard);
+  const { key, session, identity, asker, shard = 0 } = fieldsOf(value[3]);
+  return value[3] !== null && isName(key) && isName(session) && isName(identity) &&
+    isName(asker) && isCount(shard);
 }
 
 /** The tag of a message; undefined if it has none that is valid. */

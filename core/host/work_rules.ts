@@ -11,7 +11,18 @@ import type { Work } from "./records/ledger.ts";
  */
 export const resultNote = "activity.result";
 
+/** The event by which such a host tells it that a durable question takes effect. */
+export const questionNote = "question.served";
+
+/** Whether an event is meant only for the simulator's checks. */
+export const isCheckNote = (event: string): boolean =>
+  event === resultNote || event === questionNote;
+
 export const workRules = {
+  /** Whether a durable question waits for the receipt of the one before it. */
+  awaitsReceipt: (): boolean => true,
+  /** Whether a question that was given up may have a higher number than those acknowledged. */
+  needsFence: (abandonedUpTo: number, acked: number): boolean => abandonedUpTo > acked,
   /**
    * Whether cancelling work calls its handler with a cancellation: only if the handler has not had
    * a result already.

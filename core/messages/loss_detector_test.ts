@@ -19,8 +19,8 @@ function burstOf(count, options, requests = {}) {
     asks: { ping: "pong" },
     on: {
       go(_state, _message, ctx) {
-        // A rig has no definitions of its peers.
-        ctx.declaredBy = () => ({ requests });
+        // A rig has no definitions of its peers. Each question goes to another entity.
+        ctx.declaredBy = () => ({ requests, on: { ping() {} }, keyedBy: "id" });
         for (let n = 0; n < fewQuestions + count; n++) ctx.askTo("peer", { type: "ping" }, options);
       },
     },

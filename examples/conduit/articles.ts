@@ -56,7 +56,6 @@ export default defineAgent({
       ctx.delete();
       ctx.answer({ type: "ok" });
     },
-    // Durable questions may overtake each other, and a sum is the same in any order.
     addFavorites({ durable }, { by }, ctx) {
       if (durable.post) ctx.update({ favoritesCount: durable.favoritesCount + by });
       ctx.answer({ type: "ok" });

@@ -17,7 +17,7 @@ export default defineAgent({
   durable: z.object({ name: name.optional(), isRenaming: z.boolean().default(false) }),
   on: {
     rename({ durable }, { name }, ctx) {
-      // Questions may overtake each other, so a late release could undo the next claim.
+      // The old name is released only after an answer, which could undo a claim made meanwhile.
       if (durable.isRenaming) return ctx.answer({ type: "renamed", outcome: "busy" });
       ctx.update({ isRenaming: true });
       ctx.ask("names", { type: "claim", name, owner: ctx.key });

@@ -16,7 +16,7 @@ import {
 import { assert } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { Host } from "../../core/host/host.ts";
-import { resultNote } from "../../core/host/work_rules.ts";
+import { isCheckNote } from "../../core/host/work_rules.ts";
 import { dueTimer, workTimer } from "../../core/host/work/work.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
@@ -339,7 +339,7 @@ class Run {
       appends,
       sends: batches.flatMap((batch) => batch.sends),
       outputs: batches.flatMap((batch) => batch.outputs),
-      notes: batches.flatMap((batch) => batch.notes).filter(({ event }) => event !== resultNote),
+      notes: batches.flatMap((batch) => batch.notes).filter(({ event }) => !isCheckNote(event)),
       faults: batches.flatMap(faultsIn),
       hasDrawn: this.#draws > 0,
     };

@@ -18,6 +18,7 @@ import type { StandIns } from "../world/devices/stand_in.ts";
 import { LateRounds } from "../workload/late_rounds.ts";
 import { ListWatch } from "../checks/list_watch.ts";
 import { PendingWatch } from "../workload/pending.ts";
+import { requireQuestionOrder } from "../checks/question_order.ts";
 import { requireUsableResults, ResultWatch } from "../checks/result_watch.ts";
 import { RevivalWatch } from "../checks/revivals.ts";
 import { checkQueues, type Runner } from "../checks/work_checks.ts";
@@ -90,6 +91,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     Object.keys(activities).filter((name) => activities[name]?.perSecond !== undefined)
   );
   requireUsableResults(stage);
+  requireQuestionOrder(stage);
   if (own.some(([, { activities = {} }]) => Object.values(activities).some(({ queue }) => queue))) {
     stage.world.observe((event) => {
       if (event.kind === "note" && event.note.event === "activity.acts") {

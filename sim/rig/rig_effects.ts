@@ -8,7 +8,7 @@ import type { HttpOutput, ProcessOutput } from "../../core/contract/devices.ts";
 import type { Batch, Note } from "../../core/messages/envelope.ts";
 import type { Published } from "../../core/host/subscriber_table.ts";
 import { isLedgerRecord } from "../../core/host/records/ledger.ts";
-import { resultNote } from "../../core/host/work_rules.ts";
+import { isCheckNote } from "../../core/host/work_rules.ts";
 
 /** A message that left the agent. */
 export interface Sent {
@@ -85,6 +85,6 @@ export function addEffects(effects: Effects, { outputs, appends, notes }: Batch)
       console.warn(
         `${note.agent} ${note.event} ${JSON.stringify(note.detail)}: ${unstoredMeaning}`,
       );
-    } else if (note.event !== resultNote) effects.notes.push(note);
+    } else if (!isCheckNote(note.event)) effects.notes.push(note);
   }
 }

@@ -54,6 +54,12 @@ export class Operator {
    * @internal
    */
   onResult: (box: BoxId, note: Note) => void = () => {};
+  /**
+   * Is told of each durable question that takes effect.
+   *
+   * @internal
+   */
+  onQuestion: (note: Note) => void = () => {};
   readonly #world: OperatedWorld;
   readonly #visit: (box: BoxId, envelope: Envelope) => void;
   readonly #open = new Map<unknown, (answer: AnyMessage) => void>();

@@ -147,8 +147,11 @@ export class Sandboxes implements Elsewhere {
     const takes = Object.fromEntries(
       Array.from(definitions, ([type, { on }]) => [type, Object.keys(on)]),
     );
-    const requests = Object.fromEntries(
-      Array.from(definitions, ([type, definition]) => [type, { ...definition.requests }]),
+    const receivers = Object.fromEntries(
+      Array.from(definitions, ([type, { requests = {}, queries = {}, keyedBy }]) => [
+        type,
+        { requests, queries, ...keyedBy !== undefined && { keyedBy } },
+      ]),
     );
     // The box's own seed would reveal the random numbers of all other agents.
     const own = String(deriveSeed(seed, `sandbox ${agent}`));
@@ -162,7 +165,7 @@ export class Sandboxes implements Elsewhere {
         omittedRoutes: omittedRoutesOf(this.#options.grid, agent),
         others,
         takes,
-        requests,
+        receivers,
         loss,
         holdsWork,
         seed: own,

@@ -55,7 +55,10 @@ const rotated = ["keys", "sessions"] as const;
 
 type Refusal = readonly [code: string, why: string];
 
-const tooOld: Refusal = ["tooOld", "the request is too old to tell whether it has taken effect"];
+export const tooOld: Refusal = [
+  "tooOld",
+  "the request is too old to tell whether it has taken effect",
+];
 
 /**
  * Returns the agent's wall-clock time if the caller's timestamp `at` roughly agrees; otherwise

@@ -174,10 +174,12 @@ export class StoredLedger {
     return keys.map(textOfRowKey);
   }
 
-  /** The ids of the work of an entity. */
-  workIdsOf(key: string): IteratorObject<string, void> {
+  /** The ids of the work of an entity, or only those that begin with `start`. */
+  workIdsOf(key: string, start = ""): IteratorObject<string, void> {
     const prefix = ownedPrefix + entityOrderOf(key, "");
-    const keys = this.#queues.size === 0 ? [].values() : keysIn(this.#rows, "queue", prefix);
+    const keys = this.#queues.size === 0
+      ? [].values()
+      : keysIn(this.#rows, "queue", prefix + rowKeyOf(start));
     return keys.map((each) => textOfRowKey(each.slice(prefix.length)));
   }
 

@@ -21,7 +21,7 @@ import { discarding } from "../../../core/host/records/discard.ts";
 import { Host, type HostOptions } from "../../../core/host/host.ts";
 import { type StoreLimits, type StoreRules, storeRules } from "../../../core/host/store/rules.ts";
 import type { PeerState } from "../../../core/host/peer_state.ts";
-import { resultNote } from "../../../core/host/work_rules.ts";
+import { questionNote, resultNote } from "../../../core/host/work_rules.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../../core/random.ts";
 import type { Program } from "../definitions.ts";
@@ -569,6 +569,8 @@ export class SimulatedBox {
       note: (note) =>
         note.event === resultNote
           ? operator.onResult(this.id, note)
+          : note.event === questionNote
+          ? operator.onQuestion(note)
           : this.#emitEvent({ kind: "note", note }),
       fault: (fault) => {
         this.#emitEvent({ kind: "fault", fault });
