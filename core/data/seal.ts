@@ -6,7 +6,7 @@ import { isObject } from "./record.ts";
 import { Watch } from "./watch.ts";
 
 /**
- * Arrays of these lengths are watched. V8 searches a frozen array several times more slowly, which costs about 40 ns
+ * Arrays of these lengths are watched. V8 searches a frozen array several times more slowly, which costs about 25 ns
  * for each element, whereas a comparison costs about 1 ns.
  */
 const watchedLengths = { least: 33, most: 50_000 };

@@ -1,7 +1,7 @@
 // Notices changes in place, by comparing objects with a list of what they held. Unlike freezing, this also works for
 // bytes, and for sloppy-mode code, whose writes to a frozen object are ignored without an error.
 //
-// Each step runs these loops, so they treat plain objects and arrays without a call.
+// Each step runs these loops, so they treat plain objects and arrays in line.
 
 import type { Fields } from "./data.ts";
 
@@ -74,7 +74,7 @@ export class Watch {
         const { length } = object;
         isSame = length === end - next - 1 &&
           slots[end - 1] === (length > namedLengthMax ? 0 : Object.values(object).length);
-        for (let at = 0; isSame && at < length; at++) isSame = Object.is(object[at], slots[next++]);
+        isSame &&= isAt(object, slots, next);
       } else if (object.constructor === Object) {
         for (const name in object) {
           isSame &&= name === slots[next] && Object.is((object as Fields)[name], slots[next + 1]);
@@ -121,7 +121,15 @@ function hasContent(object: object, slots: unknown[], start: number, end: number
   const content: unknown[] = [];
   listContent(object, content);
   return content.length === end - start &&
-    content.every((part, at) => Object.is(part, slots[start + at]));
+    isAt(content, slots, start);
+}
+
+function isAt(parts: readonly unknown[], slots: readonly unknown[], start: number): boolean {
+  for (let at = 0; at < parts.length; at++) {
+    // The operator is faster, but fails for NaN.
+    if (parts[at] !== slots[start + at] && !Object.is(parts[at], slots[start + at])) return false;
+  }
+  return true;
 }
 
 function hasBytes(bytes: Uint8Array, before: Uint8Array): boolean {
