@@ -51,6 +51,19 @@ Deno.test("a handler that catches the error of an invalid answer can answer agai
   assertEquals([...ask("go"), ...ask("go")].map(({ n }) => n), [7, 7]);
 });
 
+Deno.test("an invalid answer to a plain message with an id fails its step", () => {
+  const agent = new Stepper(defineAgent({
+    type: "it",
+    protocol: { go: z.object({ id: z.int(), n: z.any() }), done: counted.extend({ id: z.int() }) },
+    on: { go: (_state, { n }, ctx) => ctx.answer({ type: "done", n }) },
+  }));
+  agent.options = { checks: false };
+  agent.restart();
+  const answers = [7, "7"].flatMap((n) => agent.deliver("ann", { type: "go", id: 1, n }));
+  assertEquals(answers.filter(({ type }) => type === "done").map(({ n }) => n), [7]);
+  assertMatch(agent.errors.join(), /Cannot send done: the protocol of it refuses it/);
+});
+
 Deno.test("an alarm for a duration or a time in seconds fails its step, unless the clock is there", () => {
   const whyAt = (at: number, wallNow = 1_800_000_000_000) => {
     const { agent, ask } = hosted(z.object({}), (ctx) => {
