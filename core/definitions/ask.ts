@@ -75,8 +75,15 @@ interface Served {
   readonly key?: string | undefined;
   readonly caller?: unknown;
   readonly isQuery?: boolean | undefined;
+  isDetached?: boolean | undefined;
   isExcused?: true;
   questions?: Set<number>;
+}
+
+/** The scope of the handler that runs. */
+interface Serving extends Served {
+  readonly claims?: { readonly undoes: (() => void)[] };
+  askedForEntity?: number[];
 }
 
 interface Questions extends Session<Map<number, Question>> {
@@ -95,7 +102,7 @@ interface AskingContext {
   readonly tracing: TraceContext;
   asked: number | undefined;
   completed: string | number | undefined;
-  scope: Served & { readonly claims?: { readonly undoes: (() => void)[] } } | undefined;
+  scope: Serving | undefined;
   /** Lets the handler that runs serve another agent. */
   open(from: AgentId): void;
   random(): number;
@@ -166,6 +173,8 @@ export function ask(
     retryMs,
     sent: 0,
   };
+  if (question.scope && scope?.isDetached) question.scope.isDetached = true;
+  if (scope?.key !== undefined) (scope.askedForEntity ??= []).push(id);
   if (question.scope && scope?.caller !== undefined) {
     question.scope.questions = (scope.questions ??= new Set()).add(id);
   }
@@ -244,10 +253,21 @@ function close({ open, losses }: Questions, id: number, ctx: AskingContext): voi
   ctx.disarmTimer(timeout, String(id));
 }
 
-/** Ends the open questions of an entity, and tells no handler. */
+/** Ends the open questions of an entity, and tells no handler. A step of detached work ends only detached ones. */
 export function forgetQuestions(state: object, key: string, ctx: AskingContext): void {
   for (const [id, { scope }] of openQuestionsOf(state) ?? []) {
-    if (scope?.key === key) close(questionsOf(state), id, ctx);
+    const isOwn = scope?.key === key && (scope.isDetached || !ctx.scope?.isDetached);
+    if (isOwn) close(questionsOf(state), id, ctx);
+  }
+}
+
+/** Detaches the questions of earlier steps from the entity that this step deletes: see ../host/work/deletion.ts. */
+export function detachQuestions(state: object, { key, claims, askedForEntity }: Serving): void {
+  const own = new Set(askedForEntity);
+  for (const [id, { scope }] of openQuestionsOf(state) ?? []) {
+    if (scope === undefined || scope.key !== key || scope.isDetached || own.has(id)) continue;
+    scope.isDetached = true;
+    claims?.undoes.push(() => delete scope.isDetached);
   }
 }
 

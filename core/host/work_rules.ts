@@ -28,6 +28,8 @@ export const workRules = {
    * a result already.
    */
   tellsCancelled: (hadResult: boolean): boolean => !hadResult,
+  /** Whether work has lost its entity to a deletion: see work/deletion.ts. */
+  isDetached: (work: Work): boolean => (work.isDetached ?? work.isErasable) === true,
   /** Whether the result of an activity is stored when its handler throws. */
   keepsResult: (): boolean => true,
   /**

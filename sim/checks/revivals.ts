@@ -1,6 +1,6 @@
-// Notes each result, answer or alarm whose handler stores a deleted entity again. Such a handler
-// gets an initial state, which its author seldom intends. It may be intended, though, so no run
-// fails for it.
+// Notes each handler of a deleting step's own work that stores the deleted entity again. Such a
+// handler gets an initial state, which its author seldom intends. It may be intended, though, so no
+// run fails for it.
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";

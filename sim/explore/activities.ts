@@ -72,15 +72,17 @@ export function portsIn(
   grid: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,
   boxes: readonly BoxState[],
-): (agent: string, key: string | undefined) => AttemptPorts {
-  return (agent, key) => {
+): (agent: string, start: ActivityStart) => AttemptPorts {
+  return (agent, { id, key }) => {
     const entry = grid.agents.get(agentId(agent));
     const definition = entry && definitions.get(entry.type);
     const read = () => {
       const state = entry &&
         boxes.find(({ box }) => box === entry.box)?.agents.get(entry.id)?.state;
       if (!entry || !definition || !state) return { error: "its box is down" };
-      return { state: encodeState({ definition, attrs: attrsOf(entry, definition), state }, key) };
+      return {
+        state: encodeState({ definition, attrs: attrsOf(entry, definition), state }, id, key),
+      };
     };
     return { agent: definition, read };
   };
@@ -91,7 +93,7 @@ export function nextAttempts(
   outside: Outside,
   standIns: StandIns,
   spares: readonly FaultKind[],
-  portsOf: (agent: string, key: string | undefined) => AttemptPorts,
+  portsOf: (agent: string, start: ActivityStart) => AttemptPorts,
 ): Act<Outside>[] {
   return outside.attempts.flatMap(({ agent, start, isAwaited }, index): Act<Outside>[] => {
     const standIn = standIns[agent];
@@ -105,7 +107,7 @@ export function nextAttempts(
       after.states.get(standIn.name),
       start,
       random,
-      portsOf(agent, start.key),
+      portsOf(agent, start),
     );
     if (!isAwaited) {
       const what = `${name} acts, though its attempt was given up`;

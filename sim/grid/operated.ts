@@ -20,6 +20,7 @@ import { ListWatch } from "../checks/list_watch.ts";
 import { PendingWatch } from "../workload/pending.ts";
 import { requireQuestionOrder } from "../checks/question_order.ts";
 import { requireUsableResults, ResultWatch } from "../checks/result_watch.ts";
+import { OwnershipWatch } from "../checks/ownership.ts";
 import { RevivalWatch } from "../checks/revivals.ts";
 import { checkQueues, type Runner } from "../checks/work_checks.ts";
 import { failRun } from "../world/failure.ts";
@@ -86,6 +87,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     armIdle: (random) => rounds.armIdle(random),
   });
   const revivals = new RevivalWatch(stage);
+  const ownership = new OwnershipWatch(stage, own.some(([, { keyedBy }]) => keyedBy !== undefined));
   const results = new ResultWatch(stage);
   const paced = own.flatMap(([, { activities = {} }]) =>
     Object.keys(activities).filter((name) => activities[name]?.perSecond !== undefined)
@@ -113,6 +115,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     aiming.look();
     results.look();
     revivals.look();
+    ownership.look();
     for (const list of lists) list.look();
     watch.checkAlways();
   };

@@ -23,6 +23,7 @@ import { readPieces } from "../../data/reader.ts";
 import { fieldsOf } from "../../data/record.ts";
 import { isComplete, nextSlice, sliceData } from "../../data/slices.ts";
 import { completeWhole } from "../../schema/updates/updates.ts";
+import { applyToEntity } from "../records/entity_row.ts";
 import { applyStored } from "../records/replay.ts";
 
 /**
@@ -137,6 +138,13 @@ export class DurableState {
       this.#savepoint?.records.push(text);
       this.#weightLeft -= text.length + weights.record;
     }
+    this.observer?.afterApply();
+  }
+
+  /** Applies a record to a state that stands in for a deleted entity, and is never stored. */
+  applyToTemporary(record: EntityRecord, text: string, state: unknown): void {
+    this.observer?.beforeApply(text);
+    applyToEntity(this.#owner, state, record);
     this.observer?.afterApply();
   }
 

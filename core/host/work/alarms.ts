@@ -16,7 +16,10 @@ function idOf(name: string, key: string | undefined): string {
   return key === undefined ? `alarm ${name}` : `alarm ${name} ${key}`;
 }
 
-/** Sets or moves an alarm. `key` comes from `timerKeyOf`, and so includes the entity's key. */
+/**
+ * Sets or moves an alarm, except for detached work (deletion.ts). `key` comes from `timerKeyOf`, and
+ * so includes the entity's key.
+ */
 export function setAlarm(
   step: Step,
   name: string,
@@ -40,6 +43,7 @@ export function setAlarm(
   if (error !== undefined && at > step.wallNow + throwMs.most) {
     throw new RangeError(`Cannot set alarm ${name} with an error for more than ${throwMs.most} ms`);
   }
+  if (step.scope?.isDetached) return;
   const id = idOf(name, key);
   const identity = identityOfAlarm(step, id);
   const fields = { ...key !== undefined && { key }, ...identity !== undefined && { identity } };
@@ -56,11 +60,11 @@ function identityOfAlarm(step: Step, id: string): string | undefined {
   return mayBeCause && !isWorkflow(definition) ? newIdentity(step, id) : undefined;
 }
 
-/** Clears an alarm. Returns it, or undefined if it was not set. */
+/** Clears an alarm. Returns it, or undefined if the current entity has none. */
 export function clearAlarm(step: Step, name: string, key: string | undefined): Work | undefined {
   const id = idOf(name, key);
   const alarm = findWork(step, id);
-  if (alarm === undefined) return undefined;
+  if (alarm === undefined || step.scope?.isDetached) return undefined;
   endWork(step, id);
   return alarm;
 }

@@ -11,7 +11,8 @@ import { messageOf } from "../../error.ts";
 import { attemptTimer, onAttemptEnd, onAttemptInterrupted, onAttemptStart } from "./activities.ts";
 import type { Published } from "../subscriber_table.ts";
 import type { Step } from "../step.ts";
-import { findWork, traceOfWork } from "./work.ts";
+import { ledgerOf } from "../records/ledger.ts";
+import { findWork, isDetached, traceOfWork } from "./work.ts";
 import { outgoing } from "../unknown_fields.ts";
 
 /** The fields of an emitted event that are in no schema. */
@@ -42,7 +43,9 @@ function onCall(step: CallStep, { id, run, number, events, wantsState }: Activit
     const key = work.origin.entity;
     step.published = events.map((event) => outgoing(step.instance.definition, event, eventFields))
       .map((event) => key === undefined ? { event } : { key, event });
-    step.commandActivity(wantsState ? { ...reply, state: encodeState(step.instance, key) } : reply);
+    step.commandActivity(
+      wantsState ? { ...reply, state: encodeState(step.instance, id, key) } : reply,
+    );
   } catch (error) {
     // The error goes to the attempt, so that an entity that cannot be loaded stops no others.
     step.commandActivity({ ...reply, error: messageOf(error) });
@@ -50,15 +53,21 @@ function onCall(step: CallStep, { id, run, number, events, wantsState }: Activit
 }
 
 /**
- * The durable state of an entity, or of an agent without `keyedBy`, as `ActivityReply.state` has
- * it.
+ * The durable state that the activity `id` reads, as `ActivityReply.state` has it: that of the entity
+ * `key`, or of an agent without `keyedBy`. A detached activity (deletion.ts) reads an initial state.
  */
 export function encodeState(
   agent: Pick<Step["instance"], "definition" | "attrs" | "state" | "data">,
+  id: string,
   key: string | undefined,
 ): string {
   const { definition, attrs, state, data } = agent;
   if (key === undefined) return encodeData(keepShared({ durable: fieldsOf(state).durable }));
-  const stored = data ? data.entities.peek(key) : (fieldsOf(state).durable as Entities).get(key);
+  const work = data ? data.ledger.findWork(id) : ledgerOf(state)?.work.get(id);
+  const stored = work !== undefined && isDetached({ instance: agent }, work)
+    ? undefined
+    : data
+    ? data.entities.peek(key)
+    : (fieldsOf(state).durable as Entities).get(key);
   return encodeData(keepShared({ durable: stored ?? definition["~entity"]?.durable(attrs) }));
 }

@@ -1,51 +1,64 @@
-// Deletes entities. A request that waits on a deleted entity fails, unless an activity or a
-// question can still answer it.
+// Deletes entities. The activities and questions of earlier steps go on, but are detached: they no
+// longer belong to whatever has the key. Their handlers get a temporary state, which is dropped
+// with its timers and alarms after the step, and the work that they begin is detached too. The mark
+// is on the work, so nothing need be kept of a deleted key.
 //
-// Answering a request later takes its `ctx.request`, or work that was begun for it. So waiting
-// requests are found by searching the entity's state and alarms, and need no extra record.
+// A request that waits on a deleted entity fails, unless an activity or a question can still answer
+// it. Answering later takes its `ctx.request`, or work that was begun for it. So waiting requests
+// are found by searching the entity's state and alarms, and need no extra record.
 
+import { detachQuestions } from "../../definitions/ask.ts";
 import { clearAlarm } from "./alarms.ts";
 import { dropVolatile, valuesIn } from "./entities.ts";
-import type { Work } from "../records/ledger.ts";
+import type { Amendment, Work } from "../records/ledger.ts";
 import { failCaller, readCaller } from "../requests/requests.ts";
 import { dataOf, type Step } from "../step.ts";
-import { workOfEntity } from "./work.ts";
+import { isDetached, workOfEntity } from "./work.ts";
 import { isWaiting } from "../requests/waiting.ts";
 import { withoutHolder } from "./holders.ts";
 
-/** Resets the current entity, and clears its timers and alarms. Returns whether it was stored. */
+/**
+ * Resets the current entity, clears its timers and alarms, and detaches its earlier work. Returns
+ * whether it was stored.
+ */
 export function deleteEntity(step: Step, key: string): boolean {
   const scope = step.scope ??= {};
   const orphans = scope.orphans ??= [];
-  scope.isChanged = false;
-  scope.isDeleted = true;
   for (const value of valuesIn(scope.entity)) {
     const caller = readCaller(value);
     if (caller !== undefined) orphans.push(caller);
   }
+  const { definition, attrs, state } = step.instance;
+  if (scope.entity !== undefined) scope.entity.durable = definition["~entity"]?.durable(attrs);
+  if (scope.isDetached) return false;
+  scope.isChanged = false;
+  scope.isDeleted = true;
+  detachQuestions(state, scope);
   for (const [name, own] of dropVolatile(step, key)) step.disarmTimer(name, own);
   const begun = new Set(scope.begunForEntity);
   for (const [id, work] of [...workOfEntity(step, key)]) {
     if (work.kind !== "alarm") {
-      markForErasure(step, id, work, begun.has(id));
+      const marks = marksFor(work, begun.has(id));
+      if (marks !== undefined) step.appendToLedger(["amended", id, marks]);
       continue;
     }
     const caller = clearAlarm(step, work.name, work.key)?.origin.caller;
     if (caller !== undefined) orphans.push(caller);
   }
-  const { definition, attrs } = step.instance;
-  if (scope.entity !== undefined) scope.entity.durable = definition["~entity"]?.durable(attrs);
   return dataOf(step).entities.has(key);
 }
 
 /**
- * A deletion abandons only the activities of earlier steps, which erasure.ts erases if they give
- * up. What a deleting step begins, such as the shipping of a cart, survives later deletions too.
+ * The marks that a deletion adds to some work, if any. It detaches all work of earlier steps, and
+ * erasure.ts erases those activities if they give up. What a deleting step begins, such as the
+ * shipping of a cart, is detached only by a later deletion, and is never erased.
  */
-function markForErasure(step: Step, id: string, work: Work, isOfThisStep: boolean): void {
-  if (work.outlivesEntity || work.isErasable) return;
-  if (isOfThisStep) step.appendToLedger(["amended", id, { outlivesEntity: true }]);
-  else if (work.kind === "activity") step.appendToLedger(["amended", id, { isErasable: true }]);
+function marksFor(work: Work, isOfThisStep: boolean): Amendment | undefined {
+  if (isOfThisStep) return work.outlivesEntity ? undefined : { outlivesEntity: true };
+  if (work.kind === "activity" && !work.outlivesEntity && !work.isErasable) {
+    return { isDetached: true, isErasable: true };
+  }
+  return work.isDetached ? undefined : { isDetached: true };
 }
 
 /**
@@ -53,13 +66,19 @@ function markForErasure(step: Step, id: string, work: Work, isOfThisStep: boolea
  * deleted its entity, or has completed work of a deleted entity.
  */
 export function failOrphans(step: Step): void {
-  const { key = "", caller, answer, isNamed, orphans = [] } = step.scope ?? {};
+  const { scope = {} } = step;
+  const { key = "", caller, answer, isNamed, hasSent, orphans = [] } = scope;
+  // A temporary state holds no request beyond this step.
+  if (scope.isDetached) delete scope.entity;
+  const mayBeHeld = isNamed && (hasSent || !scope.isDetached);
   // In a strict agent, a request that its first step has not answered is left to abandoned.ts.
   const mustAnswer = answer === null && step.instance.definition.strict;
-  const all = caller === undefined || isNamed || mustAnswer ? orphans : [...orphans, caller];
+  const all = caller === undefined || mayBeHeld || mustAnswer ? orphans : [...orphans, caller];
   const waiting = all.filter((each) => isWaiting(step, each));
-  for (const [id, { origin, isOrphan }] of [...workOfEntity(step, key)]) {
+  for (const [id, work] of [...workOfEntity(step, key)]) {
+    const { origin, isOrphan } = work;
     if (isOrphan || origin.caller === undefined || !isWaiting(step, origin.caller)) continue;
+    if (scope.isDetached && !isDetached(step, work)) continue;
     step.appendToLedger(["amended", id, { isOrphan: true }]);
   }
   if (waiting.length === 0) return;

@@ -10,7 +10,7 @@ import { pick, randomInteger, seededRandom } from "../../random.ts";
 const activity = { input: z.string(), output: z.null(), concurrency: 1000 };
 
 /** One run of a handler. `cause` is the step that began the work whose outcome it handles. */
-type Step = { key: string; acts: string[]; cause?: Step };
+type Step = { key: string; acts: string[]; cause?: Step; isDetached: boolean };
 
 /** `call` has no handler, so its failures can be retried. `other` has one. */
 type Job = { name: string; step: Step; hasFailed: boolean; isOld?: boolean };
@@ -52,8 +52,11 @@ function play(seed: number, bug?: Rewrite): string[] {
     agent.restart(define());
   };
 
-  function drawStep(key: string, cause?: Step): Step {
-    const step: Step = { key, acts: [], cause };
+  function drawStep(key: string, cause?: Step, isOld = false): Step {
+    // An old record does not say whether the deleting step began its work.
+    const isDetached = cause !== undefined &&
+      (cause.isDetached || isDeletedBetween(cause) || (isOld && survives(cause)));
+    const step: Step = { key, acts: [], cause, isDetached };
     for (let left = randomInteger(random, 1, 3); left > 0; left--) {
       const name = pick(random, ["note", "delete", "call", "call", "other"]);
       const input = `job ${steps.length} ${left}`;
@@ -65,7 +68,8 @@ function play(seed: number, bug?: Rewrite): string[] {
     return step;
   }
 
-  const deletes = ({ acts }: Step) => acts.some((act) => act.startsWith("delete"));
+  const deletes = ({ acts, isDetached }: Step) =>
+    !isDetached && acts.some((act) => act.startsWith("delete"));
   const isDeletedBetween = (from: Step, to?: Step) =>
     steps.slice(steps.indexOf(from) + 1, to && steps.indexOf(to))
       .some((step) => step.key === from.key && deletes(step));
@@ -73,7 +77,7 @@ function play(seed: number, bug?: Rewrite): string[] {
     deletes(step) ||
     (step.cause !== undefined && (survives(step.cause) || isDeletedBetween(step.cause, step)));
   const isStored = (key: string) =>
-    steps.filter((step) => step.key === key).flatMap(({ acts }) => acts)
+    steps.filter((step) => step.key === key && !step.isDetached).flatMap(({ acts }) => acts)
       .findLast((act) => /^(note|delete)/.test(act))?.startsWith("note");
   const mustGo = ({ name, step, isOld }: Job) =>
     !isStored(step.key) &&
@@ -101,7 +105,7 @@ function play(seed: number, bug?: Rewrite): string[] {
       running.delete(input);
       job.hasFailed = random() < 0.8;
       if (!job.hasFailed) jobs.delete(input);
-      if (job.name === "other") drawStep(job.step.key, job.step);
+      if (job.name === "other") drawStep(job.step.key, job.step, job.isOld);
       agent.end(
         job.hasFailed
           ? { type: "failed", id, run, error: "down", isFinal: true }
