@@ -27,7 +27,7 @@ interface SeenStep {
   /** The work that is old because of this step. */
   readonly old: Set<string>;
   readonly violation: string | undefined;
-  place?: { readonly entry: AgentEntry; readonly term: number | undefined };
+  place?: { readonly entry: AgentEntry; readonly term: number | undefined } | undefined;
 }
 
 const plainId = (number: unknown): string => `plain question ${number}`;

@@ -43,9 +43,8 @@ const attemptRules = {
     // Under the same number, the failure was lost with its box, and has begun no backoff.
     if (failed?.end?.outcome !== "fails" || failed.number === number) return false;
     const wait = { from: failed.end.at, to: startedAt };
-    if (history.commandsOn(job).some((each) => each.action === "retry" && overlap(each, wait))) {
-      return false;
-    }
+    // A retry also ends a running attempt, whose failure then begins no backoff.
+    if (isRetriedIn({ from: failed.startedAt, to: startedAt }, job, history)) return false;
     const backoffMs = Math.min(retryMs * 2 ** (failed.number - 1), retryMsMax);
     const waitMs = Math.max(backoffMs, failed.end.retryAfterMs);
     return wait.to - wait.from < waitMs - (failed.box === attempt.box ? 0 : skewMs);
@@ -53,7 +52,10 @@ const attemptRules = {
 
   "a failure counted that was none"(attempt, history) {
     const earlier = earlierOf(attempt, history);
-    return attempt.number > 1 &&
+    // A retry ends a running attempt, even one whose code has yet to begin.
+    const from = earlier.find(({ number }) => number === attempt.number - 1)?.startedAt ?? 0;
+    const isRetried = isRetriedIn({ from, to: attempt.startedAt }, attempt.job, history);
+    return attempt.number > 1 && !isRetried &&
       !earlier.some(({ number, end }) => number === attempt.number - 1 && end?.outcome === "fails");
   },
 
@@ -119,6 +121,9 @@ function shareShard(a: Job, b: Job, span: Span, history: History): boolean {
     typeof layout !== "number" || shardOf(a.key, layout) === shardOf(b.key, layout)
   );
 }
+
+const isRetriedIn = (span: Span, job: Job, history: History): boolean =>
+  history.commandsOn(job).some((each) => each.action === "retry" && overlap(each, span));
 
 function earlierOf(attempt: Attempt, history: History): Attempt[] {
   const all = history.attemptsOf(attempt.job);

@@ -5,6 +5,7 @@
 import { cancelledResult } from "../../contract/activity.ts";
 import type { Json } from "../../data/data.ts";
 import type { Inspections, Results, WorkAction } from "../../messages/inspection.ts";
+import { restartAttempt } from "../work/activities.ts";
 import { type Alarm, clearAlarm } from "../work/alarms.ts";
 import { askAnew } from "../work/durable_questions.ts";
 import {
@@ -121,10 +122,12 @@ function retryGivenUp(step: Step, id: string, work: Activity): void {
 }
 
 /**
- * Retries work at once. Unless `keepsResult`, a stored result that the schema still refuses is
- * dropped, so that the activity runs again: its code may have been fixed.
+ * Retries work at once, and ends an attempt that is running. Unless `keepsResult`, a stored result
+ * that the schema still refuses is dropped, so that the activity runs again: its code may have been
+ * fixed.
  */
 function retry(step: Step, id: string, work: Work, keepsResult: boolean): void {
+  restartAttempt(step, id, "an operator has ended its attempt");
   const isRefused = work.kind === "activity" && work.result !== undefined &&
     !readResult(step.instance.definition, work.name, work.result).ok;
   if (isRefused && !keepsResult) {

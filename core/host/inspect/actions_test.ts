@@ -41,13 +41,13 @@ test(
       input: "x",
       attempts: 0,
     });
-    act("retry");
-    assertEquals(within(1), []);
     end();
     assertObjectMatch(view(), { status: "waiting", attempts: 1, error: "down" });
     assertEquals(view().nextAt >= agent.wallNow + 1000, true);
     act("retry");
     assertEquals(within(1), ["start"]);
+    act("retry");
+    assertEquals(within(1), ["cancel", "start"]);
   },
 );
 

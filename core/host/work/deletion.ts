@@ -19,7 +19,7 @@ import { withoutHolder } from "./holders.ts";
 
 /**
  * Resets the current entity, clears its timers and alarms, and detaches its earlier work. Returns
- * whether it was stored.
+ * whether there is a state to delete: a stored one, or the temporary one of detached work.
  */
 export function deleteEntity(step: Step, key: string): boolean {
   const scope = step.scope ??= {};
@@ -30,7 +30,7 @@ export function deleteEntity(step: Step, key: string): boolean {
   }
   const { definition, attrs, state } = step.instance;
   if (scope.entity !== undefined) scope.entity.durable = definition["~entity"]?.durable(attrs);
-  if (scope.isDetached) return false;
+  if (scope.isDetached) return true;
   scope.isChanged = false;
   scope.isDeleted = true;
   detachQuestions(state, scope);

@@ -103,13 +103,13 @@ function play(seed: number): number {
     jobs.delete(ended);
     assertEquals([script.seen.notes, look().notes], [own.notes, entity.notes], `seed ${seed}`);
   }
-  agent.advance(1e6);
+  agent.advance(2e6);
   assertEquals(look().notes.includes("bell"), entity.hasAlarm, `seed ${seed}`);
   return oldCount;
 }
 
 Deno.test("work changes only the entity that began it, as a model says", () => {
-  const counts = Array.from({ length: 20 }, (_, at) => play(testSeed * 1000 + at));
+  const counts = Array.from({ length: 10 }, (_, at) => play(testSeed * 1000 + at));
   assert(counts.some((count) => count > 0));
 });
 

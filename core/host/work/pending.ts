@@ -10,6 +10,8 @@ import {
 } from "./activities.ts";
 import { lossTimer, queuesTimer, roundTimer, sweepTimer } from "./agenda.ts";
 import { fireAlarm } from "./alarms.ts";
+import { hangTimer } from "./attempt_times.ts";
+import { endHungAttempts } from "./hung_attempts.ts";
 import { repeatLost, repeatQuestion, sendProbe } from "./durable_questions.ts";
 import { agendaOf, type Step } from "../step.ts";
 import { dueTimer, endWork, findWork, isDue, isHeld, workTimer } from "./work.ts";
@@ -28,6 +30,7 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
   [probeTimer, sendProbe],
   [lossTimer, repeatLost],
   [attemptTimer, onAttemptTimeout],
+  [hangTimer, endHungAttempts],
 ]);
 
 function continueWork(step: Step, id: string): unknown {
