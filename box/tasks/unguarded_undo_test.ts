@@ -34,7 +34,7 @@ function problemsOf(body: string, recover = true): Problem[] {
   });
 }
 
-/** The programs that do not have exactly one warning, of this kind of block. */
+/** The programs that do not have exactly one problem, of this kind of block. */
 function missed(keyword: string, bodies: readonly string[], recover = true): string[] {
   return bodies.filter((body) => {
     const [problem, ...others] = problemsOf(body, recover);
@@ -48,7 +48,7 @@ function refused(bodies: readonly string[], recover = true): string[] {
 
 const inCatch = (body: string): string => `TRY catch (e) { ${body} }`;
 
-Deno.test("taskProblems() warns of each way in which a catch takes a step", () => {
+Deno.test("taskProblems() finds each way in which a catch takes a step", () => {
   const stack = "const undos = []; undos.push(() => refund(flow));";
   const bodies = [
     "TRY catch { UNDO; }",
@@ -197,7 +197,7 @@ Deno.test("taskProblems() accepts a finally that skips its step after a bug", ()
   assertEquals(refused(bodies), []);
 });
 
-Deno.test("taskProblems() warns only if the try block may throw by accident", () => {
+Deno.test("taskProblems() refuses a block only if the try block may throw by accident", () => {
   const undoing = (body: string): string => `try { ${body} } catch (e) { UNDO; throw e; }`;
   const safe = [
     "yield* flow.run('ship', null);",

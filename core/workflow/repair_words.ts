@@ -353,7 +353,7 @@ function choiceOf(
   const { pair, clock } = named;
   return {
     ...Object.fromEntries(Object.entries(lists).filter(([, names]) => names.length > 0)),
-    ...pair && { pair },
+    ...pair && Object.keys(pair).length > 0 && { pair },
     ...clock && { clock },
   };
 }

@@ -112,7 +112,7 @@ export const canaries: Readonly<Record<Harm, readonly Canary[]>> = {
   "a wrong result stays": [{
     bug: "the operator ignores results",
     habit: "ignoresResults",
-    seed: 136,
+    seed: 543,
   }],
   "done with a step missing": [{
     bug: "a repaired run starts another activity",

@@ -14,7 +14,6 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
     "pair",
     "redo act",
     "redo child",
-    "redo post",
     "redo undo",
     "redo free",
     "a second cancel",
@@ -25,6 +24,11 @@ Deno.test("workflow.repair does no harm to drawn runs, and frees them all", () =
     "a refusal is compared",
   ];
   assertEquals(wanted.filter((mark) => !marks.has(mark)), []);
+});
+
+Deno.test("workflow.repair does no harm if it redoes a step that got a wrong result", () => {
+  const { harms, marks } = play(543);
+  assertEquals([[...harms], marks.has("redo post")], [[], true]);
 });
 
 const found = {
