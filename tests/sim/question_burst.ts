@@ -1,4 +1,5 @@
 // A service whose requests each begin a burst of durable questions, of which some are answered late.
+// Each goes to another entity, so that none waits for the one before it.
 
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
@@ -25,7 +26,7 @@ const desk = defineAgent({
   on: {
     go({ durable: { asked } }, { key }, ctx) {
       for (let n = asked; n < burst; n++) {
-        ctx.askTo(agentId("shelf"), { type: "take", key, n }, { durable: true });
+        ctx.askTo(agentId("shelf"), { type: "take", key: `${key} ${n}`, n }, { durable: true });
       }
       ctx.update({ asked: burst });
       ctx.answer({ type: "ok" });
@@ -46,8 +47,9 @@ const invariant = defineInvariant({
   doc: "Each question takes effect once, and is answered.",
   eventually(view) {
     for (const [key, { asked, answered }] of view.entities(desk)) {
-      const taken = view.entities(shelf).get(key)?.taken;
-      if (taken !== asked || answered !== asked) {
+      const shelves = view.entities(shelf);
+      const taken = Array.from({ length: asked }, (_, n) => shelves.get(`${key} ${n}`)?.taken);
+      if (taken.some((count) => count !== 1) || answered !== asked) {
         return `${asked} asked, ${taken} taken, ${answered} answered`;
       }
     }

@@ -65,7 +65,7 @@ export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code
   readonly box: BoxId;
   /** Decides which grid the box runs, if the grid changes in this run. */
   readonly staging: Staging | undefined;
-  readonly operator: Pick<Operator, "take" | "onResult">;
+  readonly operator: Pick<Operator, "take" | "onResult" | "onQuestion">;
   readonly handlers: Handlers;
   readonly timeline: SimulatedTime;
   readonly network: Network;
