@@ -52,7 +52,7 @@ Deno.test("a step that was kept for another input leaves its key to no later ste
   const first = keyOf(run, "a");
   run.finish("a");
   run.deploy(codeWith(2, 3));
-  run.request("workflow.repair", { keep: [1] });
+  run.request("workflow.repair", { pair: { 1: 1 } });
   run.deploy(codeWith(2, 1));
   run.request("yes");
   assertEquals(run.running(), ["a 1"]);
