@@ -6,6 +6,7 @@ import { plural } from "../../core/text/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
+import { hangTimer } from "../../core/host/work/attempt_times.ts";
 import { ledgerOf, type Work, workIn } from "../../core/host/records/ledger.ts";
 import { rateTimer } from "../../core/host/work/rate_limit.ts";
 import { dueTimer } from "../../core/host/work/work.ts";
@@ -304,7 +305,7 @@ export class PendingWatch {
       }
       const now = world.clock(runner.box).now(world.nowUs);
       for (const { name, at } of runner.timers()) {
-        if (name === dueTimer && at - now >= nearMs.work) continue;
+        if (name === hangTimer || (name === dueTimer && at - now >= nearMs.work)) continue;
         add(at - now, name === attemptTimer || name === rateTimer ? nearMs.work : nearMs.timer);
       }
     }
