@@ -62,7 +62,7 @@ for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard: { by: "key", 
     const connect = await start(clock, stack, agents);
     const payouts = connect("payouts");
     const approve = { type: "approve", key: "a", cents: 1 };
-    await payouts.ask(approve);
+    assertEquals(await refusal(payouts.ask(approve)), "certain notStarted");
     assertEquals(await refusal(payouts.ask({ ...approve, cents: "1" })), "certain invalid cents");
     const spaced = payouts.ask({ ...approve, "paid by": 1 });
     assertEquals(await refusal(spaced), "certain invalid paid by");

@@ -190,7 +190,7 @@ async function redoOnce(bank: Bank, client: AgentClient): Promise<void> {
     await bank.send(0, "bonuses", { type: "start", key: `b${input}`, input }, "--operator");
   }
   const other = { type: "start", key: "b1", input: 2 };
-  assertMatch(await bank.send(1, "bonuses", other), /^Cannot start the run: .*another input/);
+  assertMatch(await bank.send(1, "bonuses", other), /refused start: .*another input/);
   await bank.send(0, "bonuses", { type: "go", key: "b1" }, "--operator");
   await untilCredited(1100, 1);
   for (const _ of [1, 2]) assertMatch(await redo(1), /1 done, 1 refused.*unfinished/s);

@@ -41,6 +41,8 @@ export class Outside {
   readonly events: number[] = [];
   /** The bug of the activities that are deployed now. */
   defect: Defect | undefined;
+  /** The effects that a restore has lost and that no key protects. A repetition replaces each. */
+  readonly #lost = new Set<Effect>();
   readonly #triedAt = new Map<string, number>();
 
   constructor(
@@ -56,7 +58,7 @@ export class Outside {
     let effect = this.ledger.find((each) => each.key === key);
     if (effect === undefined && error === undefined) {
       effect = { ...input, key, run, role: roleOf(name), isQuestion, triedAt, at: now };
-      this.ledger.push(effect);
+      this.#record(effect);
       this.tell(`  effect: ${name} ${JSON.stringify(input)}`);
     } else if (triedAt === now) this.tell(`  fails: ${name} ${JSON.stringify(input)}`);
     if (effect !== undefined) effect.answeredAt = undefined;
@@ -73,8 +75,17 @@ export class Outside {
     };
   }
 
+  #record(effect: Effect): void {
+    const lost = this.#lost.values().find(({ id, role }) =>
+      id === effect.id && role === effect.role
+    );
+    if (lost === undefined) return void this.ledger.push(effect);
+    this.#lost.delete(lost);
+    this.ledger[this.ledger.indexOf(lost)] = effect;
+  }
+
   /**
-   * Returns a function that forgets what a restore to this moment cannot prevent from happening
+   * Returns a function that excuses what a restore to this moment cannot prevent from happening
    * again: events, questions to the till, which is restored too, and inputs with the time in them.
    * It tells whether other effects stay, which must not happen again.
    */
@@ -82,11 +93,10 @@ export class Outside {
     const [effects, events] = [this.ledger.length, this.events.length];
     return () => {
       this.events.length = events;
-      const later = this.ledger.splice(effects);
-      this.ledger.push(
-        ...later.filter(({ isQuestion, stamp }) => !isQuestion && stamp === undefined),
-      );
-      return this.ledger.length > effects;
+      const later = this.ledger.slice(effects);
+      const lost = later.filter(({ isQuestion, stamp }) => isQuestion || stamp !== undefined);
+      for (const effect of lost) this.#lost.add(effect);
+      return later.length > lost.length;
     };
   }
 

@@ -54,7 +54,7 @@ export class Service {
   readonly #dice: Dice;
   readonly #boxes: readonly string[];
   /** The attempts that wait for their answers. */
-  #attempts: { dueAt: number; isAwaited(): boolean; end(): void }[] = [];
+  #attempts: { name: string; dueAt: number; isAwaited(): boolean; end(): void }[] = [];
   #requests = 0;
   #leader: string | undefined;
 
@@ -94,6 +94,7 @@ export class Service {
       const { dueAt, end } = outside.begin(attempt, this.now);
       const hold = (goOn: () => void, isAwaited: () => boolean) =>
         this.#attempts.push({
+          name,
           dueAt,
           isAwaited,
           end: () => {
@@ -139,7 +140,10 @@ export class Service {
     // Heartbeats and retries would take most of the test's time. So alarms fire only at ticks.
     world.skip(restMs);
     this.settle();
-    if (this.#attempts.length > 0 && this.restores?.oneIn(3)) this.#answerAndRestore();
+    // After a restore, a call may lose a race that it had won. No key prevents that.
+    const mayRestore = this.#attempts.length > 0 &&
+      this.#attempts.every(({ name }) => name !== "call");
+    if (mayRestore && this.restores?.oneIn(3)) this.#answerAndRestore();
     if (this.#answerAttempts() && this.#dice.oneIn(20)) this.#crashSoon();
     this.settle();
     for (const { request, signal } of this.#outside.dueApprovals(this.now)) {

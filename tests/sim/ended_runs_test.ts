@@ -24,8 +24,8 @@ const text = "x".repeat(10_000);
 
 function fill(world: World): void {
   for (const key of keys) {
-    world.operator.ask("flow", { type: "page", key, text }, () => {
-      world.operator.ask("flow", { type: "start", key, input: null }, () => {});
+    world.operator.ask("flow", { type: "start", key, input: null }, () => {
+      world.operator.ask("flow", { type: "page", key, text }, () => {});
     });
   }
 }

@@ -68,7 +68,12 @@ Deno.test(
   },
 );
 
-for (const edit of allEdits.filter(({ files }) => files.startsWith("examples/"))) {
+// No command here reads a session. clients_test.ts follows those.
+const editsOfCode = allEdits.filter(({ files }) =>
+  files.startsWith("examples/") && !files.endsWith("/session.txt")
+);
+
+for (const edit of editsOfCode) {
   Deno.test(`each example that gets ${describeEdit(edit)} needs it`, { ignore }, async () => {
     const files = await releasedExamples();
     using examples = unpackExamples(files, editsWithout(edit));

@@ -46,7 +46,11 @@ Deno.test({
 
     for (const [round, [index, build]] of restarts.entries()) {
       for (const [name, { before }] of runs) {
-        for (const message of before) await client.ask({ ...message, key: `${name} ${round}` });
+        // Today's boxes refuse a signal before the start.
+        const messages = before.toSorted((a, b) =>
+          Number(b.type === "start") - Number(a.type === "start")
+        );
+        for (const message of messages) await client.ask({ ...message, key: `${name} ${round}` });
       }
       const box = boxes[index] ?? "";
       await grid.stop([box], "SIGKILL");
