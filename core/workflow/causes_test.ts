@@ -63,4 +63,6 @@ Deno.test("activities with derived keys start in the order of their calls, also 
   const inputs = Array.from({ length: 20 }, (_, at) => at);
   const run = started((flow) => flow.all(inputs.map((input) => flow.run("a", input))), true);
   assertEquals(run.agent.activities.map(({ input }) => input), inputs);
+  const idsOf = (all) => all.map(({ id }) => id);
+  assertEquals(idsOf(run.agent.entity("k").work), idsOf(run.agent.activities));
 });
