@@ -223,3 +223,21 @@ Deno.test("gateway answers 503 for what the index cannot know, and only a count 
   assertMatch(count.error, /\(entities: "b"\)$/);
   assertMatch(put.error, /at may be taken, since .* code$/);
 });
+
+Deno.test("a page that ends early fails if an entity's place is unknown, unless it is partial", () => {
+  const lost = [{ key: "a", code: "lost", why: "damage" }];
+  const large = { items: [{ key: "x".repeat(pageLengthMax) }], next: "cy_", lost };
+  const [whole, partial] = [false, true].map((partial) =>
+    JSON.parse(advanceListing(beginListing("ovid.list", { partial }), large)?.body ?? "")
+  );
+  assertEquals([whole.code, partial.failed], ["incomplete", lost]);
+});
+
+Deno.test("countBy without a limit answers with all values, or fails if they are too long", () => {
+  const answerTo = (values: number) => {
+    const counts = Array.from({ length: values }, (_, at) => [`${at}`.padEnd(1000), 1]);
+    const listing = beginListing("ovid.count", { field: "tags" });
+    return JSON.parse(advanceListing(listing, { count: values, counts })?.body ?? "");
+  };
+  assertEquals([answerTo(1500).counts.length, answerTo(3000).code], [1500, "tooLarge"]);
+});

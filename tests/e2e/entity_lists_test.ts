@@ -64,6 +64,10 @@ Deno.test("ovid entities filters, orders, asks and counts", () =>
       first,
       /ANSWER\na9 +9 +\['<img src=x>', t0\] .*"Part 9"}\n\nKEY +NO ANSWER\na7 +threw: no title/,
     );
+    assertMatch(
+      await run("--ask get --where at<11", 1),
+      /would lack the entity "a7" \(no title\).*--partial/,
+    );
     const more = /To list more: .* articles (.*)/.exec(first)?.[1]?.replaceAll("'", "");
     assertMatch(await run(`${more} --json`), /^{"entities":\[{"key":"a6".*"a4".*"Part 4"/);
     assertEquals(await run("--where at>=100 --count"), "20\n");
