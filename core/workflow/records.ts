@@ -7,12 +7,12 @@ import { assert } from "../error.ts";
 import { withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import { applyRewind, reuseRewound } from "./legacy/format6_rewind.ts";
-import { withoutValues } from "./retention.ts";
 import {
   type Beginning,
   type Closing,
   type Ending,
   findNotice,
+  newRun,
   type Notice,
   type Repair,
   type Run,
@@ -214,6 +214,28 @@ function addSteps(run: Run, [, at, begun, closings, isAll]: RunRecord & { 0: "st
   }
   if (run.setAside === undefined) return;
   for (const event of reuseRewound(run, steps, at)) addEvent(run, event);
+}
+
+/** An ended run with only its status, its times, and the digests that recognize its input. */
+function withoutValues(run: Run): Run {
+  const { status, since, startedAt, steps, beginning, error, isUndoFailed } = run;
+  return {
+    ...newRun(),
+    status,
+    since,
+    startedAt: startedAt ?? steps[0]?.since ?? since,
+    ...beginning && {
+      beginning: {
+        version: beginning.version,
+        seed: beginning.seed,
+        ...beginning.format && { format: beginning.format },
+        ...beginning.digests && { digests: beginning.digests },
+      },
+    },
+    ...error !== undefined && { error: "its error was dropped a week after its end" },
+    ...isUndoFailed && { isUndoFailed },
+    hasDroppedValues: true,
+  };
 }
 
 function replaceRun(run: Run, next: Run): void {

@@ -5,7 +5,7 @@ import { identityFormat } from "../contract/stored_format.ts";
 import type { RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
 import { report, untakenSignals } from "./notices.ts";
-import { newRun, type Run } from "./run.ts";
+import type { Run } from "./run.ts";
 
 const hourMs = 3_600_000;
 
@@ -42,26 +42,4 @@ export function expire(workflow: Workflow, run: Run, ctx: RunContext): void {
     ctx.delete();
   } else if (ctx.format >= identityFormat) ctx.append(["dropped"]);
   else ctx.setAlarm("delete", ctx.wallNow + hourMs);
-}
-
-/** An ended run with only its status, its times, and the digests that recognize its input. */
-export function withoutValues(run: Run): Run {
-  const { status, since, startedAt, steps, beginning, error, isUndoFailed } = run;
-  return {
-    ...newRun(),
-    status,
-    since,
-    startedAt: startedAt ?? steps[0]?.since ?? since,
-    ...beginning && {
-      beginning: {
-        version: beginning.version,
-        seed: beginning.seed,
-        ...beginning.format && { format: beginning.format },
-        ...beginning.digests && { digests: beginning.digests },
-      },
-    },
-    ...error !== undefined && { error: "its error was dropped a week after its end" },
-    ...isUndoFailed && { isUndoFailed },
-    hasDroppedValues: true,
-  };
 }

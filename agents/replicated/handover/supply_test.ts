@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { newestFormat } from "../../../core/contract/stored_format.ts";
 import { Accounts } from "../../../tests/rigs/stored.ts";
 import { answerPull } from "./supply.ts";
 
@@ -18,7 +19,11 @@ Deno.test("attempts drain when the last target has caught up, however late that 
   const sendTo = (_, { then }) => answers.push([then, attempts.pausedUntil]);
   const ctx = { self: "old", wallNow: 0, random: () => 0, sendTo };
   const pull = (from, now) =>
-    answerPull(state, source, { supply: "", format: 5, rows: {} }, { ...ctx, from, now });
+    answerPull(state, source, { supply: "", format: newestFormat, rows: {} }, {
+      ...ctx,
+      from,
+      now,
+    });
   pull("quick", 0);
   pull("slow", 60_000);
   attempts.clear();

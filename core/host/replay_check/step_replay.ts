@@ -7,10 +7,9 @@ import { isEqual } from "../../data/equal.ts";
 import { readJson } from "../../data/json.ts";
 import { keepShared } from "../../data/sharing.ts";
 import type { EntityRecord } from "../../definitions/entities.ts";
-import type { Monitor } from "../../definitions/monitor.ts";
+import type { Guard, Monitor } from "../../definitions/monitor.ts";
 import { unlessThrown } from "../../error.ts";
 import { isUpdateRecord } from "../../schema/updates/updates.ts";
-import type { StateGuard } from "../handlers/state_guard.ts";
 import { applyToEntity } from "../records/entity_row.ts";
 import { readRecord } from "../records/stored_state.ts";
 import type { DurableState } from "../state/durable_state.ts";
@@ -18,7 +17,7 @@ import type { Step } from "../step.ts";
 
 /** The context of a handler whose step may be replayed. */
 export type ReplayedStep = Step & {
-  readonly instance: { readonly durable: DurableState; readonly guard: StateGuard };
+  readonly instance: { readonly durable: DurableState; readonly guard: Guard };
   readonly monitor: Monitor | undefined;
 };
 

@@ -11,7 +11,7 @@
 import { identityFormat } from "../../contract/stored_format.ts";
 import { optionsOf } from "../../contract/tags.ts";
 import type { Json } from "../../data/data.ts";
-import { fingerprintOf } from "../../data/fingerprint.ts";
+import { wideHashOf } from "../../data/wide_hash.ts";
 import type { Step } from "../step.ts";
 
 /** What the running handler serves, if a restored grid would serve it again by itself. */
@@ -37,11 +37,11 @@ export function derivedIdentity(step: Step, content: Json): string | undefined {
   const { scope, self } = step;
   const cause = causeOf(step);
   if (scope === undefined || cause === undefined || step.format < identityFormat) return undefined;
-  const first = fingerprintOf([self, scope.key ?? null, cause, content]);
+  const first = wideHashOf([self, scope.key ?? null, cause, content]);
   const counts = scope.identities ??= new Map();
   const count = counts.get(first) ?? 0;
   counts.set(first, count + 1);
-  return count === 0 ? first : fingerprintOf([first, count]);
+  return count === 0 ? first : wideHashOf([first, count]);
 }
 
 /** Like {@linkcode derivedIdentity}, but a handler without a cause begins a new chain. */
@@ -49,5 +49,5 @@ export function newIdentity(step: Step, content: Json): string | undefined {
   if (step.format < identityFormat) return undefined;
   // The time and the work number tell apart the starts of a box that is given a fixed seed.
   return derivedIdentity(step, content) ??
-    fingerprintOf([step.wallNow, step.instance.ledger?.last ?? 0, step.random()]);
+    wideHashOf([step.wallNow, step.instance.ledger?.last ?? 0, step.random()]);
 }

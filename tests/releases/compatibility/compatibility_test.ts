@@ -33,6 +33,8 @@ async function unpack(name: string, upgraded = ["settings"]): Promise<Site<SiteA
   for (const agent of upgraded.filter((agent) => agent in site.archive.agents)) {
     edit(site.folder, `${agent}.ts`, "...parts,", `...parts, ${upgrade},`);
   }
+  // This update showed the rules of 0.1 by a skipped transform, which now throws.
+  edit(site.folder, "probe.ts", "ctx.update({ it: { n: 2 } });", "");
   await assertRejects(() => loadGrid(site.gridFile(-1)), Error, "compatibility");
   const grid = JSON.parse(Deno.readTextFileSync(site.gridFile(-1)));
   for (const entry of Object.values(grid.agents)) delete entry.compatibility;

@@ -51,7 +51,12 @@ export async function checkRunsEnd(service: Service): Promise<void> {
   const client = service.clientOf("runs");
   const runs = Object.entries(service.runs);
   const ends = await Promise.all(runs.map(async ([key, { after = [], status: stored }]) => {
-    for (const message of after) await client.ask({ ...message, key });
+    for (const message of after) {
+      await client.ask({ ...message, key }).catch((error) => {
+        // A start with another input is refused, unless its run is too old to have a digest of its own.
+        if (stored !== "done" || fieldsOf(error).code !== "keyReused") throw error;
+      });
+    }
     const { status, output, error } = await eventually(`the end of run "${key}"`, async () => {
       const answer = await client.ask({ type: "status", key });
       // A run that the release left stuck stays so until its next try.
