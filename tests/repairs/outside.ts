@@ -12,6 +12,8 @@ export interface Effect extends StepInput {
   readonly run: string | undefined;
   /** The step's name; `act` for all names that an act may have. */
   readonly role: string;
+  /** The step's own name and its input. */
+  readonly call: string;
   readonly isQuestion: boolean;
   /** When its first attempt came, and when the first one came that had the effect. */
   readonly triedAt: number;
@@ -35,14 +37,22 @@ const slowMs = 11.5 * tickMs;
 export const roleOf = (name: string): string =>
   [...actNames, "charge"].includes(name) ? "act" : name;
 
+/**
+ * Whether no key protects an effect from a restore. The till is restored too, so it has never served
+ * a lost question. And an input with the time in it is another input afterwards.
+ */
+const isUnprotected = ({ isQuestion, stamp }: Effect): boolean => isQuestion || stamp !== undefined;
+
 export class Outside {
   readonly ledger: Effect[] = [];
   /** The id of the part of each published event. */
   readonly events: number[] = [];
   /** The bug of the activities that are deployed now. */
   defect: Defect | undefined;
-  /** The effects that a restore has lost and that no key protects. A repetition replaces each. */
+  /** The effects whose records a restore has lost, until the run comes to their steps again. */
   readonly #lost = new Set<Effect>();
+  /** The effects that `excuseLost` has taken out of the ledger, by their calls. */
+  readonly #excused = new Map<string, Effect>();
   readonly #triedAt = new Map<string, number>();
 
   constructor(
@@ -55,12 +65,18 @@ export class Outside {
     const { key, run, name, input, isQuestion = false } = attempt;
     const triedAt = this.#triedAt.getOrInsert(key, now);
     const error = this.#errorOf(attempt);
+    const call = `${name} ${JSON.stringify(input)}`;
+    // The run has come to an excused step after all, so it must use the same key.
+    const excused = this.#excused.get(call);
+    if (excused !== undefined) this.ledger.push(excused);
+    this.#excused.delete(call);
     let effect = this.ledger.find((each) => each.key === key);
+    if (effect !== undefined) this.#lost.delete(effect);
     if (effect === undefined && error === undefined) {
-      effect = { ...input, key, run, role: roleOf(name), isQuestion, triedAt, at: now };
+      effect = { ...input, key, run, role: roleOf(name), call, isQuestion, triedAt, at: now };
       this.#record(effect);
-      this.tell(`  effect: ${name} ${JSON.stringify(input)}`);
-    } else if (triedAt === now) this.tell(`  fails: ${name} ${JSON.stringify(input)}`);
+      this.tell(`  effect: ${call}`);
+    } else if (triedAt === now) this.tell(`  fails: ${call}`);
     if (effect !== undefined) effect.answeredAt = undefined;
     const part = this.parts.get(input.id);
     const isSlow = ["call", "pack"].includes(name) && part && "isSlow" in part && part.isSlow;
@@ -75,9 +91,10 @@ export class Outside {
     };
   }
 
+  /** The repetition of a lost effect that no key protects takes that effect's place. */
   #record(effect: Effect): void {
-    const lost = this.#lost.values().find(({ id, role }) =>
-      id === effect.id && role === effect.role
+    const lost = this.#lost.values().find((each) =>
+      isUnprotected(each) && each.id === effect.id && each.role === effect.role
     );
     if (lost === undefined) return void this.ledger.push(effect);
     this.#lost.delete(lost);
@@ -85,19 +102,31 @@ export class Outside {
   }
 
   /**
-   * Returns a function that excuses what a restore to this moment cannot prevent from happening
-   * again: events, questions to the till, which is restored too, and inputs with the time in them.
-   * It tells whether other effects stay, which must not happen again.
+   * Returns a function to call at a restore to this moment. It forgets the later events, which the
+   * till takes, and tells whether an effect is lost that must not happen again.
    */
   backUp(): () => boolean {
-    const [effects, events] = [this.ledger.length, this.events.length];
+    const events = this.events.length;
+    const known = new Set(this.ledger.filter((effect) => !this.#lost.has(effect)));
     return () => {
       this.events.length = events;
-      const later = this.ledger.slice(effects);
-      const lost = later.filter(({ isQuestion, stamp }) => isQuestion || stamp !== undefined);
+      const lost = this.ledger.filter((effect) => !known.has(effect));
       for (const effect of lost) this.#lost.add(effect);
-      return later.length > lost.length;
+      return !lost.every(isUnprotected);
     };
+  }
+
+  /**
+   * Call this at a deploy or a cancel, which may turn a restored run away from its lost steps. Its
+   * data is the same as if it had never taken them, so no system could undo them or ask about them.
+   */
+  excuseLost(): void {
+    for (const effect of this.#lost) {
+      this.tell(`  unknown to the run: ${effect.call}`);
+      this.ledger.splice(this.ledger.indexOf(effect), 1);
+      if (!isUnprotected(effect)) this.#excused.set(effect.call, effect);
+    }
+    this.#lost.clear();
   }
 
   /** The requests that somebody approves by now, each with the name of its signal. */

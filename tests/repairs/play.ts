@@ -105,6 +105,7 @@ class Play {
     const cancelIf = (moment: Incident["cancel"]) => {
       if (cancel !== moment) return;
       this.#isCancelled = true;
+      this.#outside.excuseLost();
       this.#operator.cancel();
       if (incident.secondCancelTicks === undefined) return;
       for (let tick = 0; tick < incident.secondCancelTicks; tick++) service.tick();
@@ -135,6 +136,7 @@ class Play {
     this.#service.settle();
     if (!this.#hasEnded()) this.#programs.push(program);
     this.#tell(`deploy ${what}: ${JSON.stringify(program)}`);
+    this.#outside.excuseLost();
     this.#service.deploy(program, defect);
   }
 

@@ -36,6 +36,8 @@ const found = {
   "a deferred cancel does not wait for a signal whose time limit it holds back": 9110653,
   "a redone step gets its whole time limit, also if the run was stuck since it failed": 9504888,
   "a kept step does not run again if a later deploy renames it": 9713641,
+  "a question that a restore has lost is asked again, and its cleanup is not repeated": 1490024,
+  "a restored run goes on if a deploy takes away the cause of an undo that it has lost": 1490512,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
