@@ -191,15 +191,21 @@ export class Matcher {
     while (isSignal && this.#sleeps.has(before)) before--;
     const findWithoutPlace = () => find("begun after", this.idOf(before));
     if (rival !== undefined) {
-      const isOld = this.#anchors[rival] === this.idOf(rival);
-      if (!isOld) return undefined;
+      if (this.#isNew(rival)) return undefined;
       const id = this.idOf(rival);
       return find("beside", id) ?? find("begun before", id) ?? findWithoutPlace();
     }
     // A signal that a step has prompted goes to the next wait for it, even after new steps. But
     // the time of a sleep counts from the step just before it.
-    return find("follows", this.idOf(previous)) ??
-      (isSignal ? find("follows", this.#anchors[previous] ?? -1) : undefined) ?? findWithoutPlace();
+    const placed = find("follows", this.idOf(previous)) ??
+      (isSignal ? find("follows", this.#anchors[previous] ?? -1) : undefined);
+    // The step that began last may be another task's, which says nothing of a wait after a new step.
+    return placed ?? (this.#isNew(previous) ? undefined : findWithoutPlace());
+  }
+
+  /** Whether a step that has begun stands for none from before the repair; false for -1. */
+  #isNew(step: number): boolean {
+    return (this.#anchors[step] ?? -1) !== this.idOf(step);
   }
 
   /** A child keeps its key through a repair, and a new child must not get the key of an old one. */
