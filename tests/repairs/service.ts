@@ -29,6 +29,11 @@ import { inFormat6, type Override, overriding } from "../rigs/overriding.ts";
 
 export const runKey = "k";
 const outsideBox = "127.0.0.1:9";
+/**
+ * How many restores may cut short one activity. Each is a crash to it, and Ovid on purpose delays,
+ * and then holds, an activity under which the box keeps dying.
+ */
+const restoresMax = 2;
 
 export interface ServiceOptions {
   readonly seed: number;
@@ -54,7 +59,9 @@ export class Service {
   readonly #dice: Dice;
   readonly #boxes: readonly string[];
   /** The attempts that wait for their answers. */
-  #attempts: { name: string; dueAt: number; isAwaited(): boolean; end(): void }[] = [];
+  #attempts: { id: string; name: string; dueAt: number; isAwaited(): boolean; end(): void }[] = [];
+  /** How many restores have cut short each activity. */
+  readonly #restoreCounts = new Map<string, number>();
   #requests = 0;
   #leader: string | undefined;
 
@@ -94,6 +101,7 @@ export class Service {
       const { dueAt, end } = outside.begin(attempt, this.now);
       const hold = (goOn: () => void, isAwaited: () => boolean) =>
         this.#attempts.push({
+          id,
           name,
           dueAt,
           isAwaited,
@@ -142,7 +150,7 @@ export class Service {
     this.settle();
     // After a restore, a call may lose a race that it had won. No key prevents that.
     const mayRestore = this.#attempts.length > 0 &&
-      this.#attempts.every(({ name }) => name !== "call");
+      this.#attempts.every(({ id, name }) => name !== "call" && this.#restoresOf(id) < restoresMax);
     if (mayRestore && this.restores?.oneIn(3)) this.#answerAndRestore();
     if (this.#answerAttempts() && this.#dice.oneIn(20)) this.#crashSoon();
     this.settle();
@@ -166,12 +174,18 @@ export class Service {
   #answerAndRestore(): void {
     const restore = backUp(this.#world, [...this.#boxes, outsideBox]);
     const forget = this.#outside.backUp();
+    const ids = new Set(this.#attempts.map(({ id }) => id));
     if (!this.#answerAttempts()) return;
+    for (const id of ids) this.#restoreCounts.set(id, this.#restoresOf(id) + 1);
     this.settle();
     this.#outside.tell("  restore");
     if (forget()) this.hasLostEffects = true;
     restore();
     this.settle();
+  }
+
+  #restoresOf(activity: string): number {
+    return this.#restoreCounts.get(activity) ?? 0;
   }
 
   /** The run, as `ovid entity` shows it. */

@@ -39,6 +39,7 @@ const found = {
   "a question that a restore has lost is asked again, and its cleanup is not repeated": 1490024,
   "a restored run goes on if a deploy takes away the cause of an undo that it has lost": 1490512,
   "a sleep of format 6 does not stand for one that follows a new step in a parallel task": 2000921,
+  "a run ends although deploys and restores have cut short one activity again and again": 3001136,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
