@@ -29,6 +29,12 @@ Deno.test("a seed of a change gives the same run twice", () => {
   assertEquals(checkDeterminism(scenario, 3n).verdict, "fine");
 });
 
+const withParts = (object, parts) =>
+  new Proxy(object, {
+    get: (_, key) =>
+      Object.hasOwn(parts, key) ? parts[key] : object[key]?.bind?.(object) ?? object[key],
+  });
+
 /** Keeps the progress of a change in memory alone. */
 function forgetful(handler) {
   return (state, ...args) => {
@@ -37,8 +43,10 @@ function forgetful(handler) {
         ? configAgent.apply(state.durable, record)
         : ctx.append(record);
     const wrap = (ctx) =>
-      new Proxy(ctx, {
-        get: (_, key) => key === "append" ? append(ctx) : ctx[key]?.bind?.(ctx) ?? ctx[key],
+      withParts(ctx, {
+        append: append(ctx),
+        // The host would otherwise fail the step for its change in place.
+        instance: withParts(ctx.instance, { guard: undefined, replaySample: undefined }),
       });
     return handler(state, ...args.map((each) => each?.append ? wrap(each) : each));
   };

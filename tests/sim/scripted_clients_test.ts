@@ -397,7 +397,7 @@ Deno.test("defineScriptedClient() refuses a wrong definition", () => {
     [{ agents: { purses: "./purse.ts" } }, "agents.purses is not from defineAgent"],
     [{ clients: 2 }, "expected [least, most]"],
     [{ clients: [1, 21] }, "from 0 to 20"],
-    [{ agent: purse }, 'the key "agent"'],
+    [{ agent: purse }, 'unknown option "agent"'],
   ];
   for (const [parts, text] of wrong) {
     assertThrows(
