@@ -14,7 +14,9 @@ export interface Change {
 /** Objects, and what each held when it was added. */
 export class Watch {
   /** For each object: itself, the index at which the next one begins, and its keys and values. */
-  readonly #slots: unknown[] = [];
+  #slots: unknown[] = [];
+  /** How many slots are in use. */
+  #length = 0;
   #sizes: (readonly [collection: object, size: number])[] | undefined;
 
   /** Watches only how many items an object has, if it is a collection. */
@@ -35,37 +37,57 @@ export class Watch {
    */
   addDeep(object: object, partsMax: number, isSkipped?: (part: object) => boolean): boolean {
     const slots = this.#slots;
-    const start = slots.length;
+    const start = this.#length;
     const limit = start + partsMax;
-    const found = [object];
-    for (let next = 0; next < found.length; next++) {
-      const each = found[next] as object;
-      const first = slots.push(each, 0);
-      if (Array.isArray(each)) {
-        if (first + each.length > limit) return (slots.length = start, false);
-        for (let at = 0; at < each.length; at++) slots.push(each[at]);
-        slots.push(each.length > namedLengthMax ? 0 : Object.values(each).length);
-      } else if (each.constructor === Object) {
-        for (const name in each) slots.push(name, (each as Fields)[name]);
-      } else if (first + sizeOf(each) > limit) return (slots.length = start, false);
-      else listContent(each, slots);
-      if (slots.length > limit) return (slots.length = start, false);
-      slots[first - 1] = slots.length;
-      if (each instanceof Uint8Array) continue;
-      for (let at = first; at < slots.length; at++) {
-        const part = slots[at];
-        if (typeof part === "object" && part !== null && !isSkipped?.(part)) found.push(part);
+    let fits = this.#list(object, limit);
+    // The slots are also the queue of the search.
+    for (let at = start; fits && at < this.#length; at = slots[at + 1] as number) {
+      const end = slots[at] instanceof Uint8Array ? at : slots[at + 1] as number;
+      for (let next = at + 2; fits && next < end; next++) {
+        const part = slots[next];
+        if (typeof part !== "object" || part === null || isSkipped?.(part)) continue;
+        fits = this.#list(part, limit);
       }
-      // Each object that waits will take two slots. This bounds the queue if objects are shared.
-      if (slots.length + found.length - next > limit) return (slots.length = start, false);
     }
-    return true;
+    if (!fits) this.#length = start;
+    return fits;
+  }
+
+  /** Forgets all objects. The slots are used again, which spares each step their allocation. */
+  clear(): void {
+    if (this.#slots.length > keptSlotsMax) this.#slots = [];
+    this.#length = 0;
+    this.#sizes = undefined;
+  }
+
+  /** Appends an object and what it holds. Returns false if that goes beyond the slot `limit`. */
+  #list(object: object, limit: number): boolean {
+    const slots = this.#slots;
+    const start = this.#length;
+    let end = start;
+    slots[end++] = object;
+    slots[end++] = 0;
+    if (Array.isArray(object)) {
+      if (end + object.length > limit) return false;
+      for (let at = 0; at < object.length; at++) slots[end++] = object[at];
+      slots[end++] = object.length > namedLengthMax ? 0 : Object.values(object).length;
+    } else if (object.constructor === Object) {
+      for (const name in object) {
+        slots[end++] = name;
+        slots[end++] = (object as Fields)[name];
+      }
+    } else {
+      if (end + sizeOf(object) > limit) return false;
+      for (const part of contentOf(object)) slots[end++] = part;
+    }
+    this.#length = slots[start + 1] = end;
+    return end <= limit;
   }
 
   /** The first object that has changed. */
   findChange(): Change | undefined {
     const slots = this.#slots;
-    for (let at = 0, end = 0; at < slots.length; at = end) {
+    for (let at = 0, end = 0; at < this.#length; at = end) {
       const object = slots[at] as object;
       end = slots[at + 1] as number;
       let next = at + 2;
@@ -89,6 +111,9 @@ export class Watch {
   }
 }
 
+/** A cleared watch keeps at most so many slots. */
+const keptSlotsMax = 1024;
+
 /** In a longer array, no named property is looked for, since that takes a copy of the array. */
 const namedLengthMax = 64;
 
@@ -99,29 +124,26 @@ function sizeOf(object: object): number {
   return object instanceof Uint8Array ? object.length : 0;
 }
 
-/** Lists what an object holds that is neither an array nor a usual plain object. */
-function listContent(object: object, slots: unknown[]): void {
-  if (object instanceof Uint8Array) {
-    slots.push(new Uint8Array(object));
-  } else {
-    // During a snapshot, a Map's own `forEach` would first save all of its values: see capture_guard.ts.
-    if (object instanceof Map) Map.prototype.forEach.call(object, (v, k) => slots.push(k, v));
-    else if (object instanceof Set) object.forEach((element) => slots.push(element));
-    else if (object instanceof Date) slots.push(object.getTime());
-    for (const name in object) {
-      // Immer freezes a Map or a Set by giving it methods of its own.
-      const part: unknown = Reflect.get(object, name);
-      if (typeof part !== "function") slots.push(name, part);
-    }
+/** What an object holds that is neither an array nor a usual plain object. */
+function contentOf(object: object): unknown[] {
+  if (object instanceof Uint8Array) return [new Uint8Array(object)];
+  const parts: unknown[] = [];
+  // During a snapshot, a Map's own `forEach` would first save all of its values: see capture_guard.ts.
+  if (object instanceof Map) Map.prototype.forEach.call(object, (v, k) => parts.push(k, v));
+  else if (object instanceof Set) object.forEach((element) => parts.push(element));
+  else if (object instanceof Date) parts.push(object.getTime());
+  for (const name in object) {
+    // Immer freezes a Map or a Set by giving it methods of its own.
+    const part: unknown = Reflect.get(object, name);
+    if (typeof part !== "function") parts.push(name, part);
   }
+  return parts;
 }
 
 function hasContent(object: object, slots: unknown[], start: number, end: number): boolean {
   if (object instanceof Uint8Array) return hasBytes(object, slots[start] as Uint8Array);
-  const content: unknown[] = [];
-  listContent(object, content);
-  return content.length === end - start &&
-    isAt(content, slots, start);
+  const content = contentOf(object);
+  return content.length === end - start && isAt(content, slots, start);
 }
 
 function isAt(parts: readonly unknown[], slots: readonly unknown[], start: number): boolean {
