@@ -4,6 +4,7 @@
 // Each step runs these loops, so they treat plain objects and arrays in line.
 
 import type { Fields } from "./data.ts";
+import { isObject } from "./record.ts";
 
 export interface Change {
   readonly object: object;
@@ -36,21 +37,16 @@ export class Watch {
    * @param isSkipped Says which inner objects need no watching.
    */
   addDeep(object: object, partsMax: number, isSkipped?: (part: object) => boolean): boolean {
-    const slots = this.#slots;
     const start = this.#length;
-    const limit = start + partsMax;
-    let fits = this.#list(object, limit);
-    // The slots are also the queue of the search.
-    for (let at = start; fits && at < this.#length; at = slots[at + 1] as number) {
-      const end = slots[at] instanceof Uint8Array ? at : slots[at + 1] as number;
-      for (let next = at + 2; fits && next < end; next++) {
-        const part = slots[next];
-        if (typeof part !== "object" || part === null || isSkipped?.(part)) continue;
-        fits = this.#list(part, limit);
-      }
+    const found = [object];
+    for (let next = 0; next < found.length; next++) {
+      const each = found[next] as object;
+      if (next > 0 && isSkipped?.(each)) continue;
+      if (this.#list(each, start + partsMax, found)) continue;
+      this.#length = start;
+      return false;
     }
-    if (!fits) this.#length = start;
-    return fits;
+    return true;
   }
 
   /** Forgets all objects. The slots are used again, which spares each step their allocation. */
@@ -60,8 +56,12 @@ export class Watch {
     this.#sizes = undefined;
   }
 
-  /** Appends an object and what it holds. Returns false if that goes beyond the slot `limit`. */
-  #list(object: object, limit: number): boolean {
+  /**
+   * Appends an object and what it holds. Returns false if that goes beyond the slot `limit`.
+   *
+   * @param inner Gets the objects among its parts.
+   */
+  #list(object: object, limit: number, inner: object[]): boolean {
     const slots = this.#slots;
     const start = this.#length;
     let end = start;
@@ -69,16 +69,23 @@ export class Watch {
     slots[end++] = 0;
     if (Array.isArray(object)) {
       if (end + object.length > limit) return false;
-      for (let at = 0; at < object.length; at++) slots[end++] = object[at];
+      for (let at = 0; at < object.length; at++) {
+        const part: unknown = slots[end++] = object[at];
+        if (typeof part === "object" && part !== null) inner.push(part);
+      }
       slots[end++] = object.length > namedLengthMax ? 0 : Object.values(object).length;
     } else if (object.constructor === Object) {
       for (const name in object) {
         slots[end++] = name;
-        slots[end++] = (object as Fields)[name];
+        const part = slots[end++] = (object as Fields)[name];
+        if (typeof part === "object" && part !== null) inner.push(part);
       }
     } else {
       if (end + sizeOf(object) > limit) return false;
-      for (const part of contentOf(object)) slots[end++] = part;
+      for (const part of contentOf(object)) {
+        slots[end++] = part;
+        if (isObject(part) && !(object instanceof Uint8Array)) inner.push(part);
+      }
     }
     this.#length = slots[start + 1] = end;
     return end <= limit;
