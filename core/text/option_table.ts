@@ -18,7 +18,7 @@ export type OptionTable<Options> = {
 type AnyTable = { readonly [name: string]: unknown };
 
 /**
- * Describes the first unknown option; undefined if there is none, or `options` is undefined. A name
+ * Describes the first unknown option; undefined if all are known, or `options` is undefined. A name
  * is unknown whatever its value, so that a mistake shows on the first call.
  *
  * @param path The place of nested options, such as `queue`.

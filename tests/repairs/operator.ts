@@ -205,7 +205,7 @@ export class Operator {
 
 const isUnpaired = (reason: string): boolean => reason.includes("which of the code's calls");
 
-/** The call in a refusal whose input has the id of a step; 0 if there is none. */
+/** The call in a refusal whose input has the id of a step; 0 if no call has. */
 function callOf({ id, name }: Step, refusal: string): number {
   const line = new RegExp(`^ {2}call (\\d+) \\(\\w+ ${name}\\).*"id":${id}\\b`, "m");
   return Number(line.exec(refusal)?.[1] ?? 0);
