@@ -43,7 +43,7 @@ export class Watch {
       const each = found[next] as object;
       if (next > 0 && isSkipped?.(each)) continue;
       if (this.#list(each, start + partsMax, found)) continue;
-      this.#length = start;
+      this.#slots.length = this.#length = start;
       return false;
     }
     return true;
@@ -51,7 +51,9 @@ export class Watch {
 
   /** Forgets all objects. The slots are used again, which spares each step their allocation. */
   clear(): void {
-    if (this.#slots.length > keptSlotsMax) this.#slots = [];
+    const slots = this.#slots;
+    if (slots.length > keptSlotsMax) this.#slots = [];
+    else for (let at = 0; at < this.#length; at++) slots[at] = undefined;
     this.#length = 0;
     this.#sizes = undefined;
   }
