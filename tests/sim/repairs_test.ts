@@ -40,6 +40,7 @@ const found = {
   "a restored run goes on if a deploy takes away the cause of an undo that it has lost": 1490512,
   "a sleep of format 6 does not stand for one that follows a new step in a parallel task": 2000921,
   "a run ends although deploys and restores have cut short one activity again and again": 3001136,
+  "a cancel reaches a redone child that had been cancelled before": 4002492,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
