@@ -101,7 +101,8 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
   for (let run = given;;) {
     const seen = preview(workflow, run, key, matching);
     const isKept = isForced ? keptByForce(seen) : () => false;
-    const mayBeLoose = (step: SetAsideStep) => step.verdict !== undefined || isKept(step);
+    const mayBeLoose = (step: SetAsideStep) =>
+      (step.verdict !== undefined && !step.isLeftOut) || isKept(step);
     const loose = nextLoose(seen, mayBeLoose, matching.loose);
     const restarted = nextRestarted(seen, isForced);
     if (loose.length > 0) loose.forEach(({ id }) => matching.loose.add(id));
@@ -221,6 +222,10 @@ function nextRestarted(seen: Preview, isForced: boolean): SetAsideStep[] {
 
 const isUnnamed = (step: SetAsideStep): boolean => step.verdict === undefined && matters(step);
 
+/** Whether an operator must say if a step stands for one with other arguments, or in another place. */
+const isUnsettled = (step: SetAsideStep): boolean =>
+  isUnnamed(step) || (step.isLeftOut === true && matters(step));
+
 /**
  * Whether the code may not leave a step out. That includes a kept step whose result it was going to
  * get: if a later deploy renames that step, the new name would repeat its effect.
@@ -242,7 +247,7 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
     preview(workflow, run, key, { ...plan.matching, loose: ifKept.loose }, "toEnd"),
   );
   for (const step of unpaired.flatMap(({ steps }) => steps)) doubt(step, "unpaired");
-  const unmatched = new Set(seen.unmatched.filter(isUnnamed));
+  const unmatched = new Set(seen.unmatched.filter(isUnsettled));
   for (const { command, earlier } of requestsOf(ifKept)) {
     if (earlier === undefined || !unmatched.has(earlier)) continue;
     if (!isWait(earlier) && earlier.digest !== command.digest) doubt(earlier, "otherArguments");
@@ -277,7 +282,7 @@ function previewIfKept(
 ): Preview & Pick<Matching, "loose"> {
   const loose = new Set(named);
   for (let seen = first;; seen = previewWith({ loose, restarted })) {
-    const more = nextLoose(seen, isUnnamed, loose);
+    const more = nextLoose(seen, isUnsettled, loose);
     if (more.length === 0) return { ...seen, loose };
     for (const { id } of more) loose.add(id);
   }

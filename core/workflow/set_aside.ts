@@ -26,6 +26,8 @@ export type Verdicts = {
   readonly pairs?: readonly (readonly [step: number, call: number])[];
   /** The kept steps that the code is going to ask for. It may leave out only the other kept ones. */
   readonly expected?: readonly number[];
+  /** The kept steps, also of earlier repairs, that the code leaves out. Stored since format 8. */
+  readonly leftOut?: readonly number[];
   readonly isForced?: true;
 };
 
@@ -91,6 +93,7 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
   const keep = new Set(verdicts.keep);
   const redo = new Set(verdicts.redo);
   const expected = new Set(verdicts.expected);
+  const leftOut = new Set(verdicts.leftOut);
   const calls = new Map(verdicts.pairs);
   const ids = listedIds(run);
   const steps = listed.flatMap((old, number): SetAsideStep[] => {
@@ -110,6 +113,8 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
     if (call !== undefined) step.call = call;
     if (expected.has(number)) step.isExpected = true;
     else if (keep.has(number) || redo.has(number)) delete step.isExpected;
+    if (leftOut.has(number)) step.isLeftOut = true;
+    else if (keep.has(number) || redo.has(number)) delete step.isLeftOut;
     if (!redo.has(number)) return [step];
     const isStopped = !isWait(step) && step.end === undefined;
     return [{ ...step, verdict: "redo", ...isStopped && { work: null, end: ["cancelled", at] } }];
@@ -213,7 +218,8 @@ export function takeOverSetAside(repair: Repair, begun: readonly RunStep[]): rea
     if (step.isRedone && matters(earlier)) earlier.verdict = "redone";
     else gone.add(earlier);
     if (step.isRedone) return step;
-    const { verdict: _, isExpected: _isExpected, call: _call, ...unnamed } = earlier;
+    const { verdict: _, isExpected: _expected, isLeftOut: _left, call: _call, ...unnamed } =
+      earlier;
     const { begunAfter: _after, begunBefore: _before, place: _place, ...taken } = unnamed;
     return { ...step, ...taken, digest: step.digest };
   });

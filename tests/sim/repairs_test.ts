@@ -41,6 +41,7 @@ const found = {
   "a sleep of format 6 does not stand for one that follows a new step in a parallel task": 2000921,
   "a run ends although deploys and restores have cut short one activity again and again": 3001136,
   "a cancel reaches a redone child that had been cancelled before": 4002492,
+  "a kept sleep that the code has dropped does not stand for one of a later deploy": 4002552,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
