@@ -76,8 +76,12 @@ export function planRepair(
   // A forced repair must not repeat a step only because the step has the old time in its arguments.
   const repeatsMore = run.repair?.isForced && draft.preview.unmatched.length > unmatched.length;
   const moved = repeatsMore ? resumedAfter(afterAll) : draft;
-  const isSame = ({ preview }: Draft) => isSamePath(unmoved.preview, preview);
   const mayAsk = run.beginning?.format === 8;
+  // The time in a step's arguments may change when a cancel is due, which is no decision of the code.
+  const isSame = ({ preview: seen, records, matching }: Draft) =>
+    isSamePath(unmoved.preview, seen) ||
+    (mayAsk && records.some(([kind]) => kind !== "resumed") &&
+      isSamePath(preview(workflow, records.reduce(withCancelRecord, run), key, matching), seen));
   // A clock that moves before the first new step may also move a deadline, and so hide its expiry.
   const present = mayAsk && first < afterAll && isSame(moved) ? resumedAfter(first + 1) : moved;
   if (trouble !== undefined || isSame(present)) return withDoubts(workflow, key, moved);
@@ -186,6 +190,12 @@ function withCancelReleased(run: Run): Run {
   const [at = run.since, ...cancels] = run.repair?.cancels ?? [];
   const repair = run.repair && { ...run.repair, cancels };
   return { ...run, history: [...run.history, ["cancel", at]], ...repair && { repair } };
+}
+
+/** A run after a record of a plan, if that concerns a cancel. */
+function withCancelRecord(run: Run, [kind]: RunRecord): Run {
+  if (kind === "cancelReleased") return withCancelReleased(run);
+  return kind === "cancelFirst" ? withCancelFirst(run) : run;
 }
 
 /** The stalled steps that are not recorded yet. */

@@ -42,6 +42,7 @@ const found = {
   "a run ends although deploys and restores have cut short one activity again and again": 3001136,
   "a cancel reaches a redone child that had been cancelled before": 4002492,
   "a kept sleep that the code has dropped does not stand for one of a later deploy": 4002552,
+  "a cancelled run whose code only stamps a step with the time needs no clock": 4000550,
 };
 
 for (const [claim, seed] of Object.entries(found)) {
