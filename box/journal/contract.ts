@@ -52,6 +52,13 @@ export interface Journal {
   /** The journal's counters since it was opened. */
   readonly stats: JournalStats;
   /**
+   * The sequence number of the last group of records on the disk, which grows across restarts and
+   * compactions. Undefined for a journal in memory.
+   *
+   * @internal
+   */
+  readonly sequence?: number | undefined;
+  /**
    * The journal's stores. Without them, agents with `keyedBy` keep their data in memory and in
    * snapshots.
    *

@@ -8,6 +8,7 @@ export const formatVersions = {
   agents: 1,
   heard: 1,
   founders: 1,
+  progress: 1,
   restored: 1,
   version: 1,
   grid: 1,

@@ -26,6 +26,24 @@ export function replaceFile(
   syncFolderOf(path);
 }
 
+/** Like {@linkcode replaceFile}, but a slow disk does not block the event loop. */
+export async function replaceFileInBackground(path: string, text: string): Promise<void> {
+  const draft = draftOf(path);
+  await Deno.writeTextFile(draft, text);
+  await syncInBackground(draft, { write: true });
+  await Deno.rename(draft, path);
+  if (systemHas.folderSync) await syncInBackground(dirname(path), { read: true });
+}
+
+async function syncInBackground(path: string, options: Deno.OpenOptions): Promise<void> {
+  using file = await Deno.open(path, options);
+  try {
+    await file.sync();
+  } catch (error) {
+    if (!isUnsyncable(error)) throw error;
+  }
+}
+
 /** Makes the names in a file's folder survive a loss of power. */
 export function syncFolderOf(path: string): void {
   if (!systemHas.folderSync) return;

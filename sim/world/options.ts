@@ -80,6 +80,12 @@ export interface WorldOptions {
    */
   readonly holdsWork?: (box: string) => boolean;
   /**
+   * Whether the box of a starting agent has learned that its disk was set back; default: never.
+   *
+   * @internal
+   */
+  readonly isSetBack?: (agent: string) => boolean;
+  /**
    * See `HostOptions.monitor`.
    *
    * @internal
@@ -160,6 +166,7 @@ export const worldOptions: OptionTable<WorldOptions> = {
   checks: true,
   allowFaults: true,
   holdsWork: true,
+  isSetBack: true,
   monitor: true,
   transcriptLines: true,
   sendBeforeSync: true,

@@ -37,6 +37,7 @@ export function formatBlocks(): Record<string, string> {
       ["store", `${storeVersion}`, "the field `format` in its table `meta`"],
       ["store with only a ledger", `${ledgerStoreVersion}`, "the same field"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
+      ["`progress`", `${formatVersions.progress}`, "its first line, `ovid progress N`"],
       ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],
       ["`founders`", `${formatVersions.founders}`, "its first line, `ovid founders N`"],
       ["`restored`", `${formatVersions.restored}`, "its first words, `ovid restored N`"],
