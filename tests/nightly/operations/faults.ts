@@ -1,6 +1,6 @@
 // What happens to machines, and the operator's chores. The grid and the code stay as they are.
 
-import { globSync } from "node:fs";
+import { cpSync, globSync } from "node:fs";
 import { join } from "@std/path";
 import { pause } from "../../../transport/pause.ts";
 import { checkDump, checkService } from "./checks.ts";
@@ -35,6 +35,27 @@ export async function loseDisk({ machines, report }: World, box: string): Promis
   await machines.stop(box, "SIGKILL");
   remove(machines.path(box));
   machines.start(box);
+}
+
+/** docs/reference/recovery.md, "A folder that was set back". */
+async function setFolderBack(world: World): Promise<void> {
+  const { machines, random, report } = world;
+  const box = choose(random, userReplicas(machines.grid));
+  const folder = machines.dataOf(box);
+  const copy = join(Deno.makeTempDirSync({ dir: machines.folder }), "copy");
+  report(`copy the folder of ${box}, and set it back to that copy`);
+  await machines.stop(box, "SIGKILL");
+  cpSync(folder, copy, { recursive: true });
+  machines.start(box);
+  await machines.ready(box);
+  await pause(electionTimeoutMs * (1 + random()));
+  await machines.stop(box, "SIGKILL");
+  remove(folder);
+  Deno.renameSync(copy, folder);
+  machines.start(box);
+  const hasNoticed = () => machines.processOf(box).stderr.includes("its data folder was set back");
+  await machines.until("the box notices", hasNoticed);
+  await machines.ready(box);
 }
 
 async function freeze({ machines, random, report }: World): Promise<void> {
@@ -109,6 +130,7 @@ export const faults: Operations = {
       await world.machines.ready(box);
     },
   },
+  setFolderBack: { isPossible: (grid) => userReplicas(grid).length > 0, run: setFolderBack },
   damageStores: { isPossible: hasRedundantBox, run: damageStores },
   killInRefill: { isPossible: (grid) => userReplicas(grid).length > 0, run: killInRefill },
   killInBackup: { run: killInBackup },
