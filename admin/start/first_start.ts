@@ -1,7 +1,7 @@
 // The first start of a group of replicas: when a box must be started as new, and which of its replicas may then begin.
 
 import { join } from "@std/path";
-import { asNew, strangersIn } from "../../agents/new_group.ts";
+import { asLost, asNew, replicasIn, strangersIn } from "../../agents/new_group.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
@@ -134,13 +134,17 @@ interface Start {
   readonly warn: (text: string) => void;
 }
 
-/** Marks the founders of a box, and returns the grid that it runs: with `isNew`, replicas that are really new may begin. */
+/**
+ * Marks the founders of a box, and returns the grid that it runs. With `isNew`, or by their attr `bootstrap`, replicas that
+ * are really new may begin.
+ */
 export async function beginReplicas(
   { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
   { box, folder, images, isNew, warn }: Start,
   witnesses: Witnesses,
 ): Promise<Grid> {
-  const here = strangersIn(grid, definitions).filter((replica) => replica.box === box);
+  const here = replicasIn(grid, definitions).filter((replica) => replica.box === box);
+  const strangers = new Set(strangersIn(grid, definitions));
   const stored = here.some(({ id }) => images.has(id)) ? await loadStoredReplica() : undefined;
   const { withData = [], empty = [] } = Object.groupBy(
     here,
@@ -148,10 +152,11 @@ export async function beginReplicas(
   );
   // A replica that has only waited relies on no promise, but stored data may count the requests that it got.
   forgetHeard(folder, foundersOf(empty.filter(({ id }) => images.has(id))));
-  const lost = isNew && empty.length > 0
+  const claiming = empty.filter((replica) => isNew || !strangers.has(replica));
+  const lost = claiming.length > 0
     ? await (await import("./lost_disk.ts")).findLost(
       { grid, definitions },
-      empty,
+      claiming,
       folder,
       witnesses,
     )
@@ -159,9 +164,8 @@ export async function beginReplicas(
   for (const id of lost) {
     warn(`agent ${id} is not new, but has lost its disk: other boxes have heard from it`);
   }
-  const beginning = isNew ? empty.filter(({ id }) => !lost.has(id)) : [];
+  const beginning = claiming.filter(({ id }) => !lost.has(id));
   markFounders(folder, { beginning, withData, now: Date.now() });
-  return isNew
-    ? asNew(grid, definitions, new Set([...lost, ...withData.map(({ id }) => id)]))
-    : grid;
+  const notNew = new Set([...lost, ...withData.map(({ id }) => id)]);
+  return asLost(isNew ? asNew(grid, definitions, notNew) : grid, lost);
 }

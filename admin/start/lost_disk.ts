@@ -1,7 +1,7 @@
 // Finds replicas that have lost their disk, although their box is started as one of a new group. Other boxes have heard
 // from them: those that run say so, and those of this machine have it in their folders.
 
-import { strangersIn } from "../../agents/new_group.ts";
+import { replicasIn } from "../../agents/new_group.ts";
 import type { AgentEntry } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
@@ -32,7 +32,7 @@ export async function findLost(
   { transport, addressOf, journalOf }: Witnesses,
 ): Promise<Set<AgentId>> {
   const { marks, drawn } = readFounders(folder);
-  const others = new Set(strangersIn(grid, definitions).map(({ box }) => box));
+  const others = new Set(replicasIn(grid, definitions).map(({ box }) => box));
   for (const { box } of empty) others.delete(box);
   const heard: string[] = [];
   const begun: string[] = [...marks.keys()];

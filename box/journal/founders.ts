@@ -69,7 +69,9 @@ function areCompatible(a: Mark, b: Mark): boolean {
 
 /** The original members (founders) of the groups that these replicas belong to. */
 export function foundersOf(replicas: readonly AgentEntry[]): Set<AgentId> {
-  return new Set(replicas.flatMap(({ attrs }) => [attrs["replicas"] ?? []].flat() as AgentId[]));
+  // GoOvid's grids have numbers for ids.
+  const ids = replicas.flatMap(({ attrs }) => [attrs["replicas"] ?? []].flat().map(String));
+  return new Set(ids as AgentId[]);
 }
 
 /**

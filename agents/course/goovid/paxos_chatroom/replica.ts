@@ -51,7 +51,7 @@ const attrsSchema = z.strictObject({
   skip: z.array(z.int().positive()).max(skippedMax).default([])
     .describe("Slots for which this replica proposes no command"),
   bootstrap: z.boolean().default(true)
-    .describe("Whether it may begin with an empty disk"),
+    .describe("Whether it may begin with an empty disk, unless another box has heard from it"),
   viewChangeMs: memberAttrs.viewChangeMs,
   heartbeatMs: memberAttrs.heartbeatMs,
   resendMs: memberAttrs.resendMs,
