@@ -1,5 +1,6 @@
 // Where the boxes of a grid keep their data.
 
+import { homedir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { unlessThrown } from "../core/error.ts";
 import type { BoxId } from "../core/id.ts";
@@ -93,6 +94,11 @@ export function settleFolder(gridFile: string): void {
   unlessThrown(() => makeFolderDurably(folder));
   if (!isFolder(folder)) return makeFolderDurably(named);
   for (const each of [named, shared]) unlessThrown(() => exists(each) || linkFolder(each, folder));
+}
+
+/** Ovid's folder for what belongs to the user, and to no project. */
+export function stateFolder(): string {
+  return join(Deno.env.get("XDG_STATE_HOME") || join(homedir(), ".local", "state"), "ovid");
 }
 
 /** A box's address as a part of a file's name: without colons, which Windows and many archive tools do not accept. */

@@ -26,6 +26,7 @@ import { namesByBox } from "./volumes.ts";
 import { cacheFolder } from "../../box/plugins/deno_cache.ts";
 import { fileNameOf } from "../../admin/folders.ts";
 import { clientDefault } from "../../admin/keys/security.ts";
+import { newFlags, newHints } from "../box/new_until.ts";
 
 /**
  * The text of a compose file.
@@ -33,8 +34,18 @@ import { clientDefault } from "../../admin/keys/security.ts";
  * @param folder The grid's folder, relative to the compose file.
  */
 export function composeFile(deployment: Deployment, folder: string): string {
-  const { grid, image, project, isNew, terminals, files, volumes, running, backup, cached = [] } =
-    deployment;
+  const {
+    grid,
+    image,
+    project,
+    newUntil,
+    terminals,
+    files,
+    volumes,
+    running,
+    backup,
+    cached = [],
+  } = deployment;
   const names = namesByBox(volumes);
   const inContainer = containerPathMapper(deployment);
   const file = inContainer(grid.file);
@@ -95,7 +106,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
         metricsFlag(grid),
         ...attachFlag(deployment, box),
         ...hostFlagsOf(deployment, box),
-        ...isNew ? ["--new"] : [],
+        ...newFlags(newUntil),
         ...running?.includes(box) === false ? ["--join"] : [],
       ],
       environment: { [ownDataVariable]: "true", ...cache },
@@ -177,7 +188,7 @@ function publishedPorts(deployment: Deployment): Map<BoxId, string[]> {
 
 /** The comment at the top: what to do before the first start, and how to use the grid. */
 function headOf(
-  { grid, image, project, isNew, volumes, running, backup }: Deployment,
+  { grid, image, project, newUntil, volumes, running, backup }: Deployment,
   folder: string,
   file: string,
   flagsOf: (box: BoxId) => string[],
@@ -201,7 +212,7 @@ function headOf(
         mountable(join(folder, relative(dirname(grid.file), project.folder))),
       ]),
     ],
-    ...isNew ? ["For the first start of its replicas alone: it lets them begin anew."] : [],
+    ...newHints(newUntil),
     ...privateKeys.length === 0 ? [] : [
       "The containers' user must be able to read the private keys:",
       shellLine(["sudo", "chown", "10001", ...privateKeys.map(mountable)]),

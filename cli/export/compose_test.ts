@@ -32,7 +32,7 @@ interface Options extends Partial<Deployment> {
 }
 
 function textOf(grid: Grid, { folder = "", ...options }: Options = {}): string {
-  const usual = { grid, terminals: [], image: "ovid", isNew: false, isInsecure: false };
+  const usual = { grid, terminals: [], image: "ovid", isInsecure: false };
   const files = new Map([[grid.file, ""]]);
   const volumes = assignVolumes("compose", grid.boxes, new Map());
   return composeFile({ ...usual, files, volumes, ...options }, folder);
@@ -89,13 +89,16 @@ Deno.test("composeFile() gives a terminal to one agent of a box, and lets replic
   const grid = gridOf(["127.0.0.1:5000", "127.0.0.1:5000", "127.0.0.1:5001"]);
   const { services } = compose(grid, {
     terminals: [...grid.agents.keys()].slice(0, 2),
-    isNew: true,
+    newUntil: "2030-01-31T12:00Z",
     folder: "sub",
   });
   const { "box-5000": first, "box-5001": second } = services;
   assertEquals([first?.tty, first?.stdin_open, second?.tty], [true, true, undefined]);
-  assertEquals((first?.command as string[]).slice(-2), ["--attach=0", "--new"]);
-  assertEquals((second?.command as string[]).slice(-1), ["--new"]);
+  assertEquals((first?.command as string[]).slice(-2), [
+    "--attach=0",
+    "--new-until=2030-01-31T12:00Z",
+  ]);
+  assertEquals((second?.command as string[]).slice(-1), ["--new-until=2030-01-31T12:00Z"]);
   assertEquals(sourceOf(second), "./sub");
 });
 

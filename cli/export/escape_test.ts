@@ -31,7 +31,7 @@ function deploymentOf(system: System, name: string, plugin = ""): Deployment {
     grid: { ...grid, file, security: { ...security, key: `k/${name}{name}.key` } },
     files: new Map([[file, json], [`${file}.ts`, plugin]]),
     volumes: assignVolumes(system, grid.boxes, new Map()),
-    ...{ terminals: [], image: name, isNew: false, isInsecure: false },
+    ...{ terminals: [], image: name, isInsecure: false },
   };
 }
 

@@ -12,6 +12,7 @@ import { shellLiteral } from "../../core/text/wording.ts";
 import { systemdInstance, systemdPattern, systemdProgram, systemdWord } from "./escape.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { selfCommand } from "../shell/self.ts";
+import { newFlags, newHints } from "../box/new_until.ts";
 
 const installHints = [
   "# Once, so that your units run while you are logged out: sudo loginctl enable-linger $USER",
@@ -25,10 +26,10 @@ const installHints = [
 const lastLines = ["SyslogIdentifier=%N", "", "[Install]", "WantedBy=default.target", ""];
 
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
-export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
+export function systemdUnit({ grid, isInsecure, newUntil }: Deployment): string {
   const name = deploymentName(grid.file);
   const access = isInsecure ? ["--insecure"] : grid.security === undefined ? ["--secret"] : [];
-  const flags = [...access, ...isNew ? ["--new"] : []];
+  const flags = [...access, ...newFlags(newUntil)];
   const starts = grid.boxes.map((box) =>
     `# systemctl --user enable --now ${shellLiteral(`${name}@${systemdInstance(box)}.service`)}`
   );
@@ -43,7 +44,7 @@ export function systemdUnit({ grid, isInsecure, isNew }: Deployment): string {
     "# For Prometheus, add --metrics=HOST:PORT to ExecStart. Each box of a machine needs a port of its own.",
     "# To change the grid: copy the edited file to each machine, start the new boxes as above, and run ovid apply GRID.",
     "# Only when that has ended, stop the boxes that have left: systemctl --user disable --now UNIT",
-    ...isNew ? ["# For the first start of its replicas alone: take --new away afterwards."] : [],
+    ...newHints(newUntil).map((hint) => `# ${hint}`),
     "[Unit]",
     `Description=Box %I of ${name}`,
     // Restart without limit, for example until the network is up.

@@ -90,7 +90,7 @@ export function remainingSteps(service: AddedService): string[] {
     ...installCommands(project).map((line) => `  ${line}`),
     `  npm pkg set ${shellWord(setting)}`,
     `  ${project.manager} run ${script}`,
-    `  ${managerWords[project.manager].exec} ovid box ${grid} --watch --new-if-empty`,
+    `  ${managerWords[project.manager].exec} ovid box ${grid} --watch`,
     "and while it runs, in another terminal:",
     `  ${curlLine(name)}`,
   ];

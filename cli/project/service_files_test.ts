@@ -13,8 +13,8 @@ Deno.test("the scripts of a new service replace their shell, and pass arguments 
     return new TextDecoder().decode(new Deno.Command("/bin/sh", options).outputSync().stdout);
   };
   const box = `${Deno.pid},box,grid.json`;
-  assertEquals(run(scripts.dev), `${box},--watch,--new-if-empty,`);
-  assertEquals(run(`${scripts.start} --plugins 'a b'`), `${box},--new-if-empty,--plugins,a b,`);
+  assertEquals(run(scripts.dev), `${box},--watch,`);
+  assertEquals(run(`${scripts.start} --plugins 'a b'`), `${box},--plugins,a b,`);
 });
 
 Deno.test("the AGENTS.md of a new service is short, and names only pages and files that exist", async () => {

@@ -127,27 +127,26 @@ for (const signal of ["SIGTERM", "SIGKILL"] as const) {
   });
 }
 
-Deno.test("ovid box begins no group of replicas without --new, and touches no disk", async () => {
+Deno.test("ovid box begins a group without --new only where no box has run", async () => {
   using workspace = new Workspace().copy("examples", "vr_kv");
-  const grid = workspace.file("grid.json");
-  const refused = await ovid(["box", grid]);
-  assertEquals([refused.code, refused.stdout], [2, ""]);
-  assertStringIncludes(refused.stderr, "use --new for the first start only");
-  const first = await ovid(["box", grid, "--new"], { stdin: "SET a 1\n" });
-  assertEquals([first.code, first.stdout], [0, '{"kind":"stored"}\n'], first.stderr);
-  const second = await ovid(["box", grid], { stdin: "GET a\n" });
-  assertEquals([second.code, second.stdout], [0, '{"kind":"value","value":"1"}\n'], second.stderr);
-});
-
-Deno.test("ovid box --new-if-empty begins a group only where no box has run", async () => {
-  using workspace = new Workspace().copy("examples", "vr_kv");
-  const args = ["box", workspace.file("grid.json"), "--new-if-empty"];
-  assertStringIncludes((await ovid([...args, "127.0.0.1:1"])).stderr, "--new-if-empty for one box");
+  const args = ["box", workspace.file("grid.json")];
+  const wipe = () => Deno.removeSync(workspace.file(".ovid"), { recursive: true });
   Deno.mkdirSync(workspace.file(".ovid"));
-  assertStringIncludes((await ovid(args)).stderr, "without --new");
-  Deno.removeSync(workspace.file(".ovid"), { recursive: true });
+  const unsure = await ovid(args);
+  assertEquals([unsure.code, unsure.stdout], [2, ""]);
+  assertStringIncludes(unsure.stderr, "use --new for the first start only");
+  wipe();
   const first = await ovid(args, { stdin: "SET a 1\n" });
   assertEquals([first.code, first.stdout], [0, '{"kind":"stored"}\n'], first.stderr);
+  const second = await ovid(args, { stdin: "GET a\n" });
+  assertEquals([second.code, second.stdout], [0, '{"kind":"value","value":"1"}\n'], second.stderr);
+
+  wipe();
+  const refused = await ovid([...args, "--new-if-empty"]);
+  assertEquals([refused.code, existsSync(workspace.file(".ovid"))], [1, false]);
+  assertStringIncludes(refused.stderr, "To begin empty, use --new once");
+  const anew = await ovid([...args, "--new"], { stdin: "SET a 2\n" });
+  assertEquals([anew.code, anew.stdout], [0, '{"kind":"stored"}\n'], anew.stderr);
 });
 
 Deno.test("ovid box says of a replica with an empty disk what it waits for", async () => {

@@ -17,7 +17,7 @@ Deno.test("ovid export kubernetes says what it lacks without --production", asyn
 
 Deno.test("ovid export says that the first start of a group needs --new", async () => {
   const said = async (...args: string[]) => (await ovid(["export", "systemd", ...args])).stderr;
-  const advice = "ovid: for the very first start of its replicas, export the grid with --new\n";
+  const advice = "ovid: for its very first start, export the grid with --new\n";
   assertEquals(await said("examples/gobby/grid.json"), advice);
   assertEquals(await said("examples/gobby/grid.json", "--new"), "");
   assertEquals(await said("examples/kvs/grid.json"), "");

@@ -39,8 +39,16 @@ async function restart(site: Site, boxes: readonly string[], ...flags: string[])
   }));
 }
 
-const loseDisk = (site: Site, box: string) =>
-  Deno.removeSync(site.workspace.file(`${folderOf(box)}/.ovid`), { recursive: true });
+/** Gives a box a new machine, which has the same files, but neither data nor a memory of them. */
+function loseDisk(site: Site, box: string): void {
+  const folder = site.workspace.file(folderOf(box));
+  Deno.removeSync(join(folder, ".ovid"), { recursive: true });
+  for (const { name } of [...Deno.readDirSync(folder)]) {
+    const bytes = Deno.readFileSync(join(folder, name));
+    Deno.removeSync(join(folder, name));
+    Deno.writeFileSync(join(folder, name), bytes);
+  }
+}
 
 const logged = (site: Site, box: string, text: string) =>
   eventually(`${box} logs ${text}`, () => site.running.get(box)?.stderr.includes(text));

@@ -58,6 +58,11 @@ class Shop extends RealBoxes {
     this.writeFile("grid.json", { ...idle, ...agents(this.a, this.b) });
   }
 
+  /** The boxes that start from now on run on a machine that remembers none of them. */
+  replaceMachine(): void {
+    this.env = { XDG_STATE_HOME: this.workspace.file(crypto.randomUUID()) };
+  }
+
   /** Starts a box on one of its volumes. */
   async start(box: string, volume: string, ...flags: string[]): Promise<void> {
     await this.startBox(box, "--data", `${volume}-${box.split(":")[1]}`, ...flags).up();
@@ -179,6 +184,7 @@ for (const place of ["box", "boxes", "sandbox"]) {
     assertEquals(await shop.pay("careful", 5), 5);
     await shop.untilPeerKnows("careful");
     await shop.stopAll("SIGKILL");
+    shop.replaceMachine();
     await shop.start(a, "second", ...flags);
     await shop.start(b, "first", ...flags);
     await shop.logged(a, "has lost the data of careful");
@@ -267,11 +273,29 @@ Deno.test("a box with an old file finds its loss once it learns that the agent h
   await shop.fine("apply", shop.grid, "--yes");
   await shop.stopAll("SIGTERM");
   shop.edit(onFirst);
+  shop.replaceMachine();
   await shop.start(b, "second");
   await shop.start(a, "first");
   assertEquals((await shop.loss(b))[0], "careful");
   shop.edit((_, box) => onFirst(box));
   assertMatch(String(await shop.pay("careful", 1)), refusal);
+});
+
+Deno.test("a box whose peers are down does not start without its volume", async () => {
+  await using shop = new Shop((box) => ({ careful: { type: "./careful.ts", box } }));
+  const { a, b } = shop;
+  await shop.startBoth();
+  assertEquals(await shop.pay("careful", 5), 5);
+  await shop.untilPeerKnows("careful");
+  await shop.stopAll("SIGKILL");
+  const hourAhead = `--new-until=${new Date(Date.now() + 3_600_000).toISOString()}`;
+  for (const flags of [[], ["--data=second", hourAhead]]) {
+    const { code, text } = await shop.attempt("box", shop.grid, a, ...flags);
+    assertMatch(`${code} ${text}`, /^1 .*lacks the data of careful, .* had in \S+first-/s);
+  }
+  await shop.start(b, "first");
+  await shop.start(a, "second");
+  assertEquals((await shop.loss(a))[0], "careful");
 });
 
 const release = "272eb849";

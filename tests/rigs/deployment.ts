@@ -18,5 +18,5 @@ export const deployment: Deployment = {
   grid,
   files: new Map([[file, "{}"]]),
   volumes: assignVolumes("compose", grid.boxes, new Map()),
-  ...{ terminals: [], image: "ovid", isNew: true, isInsecure: false },
+  ...{ terminals: [], image: "ovid", newUntil: "2030-01-31T12:00Z", isInsecure: false },
 };

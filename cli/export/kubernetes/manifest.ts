@@ -33,6 +33,7 @@ import {
   statefulSetOf,
 } from "./objects.ts";
 import { nodesHint, withoutProduction } from "./production.ts";
+import { newHints } from "../../box/new_until.ts";
 
 /**
  * The text of a manifest for `kubectl apply`.
@@ -45,7 +46,7 @@ export function kubernetesManifest(
   deployment: Deployment,
   warn?: (warning: string) => void,
 ): string {
-  const { grid, isNew, isProduction, sizes = sizesDefault } = deployment;
+  const { grid, newUntil, isProduction, sizes = sizesDefault } = deployment;
   const name = deploymentName(grid.file);
   const labels = labelsOf("ovid", name);
   const metadata = { name, labels };
@@ -101,11 +102,9 @@ export function kubernetesManifest(
       ]
       : keys.commands.map((command) => `First: ${command}`),
     ...tooLong.map((warning) => `Note: ${warning}.`),
-    ...isNew
-      ? ["For the first start of its replicas alone: export it again without --new then."]
-      : [],
+    ...newHints(newUntil),
     ...backup.steps,
-    ...isNew || partition !== undefined ? [] : updateSteps(deployment, access),
+    ...newUntil !== undefined || partition !== undefined ? [] : updateSteps(deployment, access),
     ...change.steps,
     ...gateways.hints,
     `${does}:`,

@@ -1,6 +1,6 @@
 // A box that starts without its volume, by "A lost disk" in docs/reference/recovery.md.
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { apply } from "./changes.ts";
 import { checkService } from "./checks.ts";
 import { choose, newBox, onBox } from "./grid.ts";
@@ -19,22 +19,51 @@ async function drawVictim(world: World): Promise<string> {
   return box;
 }
 
-/** The load is off meanwhile, since an agent without `recover` would serve it from an empty state. */
-async function unmountVolume(world: World): Promise<void> {
+/** Starts a box that must find, all by itself, that it lacks the data of an agent. */
+async function assertRefused({ machines }: World, box: string, ...flags: string[]): Promise<void> {
+  const running = machines.spawn(["box", "grid.json", box, ...flags], box);
+  const isUp = () => running.stderr.includes("up, seed");
+  await machines.until("it starts or not", () => isUp() || running.stderr.includes("--new once"));
+  assert(!isUp(), `${box} has started without its data:\n${running.stderr}`);
+  assertEquals((await running.end()).code, 1, running.stderr);
+  assertMatch(running.stderr, /lacks the data of/);
+}
+
+/** No other box runs, as in a grid of one box, or after a power cut. */
+async function startAlone(world: World, mistake: "unmounted" | "forgotten"): Promise<void> {
   const { machines, load, random, report } = world;
+  const singles = agents.flatMap((agent) => machines.grid[agent].box ?? []);
+  const box = singles.length > 0 ? choose(random, singles) : await drawVictim(world);
+  await load.stop();
+  report(`${box} starts alone, and its volume is ${mistake}`);
+  await machines.stopBoxes("SIGKILL");
+  const [usual, volume] = [machines.dataOf(box), machines.path(box, "volume")];
+  Deno.renameSync(usual, volume);
+  if (mistake === "forgotten") {
+    machines.start(box, "--data", volume);
+    await machines.processOf(box).up();
+    await machines.stop(box, "SIGTERM");
+  }
+  await assertRefused(world, box);
+  remove(usual);
+  Deno.renameSync(volume, usual);
+  for (const each of machines.boxes) machines.start(each);
+  await machines.healthy();
+  load.start();
+}
+
+/** The load is off meanwhile, since the agent refuses it. */
+async function unmountVolume(world: World): Promise<void> {
+  const { machines, load, report } = world;
   const box = await drawVictim(world);
   await load.stop();
   await checkService(world);
-  const isPeerLate = random() < 0.5;
-  report(`${box} starts without its volume, ${isPeerLate ? "before" : "beside"} the other boxes`);
-  const others = machines.boxes.filter((each) => each !== box);
-  if (isPeerLate) await machines.stopBoxes("SIGKILL");
-  else await machines.stop(box, "SIGKILL");
+  report(`${box} starts without its volume, beside the other boxes`);
+  await machines.stop(box, "SIGKILL");
   const volume = machines.path(box, ".ovid");
   Deno.renameSync(volume, `${volume}-unmounted`);
   machines.start(box);
   await machines.processOf(box).up();
-  for (const other of isPeerLate ? others : []) machines.start(other);
 
   const lost = agents.filter((agent) => machines.grid[agent].box === box);
   const isNamed = (text: string) =>
@@ -54,4 +83,8 @@ async function unmountVolume(world: World): Promise<void> {
   load.start();
 }
 
-export const volumes: Operations = { unmountVolume: { run: unmountVolume } };
+export const volumes: Operations = {
+  unmountVolume: { run: unmountVolume },
+  unmountOnlyDisk: { run: (world) => startAlone(world, "unmounted") },
+  forgetDataFlag: { run: (world) => startAlone(world, "forgotten") },
+};
