@@ -151,7 +151,8 @@ Deno.test("a box without its volume says so, until the volume is back or the los
     (await shop.attempt("entities", shop.grid, "careful")).text,
     "lost its data",
   );
-  assertEquals([await shop.pay("plain", 1), await shop.pay("unused", 1)], [1, 1]);
+  assertMatch(String(await shop.pay("plain", 1)), refusal);
+  assertEquals(await shop.pay("unused", 1), 1);
   await shop.kill(a);
 
   await shop.start(a, "third", "--drop-lost", "other");
@@ -318,7 +319,8 @@ Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its vo
   await shop.kill(b);
   await shop.start(b, "first");
   await shop.start(a, "second");
-  assertEquals([(await shop.loss(a))[0], await shop.pay("plain", 1)], ["plain", 1]);
+  assertEquals((await shop.loss(a))[0], "plain");
+  assertMatch(String(await shop.pay("plain", 1)), refusal);
   await shop.kill(a);
   await shop.start(a, "first");
   await shop.whole();
