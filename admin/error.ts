@@ -60,6 +60,8 @@ export type GridErrorCode =
   | "restore.unfit"
   /** A backup has no point of that time. */
   | "restore.no_point"
+  /** A backup lacks data, and no option has accepted that. */
+  | "restore.incomplete"
   /** A backup lacks the data of a majority of a group. */
   | "restore.no_majority";
 

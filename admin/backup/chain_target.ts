@@ -18,6 +18,7 @@ import {
   type StoredPoint,
   writePiece,
 } from "./pieces.ts";
+import { describeLosses } from "./losses.ts";
 import type { Copied, Point, Target } from "./target.ts";
 
 /** About how much a piece has before it is compressed. */
@@ -178,7 +179,7 @@ export class ChainTarget implements Target, Disposable {
 
   /** Pieces reach the disk in order, so a reader that sees one of them can find all earlier ones. */
   #flush(point?: StoredPoint): Promise<void> {
-    const isIncomplete = point?.stores.some(({ lost }) => lost !== undefined) ?? false;
+    const isIncomplete = point !== undefined && describeLosses(point) !== undefined;
     const piece = { number: ++this.#count, time: point?.time, isIncomplete };
     const content = { parts: this.#parts, point, run: this.#run, previousRun: this.#previousRun };
     this.#previousRun = this.#run;

@@ -155,22 +155,18 @@ Deno.test("retention.drop() keeps an expired chain until a sound one replaces it
   assertEquals(chainsIn(path), [sound]);
 });
 
-Deno.test("retention.drop() can spare the chains from before its start, and names each that it deletes", async () => {
+Deno.test("retention.drop() names each chain that it deletes", async () => {
   using workspace = new Workspace();
   const { path } = workspace;
   const said = [];
   const retention = new Retention({
     keepMs: 0,
-    keepsEarlier: true,
     onProgress: (text) => said.push(text),
   });
-  for (const time of [10, 20, 30]) {
-    await chainOf(path, [time]);
-    retention.begin(chainsIn(path));
-  }
-  const [earlier, expired, last] = chainsIn(path);
+  for (const time of [20, 30]) await chainOf(path, [time]);
+  const [expired, last] = chainsIn(path);
   await retention.drop(chainsIn(path));
-  assertEquals(chainsIn(path), [earlier, last]);
+  assertEquals(chainsIn(path), [last]);
   assertEquals(said, [
     `deleted ${expired.name}, which had the points up to 1970-01-01T00:00:00.020Z`,
   ]);
@@ -206,15 +202,18 @@ Deno.test("readLastPoint() goes back past a damaged piece", async () => {
   assertEquals((await readLastPoint(chains)).time, 20);
 });
 
-Deno.test("openBackup() warns of a time in the future", async () => {
+Deno.test("openBackup() refuses a time in the future, or long after the point before it", async () => {
   using workspace = new Workspace();
-  await chainOf(workspace.path, [10]);
-  for (const [year, warns] of [["2000", false], ["9000", true]]) {
-    let said = "";
-    const options = { until: new Date(year), dir: tmpdir(), onProgress: (text) => said += text };
-    await openBackup(workspace.path, options, () => {});
-    assertEquals(said.includes("is in the future"), warns);
+  const hour = 3_600_000;
+  await chainOf(workspace.path, [1, 2, 3, 20].map((hours) => hours * hour));
+  const open = (time: number) =>
+    openBackup(workspace.path, { until: new Date(time), dir: tmpdir() }, (_, at) => at.getTime());
+  for (const [wanted, found] of [[1.9, 1], [3, 3], [5, 3], [22, 20]]) {
+    assertEquals(await open(wanted * hour), found * hour);
   }
+  await assertRejects(() => open(19 * hour), Error, "name 1970-01-01T03:00:00.000Z");
+  await assertRejects(() => open(30 * hour), Error, "name 1970-01-01T20:00:00.000Z");
+  await assertRejects(() => open(Date.now() + hour), Error, "is in the future");
 });
 
 Deno.test("retention.oldest() follows a clock that jumps ahead only after the time to keep", () => {

@@ -86,7 +86,6 @@ class Run {
 
   async begin(): Promise<void> {
     this.#chains = await recoverChains(this.#folder, this.#options.onProgress);
-    this.#retention.begin(this.#chains);
     this.#lastPoint = await readLastPoint(this.#chains);
     this.#spawn(this.#extend(await this.#resume() ?? this.#newTarget()));
     while (this.#tasks.size > 0) await allEnded(this.#tasks);

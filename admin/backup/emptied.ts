@@ -14,12 +14,13 @@ type EmptyStart = NonNullable<Description["emptyStart"]>;
 /** What a new point records of each box. A box that is down keeps the empty start that the last point knows. */
 export function disksOf({ layout, boxes }: Survey, last: Point | undefined): Disk[] {
   return layout.map(({ box, agents }) => {
-    const { emptyStart: start, stateless = [] } = boxes.get(box as BoxId) ?? {};
+    const { emptyStart: start, stateless = [], lost = [] } = boxes.get(box as BoxId) ?? {};
     const known = last?.disks?.find((disk) => disk.box === box)?.emptyStart;
     return {
       box,
       agents: agents.filter((agent) => !stateless.includes(agent)),
       emptyStart: start?.id ?? (known === undefined && start === null ? null : known),
+      ...lost.length > 0 && { lost },
     };
   });
 }

@@ -1,6 +1,7 @@
 // The rows that a backup could not read: it asks the other replicas for them, and keeps track of those that stay lost.
 
 import { Buffer } from "node:buffer";
+import { entryOfData } from "../../core/grid/parts.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import { lostField } from "../../core/host/records/entity_row.ts";
 import { countsAsLoss, listLost, type LostRow } from "../../core/host/store/lost_rows.ts";
@@ -96,11 +97,24 @@ async function borrow({ link, store }: Lender, row: WantedRow): Promise<string |
   }
 }
 
-/** Names the lost rows of a point; undefined if it has none. */
-export function describeLosses({ stores }: Pick<Point, "stores">): string | undefined {
+/**
+ * Names the lost rows and disks of a point; undefined if it has none.
+ *
+ * @param only The name of the only agent that the point has.
+ */
+export function describeLosses(
+  { stores, disks = [] }: Pick<Point, "stores" | "disks">,
+  only?: string,
+): string | undefined {
   const losses = [...Map.groupBy(stores, ({ owner }) => owner)].flatMap(([owner, own]) => {
     const rows = own.flatMap(({ lost = [] }) => lost);
     return rows.length === 0 ? [] : `${owner} has lost ${listLost(rows)}`;
   });
+  for (const { box, lost = [] } of disks) {
+    const names = new Set(lost.map(entryOfData));
+    for (const name of names) {
+      if (name === (only ?? name)) losses.push(`${name} has lost its data with a disk of ${box}`);
+    }
+  }
   return losses.sort().join("; ") || undefined;
 }

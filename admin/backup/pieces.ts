@@ -25,7 +25,7 @@ export interface Piece {
   readonly number: number;
   /** The time of the point that this piece ends, if any. */
   readonly time: number | undefined;
-  /** Whether that point has lost rows. */
+  /** Whether that point lacks data that the grid has lost. */
   readonly isIncomplete: boolean;
 }
 

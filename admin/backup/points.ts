@@ -94,3 +94,44 @@ export function findPoint(folder: string, chains: readonly Chain[], until = Infi
     : `${text(until)} is before its first point, which is that of ${text(next.time)}`;
   throw gridError("restore.no_point", `Cannot use the backup ${JSON.stringify(folder)}: ${why}`);
 }
+
+/** A point stands for a later time until this many points are missing, and at least for `gapMsMin`. */
+const missedPointsMax = 3;
+const gapMsMin = 60_000;
+
+/**
+ * Checks that the point of the time `found` has about the data of the time `until`.
+ *
+ * @throws {OvidError} `restore.no_point` if `until` is in the future, or the backup did not run then.
+ */
+export function requireNear(
+  folder: string,
+  chains: readonly Chain[],
+  found: number,
+  until: number,
+): void {
+  const text = (time: number) => new Date(time).toISOString();
+  const refuse = (why: string) =>
+    gridError("restore.no_point", `Cannot use the backup ${JSON.stringify(folder)}: ${why}`);
+  const times = pointsOf(chains).map(({ time }) => time);
+  const now = Date.now();
+  // The clock of the backup's machine may be ahead of this one.
+  if (until > Math.max(now, times.at(-1) ?? now)) {
+    throw refuse(
+      `${text(until)} is in the future, since it is ${text(now)} now. Check the time zone`,
+    );
+  }
+  const earlier = times.filter((time) => time <= found).slice(-10);
+  const gaps = [earlier, times].map(medianGapOf);
+  if (until - found <= Math.max(gapMsMin, ...gaps.map((ms) => missedPointsMax * ms))) return;
+  throw refuse(
+    `it has no point near ${text(until)}. To accept the loss of all writes since ` +
+      `the last point before that, name ${text(found)}`,
+  );
+}
+
+/** The usual distance between sorted times; 0 for fewer than two. */
+function medianGapOf(times: readonly number[]): number {
+  const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time));
+  return gaps.sort((a, b) => a - b)[(gaps.length - 1) >> 1] ?? 0;
+}

@@ -13,8 +13,6 @@ const jumpMsMin = 1000;
 
 export interface RetentionOptions {
   readonly keepMs: number;
-  /** Whether the chains from before this start stay, however old they are. */
-  readonly keepsEarlier?: boolean | undefined;
   readonly onProgress?: OnProgress | undefined;
 }
 
@@ -25,18 +23,11 @@ export class Retention {
   #offsetMs: number;
   #jumps: { readonly at: number; readonly offsetMs: number }[] = [];
   readonly #damaged = new WeakSet<Chain>();
-  /** The names of the chains that `keepsEarlier` protects. */
-  #earlier: ReadonlySet<string> | undefined;
 
   constructor(options: RetentionOptions, clock: Pick<Clock, "now" | "wallNow"> = systemClock) {
     this.#options = options;
     this.#clock = clock;
     this.#offsetMs = clock.wallNow() - clock.now();
-  }
-
-  /** Takes the chains that the folder has. Only the first call counts. */
-  begin(chains: readonly Chain[]): void {
-    if (this.#options.keepsEarlier) this.#earlier ??= new Set(chains.map(({ name }) => name));
   }
 
   /** The earliest time of day that must stay restorable. A clock that jumps ahead makes no point expire sooner. */
@@ -68,7 +59,7 @@ export class Retention {
     // The last complete point has the rows that all later ones have lost.
     const lastComplete = chains.findLast(hasCompletePoint);
     const expired = chains.slice(0, index).filter((chain) =>
-      chain !== lastComplete && !this.#earlier?.has(chain.name) && !this.#isRecent(chain, oldest)
+      chain !== lastComplete && !this.#isRecent(chain, oldest)
     );
     if (expired.length === 0) return;
     try {

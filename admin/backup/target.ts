@@ -16,6 +16,8 @@ export function makePointSchema() {
     agents: z.array(text),
     /** The id of the box's last start on an empty disk; null for none, and undefined if the box has not told. */
     emptyStart: text.nullish(),
+    /** The agents whose data went with an earlier disk; undefined for none. */
+    lost: z.array(text).optional(),
   });
   const store = copied(storePattern).extend({
     owner: text,

@@ -3,8 +3,7 @@
 import { resolve } from "@std/path";
 import { backupMsMin } from "../../admin/backup/backup.ts";
 import { type Call, type Flags, refuseFlags, UsageError } from "../shell/command.ts";
-import { printError } from "../shell/output.ts";
-import { keepWarningOf, readDuration } from "../shell/times.ts";
+import { readDuration, readKeepTime } from "../shell/times.ts";
 import type { BackupPlan } from "./deployment.ts";
 
 export const backupFlags: Flags = {
@@ -30,15 +29,13 @@ export function readBackupPlan(system: string, call: Call): BackupPlan | undefin
   const flags = (["every", "keep"] as const).flatMap((name) => {
     const flag = `backup-${name}`;
     const least = backupMsMin[`${name}Ms`];
-    const ms = readDuration(call, flag);
+    const ms = (name === "keep" ? readKeepTime : readDuration)(call, flag);
     if (ms === undefined) return [];
     if (ms >= least) return `--${name}=${call.value(flag)}`;
     throw new UsageError(
       `Cannot use ${ms} ms for --${flag}, expected at least ${least} ms, or a time such as 10s or 7d`,
     );
   });
-  const keepWarning = keepWarningOf(call, "backup-keep");
-  if (keepWarning !== undefined) printError(`ovid: ${keepWarning}`);
   // A new Docker volume inherits the owner of its mount point, and in every image /data belongs to
   // the container's user.
   return { flags, folder: system === "systemd" ? folderOfUnit(call) : "/data" };

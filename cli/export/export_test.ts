@@ -366,7 +366,8 @@ Deno.test("ovid export refuses sizes and backups that would not work", async () 
   await refuses("compose --backup-every=1s --backup-folder=a", "only with systemd");
   await refuses("kubernetes --backup-size=1Gi", "without --backup-every");
   await refuses("compose --backup-every=soon", "for --backup-every");
-  await refuses("compose --backup-every=1s --backup-keep=7", "7 ms for --backup-keep");
+  await refuses("compose --backup-every=1s --backup-keep=7ms", "7 ms for --backup-keep");
+  await refuses("compose --backup-every=1s --backup-keep=3000", "a time with a unit");
   await refuses("folder --backup-every=1s", "only copies files");
   await refuses("systemd --backup-every=1s", "without --backup-folder");
   await refuses("systemd --backup-every=1s --backup-folder=a", "a unit of its own");

@@ -7,7 +7,7 @@ import { checkNewBackup } from "../export/exposed_backups.ts";
 import { clientFlags, readReach, withBoxesOfAt } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
-import { keepWarningOf, readDuration } from "../shell/times.ts";
+import { readDuration, readKeepTime } from "../shell/times.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { untilStopped } from "../shell/files.ts";
 import { print, printError } from "../shell/output.ts";
@@ -21,12 +21,14 @@ with data that have no replicas. They stop writing to their disks for some milli
 the grid had acknowledged when you called this, except the files that agents write for people.
 With --every it runs until it is stopped, and adds a point with what is new each time. It waits for boxes that are down,
 and goes on in its FOLDER when you start it again. A TIME is milliseconds, or has a unit, as in 10s, 5m, 12h or 7d.
+Exit code 1 if the backup is incomplete, because the grid has lost data.
 ovid restore GRID FOLDER starts from a backup, and ovid check GRID --data FOLDER reads one.
 With certificates, the client must have the right to control.`,
   operands: [2, 2],
   flags: {
     "--every TIME": "Make a continuous backup, with a point so often",
-    "--keep TIME": "With --every: drop the points that are older than this; default: keep all",
+    "--keep TIME":
+      "With --every: drop the points that are older than this, which needs a unit; default: keep all",
     "--wait TIME":
       "Wait so long for boxes that are needed; default 10s, and 60s once the copy has begun",
     ...clientFlags,
@@ -41,7 +43,7 @@ With certificates, the client must have the right to control.`,
   async run(call) {
     const [path = "", name = ""] = call.operands;
     const everyMs = readDuration(call, "every");
-    const keepMs = readDuration(call, "keep");
+    const keepMs = readKeepTime(call, "keep");
     const waitMs = readDuration(call, "wait");
     const file = await checkGridFile("back up", path, readGridOptions(call));
     // A supervisor may restart a continuous backup during a change of the grid. The file then lacks
@@ -49,13 +51,10 @@ With certificates, the client must have the right to control.`,
     const checked = everyMs === undefined
       ? file
       : { ...file, grid: withBoxesOfAt(call, file.grid) };
-    const keepWarning = keepWarningOf(call, "keep");
-    if (keepWarning !== undefined) printError(`ovid: ${keepWarning}`);
     const options = {
       ...readReach(call, checked.grid),
       everyMs,
       keepMs,
-      keepsEarlier: keepWarning !== undefined,
       waitMs,
       onProgress: printError,
     };

@@ -29,7 +29,7 @@ to the folder. Give such a time to ovid restore --until. Exit code 1 if a piece 
       const { time, isFull, bytes, isRestorable, isIncomplete } = point;
       const size = `${Math.ceil(bytes / 1000)} kB`.padStart(12);
       const notes = (isFull ? "  full copy" : "") +
-        (isIncomplete ? "  incomplete: it has lost rows" : "") +
+        (isIncomplete ? "  incomplete: the grid has lost data" : "") +
         (isRestorable ? "" : "  cannot be restored");
       print(call.has("json") ? JSON.stringify(point) : `${time.toISOString()}${size}${notes}`);
     }

@@ -16,14 +16,16 @@ export const command: Command = {
 so boxes may have other addresses than before, and agents another number of "boxes". No box may have data yet, on any
 machine. Afterwards start all boxes, without --new. If they are on several machines, run this once, and copy to each
 machine the folders of its boxes. Gobby begins a new store with the old keys: all sessions have ended, and revisions and
-lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas.
+lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas, and
+those of each agent without replicas. Exit code 1 if the restored data still have lost rows.
 Work that was pending runs again. To try out a backup without that, start all boxes with --hold-work.`,
   operands: [2, 2],
   flags: {
     ...untilFlag,
     "--from-survivor":
-      "Go on without a majority of a group, or from the middle of a change; acknowledged changes may be lost",
-    "--drop-lost": 'Delete the entities of agents with "boxes" that an incomplete backup has lost',
+      "Go on without a lost disk, a folder or a majority of a group, or from the middle of a change; acknowledged changes may be lost",
+    "--drop-lost":
+      'Delete the entities, pending work and keys of agents with "boxes" that an incomplete backup has lost',
     ...gridFlags,
   },
   examples: {
@@ -39,7 +41,7 @@ Work that was pending runs again. To try out a backup without that, start all bo
     const until = readUntil(call);
     const loaded = await requireGrid(path, call);
     const fromSurvivor = call.has("from-survivor");
-    const { agents, newGroups, warnings, time } = await untilStopped((signal) =>
+    const { agents, newGroups, warnings, isWhole, time } = await untilStopped((signal) =>
       restoreGrid(loaded, backup, {
         fromSurvivor,
         dropLost: call.has("drop-lost"),
@@ -62,6 +64,6 @@ Work that was pending runs again. To try out a backup without that, start all bo
         "Pending activities will run again. To only try out the backup, start with --hold-work",
       );
     }
-    return exitCodes.fine;
+    return isWhole ? exitCodes.fine : exitCodes.failure;
   },
 };

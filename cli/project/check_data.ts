@@ -20,6 +20,7 @@ import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import { nanError } from "../../core/host/records/stored_state.ts";
 import { isStoreOmitted } from "../../admin/backup/marker.ts";
 import { requireWhole } from "../../admin/backup/checksums.ts";
+import { describeLostDisks } from "../../admin/offline/lost_disks.ts";
 import { readOwner } from "../../admin/data_owner.ts";
 import { readSecret } from "../../admin/keys/secret.ts";
 import { verifySmallFiles } from "../../box/journal/small_files.ts";
@@ -84,6 +85,7 @@ export async function checkData(
     try {
       readOwner(join(folder, name));
       verifySmallFiles(journal);
+      verdicts.push(...describeLostDisks([journal]).map((fault) => ({ box, fault })));
       const images = byPresentNames(await readData(realFiles, journal, open), grid);
       requireVersion(grid, readConfigAgent(box, images.get(configAgentOn(box))).progress);
       requireUndivided(journal, { grid, box }, images.keys());

@@ -158,6 +158,7 @@ const exitCodesOfGrids: Readonly<Record<string, number>> = {
   "keys.unreadable": exitCodes.badGrid,
   "keys.unusable": exitCodes.failure,
   "option.invalid": exitCodes.usage,
+  "restore.incomplete": exitCodes.usage,
   "restore.no_majority": exitCodes.usage,
   "restore.no_point": exitCodes.usage,
   "restore.unfit": exitCodes.usage,

@@ -27,15 +27,13 @@ export function readDuration(call: Pick<Call, "value">, flag: string): number | 
   throw badValue(`--${flag}`, text, "milliseconds, or a time such as 10s, 5m, 12h or 7d");
 }
 
-/**
- * A warning if the retention time of backup points is a bare number below an hour, which was
- * probably meant in another unit.
- */
-export function keepWarningOf(call: Pick<Call, "value">, flag: string): string | undefined {
-  const text = call.value(flag) ?? "";
-  if (!/^\d+$/.test(text) || Number(text) >= parseDuration("1h")) return undefined;
-  return `warning: --${flag} ${text} has no unit, so it means ${text} milliseconds. ` +
-    `The backup deletes no point from before its start until you write a unit, as in ${text}s or ${text}ms`;
+/** Reads for how long backup points are kept. It needs a unit, since a guess would delete points. */
+export function readKeepTime(call: Pick<Call, "value">, flag: string): number | undefined {
+  const text = call.value(flag);
+  if (text === undefined) return undefined;
+  const ms = parseDuration(text);
+  if (Number.isSafeInteger(ms)) return ms;
+  throw badValue(`--${flag}`, text, "a time with a unit, such as 30m, 12h or 7d");
 }
 
 const momentPattern =

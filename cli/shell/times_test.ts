@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { UsageError } from "./command.ts";
-import { keepWarningOf, readDuration, readMoment } from "./times.ts";
+import { readDuration, readKeepTime, readMoment } from "./times.ts";
 
 const nowMs = Date.parse("2027-01-05T14:30:00Z");
 const moment = (text: string) => readMoment({ value: () => text }, "until", nowMs)?.toISOString();
@@ -56,8 +56,10 @@ Deno.test("readDuration() takes milliseconds, or a unit", () => {
   }
 });
 
-Deno.test("keepWarningOf() warns only of a bare number below an hour", () => {
-  const texts = [undefined, "3600", "3599999", "3600000", "3600ms", "2s"];
-  const doubted = texts.filter((text) => keepWarningOf({ value: () => text }, "keep"));
-  assertEquals(doubted, ["3600", "3599999"]);
+Deno.test("readKeepTime() needs a unit", () => {
+  const keep = (text?: string) => readKeepTime({ value: () => text }, "keep");
+  assertEquals([undefined, "3600ms", "2s"].map(keep), [undefined, 3600, 2000]);
+  for (const text of ["7", "3000", "3600000", "7w"]) {
+    assertThrows(() => keep(text), UsageError, "for --keep, expected a time with a unit");
+  }
 });

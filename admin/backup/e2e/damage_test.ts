@@ -217,14 +217,20 @@ Deno.test("a backup names the rows that all replicas have lost, and has all othe
   await tabs.backUp({}, tabs.folder.file("whole"));
 });
 
-Deno.test("a restore names and deletes the idempotency keys that all replicas have lost", async () => {
+Deno.test("a restore deletes the idempotency keys that all replicas have lost only if it is told to", async () => {
   await using tabs = await Tabs.on(3);
   for (const box of [0, 1, 2]) tabs.damage(box, "answer", "%");
   assertStringIncludes(
     await assertCode("backup.incomplete", () => tabs.backUp()),
     "idempotency key",
   );
-  assertStringIncludes(await tabs.restore(), "idempotency key");
+  const aside = tabs.folder.file("aside.json");
+  const copy = { ...tabs.loaded, path: aside };
+  assertStringIncludes(
+    await assertCode("restore.incomplete", () => restoreGrid(copy, tabs.backup)),
+    "idempotency key",
+  );
+  assertStringIncludes(await tabs.restore({ dropLost: true }), "idempotency key");
   await tabs.expectCount(2);
   await tabs.backUp({}, tabs.folder.file("whole"));
 });
