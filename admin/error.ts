@@ -56,6 +56,8 @@ export type GridErrorCode =
   | "backup.incomplete"
   /** A file of a backup is missing or has changed. */
   | "backup.damaged"
+  /** Some agent may still hold its activities. */
+  | "release.failed"
   /** A backup cannot be read, or does not fit the grid. */
   | "restore.unfit"
   /** A backup has no point of that time. */

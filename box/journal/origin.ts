@@ -21,9 +21,24 @@ const fileName = "restored";
 /**
  * Generates a unique name for a restore. The name includes the version marker, because all boxes,
  * even of releases without markers, compare the file's whole text.
+ *
+ * @param held The agents whose activities the restore holds. They are a part of the name, so that a
+ *   box which begins empty learns them from its peers.
  */
-export function drawRestoreName(): string {
-  return `${markerOf("restored")} ${crypto.randomUUID()}`;
+export function drawRestoreName(held: readonly string[] = []): string {
+  const name = `${markerOf("restored")} ${crypto.randomUUID()}`;
+  return held.length === 0 ? name : `${name} holds ${JSON.stringify(held)}`;
+}
+
+/** The agents whose activities a restore holds, and the id of that restore. */
+export interface RestoreHold {
+  readonly id: string;
+  readonly agents: ReadonlySet<string>;
+}
+
+function holdIn(name: string | undefined): RestoreHold | undefined {
+  const [, id, list = ""] = / (\S+) holds (\[.*\])$/.exec(name ?? "") ?? [];
+  return id === undefined ? undefined : { id, agents: new Set(JSON.parse(list)) };
 }
 
 /** Matches the restore names that are stored without a checksum. */
@@ -62,12 +77,19 @@ export class Origin {
   readonly #folder: string | undefined;
   /** The name of the restore, empty for none; undefined while the replicas of this box have no data. */
   #name: string | undefined;
+  #hold: RestoreHold | undefined;
 
   /** @param folder The journal's folder; undefined if the journal is in memory. */
   constructor(folder: string | undefined, hasReplicas: boolean) {
     this.#folder = folder;
     const name = folder && readRestored(folder);
     this.#name = name ?? (hasReplicas ? "" : undefined);
+    this.#hold = holdIn(name);
+  }
+
+  /** Undefined if the data come from no restore that holds activities. */
+  get hold(): RestoreHold | undefined {
+    return this.#hold;
   }
 
   /** The name of the restore that this box's data come from, for its hello to another box. */
@@ -88,6 +110,7 @@ export class Origin {
     // The replicas of this box will get their data from the others.
     if (restored === "") return true;
     this.#name = restored;
+    this.#hold = holdIn(restored);
     if (this.#folder !== undefined) markRestored(this.#folder, restored);
     return true;
   }

@@ -8,7 +8,8 @@ export const entryPoints: ReadonlyMap<string, readonly string[]> = new Map(
       randomInteger RetryAfterError rig StepFailedError text World`,
     "ovid/client": `AgentClient CompactedError GobbyClient GroupClient isTaken KvClient
       OperationError RefusedError SessionError tls`,
-    "ovid/grid": `applyGrid backupGrid defineService loadGrid OvidError restoreGrid revokeKeys
+    "ovid/grid":
+      `applyGrid backupGrid defineService loadGrid OvidError releaseGrid restoreGrid revokeKeys
       startBox startGrid writeKeys`,
     "ovid/replicate": `builtInMachines defineMachine makePaxosMember makeVrReplica paxosRules
       vrRules`,

@@ -128,7 +128,7 @@ const inherited = {
     "drop-lost",
     "log-format",
   ],
-  switches: ["debug", "hold-work", "insecure", "watch"],
+  switches: ["debug", "insecure", "watch"],
 };
 
 /** The flags of `call` that a child gets: the inherited ones, and those named in `more`. */

@@ -3,6 +3,7 @@
 import { restoreGrid } from "../../admin/restore/restore.ts";
 import { count } from "../../core/text/wording.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
+import { nextCommand } from "../grid/next_command.ts";
 import { readUntil, untilFlag } from "../grid/until.ts";
 import { type Command, exitCodes } from "../shell/command.ts";
 import { untilStopped } from "../shell/files.ts";
@@ -18,7 +19,7 @@ machine. Afterwards start all boxes, without --new. If they are on several machi
 machine the folders of its boxes. Gobby begins a new store with the old keys: all sessions have ended, and revisions and
 lock tokens go on above all earlier ones. FOLDER must have the data of a majority of each group of replicas, and
 those of each agent without replicas. Exit code 1 if the restored data still have lost rows.
-Work that was pending runs again. To try out a backup without that, start all boxes with --hold-work.`,
+No activity starts until you run ovid release GRID, so a copy touches nothing real. Work that was pending then runs again.`,
   operands: [2, 2],
   flags: {
     ...untilFlag,
@@ -41,7 +42,7 @@ Work that was pending runs again. To try out a backup without that, start all bo
     const until = readUntil(call);
     const loaded = await requireGrid(path, call);
     const fromSurvivor = call.has("from-survivor");
-    const { agents, newGroups, warnings, isWhole, time } = await untilStopped((signal) =>
+    const { agents, newGroups, warnings, held, isWhole, time } = await untilStopped((signal) =>
       restoreGrid(loaded, backup, {
         fromSurvivor,
         dropLost: call.has("drop-lost"),
@@ -59,9 +60,10 @@ Work that was pending runs again. To try out a backup without that, start all bo
       } have no data yet`;
     for (const warning of warnings) printError(`ovid: ${warning}`);
     print(`${restored}; ${how}`);
-    if (loaded.definitions.values().some(({ activities }) => activities !== undefined)) {
+    if (held.length > 0) {
       printError(
-        "Pending activities will run again. To only try out the backup, start with --hold-work",
+        `The activities of ${held.join(", ")} are held. Unless this is only a copy, ` +
+          `release them once the boxes run: ${nextCommand(call, "release", [])}`,
       );
     }
     return isWhole ? exitCodes.fine : exitCodes.failure;

@@ -144,6 +144,10 @@ function warnOfAgent(agent: string, parts: readonly ReportedAgent[], lineOf: Lin
   ) {
     add("held", ...describeHold(agent, name, parts, lineOf));
   }
+  if (parts.some(({ findings }) => findings.holdsWork === true)) {
+    const advice = `unless this is only a copy, release them with ${lineOf("release")}`;
+    add("held", "holds its activities since a restore", advice);
+  }
   for (const blocked of behindHeld) {
     add("held", `has ${describeBlocked(blocked)}`, `see which with ${lineOf("work", agent)}`);
   }

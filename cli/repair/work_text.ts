@@ -1,5 +1,7 @@
 // Pending work, as the terminal shows it.
 
+import { nextCommand } from "../grid/next_command.ts";
+import type { Call } from "../shell/command.ts";
 import { inColumns, quote } from "../../core/text/wording.ts";
 import {
   type ActivityHold,
@@ -95,3 +97,7 @@ export function describeWork(work: WorkView): string[] {
     ...work.thrownAt?.stack.split("\n").map((frame) => ["", `  ${frame}`]) ?? [],
   ]);
 }
+
+/** Says that a restore holds all activities, and how to end that. */
+export const toEndRestoreHold = (call: Call): string =>
+  `A restore holds all activities. To release them: ${nextCommand(call, "release", [])}`;

@@ -158,6 +158,7 @@ const exitCodesOfGrids: Readonly<Record<string, number>> = {
   "keys.unreadable": exitCodes.badGrid,
   "keys.unusable": exitCodes.failure,
   "option.invalid": exitCodes.usage,
+  "release.failed": exitCodes.failure,
   "restore.incomplete": exitCodes.usage,
   "restore.no_majority": exitCodes.usage,
   "restore.no_point": exitCodes.usage,

@@ -23,7 +23,7 @@ export type Findings = ReplicaFindings & SweepFindings & {
   readonly indexed?: number;
   /** The index fields that are being built, so that lists by them wait; `["*"]` for all. */
   readonly indexing?: readonly string[];
-  /** Set if its box holds all activities, alarms and durable questions. */
+  /** Set if a restore holds all its activities. */
   readonly holdsWork?: true;
   /** Why its store cannot be read or written. */
   readonly storeFault?: string;

@@ -8,6 +8,7 @@ import type { AgentReport, Findings, StatusFunction } from "./findings.ts";
 import { countSubscribers, type EventStep } from "./subscriber_table.ts";
 import { heldBackAgents } from "./requests/confirmation.ts";
 import { pendingStatusOf } from "./work/pending_status.ts";
+import { isHeldByRestore } from "./work/restore_hold.ts";
 import { runsByStatus } from "./run_status.ts";
 import { baseOf } from "./store/overlay.ts";
 
@@ -48,8 +49,7 @@ function findingsOfHost(step: EventStep): Findings {
     ...data && step.instance.hasEntities && { entities: data.entities.size },
     ...sweep?.status,
     ...index?.isBuilding && definition.index && { indexed: index.count, indexing: index.waiting },
-    ...step.holdsWork && (definition.keyedBy ?? step.instance.ledger) !== undefined &&
-      { holdsWork: true },
+    ...isHeldByRestore(step) && { holdsWork: true },
     ...storeFault !== undefined && { storeFault },
     ...heldBack.length > 0 && { holdsBackQuestionsOf: heldBack },
     ...subscribers > 0 && { subscribers },

@@ -141,6 +141,8 @@ export interface Results {
   "ovid.correct": { readonly isStale?: true };
   "ovid.failing": Page<WorkView> & {
     readonly holds?: readonly ActivityHold[];
+    /** Set if a restore holds all activities, in some shard. */
+    readonly isHeldByRestore?: true;
     readonly limits?: readonly ActivityLimit[];
     readonly blocked?: readonly BlockedWork[];
   };
@@ -155,6 +157,9 @@ export interface Results {
     readonly wasHeld?: boolean;
   };
 }
+
+/** Stands for the name of an activity in a `release` with `isAll`, which then ends the hold of a restore. */
+export const restoreHold = "ovid.restore";
 
 /** An operator's hold on all work of an activity. */
 export type ActivityHold = {
@@ -340,6 +345,8 @@ export type WorkView = {
   readonly canRetry?: true;
   /** Set if no attempt can start because of an {@linkcode ActivityHold}. */
   readonly isActivityHeld?: true;
+  /** Set instead if no attempt can start because a restore holds all activities. */
+  readonly isHeldByRestore?: true;
   /** How many attempts or handlers have failed, and the latest error. */
   readonly attempts: number;
   readonly error?: string;

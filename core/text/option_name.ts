@@ -11,7 +11,6 @@ export type OptionName =
   | "gatewayHost"
   | "gobbyGatewayHost"
   | "dropLost"
-  | "holdWork"
   | "identity"
   | "insecure"
   | "isNew"

@@ -75,10 +75,11 @@ export interface WorldOptions {
    */
   readonly allowFaults?: boolean;
   /**
-   * Called at each start of a box: whether the box holds all work until an operator retries it;
-   * default: never.
+   * See `HostOptions.restoreOf`.
+   *
+   * @internal
    */
-  readonly holdsWork?: (box: string) => boolean;
+  readonly restoreOf?: () => string | undefined;
   /**
    * Whether the box of a starting agent has learned that its disk was set back; default: never.
    *
@@ -165,8 +166,8 @@ export const worldOptions: OptionTable<WorldOptions> = {
   loss: true,
   checks: true,
   allowFaults: true,
-  holdsWork: true,
   isSetBack: true,
+  restoreOf: true,
   monitor: true,
   transcriptLines: true,
   sendBeforeSync: true,

@@ -1,5 +1,6 @@
 // The contract's promises about indexes, lists, and actions on pending work, in the simulator.
 
+import { restoreHold } from "../../core/messages/inspection.ts";
 import { assertEquals } from "@std/assert";
 import { deployments } from "./deployments.ts";
 import { inspectionRows, workOf } from "./inspection.ts";
@@ -20,10 +21,10 @@ for (const [where, home] of Object.entries(deployments)) {
     });
   }
 
-  Deno.test(`contract of inspection, ${where}, simulated: a start with work on hold`, async () => {
+  Deno.test(`contract of inspection, ${where}, simulated: a restore holds only activities`, async () => {
     await using office = await Office.open("simulated", home);
     for (const key of ["a", "b"]) await begin(office, office.tagged({ type: "work", key }));
-    office.holdsWork = true;
+    office.restore = "monday";
     await office.crash();
     await office.ask(wake("c", "bell", 1));
     await begin(office, office.tagged({ type: "consult", key: "d", other: "e", about: "defer" }));
@@ -31,15 +32,17 @@ for (const [where, home] of Object.entries(deployments)) {
     office.attempts.length = 0;
     office.served.add("a").add("b");
     await office.wait(300);
-    const [{ id: work }] = await workOf(office, "a");
-    await office.ask({ type: "ovid.work", action: "retry", work });
-    await untilLine(office, "a", "ended");
-    assertEquals([office.attempts.map(({ key }) => key), await office.lines("e")], [["a"], []]);
-    for (const key of "bcd") assertEquals((await workOf(office, key))[0].status, "held");
-    office.holdsWork = false;
-    await office.crash();
-    await untilLine(office, "b", "ended");
     await untilLine(office, "c", "bell rang");
     await untilLine(office, "e", "deferred");
+    await office.crash();
+    await office.wait(300);
+    assertEquals(office.attempts, []);
+    for (const key of "ab") assertEquals((await workOf(office, key))[0].status, "held");
+    await office.ask({ type: "ovid.work", action: "release", work: restoreHold, isAll: true });
+    for (const key of "ab") await untilLine(office, key, "ended");
+    await office.crash();
+    office.served.add("f");
+    await begin(office, office.tagged({ type: "work", key: "f" }));
+    await untilLine(office, "f", "ended");
   });
 }

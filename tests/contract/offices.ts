@@ -122,8 +122,8 @@ export class Office implements AsyncDisposable {
   readonly refused = new Set<string | undefined>();
   /** The entities whose activities run other code. */
   readonly scripts = new Map<string | undefined, (context: JobContext) => unknown>();
-  /** Whether simulated boxes start with all work on hold. */
-  holdsWork = false;
+  /** The id of the restore that the data of simulated boxes come from. */
+  restore: string | undefined;
   readonly #answers = new Map<unknown, AnyMessage>();
   readonly #ground: Ground;
   #number = 0;
@@ -317,7 +317,7 @@ function simulated(home: object, office: Office, agentOf: AgentOf): Ground {
     old: { ...old, boxes },
     seed: 1n,
     allowFaults: true,
-    holdsWork: () => office.holdsWork,
+    restoreOf: () => office.restore,
     standIns: {
       probe: {
         name: "office",

@@ -107,6 +107,7 @@ Deno.test("an answer, an alarm and an activity survive kill -9, a move to boxes,
   await shop.fine("restore", grid, shop.workspace.file("saved"));
   shop.writeFile("open", "");
   await using _restored = shop.run("box", grid, first);
+  await shop.fine("release", grid);
   assertEquals(await shop.log(3), [...placed, `o1 paid by ${placed[0]}`, "soon"]);
   assertEquals(await place(), placed);
   assertStringIncludes(await shop.fine("status", grid), "1 alarm (next at 2100-01-01T00:00:00Z)");

@@ -166,16 +166,18 @@ Deno.test("an operator finds and repairs orders on three boxes and two shards", 
   const actions = new Set(log.match(/work\.action .*"by":".+ \(claimed\)"/g));
   assertEquals(actions.size, 3 + 121 + 120);
 
-  const heldLog = await shop.during("--hold-work", async (client) => {
+  Deno.renameSync(shop.workspace.file(".ovid/g"), shop.workspace.file("saved"));
+  await shop.type("ovid restore g.json saved");
+  await shop.during("--debug", async (client) => {
     await client.ask({ type: "place", order: "z", customer: "bo" });
-    assertMatch(await shop.type("ovid status g.json"), /without --hold-work/);
+    assertMatch(await shop.type("ovid work g.json orders"), /To release them: ovid release g.json/);
     const { state, work } = JSON.parse(await shop.type("ovid entity g.json orders z --json"));
     const charge = work.find(({ name }: { name: string }) => name === "charge");
     assertEquals([state.status, charge.status], ["placed", "held"]);
-    await shop.type(`ovid work g.json orders retry ${charge.id}`);
+    assertMatch(await shop.type("ovid status g.json"), /release them with ovid release g.json/);
+    await shop.type("ovid release g.json");
     await untilCount(client, "paid", 2);
   });
-  assertEquals(heldLog.match(/holds all activities/g)?.length, 3);
 
   const code = Deno.readTextFileSync(shop.workspace.file("order.ts"));
   shop.writeFile(
@@ -203,16 +205,15 @@ export default defineAgent({
   onTimer: { ring: (_, ctx) => ctx.append(1) },
 });`;
 
-Deno.test("a sandboxed agent has its index, and its work can be held and retried", async () => {
+Deno.test("a sandboxed agent has its index, and its alarms ring", async () => {
   await using shop = new Shop();
   shop.writeFile("note.js", note);
   shop.writeFile(
     "g.json",
     JSON.stringify({ notes: { type: "./note.js", box: shop.addresses[0], sandbox: true } }),
   );
-  await shop.during("--hold-work", async () => {
+  await shop.during("--new", async () => {
     await shop.type(`ovid send g.json notes '{"type":"set","key":"n1"}' --timeout 60000`);
-    await shop.follow(await shop.type("ovid entity g.json notes n1"), "To retry");
     await eventually(
       "it has rung",
       async () => (await shop.type("ovid entities g.json notes --where rings=1")).includes("n1"),

@@ -190,6 +190,7 @@ const calls: Record<string, () => unknown> = {
   startGrid: () => box.startGrid("absent.json", stray),
   applyGrid: () => box.applyGrid("absent.json", stray),
   backupGrid: () => box.backupGrid("absent.json", "absent", stray),
+  releaseGrid: () => box.releaseGrid("absent.json", stray),
   restoreGrid: () => box.restoreGrid("absent.json", "absent", stray),
   writeKeys: () => box.writeKeys("absent.json", stray),
   revokeKeys: () => box.revokeKeys("absent.json", "ann", stray),

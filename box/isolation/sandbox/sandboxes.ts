@@ -28,7 +28,7 @@ export interface SandboxesOptions extends SandboxDuties {
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   readonly seed: bigint;
   readonly loss: number;
-  readonly holdsWork: boolean;
+  readonly restoreOf: (agent: AgentId) => string | undefined;
   readonly isGuest: (agent: AgentId) => boolean;
   readonly takesTyped: (box: BoxId) => boolean;
 }
@@ -140,7 +140,7 @@ export class Sandboxes implements Elsewhere {
   }
 
   #make(entry: AgentEntry, type: SandboxedType, image: DurableImage | undefined): SandboxAgent {
-    const { box, grid, sandboxes, definitions, seed, loss, holdsWork, takesTyped } = this.#options;
+    const { box, grid, sandboxes, definitions, seed, loss, restoreOf, takesTyped } = this.#options;
     const agent = entry.id;
     const others = [...grid.agents.values()].filter(({ id }) => id !== agent)
       .map(({ id, type, box }) => ({ id, type, box }));
@@ -167,7 +167,7 @@ export class Sandboxes implements Elsewhere {
         takes,
         receivers,
         loss,
-        holdsWork,
+        restore: restoreOf(agent),
         seed: own,
         untyped: grid.boxes.filter((peer) => peer !== box && !takesTyped(peer)),
         unlisted: Array.from(this.#options.grid.agents.keys(), (id) => nameOfProxy(box, id) ?? id)

@@ -4,7 +4,12 @@
 
 import { cancelledResult } from "../../contract/activity.ts";
 import type { Json } from "../../data/data.ts";
-import type { Inspections, Results, WorkAction } from "../../messages/inspection.ts";
+import {
+  type Inspections,
+  restoreHold,
+  type Results,
+  type WorkAction,
+} from "../../messages/inspection.ts";
 import { restartAttempt } from "../work/activities.ts";
 import { type Alarm, clearAlarm } from "../work/alarms.ts";
 import { askAnew } from "../work/durable_questions.ts";
@@ -25,6 +30,7 @@ import { hasOutcome } from "../work/unusable_result.ts";
 import { beginRetry, isUnhandled, retryOf } from "../work/given_up.ts";
 import { messageOf } from "../../error.ts";
 import { holdActivity, isActivityHeld, releaseActivity } from "../work/activity_holds.ts";
+import { isHeldByRestore, releaseRestored } from "../work/restore_hold.ts";
 
 export function actOnWork(
   step: Step,
@@ -59,12 +65,16 @@ export function actOnActivity(step: Step, action: WorkAction, name: string): boo
       "only hold and release apply to all work of an activity; release it, and then act on its failing work",
     );
   }
+  if (action === "release" && name === restoreHold) return releaseRestored(step);
   const wasHeld = isActivityHeld(step, name);
   const declared = Object.keys(step.instance.definition.activities ?? {});
   // A deploy may have removed an activity that is still held.
   if (!wasHeld && !declared.includes(name)) {
     const known = declared.length > 0 ? `expected one of ${declared.join(", ")}` : "nor any other";
     throw new Refusal(`it has no activity ${JSON.stringify(name.slice(0, 100))}, ${known}`);
+  }
+  if (action === "release" && !wasHeld && isHeldByRestore(step)) {
+    throw new Refusal("a restore holds all its activities, and only ovid release ends that");
   }
   if (action === "hold" && !wasHeld) holdActivity(step, name);
   if (action === "release" && wasHeld) releaseActivity(step, name);
@@ -92,8 +102,8 @@ function validateGivenUp(step: Step, action: WorkAction, work: Work): string | u
 }
 
 /**
- * Ends the hold on one piece of work. Its due time stays, and so does a hold on its whole activity
- * or box.
+ * Ends the hold on one piece of work. Its due time stays, and so does a hold on its whole activity,
+ * or that of a restore.
  */
 function endHold(step: Step, id: string, work: Work): void {
   // Only the hold keeps such an activity from having its effect a second time.

@@ -189,25 +189,6 @@ test("a cancelled question fails", "ask", ({ act, within, notes }) => {
   assertEquals([within(10_000), notes()], [[], ["it was cancelled"]]);
 });
 
-test(
-  "a box that holds all work runs only what an operator retries",
-  "call:x",
-  ({ agent, view, act, within }) => {
-    agent.act("b", "alarm:10", "ask");
-    agent.options = { holdsWork: true };
-    agent.restart();
-    assertEquals(agent.act("c", "alarm:10", "ask", "call:y").length, 1);
-    assertEquals([within(100_000), agent.notesOf("b"), view().status], [[], [], "held"]);
-    act("retry");
-    assertEquals(within(1), ["start"]);
-    agent.options = {};
-    agent.restart();
-    assertEquals([within(1).sort(), agent.notesOf("c")], [["ping", "ping", "start", "start"], [
-      "bell",
-    ]]);
-  },
-);
-
 test("no agent can act as an operator", "call:x", ({ agent, id, within }) => {
   agent.options = { checks: false };
   agent.restart();
@@ -221,19 +202,6 @@ test("an entity too large for a message is shown in part", "call:x", ({ agent })
   assertMatch(`${problem} ${excerpt}`, /^the state has 400027 characters.* \{"notes":\["€/);
   assertEquals([work.length, hasMoreWork], [200, true]);
 });
-
-test(
-  "a cancel that is taken back releases no work that its box holds",
-  "call:x",
-  ({ agent, id, within, notes }) => {
-    agent.options = { holdsWork: true };
-    agent.restart();
-    agent.act("a", `cancel:${id}`, "throw");
-    assertEquals(within(1000), []);
-    agent.act("a", `cancel:${id}`);
-    assertEquals([within(1), notes()], [[], ["cancel true", "x false"]]);
-  },
-);
 
 test(
   "an activity that has succeeded cannot be cancelled",

@@ -7,9 +7,15 @@ import { holdName } from "../records/ledger.ts";
 import { activityQueues, behindQueue } from "../rows/queues.ts";
 import type { Step } from "../step.ts";
 import { hasMarker, markersIn, removeMarker, setMarker } from "./markers.ts";
+import { isHeldByRestore } from "./restore_hold.ts";
 
 export function isActivityHeld(step: Pick<Step, "instance">, name: string): boolean {
   return hasMarker(step, holdName, name);
+}
+
+/** Whether an operator or a restore keeps all attempts of an activity from starting. */
+export function isActivityStopped(step: Pick<Step, "instance" | "restore">, name: string): boolean {
+  return isActivityHeld(step, name) || isHeldByRestore(step);
 }
 
 export function holdActivity(step: Step, name: string): void {

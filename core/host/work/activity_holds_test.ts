@@ -1,5 +1,6 @@
 import { assertEquals, assertMatch, assertObjectMatch } from "@std/assert";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { restoreHold } from "../../messages/inspection.ts";
 import { mergeHolds } from "./activity_holds.ts";
 
 const actOnAll = (agent: Accounts, action: string, fields = {}) =>
@@ -37,6 +38,33 @@ for (const limits of [null, {}]) {
     assertEquals(actOnAll(agent, "release").wasHeld, true);
     assertEquals(startedWithin(agent, 1).sort(), ["a", "b"]);
     assertEquals(agent.inspect("failing", {}).holds, undefined);
+  });
+
+  Deno.test(`each restore holds the activities ${where} until its own release`, () => {
+    const agent = new Accounts(accountOf(), limits);
+    const release = () => actOnAll(agent, "release", { work: restoreHold }).wasHeld;
+    agent.act("a", "call:x");
+    assertEquals([agent.started().length, release()], [1, false]);
+    for (const restore of ["monday", "friday"]) {
+      agent.options = { restoreOf: () => restore };
+      agent.restart();
+      agent.act(restore, "call:y", "alarm:10");
+      assertEquals([startedWithin(agent, 1000), agent.notesOf(restore)], [[], ["bell"]]);
+      agent.restart();
+      assertEquals([startedWithin(agent, 1000), agent.status.holdsWork], [[], true]);
+      const [view] = agent.inspect("entity", { key: "a" }).work;
+      assertObjectMatch(view, { status: "held", isHeldByRestore: true });
+      assertMatch(actOnAll(agent, "release").why, /only ovid release/);
+      assertEquals([release(), release()], [true, false]);
+      agent.advance(1);
+      const started = agent.started();
+      assertEquals(started.map(({ key }) => key).sort(), ["a", restore]);
+      for (const { id, run } of started) agent.end({ type: "done", id, run, value: null });
+      assertEquals([agent.status.holdsWork, agent.status["ovid.pending"]], [undefined, undefined]);
+      agent.restart();
+      agent.act("a", "call:x");
+      assertEquals(startedWithin(agent, 1), ["a"]);
+    }
   });
 
   Deno.test(`under a hold ${where}, a running attempt ends and work can be cancelled`, () => {

@@ -4,14 +4,14 @@ import { optionOf } from "../../contract/activity.ts";
 import type { ActivityLimit } from "../../messages/inspection.ts";
 import type { Step } from "../step.ts";
 import { runningCountOf } from "./activities.ts";
-import { isActivityHeld, pendingCountOf } from "./activity_holds.ts";
+import { isActivityStopped, pendingCountOf } from "./activity_holds.ts";
 import { paceOf, perSecondOf } from "./rate_limit.ts";
 
 /** The limit that an activity has reached, if some of its work waits. */
 export function limitOf(step: Step, name: string): ActivityLimit | undefined {
   const running = runningCountOf(step, name);
   const waiting = pendingCountOf(step, name) - running;
-  if (waiting <= 0 || isActivityHeld(step, name)) return undefined;
+  if (waiting <= 0 || isActivityStopped(step, name)) return undefined;
   const concurrency = optionOf(step.instance.definition, name, "concurrency");
   if (running >= concurrency) return { name, option: "concurrency", value: concurrency, waiting };
   if (!paceOf(step, name)?.isWaiting) return undefined;

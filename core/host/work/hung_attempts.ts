@@ -14,9 +14,9 @@
 import { activityQueues, behindQueue } from "../rows/queues.ts";
 import { type AttemptTimes, dataOf, type Step, type TimedAttempt } from "../step.ts";
 import { restartAttempt } from "./activities.ts";
-import { isActivityHeld } from "./activity_holds.ts";
+import { isActivityStopped } from "./activity_holds.ts";
 import { armHangTimer, firstTimeoutMs, timesOf } from "./attempt_times.ts";
-import { findWork, isHeld } from "./work.ts";
+import { findWork } from "./work.ts";
 
 type LongAttempt = TimedAttempt & { readonly id: string };
 
@@ -36,10 +36,10 @@ export function endHungAttempts(step: Step, name: string): void {
   if (all.length === 0) return;
   armHangTimer(step, name);
   // Ending an attempt gains nothing while no other may start in its place.
-  if (isActivityHeld(step, name) || (step.attempts.pausedUntil ?? 0) > step.now) return;
+  if (isActivityStopped(step, name) || (step.attempts.pausedUntil ?? 0) > step.now) return;
   const long = all.filter(({ id }) => {
     const work = findWork(step, id);
-    return work !== undefined && work.result === undefined && !isHeld(step, id, work);
+    return work !== undefined && work.result === undefined && !work.isHeld;
   }).sort((a, b) => b.startedAt - a.startedAt);
   const { sparesLast } = times;
   const hung = long.filter((each) => isOvertaken(each, times, step.now));

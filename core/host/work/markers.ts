@@ -1,4 +1,5 @@
-// A marker stores one time of day for an activity as a whole, such as when its hold began.
+// A marker stores one time of day for an activity as a whole, such as when its hold began. The
+// marker of a release (restore_hold.ts) has the id of a restore in place of an activity.
 //
 // Each shard stores a marker as a held alarm, which never fires. Snapshots, replicas and backups
 // thus need no special case.

@@ -14,7 +14,7 @@ import { hangTimer } from "./attempt_times.ts";
 import { endHungAttempts } from "./hung_attempts.ts";
 import { repeatLost, repeatQuestion, sendProbe } from "./durable_questions.ts";
 import { agendaOf, type Step } from "../step.ts";
-import { dueTimer, endWork, findWork, isDue, isHeld, workTimer } from "./work.ts";
+import { dueTimer, endWork, findWork, isDue, workTimer } from "./work.ts";
 import { probeTimer } from "./probes.ts";
 import { rateTimer } from "./rate_limit.ts";
 
@@ -35,7 +35,7 @@ export const workTimers: ReadonlyMap<string, (step: Step, key: string) => unknow
 
 function continueWork(step: Step, id: string): unknown {
   const work = findWork(step, id);
-  if (work === undefined || isHeld(step, id, work)) return;
+  if (work === undefined || work.isHeld) return;
   if (!isDue(step, work)) return agendaOf(step).wait(step, id, work);
   if (work.isGivenUp) return endWork(step, id);
   switch (work.kind) {

@@ -3,7 +3,7 @@
 import { isWorkflow } from "../../contract/is_workflow.ts";
 import type { BlockedWork } from "../../messages/inspection.ts";
 import { firstIn } from "./agenda.ts";
-import { isQueued, rateName, type Work } from "../records/ledger.ts";
+import { isQueued, rateName, releaseName, type Work } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import {
   countWork,
@@ -89,8 +89,8 @@ export function pendingStatusOf(
   if (data === undefined || definition["~isIdle"]) return undefined;
   const { queues: sizes } = data.ledger;
   const requests = abandonedIn(step);
-  const rateMarkers = markersIn(step, rateName).size;
-  if (countWork(sizes) === rateMarkers && requests.length === 0) return undefined;
+  const otherMarkers = markersIn(step, rateName).size + markersIn(step, releaseName).size;
+  if (countWork(sizes) === otherMarkers && requests.length === 0) return undefined;
   /** The first few pieces of work from each queue. */
   const work: Work[] = [];
   const counts = { alarm: 0, activity: 0, question: 0 };
@@ -108,7 +108,7 @@ export function pendingStatusOf(
     .map((name) => sizes.get(name));
   // Each marker is stored as a held alarm, but is no work itself.
   const holds = holdsIn(step);
-  const markers = holds.length + rateMarkers;
+  const markers = holds.length + otherMarkers;
   const held = holds.reduce((sum, { pending }) => sum + pending, heldEntries - markers);
   const blocked = blockedIn(step);
   const failing = failingWork + requests.length;

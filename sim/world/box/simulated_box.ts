@@ -235,7 +235,7 @@ export class SimulatedBox {
         limits: drawStoreLimits(lifeSeed),
         rules: this.#storeRules,
       },
-      holdsWork: this.#options.holdsWork?.(box),
+      restoreOf: this.#options.restoreOf,
       isGuest: (agent) => agent === operatorName || staging?.isGuest(agent) === true,
       ...this.#hooks(),
     });

@@ -110,6 +110,7 @@ const commonSteps: Readonly<
     assertEquals(await server.totalOf("after-reboot"), 1);
     assertEquals(await server.totalOf("too-late"), 0);
     await server.run(`${status} --wait 60000`);
+    await server.run(status.replace(" status ", " release "));
   },
 
   async "running boxes refuse a revoked certificate"(server) {

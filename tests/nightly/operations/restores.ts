@@ -23,6 +23,7 @@ async function restore({ machines, load }: World, grid: Grid, ...source: string[
   }
   remove(machines.path("operator", ".ovid"));
   await load.follow(machines.boxes);
+  await machines.ovid("release", "grid.json");
   if (!isElsewhere) return;
   await machines.stop("backup", "SIGTERM");
   machines.startBackup();
