@@ -103,6 +103,8 @@ export class Servers implements AsyncDisposable {
     this.#addresses = this.ports.map((port) => `127.0.0.1:${port}` as BoxId);
     this.#boxes = new RealBoxes({ boxes: this.#addresses });
     this.workspace = this.#boxes.workspace;
+    // Tests use the same ports one after another, and the machine remembers a group by them.
+    this.#boxes.env = { XDG_STATE_HOME: this.workspace.file("state") };
     this.members = this.#addresses.join(",");
     for (let a = 0; a < count; a++) {
       for (let b = 0; b < count; b++) {
@@ -113,7 +115,7 @@ export class Servers implements AsyncDisposable {
     }
   }
 
-  start(id: number): Running {
+  start(id: number, ...flags: string[]): Running {
     const detours = Array.from(this.#proxies)
       .filter(([pair]) => pair.startsWith(`${id} `))
       .map(([pair, { port }]) =>
@@ -124,7 +126,7 @@ export class Servers implements AsyncDisposable {
       ...["--port", `${this.ports[id]}`],
       ...detours.length > 0 ? ["--at", detours.join(",")] : [],
     ];
-    return this.running[id] = this.#boxes.run(...args);
+    return this.running[id] = this.#boxes.run(...args, ...flags);
   }
 
   async kill(id: number): Promise<void> {

@@ -80,6 +80,39 @@ Deno.test("ovid vr server refuses to come back without its disk, and flags that 
   }
 });
 
+Deno.test("ovid vr server founds no second group in another folder, and rejoins on an empty one", async () => {
+  await using servers = new Servers(3);
+  for (let id = 0; id < 3; id++) servers.start(id);
+  const ask = async (stdin: string) =>
+    (await ovid(["vr", "client", "-members", servers.members], { stdin })).stdout;
+  const value = '{"result": "1"}\n';
+  assertEquals(await ask("SET a 1\n"), value);
+  for (let id = 0; id < 3; id++) await servers.running[id].up();
+  for (let id = 0; id < 3; id++) await servers.kill(id);
+  const elsewhere = servers.workspace.file("elsewhere");
+  const refused = servers.start(0, "--data", elsewhere);
+  assertEquals((await refused.end()).code, 1, refused.stderr);
+  assertStringIncludes(refused.stderr, "Start it with --data");
+
+  // The two groups of an operator who insists stay apart.
+  const home = servers.workspace.file(".ovid");
+  Deno.renameSync(home, `${home}-away`);
+  for (const id of [0, 1]) servers.start(id, "--data", `${elsewhere}-new${id}`, "--new");
+  assertEquals(await ask("SET a 2\n"), '{"result": "2"}\n');
+  Deno.renameSync(`${home}-away`, home);
+  const third = servers.start(2);
+  await eventually("the objection", () => third.stderr.includes("ignores all mail from"));
+  await servers.kill(0);
+  await servers.kill(1);
+
+  Deno.mkdirSync(elsewhere);
+  servers.start(0, "--data", elsewhere);
+  servers.start(1);
+  await eventually("a member", async () => (await servers.look(0))?.log?.commit > 0);
+  await servers.kill(1);
+  assertEquals(await ask("GET a\n"), value);
+});
+
 Deno.test("cut links are cut: a group without any does nothing, and goes on when they are whole again", async () => {
   await using servers = new Servers(3);
   for (let id = 0; id < 3; id++) servers.start(id);
