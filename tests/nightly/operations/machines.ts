@@ -100,8 +100,13 @@ export class Machines implements AsyncDisposable {
   }
 
   start(box: string, ...flags: string[]): void {
+    this.#supervise(box, this.spawnBox(box, ...flags));
+  }
+
+  /** Starts a box that may end. The machines have no file in common, and so no secret. */
+  spawnBox(box: string, ...flags: string[]): Running {
     this.install(box);
-    this.#supervise(box, this.spawn(["box", "grid.json", box, ...flags], box));
+    return this.spawn(["box", "grid.json", box, "--insecure", ...flags], box);
   }
 
   startBackup(): void {

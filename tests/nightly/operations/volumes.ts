@@ -20,8 +20,8 @@ async function drawVictim(world: World): Promise<string> {
 }
 
 /** Starts a box that must find, all by itself, that it lacks the data of an agent. */
-async function assertRefused({ machines }: World, box: string, ...flags: string[]): Promise<void> {
-  const running = machines.spawn(["box", "grid.json", box, ...flags], box);
+async function assertRefused({ machines }: World, box: string): Promise<void> {
+  const running = machines.spawnBox(box);
   const isUp = () => running.stderr.includes("up, seed");
   await machines.until("it starts or not", () => isUp() || running.stderr.includes("--new once"));
   assert(!isUp(), `${box} has started without its data:\n${running.stderr}`);
