@@ -72,3 +72,8 @@ function codeOf(error: unknown): keyof typeof reasons | undefined {
   if (name === "ConnectionRefused" || code === "ECONNREFUSED") return "ECONNREFUSED";
   return undefined;
 }
+
+/** Adds `offset` to the port of an address. Port 0, which stands for a free one, stays. */
+export function shiftPort({ hostname, port }: HostAndPort, offset = 0): HostAndPort {
+  return { hostname, port: port === 0 ? 0 : port + offset };
+}

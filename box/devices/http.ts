@@ -6,7 +6,7 @@ import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/contract/devi
 import { messageOf } from "../../core/error.ts";
 import { limitsOfPort, type PortRules } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
-import { formatAddress, parseAddress } from "../../transport/address.ts";
+import { formatAddress, parseAddress, shiftPort } from "../../transport/address.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
 import { NoteThrottle } from "../../transport/throttle.ts";
 import type { Listener, Transport } from "../../transport/transport.ts";
@@ -21,6 +21,8 @@ export interface HttpServersOptions {
   readonly limits: HttpLimits;
   /** How many files the box may have open; by default what the system says. */
   readonly filesMax?: number;
+  /** Is added to each port that an agent names, except 0. */
+  readonly portOffset?: number | undefined;
   /** Shared with the box's other queues of unread output. */
   readonly backlog: Backlog;
   /** A large value is arriving. */
@@ -48,11 +50,11 @@ export class HttpServers {
     if (output.type !== "listen") return this.#servers.get(agent)?.takeOutput(output);
     if (this.#isClosed) return;
     const before = this.stop(agent);
-    const { limits, filesMax } = this.#options;
+    const { limits, filesMax, portOffset } = this.#options;
     const server = new HttpServer({
       ...this.#options,
       capacity: this.#capacity ??= new HttpCapacity(limits, filesMax ?? openFilesMax()),
-      address: formatAddress(output),
+      address: formatAddress(shiftPort(output, portOffset)),
       limits: limitsOfPort(limits, output),
       rules: output,
       event: (event) => {

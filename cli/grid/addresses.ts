@@ -60,9 +60,13 @@ export function readClientAddresses(
   return readAddresses(call, namesAll ? { ...grid, boxes: named } : grid);
 }
 
+export function readPortOffset(call: Call): number {
+  return call.integer("port-offset", 0, 65_535) ?? 0;
+}
+
 /** A box's address plus --port-offset, for a box that only a later version of the grid has. */
 export function shiftedAddress(call: Call, box: BoxId): string {
-  const offset = call.integer("port-offset", 0, 65_535) ?? 0;
+  const offset = readPortOffset(call);
   const colon = box.lastIndexOf(":");
   const port = Number(box.slice(colon + 1)) + offset;
   if (port > 65535) {
