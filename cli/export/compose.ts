@@ -133,6 +133,7 @@ export function composeFile(deployment: Deployment, folder: string): string {
     }];
   });
   const body = {
+    name: deployment.name,
     services: {
       ...Object.fromEntries(services),
       ...running && { apply },

@@ -32,7 +32,7 @@ interface Options extends Partial<Deployment> {
 }
 
 function textOf(grid: Grid, { folder = "", ...options }: Options = {}): string {
-  const usual = { grid, terminals: [], image: "ovid", isInsecure: false };
+  const usual = { name: "shop", grid, terminals: [], image: "ovid", isInsecure: false };
   const files = new Map([[grid.file, ""]]);
   const volumes = assignVolumes("compose", grid.boxes, new Map());
   return composeFile({ ...usual, files, volumes, ...options }, folder);

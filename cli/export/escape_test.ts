@@ -10,7 +10,7 @@ import { fc } from "../../tests/rigs/fast_check.ts";
 import { composeFile } from "./compose.ts";
 import type { Deployment } from "./deployment.ts";
 import { kubernetesManifest } from "./kubernetes/manifest.ts";
-import { systemdUnit } from "./systemd.ts";
+import { gridFileIn, systemdUnit } from "./systemd.ts";
 import { assignVolumes, type System } from "./volumes.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
@@ -28,6 +28,7 @@ function deploymentOf(system: System, name: string, plugin = ""): Deployment {
   const { grid } = parseGrid(json, file);
   assert(grid !== undefined);
   return {
+    name: "shop",
     grid: { ...grid, file, security: { ...security, key: `k/${name}{name}.key` } },
     files: new Map([[file, json], [`${file}.ts`, plugin]]),
     volumes: assignVolumes(system, grid.boxes, new Map()),
@@ -56,6 +57,7 @@ Deno.test("systemdUnit() passes any path as one word, without a new line, variab
       },
     );
     assertEquals(decodeURIComponent(encoded), `/srv/${name}`);
+    assertEquals(gridFileIn(lines.join("\n")), `/srv/${name}`);
   }));
 });
 

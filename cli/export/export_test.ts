@@ -158,7 +158,10 @@ Deno.test("ovid export kubernetes --production gives no node more than a minorit
   assertEquals(await strict({ ...three, ...on(4) }), "1 of g-0,g-1,g-2 on 3");
   assertEquals(await strict({ locks: gobbyOn(1, 2, 3, 4, 5) }), "2 of g-0,g-1,g-2,g-3,g-4 on 3");
   assertEquals(await strict(three, [moved, "--production", "--change"]), "1 of g-1,g-2,g-3 on 3");
-  assertEquals(await strict(three, [moved, "--production"]), "1 of g-1,g-2,g-3 on 3");
+  assertEquals(
+    await strict(three, [moved, "--change"], [moved, "--production"]),
+    "1 of g-1,g-2,g-3 on 3",
+  );
   assertEquals(await strict({ locks: gobbyOn(1, 2) }), "1 of g-0,g-1 on 2");
   assertEquals(await strict({ locks: gobbyOn(1, 2, 3, 4) }), "1 of g-0,g-1,g-2,g-3 on 4");
   const five = "g-0,g-1,g-2,g-3,g-4";

@@ -1,13 +1,8 @@
 // Writes a grid as systemd units: a template whose instances are the boxes, and a unit for the
 // backup.
 
-import {
-  type BackupPlan,
-  cannotExport,
-  type Deployment,
-  deploymentName,
-  shipHint,
-} from "./deployment.ts";
+import { type BackupPlan, cannotExport, type Deployment, shipHint } from "./deployment.ts";
+import { unlessThrown } from "../../core/error.ts";
 import { shellLiteral } from "../../core/text/wording.ts";
 import { systemdInstance, systemdPattern, systemdProgram, systemdWord } from "./escape.ts";
 import { envFileOf } from "../grid/env_file.ts";
@@ -26,8 +21,7 @@ const installHints = [
 const lastLines = ["SyslogIdentifier=%N", "", "[Install]", "WantedBy=default.target", ""];
 
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
-export function systemdUnit({ grid, isInsecure, newUntil }: Deployment): string {
-  const name = deploymentName(grid.file);
+export function systemdUnit({ name, grid, isInsecure, newUntil }: Deployment): string {
   const access = isInsecure ? ["--insecure"] : grid.security === undefined ? ["--secret"] : [];
   const flags = [...access, ...newFlags(newUntil)];
   const starts = grid.boxes.map((box) =>
@@ -70,10 +64,9 @@ export function systemdUnit({ grid, isInsecure, newUntil }: Deployment): string 
 
 /** The text of a unit that runs the continuous backup. */
 export function backupUnit(
-  { grid, isInsecure }: Deployment,
+  { name, grid, isInsecure }: Deployment,
   { folder, flags }: BackupPlan,
 ): string {
-  const name = deploymentName(grid.file);
   return [
     "# Made by `ovid export systemd`: the backup alone. For the unit of the boxes, export without --backup-every.",
     "# One machine runs it, and needs the program and the grid at the places in ExecStart.",
@@ -97,6 +90,16 @@ export function backupUnit(
     "RestartSec=10",
     ...lastLines,
   ].join("\n");
+}
+
+/** The path of the grid file in a unit for boxes; undefined for any other text. */
+export function gridFileIn(unit: string): string | undefined {
+  const word = /^ExecStart=.* "box" "((?:[^"\\]|\\.)*)" %I/m.exec(unit)?.[1];
+  const encoded = word?.replaceAll(
+    /\\x(..)|\\(.)|([%$])\3/g,
+    (_, hex, escaped, doubled) => hex ? `%${hex}` : encodeURIComponent(escaped ?? doubled),
+  );
+  return encoded && unlessThrown(() => decodeURIComponent(encoded));
 }
 
 function execStart(words: readonly string[]): string {

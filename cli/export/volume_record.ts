@@ -1,6 +1,7 @@
 // Finds out which volumes the boxes of a grid had in earlier exports, and of what size, and records
 // them for the next export.
 
+import { basename } from "@std/path";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { badValue, type Call, UsageError } from "../shell/command.ts";
@@ -11,10 +12,13 @@ import {
   mergeVolumes,
   namesByBox,
   parseRecord,
+  type Recorded,
   recordFile,
   runningIn,
   sizesIn,
+  type Supervisor,
   type System,
+  type VolumeRecord,
   type Volumes,
   volumesIn,
 } from "./volumes.ts";
@@ -22,32 +26,47 @@ import { printError } from "../shell/output.ts";
 import { sizesDefault, type VolumeSizes } from "./deployment.ts";
 import { unlessThrown } from "../../core/error.ts";
 
+/** What is known of a grid's earlier exports. */
+export interface Past {
+  readonly record: VolumeRecord;
+  /** The text of `--from`, or of the file that `--out` replaces. Empty without one. */
+  readonly text: string;
+}
+
+/** Reads the grid's record of volumes, and its earlier export. */
+export async function readPast(system: Supervisor, grid: Grid, call: Call): Promise<Past> {
+  const file = recordFile(grid.file);
+  const record = parseRecord(await textIfFile("the record of volumes", file), file);
+  const from = call.value("from");
+  if (from !== undefined) return { record, text: await readText("--from", from) };
+  const text = await textIfFile("--out", call.value("out") ?? "");
+  if (system === "systemd") return { record, text };
+  const boxes = [...volumesIn(system, text).values()];
+  const known = [...grid.boxes, ...record[system].volumes.values()];
+  // The replaced file may have been for another grid.
+  const isOwn = call.has("change") || boxes.some((box) => known.includes(box)) ||
+    (boxes.length > 0 && text.includes(`/${basename(grid.file)}`));
+  return { record, text: isOwn ? text : "" };
+}
+
 /**
  * Assigns the grid's volumes, from `--from`, the grid's record of volumes, and the file that
  * `--out` replaces.
  *
  * @throws {UsageError} if the last two contradict each other.
  */
-export async function chooseVolumes(
-  system: System,
-  grid: Grid,
-  call: Call,
-  earlier: string,
-): Promise<Volumes> {
+export function chooseVolumes(system: System, grid: Grid, call: Call, past: Past): Volumes {
   const file = recordFile(grid.file);
-  const recorded = parseRecord(await textIfFile("the record of volumes", file), file)[system];
+  const recorded = past.record[system].volumes;
   const from = call.value("from");
   const out = call.value("out");
+  const replaced = volumesIn(system, past.text);
   if (from !== undefined) {
-    const running = volumesIn(system, earlier);
-    if (running.size === 0) {
+    if (replaced.size === 0) {
       throw badValue("--from", from, `what ovid export ${system} wrote for one grid`);
     }
-    return assignVolumes(system, grid.boxes, mergeVolumes(running, recorded));
+    return assignVolumes(system, grid.boxes, mergeVolumes(replaced, recorded));
   }
-  const old = volumesIn(system, earlier);
-  // Ignore the replaced file if it has none of these boxes: it was for another grid.
-  const replaced: Volumes = old.values().some((box) => grid.boxes.includes(box)) ? old : new Map();
   const names = namesByBox(recorded);
   for (const [name, box] of replaced) {
     if ((names.get(box) ?? name) === name) continue;
@@ -80,41 +99,27 @@ export function findRunning(system: System, earlier: string): BoxId[] {
   );
 }
 
-/**
- * The text of the earlier export: that of `--from`, or of the file that `--out` replaces. Empty
- * without one.
- */
-export function readEarlier(call: Call): Promise<string> {
-  const from = call.value("from");
-  return from !== undefined
-    ? readText("--from", from)
-    : textIfFile("--out", call.value("out") ?? "");
-}
-
 /** Writes the record. A grid in a folder that cannot be written can still be exported. */
-export function recordVolumes(system: System, grid: Grid, volumes: Volumes): void {
+export function recordVolumes(system: Supervisor, grid: Grid, recorded: Recorded): void {
   const file = recordFile(grid.file);
   const boxes = new Set(grid.boxes);
-  for (const [name, box] of volumes) {
-    if (boxes.has(box)) continue;
-    printError(
-      `ovid: volume ${name} is kept for ${box}, which has left the grid; if it has a new address, change it in ${file}`,
-    );
+  for (const [name, box] of recorded.volumes) {
+    if (!boxes.has(box)) {
+      printError(`ovid: volume ${name} is kept for ${box}, which has left the grid`);
+    }
   }
   try {
     updateFile(file, (before) => {
-      const text = formatRecord({ ...parseRecord(before ?? "", file), [system]: volumes });
+      const text = formatRecord({ ...parseRecord(before ?? "", file), [system]: recorded });
       if (before === undefined) {
-        printError(`ovid: keep ${file} with the grid: it says which box has which volume`);
+        printError(`ovid: keep ${file} with the grid: it says where each box has its data`);
       }
       return text === before ? undefined : text;
     });
   } catch (error) {
-    printError(
-      `ovid: cannot write ${file}: ${
-        describeFileError(error, "folder")
-      }; next time, name this export with --from`,
-    );
+    const flag = system === "systemd" ? "--out" : "--from";
+    const why = describeFileError(error, "folder");
+    printError(`ovid: cannot write ${file}: ${why}; next time, name this export with ${flag}`);
   }
 }
 

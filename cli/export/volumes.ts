@@ -2,6 +2,7 @@
 // Compose by its service, so a box must keep that name when others come and go. The grid file does
 // not say which box came first, so a file beside it records the names.
 
+import { fromFileUrl, toFileUrl } from "@std/path";
 import { parse } from "@std/yaml";
 import { readBox } from "../../core/config/address.ts";
 import { quote } from "../../core/text/wording.ts";
@@ -20,7 +21,38 @@ export type System = "compose" | "kubernetes";
  */
 export type Volumes = ReadonlyMap<string, BoxId>;
 
-export type VolumesBySystem = { readonly [system in System]: Volumes };
+export type Supervisor = System | "systemd";
+
+/** What the exports to one supervisor have settled. */
+export interface Recorded {
+  /** The name of the Compose project, the StatefulSet or the unit. */
+  readonly name?: string | undefined;
+  readonly volumes: Volumes;
+  /**
+   * The volumes that have data. After an export with --change there are several lists, oldest
+   * first, since the change may or may not have been applied. The next export must keep one whole.
+   */
+  readonly data: readonly (readonly string[])[];
+  /** For systemd, the path of the grid file, beside which the data are. */
+  readonly gridFile?: string | undefined;
+}
+
+export type VolumeRecord = { readonly [system in Supervisor]: Recorded };
+
+const hostName = {
+  pattern: /^[a-z]([a-z0-9-]{0,43}[a-z0-9])?$/,
+  words: "at most 45 small letters, digits and inner dashes, beginning with a letter",
+} as const;
+
+/** The names that a deployment may have. */
+export const nameForms = {
+  compose: {
+    pattern: /^[a-z0-9][a-z0-9_-]*$/,
+    words: "small letters, digits, dashes and underscores, beginning with a letter or a digit",
+  },
+  kubernetes: hostName,
+  systemd: hostName,
+} as const;
 
 const names = { compose: /^box-\d{1,5}$/, kubernetes: /^(0|[1-9]\d{0,4})$/ };
 
@@ -66,39 +98,80 @@ export function recordFile(gridFile: string): string {
   return `${gridFile.replace(/\.json$/, "")}.volumes`;
 }
 
-export function formatRecord(record: VolumesBySystem): string {
+export function formatRecord(record: VolumeRecord): string {
   return [
     "# Written by `ovid export`: the service or pod, and so the volume, of each box. Keep it with the grid.",
     "# If a box gets another address, change that here, too.",
-    ...Object.entries(record).flatMap(([system, volumes]) =>
-      Array.from(volumes, ([name, box]) => `${system} ${name} ${box}`)
-    ),
+    ...Object.entries(record).flatMap(([system, { name, volumes, data, gridFile }]) => [
+      ...name === undefined ? [] : [`name ${system} ${name}`],
+      ...gridFile === undefined ? [] : [`grid ${system} ${toFileUrl(gridFile)}`],
+      ...Array.from(volumes, ([name, box]) => `${system} ${name} ${box}`),
+      ...data.map((names) => ["data", system, ...names].join(" ")),
+    ]),
     "",
   ].join("\n");
 }
 
+interface Parsed extends Recorded {
+  name?: string;
+  gridFile?: string;
+  readonly volumes: Map<string, BoxId>;
+  readonly data: string[][];
+}
+
+const isSystem = (word: string): word is System => word === "compose" || word === "kubernetes";
+
 /** @throws {UsageError} for a line that cannot be read, or repeats a volume or a box. */
-export function parseRecord(text: string, file: string): VolumesBySystem {
-  const record = { compose: new Map<string, BoxId>(), kubernetes: new Map<string, BoxId>() };
+export function parseRecord(text: string, file: string): VolumeRecord {
+  const empty = (): Parsed => ({ volumes: new Map(), data: [] });
+  const record = { compose: empty(), kubernetes: empty(), systemd: empty() };
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
-    const [system = "", name = "", address = "", ...more] = line.replace(/#.*/, "").trim().split(
-      /\s+/,
+    const wanted = readLine(record, line.replace(/#.*/, "").trim().split(/\s+/));
+    if (wanted === undefined) continue;
+    throw new UsageError(
+      `Cannot read ${file}:${index + 1}: it is ${quote(line)}, expected ${wanted}`,
     );
-    if (system === "") continue;
-    const refuse = (wanted: string) =>
-      new UsageError(`Cannot read ${file}:${index + 1}: it is ${quote(line)}, expected ${wanted}`);
-    const { box } = readBox(address);
-    const isSystem = system === "compose" || system === "kubernetes";
-    if (!isSystem || !names[system].test(name) || box === undefined || more.length > 0) {
-      throw refuse('a line such as "kubernetes 0 10.0.0.1:5000" or "compose box-1 10.0.0.1:5000"');
-    }
-    const volumes = record[system];
-    if (volumes.has(name) || volumes.values().some((other) => other === box)) {
-      throw refuse("each volume and each box once");
-    }
-    volumes.set(name, box);
   }
   return record;
+}
+
+/** Adds a line to the record. Returns what was expected, if the line is wrong. */
+function readLine(
+  record: { readonly [system in Supervisor]: Parsed },
+  [kind = "", second = "", ...rest]: readonly string[],
+): string | undefined {
+  if (kind === "") return;
+  const [value = ""] = rest.length === 1 ? rest : [];
+  if (kind === "name" && (isSystem(second) || second === "systemd")) {
+    if (!nameForms[second].pattern.test(value)) return nameForms[second].words;
+    if (record[second].name !== undefined) return "one name";
+    record[second].name = value;
+  } else if (kind === "grid" && second === "systemd") {
+    const path = unlessThrown(() => fromFileUrl(value));
+    if (path === undefined) return 'a line such as "grid systemd file:///srv/shop/grid.json"';
+    record.systemd.gridFile = path;
+  } else if (kind === "data" && isSystem(second)) {
+    if (!rest.every((name) => record[second].volumes.has(name))) return "volumes of earlier lines";
+    record[second].data.push(rest);
+  } else {
+    const { box } = readBox(value);
+    if (!isSystem(kind) || !names[kind].test(second) || box === undefined) {
+      return 'a line such as "kubernetes 0 10.0.0.1:5000" or "compose box-1 10.0.0.1:5000"';
+    }
+    const { volumes } = record[kind];
+    if (volumes.has(second) || namesByBox(volumes).has(box)) return "each volume and each box once";
+    volumes.set(second, box);
+  }
+}
+
+/** The name that an exported file gives to its deployment, if it gives one. */
+export function nameIn(system: Supervisor, text: string): string | undefined {
+  const name = system === "systemd"
+    ? /^Description=(?:Box %I|Backup) of (.*)$/m.exec(text)?.[1]
+    : system === "compose"
+    ? valueAt(documentsIn(text)[0], ["name"])
+    : valueAt(setsIn(documentsIn(text))[0], ["metadata", "name"]);
+  return typeof name === "string" && nameForms[system].pattern.test(name) ? name : undefined;
 }
 
 export function volumesIn(system: System, text: string): Volumes {

@@ -17,9 +17,9 @@ Deno.test("assignVolumes() never gives a volume to a second box, however the gri
         [...volumes.values()].sort(),
         [...new Set([...before.values(), ...grid])].sort(),
       );
-      const record = { compose: new Map(), kubernetes: new Map(), [system]: volumes };
+      const record = { ...parseRecord("", "g.volumes"), [system]: { volumes, data: [] } };
       const saved = `\ufeff${formatRecord(record).replaceAll("\n", "\r\n")}`;
-      before = parseRecord(saved, "g.volumes")[system];
+      before = parseRecord(saved, "g.volumes")[system].volumes;
       assertEquals(before, volumes);
     }
   }));

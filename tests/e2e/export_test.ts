@@ -16,9 +16,13 @@ Deno.test("ovid export kubernetes says what it lacks without --production", asyn
 });
 
 Deno.test("ovid export says that the first start of a group needs --new", async () => {
-  const said = async (...args: string[]) => (await ovid(["export", "systemd", ...args])).stderr;
+  async function said(example: string, ...flags: string[]): Promise<string> {
+    using workspace = new Workspace().copy("examples", example);
+    const { stderr } = await ovid(["export", "systemd", workspace.file("grid.json"), ...flags]);
+    return stderr.replace(/^ovid: keep .*\n/, "");
+  }
   const advice = "ovid: for its very first start, export the grid with --new\n";
-  assertEquals(await said("examples/gobby/grid.json"), advice);
-  assertEquals(await said("examples/gobby/grid.json", "--new"), "");
-  assertEquals(await said("examples/kvs/grid.json"), "");
+  assertEquals(await said("gobby"), advice);
+  assertEquals(await said("gobby", "--new"), "");
+  assertEquals(await said("kvs"), "");
 });

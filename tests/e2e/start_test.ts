@@ -109,6 +109,7 @@ Deno.test("startGrid() runs a grid beside itself, and its variables go before .e
 
 Deno.test("an exported folder has the packages that are declared, though no import names them", async () => {
   using project = service().write({
+    ".env": "",
     "package.json": { type: "module", dependencies: { pictures: "1", theme: "1" } },
     "activities.ts": 'import word from "pictures"; export default { work: async () => word };',
     "node_modules/pictures/package.json": {

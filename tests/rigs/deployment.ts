@@ -15,6 +15,7 @@ const { grid } = parseGrid(
 if (grid === undefined) throw new Error("Cannot make a grid");
 
 export const deployment: Deployment = {
+  name: "a-b-home-100",
   grid,
   files: new Map([[file, "{}"]]),
   volumes: assignVolumes("compose", grid.boxes, new Map()),

@@ -10,7 +10,6 @@ import {
   cannotExport,
   changeHint,
   type Deployment,
-  deploymentName,
   reachFlags,
   sizesDefault,
   usageExampleOf,
@@ -46,8 +45,7 @@ export function kubernetesManifest(
   deployment: Deployment,
   warn?: (warning: string) => void,
 ): string {
-  const { grid, newUntil, isProduction, sizes = sizesDefault } = deployment;
-  const name = deploymentName(grid.file);
+  const { name, grid, newUntil, isProduction, sizes = sizesDefault } = deployment;
   const labels = labelsOf("ovid", name);
   const metadata = { name, labels };
   const podOf = (box: BoxId) => podName(deployment, box);

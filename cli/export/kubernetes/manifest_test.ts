@@ -13,6 +13,7 @@ function shopManifest(agents: object): string {
   const shop = parseGrid(JSON.stringify(agents), "/srv/shop.json").grid ?? grid;
   return kubernetesManifest({
     ...deployment,
+    name: "shop",
     publishesGobby: true,
     grid: { ...shop, file: "/srv/shop.json" },
     files: new Map([["/srv/shop.json", "{}"]]),

@@ -23,7 +23,7 @@ function shop(agents: object): Deployment {
   const { grid } = parseGrid(JSON.stringify(agents), "/srv/shop.json");
   assert(grid !== undefined);
   const volumes = assignVolumes("kubernetes", grid.boxes, new Map());
-  return { ...certified, grid, volumes, files: new Map([[grid.file, "{}"]]) };
+  return { ...certified, name: "shop", grid, volumes, files: new Map([[grid.file, "{}"]]) };
 }
 
 /**

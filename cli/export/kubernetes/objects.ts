@@ -4,7 +4,7 @@ import type { StatefulSet } from "kubernetes-types/apps";
 import type { EnvFromSource, PodSecurityContext, PodSpec } from "kubernetes-types/core";
 import { metricsPath } from "../../../core/contract/http_rules.ts";
 import type { BoxId } from "../../../core/id.ts";
-import { type Deployment, deploymentName } from "../deployment.ts";
+import type { Deployment } from "../deployment.ts";
 import { imageUser } from "../dockerfile.ts";
 import { namesByBox } from "../volumes.ts";
 
@@ -49,7 +49,7 @@ export function podNumber({ volumes }: Deployment, box: BoxId): number {
 }
 
 export function podName(deployment: Deployment, box: BoxId): string {
-  return `${deploymentName(deployment.grid.file)}-${podNumber(deployment, box)}`;
+  return `${deployment.name}-${podNumber(deployment, box)}`;
 }
 
 /**

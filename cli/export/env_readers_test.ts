@@ -1,15 +1,20 @@
 import { assertEquals } from "@std/assert";
 import { Project } from "../../tests/e2e/packages_support.ts";
-import { envWarning } from "./env_warning.ts";
+import { messageOf } from "../../core/error.ts";
+import { requireSameEnv } from "./env_readers.ts";
 
 function misread(text: string): (string | undefined)[] {
   using project = new Project().write({ ".env": text });
-  return ["compose", "kubernetes", "systemd"].map((system) =>
-    envWarning(system, project.file("grid.json"))?.replace(/.* misread (.*?);.*/, "$1")
-  );
+  return (["compose", "kubernetes", "systemd"] as const).map((system) => {
+    try {
+      requireSameEnv(system, project.file("grid.json"));
+    } catch (error) {
+      return /misread (lines? .*?) of /.exec(messageOf(error))?.[1] ?? "it";
+    }
+  });
 }
 
-Deno.test("envWarning() names the lines that each supervisor reads differently", () => {
+Deno.test("requireSameEnv() refuses the lines that each supervisor reads differently", () => {
   assertEquals(misread("# c\r\nA=pg://u:p@h/d?a=b\r\nB=\r\n"), [undefined, undefined, undefined]);
   const lines = ['A="a"', "export B=b", "C=c # c", "D=a$b", "E='a$b'", "F=a\\b", "G=g ", "H=a#b"];
   assertEquals(misread(lines.join("\n")), [
