@@ -8,7 +8,7 @@ import type { OptionTable } from "../../core/text/option_table.ts";
 export interface ApplyGridOptions extends ReachOptions {
   /** Only makes the plan. No box needs to run. */
   readonly plan?: boolean | undefined;
-  /** Allows the removal of agents that have data, which are deleted. */
+  /** Deletes the data of agents that the new grid lacks, also of those that have left it earlier. */
   readonly deleteData?: boolean | undefined;
   /** How long the rehearsal may take, in ms; default 10 s. 0 skips it. */
   readonly rehearseMs?: number | undefined;

@@ -35,7 +35,8 @@ Without certificates, run this on the machine of the boxes. With them, the clien
   flags: {
     "--plan": "Only print the plan; with OLD_GRID, no box needs to run",
     "--yes": "Do not ask; required without a terminal",
-    "--delete-data": "Allow the removal of agents that have data, which are deleted",
+    "--delete-data":
+      "Delete the data of agents that GRID lacks, also of those that have left it earlier",
     "--json": "Print the outcome and the plan as one JSON object; progress goes to standard error",
     "--rehearse MS": "Time limit for the rehearsal, in ms; default 10000, and 0 for no rehearsal",
     "--timeout MS":
