@@ -2,6 +2,7 @@
 
 import { printable } from "../text/escape.ts";
 import type { FieldChange, FieldReport } from "../schema/field_check/tally.ts";
+import { omissionAdvice } from "../schema/updates/upgrade_errors.ts";
 import { plural, quote, shellWord } from "../text/wording.ts";
 
 /** What happens, said of one entity and of several. */
@@ -9,7 +10,7 @@ const effects: Readonly<Record<FieldChange["kind"], readonly [string, string]>> 
   default: ["gains the default", "gain the default"],
   lost: ["loses its value", "lose their values"],
   overwritten: ["loses its value to upgrade()", "lose their values to upgrade()"],
-  reset: ["loses its value", "lose their values"],
+  reset: ["would fail", "would fail"],
   misfit: ["does not fit", "do not fit"],
 };
 
@@ -43,7 +44,7 @@ function adviceFor(
     return `it ${detail ?? "has a wrong type"}. ${convert}, or let the schema accept it`;
   }
   if (kind === "reset") {
-    return `upgrade() omits this field, which resets it. Return it too, as with ...old, ${accept}`;
+    return `upgrade() omits this field. ${omissionAdvice}`;
   }
   return `this looks like a rename to ${renamedTo.join(" or ")}. ${convert}, ${accept}`;
 }

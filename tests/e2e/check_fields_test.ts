@@ -22,6 +22,7 @@ export default defineAgent({
 });`;
 
 const omitting = wallet("cents", "version: 2, upgrade: (old) => ({ cents: old.euros * 100 }),");
+const forgetting = wallet("cents", "version: 2, upgrade: (old) => ({ owner: old.owner }),");
 const right = omitting.replace("({ cents: old", "({ ...old, cents: old");
 
 Deno.test("ovid check --data counts each entity of replicated shards once, by field", async () => {
@@ -57,17 +58,19 @@ Deno.test("ovid check --data counts each entity of replicated shards once, by fi
     "reset",
     4,
   ]]);
-  const accepted = await check(0, omitting, "copy", "--accept-loss", "it:owner");
+  const accepted = await check(0, forgetting, "copy", "--accept-loss", "it:euros");
   assertStringIncludes(accepted, ", ...), accepted");
-  const needless = await check(2, omitting, "copy", "--accept-loss", "it:owner,other:owner");
-  assertStringIncludes(needless, 'Cannot use --accept-loss on "other:owner"');
+  const needless = await check(2, forgetting, "copy", "--accept-loss", "it:euros,other:euros");
+  assertStringIncludes(needless, 'Cannot use --accept-loss on "other:euros"');
   assertStringIncludes(await check(0, right, "copy"), "none gains a default or loses a value");
 });
 
-Deno.test("ovid sim --from refuses the same loss, unless it is accepted", async () => {
+Deno.test("ovid sim --from refuses an omitted field, and takes a loss that is accepted", async () => {
   using workspace = new Workspace();
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
-  for (const [name, source] of Object.entries({ old: wallet("euros"), omitting, right })) {
+  for (
+    const [name, source] of Object.entries({ old: wallet("euros"), omitting, forgetting, right })
+  ) {
     const agents = { it: { type: `./${name}.ts`, boxes } };
     Deno.writeTextFileSync(workspace.file(`${name}.ts`), source);
     Deno.writeTextFileSync(workspace.file(`${name}.json`), JSON.stringify({ agents }));
@@ -81,6 +84,6 @@ Deno.test("ovid sim --from refuses the same loss, unless it is accepted", async 
   const refused = await rehearse(10, "omitting.json", "--jobs", "1", "--accept-loss", "euros");
   assertStringIncludes(refused, "would harm the data");
   assertStringIncludes(refused, "--from old.json --accept-loss euros");
-  await rehearse(0, "omitting.json", "--jobs", "2", "--accept-loss", "owner");
+  await rehearse(0, "forgetting.json", "--jobs", "2", "--accept-loss", "euros");
   await rehearse(0, "right.json", "--jobs", "1");
 });

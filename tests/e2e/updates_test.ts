@@ -28,7 +28,7 @@ const grown: Code = {
 };
 const converted: Code = {
   parts: "version: 2, durable: z.object({ n: int(0), zero: int(0), one: int(1) }), " +
-    "upgrade: (old) => ({ n: 100 * (old.n + old.zero) })",
+    "upgrade: (old) => ({ n: 100 * (old.n + old.zero), zero: 0 })",
   total: "d.one * d.n / 100",
   add: "ctx.update({ n: d.n + 100 * amount })",
 };

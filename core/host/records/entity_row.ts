@@ -10,6 +10,7 @@ import { finish } from "../../data/capture.ts";
 import { type Data, dataDepthMax, decodeData, encodePart, isPlainObject } from "../../data/data.ts";
 import { digestOf, digestOfJsonEntry } from "../../data/digest.ts";
 import { readJson } from "../../data/json.ts";
+import { fieldsOf } from "../../data/record.ts";
 import { Sharing } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { Entities, EntityRecord } from "../../definitions/entities.ts";
@@ -223,10 +224,19 @@ function upgradeEntity(
   const { version, state } = row;
   if (version === definition.version) return state;
   requireUpgradable(definition, version);
+  // A schema finds its omitted fields itself, after the last record.
+  const names = definition["~updates"] === undefined ? Object.keys(fieldsOf(state)) : [];
   try {
     const upgraded = (definition.upgrade?.(new Map([[key, state as Data]]), version) as Entities)
       .get(key);
     if (upgraded === undefined) throw new Error(`upgrade() from version ${version} gave nothing`);
+    const omitted = names.find((name) =>
+      !Object.hasOwn(fieldsOf(upgraded), name) &&
+      fieldsOf(definition["~entity"]?.durable(attrs))[name] !== undefined
+    );
+    if (omitted !== undefined) {
+      throw new Error(`upgrade() omits durable.${omitted}. Return it too, as with ...old`);
+    }
     const field = finish(findNaN(upgraded));
     if (field === undefined) return upgraded;
     // NaN is an error only if `upgrade` introduced it. Parse the row again to check, since

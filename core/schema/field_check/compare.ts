@@ -2,7 +2,7 @@
 
 import { copyData, type Data, type Fields, isFields } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
-import type { AgentDefinition, Updates } from "../../contract/definition.ts";
+import type { AgentDefinition } from "../../contract/definition.ts";
 import { assert } from "../../error.ts";
 import {
   anyElement,
@@ -15,6 +15,7 @@ import {
   valuesAt,
   valuesBelow,
 } from "../state/paths.ts";
+import { isOmitted } from "../state/omissions.ts";
 import { type Conversion, type Use, useOf } from "./probe.ts";
 
 /** The state of an entity, or of an agent without `keyedBy`, as the code of `version` has recorded it. */
@@ -80,8 +81,13 @@ export function compareState(agent: AgentDefinition, stored: StoredState): Findi
   const known = removePaths(copyData(next), unknown);
   // Results are compared by digest, since `upgrade` may list the same fields in another order.
   const run = (state: Fields): number => digestOf(removePaths(copyData(upgrade(state)), unknown));
+  // Records of the author's may have changed a value that equals its default here.
+  const complete = updates.hasRecord ? undefined : (state: Fields) => updates.complete(state);
+  const isReset = ({ kind, path }: Finding): boolean =>
+    (kind === "default" || kind === "absent") &&
+    isOmitted(parsePath(path), { old, next, complete });
   const ofSchema = found.map((finding): Finding =>
-    isReset(finding, old, next, updates) ? { ...finding, kind: "reset" } : finding
+    isReset(finding) ? { ...finding, kind: "reset" } : finding
   );
   const probed = probeFields({ old, run, result: digestOf(known) }, known, ofSchema);
   const explained = new Set(probed.map(({ path }) => path));
@@ -100,22 +106,6 @@ function removePaths(state: Fields, paths: readonly Path[]): Fields {
     }
   }
   return state;
-}
-
-/** Whether a missing field had a value before `upgrade`. Elements are not paired, since `upgrade` may sort or filter them. */
-function isReset(finding: Finding, old: Fields, next: Fields, updates: Updates): boolean {
-  if (finding.kind !== "default" && finding.kind !== "absent") return false;
-  const path = parsePath(finding.path);
-  // Replacing null by a missing field is a conversion.
-  const before = valuesAt(old, path).filter((value) => value !== null);
-  const holders = (state: Fields): number =>
-    valuesAt(state, path.slice(0, -1)).filter(isFields).length;
-  const missing = holders(next) - valuesAt(next, path).length;
-  if (before.length === 0 || missing <= holders(old) - before.length) return false;
-  // Records of the author's may have changed the value since.
-  if (updates.hasRecord) return true;
-  const after = new Set(valuesAt(updates.complete(copyData(next)), path).map(digestOf));
-  return before.some((value) => !after.has(digestOf(value)));
 }
 
 /** Probes each field of the old state that differs in `known`, the upgraded state without its unknown fields. */

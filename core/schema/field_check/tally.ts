@@ -90,7 +90,8 @@ export class FieldTally {
       // An optional field that some entities have beside the lost one is not its new name.
       const renamedTo = [...missing].filter(([, each]) => !each.isOptional || each.count === count)
         .map(([path]) => path);
-      const isAccepted = kind !== "misfit" && kind !== "default" &&
+      // An entity with a misfit or an omitted field fails, whatever is accepted.
+      const isAccepted = (kind === "lost" || kind === "overwritten") &&
         accepted.some((outer) => isWithin(path, outer));
       const isHarmful = kind === "misfit" || kind === "reset" || renamedTo.length > 0;
       return [{

@@ -107,6 +107,12 @@ export class Converter {
     return { ...origin, state: after.old };
   }
 
+  /** What `upgrade` has made of the old state of a closed origin, without the changes of `apply`. */
+  resultOf(state: Fields, origin: Origin): Fields {
+    if (origin.isApplied) return this.#convertFrom(origin.version)(origin.state);
+    return this.#states.recorded(state);
+  }
+
   #convertFrom(version = 1): Convert {
     return (old) => this.upgraded(copyData(old) as Data, version);
   }

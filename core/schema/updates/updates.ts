@@ -25,9 +25,12 @@ import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
+import { isOmitted } from "../state/omissions.ts";
+import { formatPath, parsePath } from "../state/paths.ts";
 import { hasSameEncoding } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
 import { UnknownFieldError, UpdateError } from "./update_error.ts";
+import { omissionAdvice } from "./upgrade_errors.ts";
 
 const updateField = "ovid.update";
 const originField = "ovid.origin";
@@ -238,7 +241,10 @@ class StateUpdates implements Updates {
     this.#takeOrigin(state);
     try {
       const closed = this.#converter.close(state, origin);
-      if (this.#hasUpgrade) this.#origins.set(state, closed);
+      if (this.#hasUpgrade) {
+        this.#requireNoOmission(state, closed);
+        this.#origins.set(state, closed);
+      }
       const misfit = this.findMisfit(state);
       if (misfit === undefined || (!this.#hasUpgrade && this.toleratesMisfit(state))) return state;
       throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
@@ -246,6 +252,20 @@ class StateUpdates implements Updates {
       const what = key === undefined ? "its state" : `entity ${JSON.stringify(key)}`;
       throw new Error(`Cannot upgrade ${what}: ${messageOf(error)}`, { cause: error });
     }
+  }
+
+  /** @throws {TypeError} if `upgrade` has omitted a field that had a value, and that the schema still has. */
+  #requireNoOmission(state: Fields, origin: Origin): void {
+    const next = this.#converter.resultOf(state, origin);
+    const nested = this.#nested.differencesOf(next, true)
+      .filter(({ kind }) => kind === "default" || kind === "absent").map(({ path }) => path);
+    // Of a library that Ovid cannot read, only the defaults at the top are known.
+    const atTop = Object.keys(this.#schema.defaults).filter((name) => !Object.hasOwn(next, name));
+    const upgraded = { old: origin.state, next, complete: (each: Fields) => this.complete(each) };
+    const omitted = [...atTop.map((name) => [name]), ...Array.from(new Set(nested), parsePath)]
+      .find((path) => isOmitted(path, upgraded));
+    if (omitted === undefined) return;
+    throw new TypeError(`upgrade() omits durable.${formatPath(omitted)}. ${omissionAdvice}`);
   }
 
   #originOf(state: Fields): Origin | undefined {

@@ -3,6 +3,9 @@
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { OvidError } from "../../error.ts";
 
+/** What to do about a field that `upgrade` omits. */
+export const omissionAdvice = "Return it too, as with ...old, or set it to undefined to reset it";
+
 /** What to do when code is older than its data, which have `version`. */
 export function wayBack(version: number): string {
   return `To go back without losing writes, give the old code version ${version + 1}, and an ` +
