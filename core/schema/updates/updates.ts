@@ -33,7 +33,9 @@ import { UnknownFieldError, UpdateError } from "./update_error.ts";
 import { omissionAdvice } from "./upgrade_errors.ts";
 
 const updateField = "ovid.update";
-const originField = "ovid.origin";
+
+/** The field in which a stored state keeps what it was before `upgrade`: see conversion_origin.ts. */
+export const originField = "ovid.origin";
 
 /** In an array, so that older code refuses it even if all fields of its records are optional. */
 type UpdateRecord = readonly [{ readonly [updateField]: unknown; readonly version?: number }];
