@@ -96,7 +96,7 @@ export function checkIndex(
   if (!index.hasUnforeseen) return undefined;
   return `index() gives stored entities other values for ${index.takeUnforeseen().join(", ")}, ` +
     "so lists may use the old ones for a while after the deploy. " +
-    "If you have changed a function that it calls, raise version";
+    "Raise version, so that lists wait for the new ones";
 }
 
 /** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */

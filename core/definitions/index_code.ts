@@ -4,6 +4,7 @@
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import { digestOf } from "../data/digest.ts";
+import { fieldsOf } from "../data/record.ts";
 import {
   isName,
   openerOf,
@@ -22,6 +23,10 @@ export interface IndexCode {
   readonly sortable: readonly string[];
   /** A digest of the source of each field, and of {@linkcode anyField}. */
   readonly fields: ReadonlyMap<string, number>;
+  /** See `AgentDefinition["~filesDigest"]`. */
+  readonly files?: number | undefined;
+  /** A digest of the default of each field of the state, which entities without that field show. */
+  readonly defaults?: ReadonlyMap<string, number>;
 }
 
 /** The names that mean the same in all code. */
@@ -34,10 +39,16 @@ const transparent = "parse safeParse structuredClone stringify assign keys hasOw
   " ",
 );
 
-export function indexCodeOf({ index, version, sortable = [] }: AgentDefinition): IndexCode {
+export function indexCodeOf(definition: AgentDefinition): IndexCode {
+  const { index, version, sortable = [], "~filesDigest": files } = definition;
   const sources = sourcesOf(tokensOf(String(index)));
   const fields = new Map(Array.from(sources, ([field, source]) => [field, digestOf(source)]));
-  return { version, sortable: [...sortable], fields };
+  return { version, sortable: [...sortable], fields, files, defaults: defaultsOf(definition) };
+}
+
+function defaultsOf({ "~updates": updates }: AgentDefinition): Map<string, number> {
+  const defaults = Object.entries(fieldsOf(updates?.complete({})));
+  return new Map(defaults.map(([name, value]) => [name, digestOf(value)]));
 }
 
 /** All fields that the source of an `index` can return; undefined unless it returns one object literal that names them all. */
@@ -59,13 +70,19 @@ export function changedFields(
   const { "~updates": updates, "~entity": entity } = definition;
   const upgrade = tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade));
   if (before.version !== definition.version && delegates(upgrade)) return [anyField];
-  const written = writtenIn(upgrade);
+  const isNewVersion = before.version !== definition.version;
+  const written = isNewVersion ? writtenIn(upgrade) : new Set<string>();
+  const defaults = defaultsOf(definition);
+  for (const name of [...defaults.keys(), ...before.defaults?.keys() ?? []]) {
+    if ((before.defaults ?? defaults).get(name) !== defaults.get(name)) written.add(name);
+  }
+  // A definition that a program has made has no files. Its author raises the version instead.
+  const { "~filesDigest": files = before.files } = definition;
+  const isEdited = isNewVersion || files !== before.files;
   return [...new Set([...sources.keys(), ...before.fields.keys()])].filter((field) => {
     const source = sources.get(field);
     if (source === undefined || before.fields.get(field) !== digestOf(source)) return true;
-    if (before.version === definition.version) return false;
-    // A new version is also how an author says that a function which `index` calls has changed.
-    return variablesIn(source).some((name) => !known.has(name)) ||
+    return (isEdited && variablesIn(source).some((name) => !known.has(name))) ||
       source.some((token) => written.has(unquoted(token)));
   });
 }

@@ -112,3 +112,14 @@ Deno.test("indexCodeOf() gives the digests that stores have", () => {
     ["b", 648895421],
   ]);
 });
+
+Deno.test("a changed default changes the fields that read it", () => {
+  const codeOf = (status: string) => ({
+    index: plain,
+    version: 1,
+    "~updates": { complete: () => ({ status, customer: "" }) },
+  });
+  const before = indexCodeOf(codeOf("open"));
+  assertEquals(changedFields(before, codeOf("open")), []);
+  assertEquals(changedFields(before, codeOf("new")), ["status"]);
+});

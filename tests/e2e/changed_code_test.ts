@@ -1,6 +1,6 @@
 // Changes of code that the stored data fit, and that may still be wrong, give a warning.
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { gridFolder } from "../../admin/folders.ts";
 import { eventually } from "../eventually.ts";
 import { RealBoxes } from "./real_boxes.ts";
@@ -133,7 +133,7 @@ for (const [where, place] of Object.entries(places)) {
 }
 
 for (const where of ["one box", "a group"]) {
-  Deno.test(`a check and a start warn of a changed function that index calls: ${where}`, async () => {
+  Deno.test(`a start expects the change of a function that index calls: ${where}`, async () => {
     await using boxes = new Wallets(places[where]);
     const indexed = 'keyedBy: "id", index: ({ sum }) => ({ sum, rich: isRich(sum) }),';
     await boxes.deploy(walletOf(indexed), "--new");
@@ -141,8 +141,9 @@ for (const where of ["one box", "a group"]) {
     await boxes.stopAll("SIGTERM");
     assert(!(await boxes.check(walletOf(indexed))).includes("warning"));
     assert(!(await boxes.check(walletOf(`${indexed} version: 2,`, 5))).includes("warning"));
-    assertStringIncludes(await boxes.check(walletOf(indexed, 5)), "other values for rich, so");
+    assert(!(await boxes.check(walletOf(indexed, 5))).includes("warning"));
     await boxes.deploy(walletOf(indexed, 5));
-    await eventually("the box warns", () => /index\.stale.*rich.*Raise version/.test(boxes.log));
+    await boxes.add("c");
+    assert(!boxes.log.includes("index.stale"), boxes.log);
   });
 }

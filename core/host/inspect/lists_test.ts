@@ -159,6 +159,27 @@ Deno.test("the first list notices a rare value that an upgrade has renamed out o
   assertEquals(keysOf(listAll(agent, { where })), ["100900"]);
 });
 
+Deno.test("after a change of the agent's files, only a field that calls a function waits", () => {
+  let rare = "none";
+  const isRare = (notes) => notes.includes(rare);
+  const index = ({ notes }) => ({ isRare: isRare(notes), count: notes.length });
+  const agent = filled(1000, index);
+  const deploy = (files: number) => {
+    agent.checkpoint();
+    agent.restart({ ...accountOf({ index }), "~filesDigest": files });
+    return [{ isRare: true }, { count: 1 }].map((where) => agent.inspect("list", { where }).code);
+  };
+  agent.act("100900", "note:odd");
+  deploy(1);
+  agent.advance(1000);
+  assertEquals(deploy(1), [undefined, undefined]);
+  rare = "odd";
+  assertEquals(deploy(2), ["indexing", undefined]);
+  assertEquals(deploy(2), ["indexing", undefined]);
+  agent.advance(1000);
+  assertEquals(keysOf(listAll(agent, { where: { isRare: true } })), ["100900"]);
+});
+
 Deno.test("a list indexes only the entities that have changed since the list before", () => {
   let calls = 0;
   const agent = filled(0, ({ notes }) => (calls++, { last: notes.at(-1) }));
