@@ -54,6 +54,7 @@ const phrases: {
   indexing: elsewhere,
   upgraded: elsewhere,
   outdated: elsewhere,
+  duplicate: elsewhere,
   storeFault: elsewhere,
   members: elsewhere,
   upgrade: elsewhere,

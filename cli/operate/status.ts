@@ -121,10 +121,11 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
     const show = (seen: Look) =>
       call.has("json") ? asJson(seen, lineOf) : asText(seen, lineOf, call.has("parts"));
     if (!call.has("watch")) {
-      // With --wait, a throwing handler is excused: the script may be rolling out its fix.
-      const excusesThrows = waitMs > 0 && !call.has("strict");
+      // With --wait, a throwing handler or a duplicate is excused: the script may be rolling out
+      // its fix.
+      const excused = waitMs > 0 && !call.has("strict") ? ["throwing", "duplicate"] : [];
       const isFine = ({ answers, grid }: Look) =>
-        troublesOf(answers, grid).every(({ kind }) => excusesThrows && kind === "throwing") &&
+        troublesOf(answers, grid).every(({ kind }) => excused.includes(kind)) &&
         (!call.has("strict") || warningsOf(answers, grid, lineOf).length === 0);
       const seen = await lookUntil(isFine, waitMs, look);
       print(show(seen));

@@ -29,8 +29,9 @@ export interface Trouble {
    * - `box`: a box is down, cut off, not ready, or needs an operator.
    * - `group`: a group has no member.
    * - `throwing`: a handler fails for every request.
+   * - `duplicate`: entities share a value of a unique field.
    */
-  readonly kind: "box" | "group" | "throwing";
+  readonly kind: "box" | "group" | "throwing" | "duplicate";
   readonly text: string;
 }
 
@@ -49,7 +50,24 @@ export function troublesOf(
       text: whole.textOf(words),
     })),
     ...throwingIn(answers).map((text): Trouble => ({ kind: "throwing", text })),
+    ...duplicatesIn(answers).map((text): Trouble => ({ kind: "duplicate", text })),
   ];
+}
+
+/** One trouble for each agent with a duplicate, which all of its replicas report. */
+function duplicatesIn(answers: readonly StatusAnswer[]): string[] {
+  const byAgent = new Map<string, string>();
+  for (const { agent, findings: { duplicate } } of reportsIn(answers)) {
+    if (duplicate === undefined) continue;
+    const name = replicaPartOf(agent)?.group ?? agent;
+    const keys = duplicate.keys.map(quote).join(" and ");
+    byAgent.set(
+      name,
+      `${name} has entities that share a value of the unique field ${quote(duplicate.field)}: ` +
+        `change or delete one of ${keys}. ovid check --data names all`,
+    );
+  }
+  return [...byAgent.values()];
 }
 
 /** A trouble for each group in which all replicas wait to become members. */

@@ -100,6 +100,7 @@ export const flatNames: { readonly [name in keyof Findings]-?: string } = {
   toUpgrade: "toUpgrade",
   outdated: "outdated",
   unindexed: "unindexed",
+  duplicate: "ovid.duplicate",
 };
 
 /** The flat form of a report: one object, in which a finding replaces an own field of its name. */

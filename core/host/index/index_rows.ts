@@ -19,7 +19,7 @@
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
 import { readJson } from "../../data/json.ts";
 import { sortKeyOf } from "../../data/sort_key.ts";
-import { rowKeyOf } from "../../store.ts";
+import { rowKeyOf, textOfRowKey } from "../../store.ts";
 
 export const fieldsPrefix = "fields ";
 export const projectionPrefix = "projection ";
@@ -84,6 +84,13 @@ export function valuePrefix(field: string, value: IndexValue, sortable?: string)
   return sortable === undefined
     ? rowKeyOf(`value ${JSON.stringify([field, String(value)])} `)
     : rowKeyOf(`order ${JSON.stringify([sortable, field, String(value)])} `);
+}
+
+/** The value that a `value` row is for, as text. */
+export function valueOfRow(row: string): string {
+  const [, json = ""] =
+    /^value \["(?:\\.|[^"\\])*",("(?:\\.|[^"\\])*")\] /.exec(textOfRowKey(row)) ?? [];
+  return String(readJson(json));
 }
 
 /** The key prefix of the rows that order all entities by a sortable field. */
