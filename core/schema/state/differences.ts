@@ -227,13 +227,13 @@ class Comparison {
     if (this.#found.length > length) met.delete(value);
   }
 
-  /** A transform may give null, or add fields. Otherwise it has the type of its input, unless it has conditions or a sample shows another. */
+  /** A transform may give null or NaN, or add fields. Otherwise it has the type of its input, unless it has conditions or a sample shows another. */
   #transformed(
     { input, hasBranches }: ValueType & { readonly kind: "pipe" },
     transform: (value: unknown) => unknown,
     value: unknown,
   ): void {
-    if (value === null) return;
+    if (value === null || Number.isNaN(value)) return;
     const found = this.of(input, value);
     if (found.length === 0) return;
     try {
@@ -296,7 +296,7 @@ function closest(results: readonly (readonly Difference[])[]): number {
 
 function isPrimitiveOf({ kind }: ValueType, value: unknown): boolean {
   const found: string = typeof value;
-  return found === kind && found !== "object";
+  return found === kind && found !== "object" && !Number.isNaN(value);
 }
 
 /** Whether a value has the kind of a type, whatever its parts are. */
@@ -339,7 +339,7 @@ const withArticle = (kind: string): string => `${/^[aeiou]/.test(kind) ? "an" : 
 
 function describe(value: unknown): string {
   if (value === undefined) return "missing";
-  if (value === null) return "null";
+  if (value === null || Number.isNaN(value)) return String(value);
   if (Array.isArray(value)) return "an array";
   return withArticle(
     typeof value === "object" && !isFields(value) ? value.constructor.name : typeof value,

@@ -9,7 +9,7 @@ export type Fit = (value: unknown) => boolean;
 
 export function quickFitOf(type: ValueType): Fit {
   if (type.kind === "string") return (value) => typeof value === "string";
-  if (type.kind === "number") return (value) => typeof value === "number";
+  if (type.kind === "number") return (value) => typeof value === "number" && !Number.isNaN(value);
   if (type.kind === "boolean") return (value) => typeof value === "boolean";
   if (type.kind === "literal") return (value) => type.values.includes(value);
   if (type.kind === "object" && typeof type.rest === "string") return objectFitOf(type);

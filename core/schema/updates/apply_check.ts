@@ -1,22 +1,18 @@
 // Checks that the author's `apply` leaves a state that fits its schema.
 //
 // The check reads the whole state, so steps skip it while the state is large. Such a step is
-// acknowledged even if it stores a misfit, and a load must therefore accept that state too.
+// acknowledged even if it stores a misfit, which the next load then refuses.
 
 import type { Fields } from "../../data/data.ts";
 import { isLarge } from "../schema.ts";
-import { describeMisfit, isMisfit } from "../state/differences.ts";
+import { describeMisfit } from "../state/differences.ts";
 import type { NestedDefaults } from "../state/nested_defaults.ts";
-import { anyElement, parsePath, valuesAt } from "../state/paths.ts";
-
-/** If a field fits in none of this many elements, the cause is taken to be a changed schema. */
-const schemaChangeElementsMin = 100;
 
 export class ApplyCheck {
   readonly #nested: NestedDefaults;
   /** The states that may have got a misfit, or have become small, since `afterStep`. */
   readonly #changed = new WeakSet<Fields>();
-  /** The states that were large after their last step, or were loaded with a misfit. */
+  /** The states that were large after their last step. */
   readonly #large = new WeakSet<Fields>();
   readonly #wideObjects = new WeakSet<object>();
 
@@ -38,23 +34,5 @@ export class ApplyCheck {
     if (misfit === undefined) return;
     const advice = "Make record as strict as durable, or mend apply()";
     throw new TypeError(`Cannot append: after apply(), ${describeMisfit(misfit)}. ${advice}`);
-  }
-
-  /** Decides whether handlers may get a loaded state that has a misfit. */
-  judgeLoaded(state: Fields): void {
-    if (isLarge(state) && !this.#showsSchemaChange(state)) this.#large.add(state);
-  }
-
-  toleratesMisfit(state: Fields): boolean {
-    return this.#large.has(state);
-  }
-
-  #showsSchemaChange(state: Fields): boolean {
-    const misfits = this.#nested.differencesOf(state, false).filter(isMisfit);
-    return Map.groupBy(misfits, ({ path }) => path).entries().some(([path, { length }]) => {
-      if (length < schemaChangeElementsMin) return false;
-      const steps = parsePath(path);
-      return length >= valuesAt(state, steps.slice(0, steps.lastIndexOf(anyElement) + 1)).length;
-    });
   }
 }

@@ -1,14 +1,9 @@
-import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";
-import { inGrids } from "../../../tests/property/lists/placements.ts";
-import { a, b, c } from "../../../tests/rigs/change.ts";
-import { slow } from "../../../tests/rigs/slow.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
-import { rig } from "../../../sim/rig/rig.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { MapStores } from "../../host/rows/map_store.ts";
 import { storeLimits } from "../../host/store/rules.ts";
-import { seededRandom } from "../../random.ts";
 
 const prices = { tea: 300 };
 
@@ -16,7 +11,6 @@ const prices = { tea: 300 };
 const tillWith = (parts: object, cents: z.ZodType = z.int()) =>
   defineAgent({
     type: "till",
-    ...parts,
     protocol: {
       sell: z.object({ key: z.string(), item: z.string(), times: z.int() }),
       keep: z.object({ key: z.string(), last: z.int() }),
@@ -40,6 +34,7 @@ const tillWith = (parts: object, cents: z.ZodType = z.int()) =>
         ctx.answer({ type: "sold", sales: durable.sales.length });
       },
     },
+    ...parts,
   });
 
 const sell = (item: string, times = 1) => ({ type: "sell", key: "k", item, times });
@@ -55,49 +50,42 @@ function largeTill(parts: object) {
 }
 
 for (const [name, parts] of Object.entries({ state: {}, entity: { keyedBy: "key" } })) {
-  Deno.test(`a large ${name} with a misfit outlasts a throw, a restart and a snapshot`, () => {
-    const { agent, ask } = largeTill(parts);
-    let { sales } = ask(sell("jam", 150));
-    const fail = () => ask(sell("bug"));
-    const restart = () => agent.restart();
-    for (const event of [fail, restart, () => agent.checkpoint(), restart, fail]) {
-      event();
-      assertEquals(ask(sell("tea")).sales, ++sales);
+  Deno.test(`no handler gets a large ${name} that is loaded with a misfit, until upgrade() mends it`, () => {
+    for (const hasSnapshot of [false, true]) {
+      const { agent, ask } = largeTill(parts);
+      ask(sell("jam"));
+      if (hasSnapshot) agent.checkpoint();
+      if ("keyedBy" in parts) {
+        agent.restart();
+        assertStringIncludes(ask(sell("tea")).why, misfit);
+      } else assertThrows(() => agent.restart(), Error, misfit);
+      const upgrade = ({ sales }) => ({
+        sales: sales.map((sale) => ({ ...sale, cents: sale.cents ?? 0 })),
+      });
+      const apply = (durable, { item }) =>
+        void durable.sales.push({ item, cents: prices[item] ?? 0 });
+      agent.restart(tillWith({ ...parts, version: 2, upgrade, apply }));
+      assertEquals(ask(sell("tea")).sales, 402);
     }
-    assertEquals(sales, 555);
   });
 
-  Deno.test(`a large ${name} with a misfit is reported when it is loaded`, () => {
-    const agent = rig(tillWith(parts), { peers: ["ann"] });
-    agent.request("ann", sell("tea", 400));
-    agent.request("ann", sell("jam"));
-    agent.restart();
-    agent.request("ann", sell("tea"));
-    const notes = agent.notes.filter(({ event }) => event === "state.misfit");
-    assertEquals(notes.length, 1);
-    assertStringIncludes(notes[0].detail, misfit);
+  Deno.test(`no handler gets a ${name} in which a replay has made NaN`, () => {
+    const { agent, ask } = largeTill(parts);
+    const apply = (durable, { item, units }) =>
+      void durable.sales.push({ item, cents: 300 * units });
+    const restart = () => agent.restart(tillWith({ ...parts, apply }));
+    const why = "durable.sales[].cents is NaN, expected a number";
+    if (!("keyedBy" in parts)) return void assertThrows(restart, Error, why);
+    restart();
+    assertStringIncludes(ask(sell("tea")).why, why);
   });
 
   Deno.test(`a large ${name} is checked again once it is small`, () => {
     const { agent, ask } = largeTill(parts);
-    ask(sell("jam"));
-    ask(sell("tea"));
-    assertStringIncludes(ask(keep(2)).why, misfit);
     assertEquals(ask(keep(1)).sales, 1);
     assertStringIncludes(ask(sell("jam")).why, misfit);
     agent.restart();
     assertEquals(ask(sell("tea")).sales, 2);
-  });
-
-  slow.test(`a large ${name} with a misfit outlasts a restart of three boxes`, () => {
-    const till = tillWith(parts);
-    const grid = inGrids({ boxes: [a, b, c] }, { box: a })(till, seededRandom(1n));
-    for (const sale of [sell("tea", 400), sell("tea")]) grid.send([sale]);
-    // The first step after an entity is loaded is checked, so this sale may be refused.
-    const [{ sales = 401 }] = grid.send([sell("jam")]);
-    assert(sales === 402 || "keyedBy" in parts);
-    grid.deploy(till);
-    assertEquals(grid.send([sell("tea")])[0].sales, sales + 1);
   });
 }
 

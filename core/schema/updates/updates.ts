@@ -135,7 +135,6 @@ class StateUpdates implements Updates {
     this.#completeFields(state);
     const misfit = this.#nested.complete(state) ?? null;
     this.#verdicts.set(state, misfit);
-    if (misfit !== null) this.#applyCheck?.judgeLoaded(state);
     return misfit;
   }
 
@@ -147,10 +146,6 @@ class StateUpdates implements Updates {
   findMisfit(state: unknown): string | undefined {
     const misfit = this.#verdictOn(state);
     return misfit ? describeMisfit(misfit) : undefined;
-  }
-
-  toleratesMisfit(state: unknown): boolean {
-    return this.#applyCheck?.toleratesMisfit(state as Fields) ?? false;
   }
 
   requireLoadable(state: unknown): void {
@@ -248,7 +243,7 @@ class StateUpdates implements Updates {
         this.#origins.set(state, closed);
       }
       const misfit = this.findMisfit(state);
-      if (misfit === undefined || (!this.#hasUpgrade && this.toleratesMisfit(state))) return state;
+      if (misfit === undefined) return state;
       throw new TypeError(`${misfit}. Convert the value of version ${origin.version} in upgrade()`);
     } catch (error) {
       const what = key === undefined ? "its state" : `entity ${JSON.stringify(key)}`;
@@ -383,16 +378,15 @@ class StateUpdates implements Updates {
  * Keeps a state that contradicts its type from handlers.
  *
  * @param key The key of its entity, if the agent has `keyedBy`.
- * @returns a misfit that is tolerated: see apply_check.ts.
- * @throws {TypeError} if any other stored value is missing or has another type than the schema says.
+ * @throws {TypeError} if a stored value is missing or has another type than the schema says.
  */
 export function requireType(
   { "~updates": updates }: AgentDefinition,
   state: unknown,
   key?: string,
-): string | undefined {
+): void {
   const misfit = updates?.findMisfit(state);
-  if (misfit === undefined || updates?.toleratesMisfit(state)) return misfit;
+  if (misfit === undefined) return;
   const subject = key === undefined ? "its stored state" : `Entity ${JSON.stringify(key)}`;
   throw new TypeError(
     `${subject} does not fit the schema: ${misfit}. Its data are kept. Mend the schema, or raise version and convert the value in upgrade()`,
