@@ -35,6 +35,7 @@ import {
   definitionsOf,
   listPlugins,
   type Loaded,
+  type LoadedType,
   type LoaderOptions,
   loadTypes,
 } from "../box/start/loader.ts";
@@ -94,6 +95,9 @@ export interface GridFile {
   readonly lookUp: LookUp;
   /** The plugins that are composites, which `loaded` does not have. */
   readonly serviceFiles?: readonly string[] | undefined;
+  readonly pluginFolders?: readonly string[] | undefined;
+  /** The same grid with other code for one type, as after a reload. */
+  withType(type: string, code: LoadedType): GridFile;
 }
 
 /**
@@ -155,30 +159,44 @@ async function inspectText(
     const files = [...found.keys()].flatMap((type) => plain.types.get(type)?.file ?? []);
     return { ...expanded, serviceFiles: [...files, ...expanded.serviceFiles ?? []] };
   }
-  const loaded = await addParts(plain, grid);
-  const lookUp: LookUp = (type) => {
-    const composite = services.get(type);
-    if (composite !== undefined) return composite;
-    if (!runPlugins || skipped?.has(type)) {
-      const plugin = notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
-      return isReserved(type)
-        ? builtIns.get(type) ?? plugin
-        : own.get(type) ?? plugin ?? builtIns.get(type);
-    }
-    const error = loaded.errors.get(type);
-    return error === undefined ? loaded.types.get(type)?.definition : { error };
+  const checked = (loaded: Loaded): GridFile => {
+    const lookUp: LookUp = (type) => {
+      const composite = services.get(type);
+      if (composite !== undefined) return composite;
+      if (!runPlugins || skipped?.has(type)) {
+        const plugin = notLoaded(type, [...listed.keys(), ...draft.plugins.keys()]);
+        return isReserved(type)
+          ? builtIns.get(type) ?? plugin
+          : own.get(type) ?? plugin ?? builtIns.get(type);
+      }
+      const error = loaded.errors.get(type);
+      return error === undefined ? loaded.types.get(type)?.definition : { error };
+    };
+    const all = [
+      ...problems,
+      ...checkGrid(draft, source, {
+        lookUp,
+        known: [...builtInTypes, ...builtInComposites.keys(), ...own.keys(), ...listed.keys()],
+        builtIn: builtInTypes.filter((type) => isReserved(type) || !listed.has(type)),
+        insecure,
+        nameOption,
+      }),
+    ].sort(compareProblems);
+    const failed = grid === undefined || all.some((problem) => problem.severity === "error");
+    return {
+      text,
+      draft,
+      source,
+      loaded,
+      lookUp,
+      grid: failed ? undefined : { ...grid, file },
+      problems: all,
+      pluginFolders: options.pluginFolders,
+      withType: (type, code) =>
+        checked({ ...loaded, types: new Map(loaded.types).set(type, code) }),
+    };
   };
-  const checked = checkGrid(draft, source, {
-    lookUp,
-    known: [...builtInTypes, ...builtInComposites.keys(), ...own.keys(), ...listed.keys()],
-    builtIn: builtInTypes.filter((type) => isReserved(type) || !listed.has(type)),
-    insecure,
-    nameOption,
-  });
-  const all = [...problems, ...checked].sort(compareProblems);
-  const failed = grid === undefined || all.some((problem) => problem.severity === "error");
-  const runnable = failed ? undefined : { ...grid, file };
-  return { grid: runnable, problems: all, text, draft, source, loaded, lookUp };
+  return checked(await addParts(plain, grid));
 }
 
 function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefinition> {

@@ -10,7 +10,13 @@ import { definitionsOf, type Loaded, type LoaderOptions } from "../box/start/loa
 import type { PluginSource } from "../box/plugins/source.ts";
 import type { SandboxOptions } from "../box/isolation/sandbox/type.ts";
 import { gridError, requireGridOptions } from "./error.ts";
-import { inspectGrid, type LoadGridOptions, type ReadGridOptions, refused } from "./grid_file.ts";
+import {
+  type GridFile,
+  inspectGrid,
+  type LoadGridOptions,
+  type ReadGridOptions,
+  refused,
+} from "./grid_file.ts";
 import type { OptionTable } from "../core/text/option_table.ts";
 
 const loadOptions: OptionTable<LoadGridOptions> = {
@@ -65,6 +71,7 @@ export interface LoadedGrid extends CheckedGrid, RunnableGrid {
   readonly written?: {
     readonly text: string;
     readonly draft: Draft;
+    readonly file: GridFile;
     readonly options: LoadGridOptions & Pick<LoaderOptions, "imported">;
   } | undefined;
 }
@@ -102,7 +109,8 @@ export async function loadGridWith(
   options: LoadGridOptions & Pick<ReadGridOptions, "text" | "isStored" | "running" | "imported">,
 ): Promise<LoadedGrid> {
   const { insecure = false, nameOption = asInCode, sandbox, activities, pluginFolders } = options;
-  const { grid, problems, loaded, serviceFiles, text, draft } = await inspectGrid(path, options);
+  const file = await inspectGrid(path, options);
+  const { grid, problems, loaded, serviceFiles, text, draft } = file;
   const { types, errors } = loaded;
   if (grid === undefined) {
     const error = refused("run", path, problems);
@@ -122,7 +130,7 @@ export async function loadGridWith(
   }
   const checked: CheckedGrid = { path, grid, insecure, nameOption };
   const runnable: RunnableGrid = { grid, definitions: definitionsOf(loaded), types, serviceFiles };
-  const written = { text, draft, options };
+  const written = { text, draft, file, options };
   return { ...checked, ...runnable, sandbox, activities, pluginFolders, written };
 }
 

@@ -34,6 +34,8 @@ export class Compiler {
   readonly #wholeImporters = new Map<string, boolean>();
   /** By real path. */
   readonly #firstPaths = new Map<string, string>();
+  /** Why esbuild could not start. */
+  #esbuildError: string | undefined;
 
   constructor(generation: Generation) {
     this.generation = generation;
@@ -57,9 +59,11 @@ export class Compiler {
     return [...files.keys()].filter(isScript);
   }
 
-  /** Where esbuild cannot run, the files are left to the runtime, which suffices for many. */
+  /** If esbuild cannot run, each file that needs it fails when it is imported. */
   async #lower(plans: readonly Plan[]): Promise<void> {
-    if (Deno.permissions.querySync({ name: "run" }).state !== "granted") return;
+    if (Deno.permissions.querySync({ name: "run" }).state !== "granted") {
+      return void (this.#esbuildError = "this program lacks the permission to run it");
+    }
     await withEsbuild(async ({ transform, transformSync }) => {
       await Promise.all(plans.map((plan) =>
         transform(...inputOf(plan)).then(
@@ -70,7 +74,7 @@ export class Compiler {
       ));
       lowerNow = (plan) => transformSync(...inputOf(plan)).code;
     }).catch((error) => {
-      console.warn(`Cannot start esbuild, so no tsconfig.json is applied: ${messageOf(error)}`);
+      this.#esbuildError = messageOf(error);
     });
   }
 
@@ -86,7 +90,7 @@ export class Compiler {
     if (!this.generation.isOnDisk(file)) return true;
     const plan = this.#planFor(file);
     if (plan === undefined) return this.#importsWholeCommonJs(file);
-    return !plan.needsLowering || lowerNow !== undefined;
+    return !plan.needsLowering || (lowerNow ?? this.#esbuildError) !== undefined;
   }
 
   /** The hooks change such an import (commonjs_imports.ts), and see only the files that they serve. */
@@ -132,6 +136,10 @@ export class Compiler {
     const text = plan === undefined
       ? this.resolver.read(file) ?? Deno.readTextFileSync(file)
       : edited(plan.text, plan.linkEdits);
+    if (plan?.needsLowering && !lowerNow && this.#esbuildError !== undefined) {
+      // The runtime's compiler knows no tsconfig.json, and would give the file another meaning.
+      throw new Error(`${file} needs esbuild, which cannot start: ${this.#esbuildError}`);
+    }
     try {
       if (plan?.needsLowering && lowerNow) {
         return scriptOf(file, this.#lowered.get(file) ?? lowerNow(plan));

@@ -1,4 +1,4 @@
-// Finds the places in a user's files that mean something else in Ovid than in tsx, for `ovid check`.
+// Finds the places in a user's files that mean something else in Ovid than in tsx.
 // docs/reference/packages.md lists them. This runs none of the files.
 
 import type * as ast from "@babel/types";
@@ -14,6 +14,7 @@ import {
   parseScript,
 } from "./compile/syntax.ts";
 import { isPath, isScript } from "./own_files.ts";
+import type { ModuleFiles } from "./pinned.ts";
 import { realPath } from "./project.ts";
 import { Resolver } from "./resolver.ts";
 
@@ -21,6 +22,8 @@ export interface Difference {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  /** An error gives wrong values without failing. check_modules.ts must know what it needs. */
+  readonly severity: "error" | "warning";
   readonly found: string;
   /** What to do about it. */
   readonly hint: string;
@@ -36,13 +39,13 @@ interface Script {
   readonly required: ReadonlyMap<string, string | undefined>;
 }
 
-type Finding = readonly [node: Node, found: string, hint: string];
+type Finding = readonly [node: Node, found: string, hint: string, severity?: "error"];
 
 const quote = JSON.stringify;
 
-/** The differences in these modules, and in the user's files that they import. */
-export function differencesFromTsx(modules: readonly string[]): Difference[] {
-  const resolver = new Resolver();
+/** The differences in these modules, and in the user's files that they import. `texts` replace those on the disk. */
+export function differencesFromTsx(modules: readonly string[], texts?: ModuleFiles): Difference[] {
+  const resolver = new Resolver(texts);
   const files = new Map(modules.flatMap((module) => [...resolver.ownFiles(module)]));
   const parsed = [...files].filter(([file]) => isScript(file)).map(([file, { text }]) => (
     { file, text, nodes: nodesOf(file, text) }
@@ -64,9 +67,9 @@ export function differencesFromTsx(modules: readonly string[]): Difference[] {
       finders.push(findWrappedDefault, findCopiedVariable, findTestedVariable, findTwoCopies);
     }
     return each.nodes.flatMap((node) => finders.flatMap((find) => find(node, script)))
-      .map(([{ loc }, found, hint]) => {
+      .map(([{ loc }, found, hint, severity = "warning" as const]) => {
         const { line = 0, column = 0 } = loc?.start ?? {};
-        return { file: each.file, line, column: column + 1, found, hint };
+        return { file: each.file, line, column: column + 1, severity, found, hint };
       });
   });
 }
@@ -202,6 +205,7 @@ function findCopiedVariable(node: Node, script: Script): Finding[] {
         quote(node.source.value)
       } assigns later`,
       "Read it from the file's default import each time",
+      "error",
     ]];
   });
 }
@@ -229,5 +233,6 @@ function findTwoCopies(node: Node, { file, resolver, required }: Script): Findin
       quote(name)
     }, so it runs twice, and only once in tsx`,
     "Use only import or only require for it",
+    "error",
   ]];
 }

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { dirname, join } from "@std/path";
 import { Folder } from "../../tests/rigs/boxes.ts";
+import { checkModules } from "./check_modules.ts";
 import { differencesFromTsx } from "./tsx_differences.ts";
 
 const project = {
@@ -50,6 +51,19 @@ Deno.test("each difference from tsx that the manual lists has a warning with its
   for (const [text, start] of Object.entries({ ...always, ...withoutTypeModule })) {
     assertEquals(warningsOf(text).map((each) => each.slice(0, start.length)), [start], text);
   }
+});
+
+Deno.test("a start finds the two errors, and parses nothing for a warning", async () => {
+  using folder = new Folder();
+  for (const [name, text] of Object.entries(project)) folder.write(name, text);
+  folder.write("package.json", "{}");
+  const found = [];
+  for (const [at, text] of Object.keys(withoutTypeModule).entries()) {
+    folder.write(`${at}.ts`, text);
+    const problems = await checkModules([join(folder.path, `${at}.ts`)], false);
+    found.push(problems.map(({ severity }) => severity));
+  }
+  assertEquals(found, [[], ["error"], [], ["error"]]);
 });
 
 Deno.test('with "type": "module", only the differences that remain have a warning', () => {

@@ -21,8 +21,7 @@ export async function checkTasks({ types }: Pick<Loaded, "types">): Promise<Prob
   return await checkSources(await Promise.all(workflows));
 }
 
-/** Like {@linkcode checkTasks}, for the texts of workflows. */
-export async function checkSources(workflows: readonly Sources[]): Promise<Problem[]> {
+async function checkSources(workflows: readonly Sources[]): Promise<Problem[]> {
   if (workflows.length === 0) return [];
   const { taskProblems } = await import("./task_problems.ts");
   const own = new Map(workflows.flatMap((each) => [...each.files]));

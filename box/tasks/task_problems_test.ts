@@ -135,7 +135,7 @@ Deno.test("taskProblems() gives the place and advice, and only warns of a file t
   assertEquals(problemsOf("  all.pay(flow);").map(describeProblem), [
     "main.ts:4:3: all.pay(...) makes a task that never begins. Write yield* before it",
   ]);
-  assertEquals(problemsOf("((").map(({ found, failsCheck }) => [found, failsCheck]), [
+  assertEquals(problemsOf("((").map(({ found, stopsCode }) => [found, stopsCode]), [
     ["was not checked for a missing yield*", undefined],
   ]);
 });

@@ -19,7 +19,7 @@ import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
 import type { Call } from "../shell/command.ts";
 import { versionsOf } from "./plugin_reload.ts";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 
 export interface GridWatchOptions {
   /** Whether a box has failed, so that any edit is worth a restart. */
@@ -52,7 +52,7 @@ export function watchGrid(
     const { grid: before } = loaded;
     const next = await requireGrid(path, call);
     requireModules(next);
-    await requireRightTasks("run", path, next);
+    await requireRightCode("run", path, next);
     loaded = next;
     edited.clear();
     const isSame = fingerprintOf(before) === fingerprintOf(next.grid);

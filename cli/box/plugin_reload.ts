@@ -19,9 +19,9 @@ import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
-import { checkSources } from "../../box/tasks/check_tasks.ts";
+import { checkCode } from "../../admin/code_check.ts";
+import type { GridFile } from "../../admin/grid_file.ts";
 import { describeProblem } from "../../core/config/problem.ts";
-import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { warnOfUnreadableEntities } from "./unreadable_entities.ts";
 
 /** A module with activities, as it was when its box started. */
@@ -33,7 +33,7 @@ export interface WatchedActivities extends ActivityModule {
 type Code = Sources | (PluginBundle & Version);
 
 /** What a box runs that can be reloaded. */
-export interface Reloadable extends Pick<RunnableGrid, "grid" | "types"> {
+export interface Reloadable extends Pick<LoadedGrid, "grid" | "types" | "written"> {
   readonly modules?: readonly WatchedActivities[];
   /** The box's `activities` option, which a reload changes in place. */
   readonly activities?: { [agent: string]: ActivityCode };
@@ -73,7 +73,7 @@ export function versionsOf(
 /** Reloads the plugins and the activities of a running box in place when their files change. */
 export function watchPlugins(
   box: Box,
-  { grid, types, modules = [], activities = {}, remote }: Reloadable,
+  { grid, types, written, modules = [], activities = {}, remote }: Reloadable,
   call: Call,
   log: BoxLog,
 ): AsyncDisposable {
@@ -93,12 +93,15 @@ export function watchPlugins(
   const watched = new Map(modules.map((module) => [`\n${module.file}`, module]));
   for (const [key, { sources }] of watched) plugins.set(key, sources);
   const definitions = new Map(Array.from(types, ([type, { definition }]) => [type, definition]));
+  /** The grid with the code that runs now. */
+  let present = written?.file;
   // Attempts that are already running finish with the old code.
   const replaceActivities = async (
     { file, users }: ActivityModule,
     sources: Sources,
     reload: number,
   ) => {
+    await requireReloadable(present);
     const declared = [
       ...new Set(users.flatMap(({ type }) => Object.keys(definitions.get(type)?.activities ?? {}))),
     ];
@@ -120,13 +123,19 @@ export function watchPlugins(
   };
   const replaceType = async (type: string, code: Code, reload: number) => {
     const replacement = await load(type, code, reload);
-    if (isWorkflow(replacement.definition)) {
-      const problems = await checkSources(["files" in code ? code : await readSources(code.file)]);
-      const errors = problems.filter(({ severity }) => severity === "error");
-      if (errors.length > 0) throw new Error(errors.map(describeProblem).join("\n"));
-    }
+    const { definition, source, sandboxed } = replacement;
+    const plugin = "files" in code && source !== undefined && { definition, source, sources: code };
+    const loaded = {
+      definition,
+      file: code.file,
+      ...plugin && { plugin },
+      ...sandboxed && { sandboxed },
+    };
+    const next = present?.withType(type, loaded);
+    await requireReloadable(next);
     const agents = await box.replace(type, replacement);
-    definitions.set(type, replacement.definition);
+    present = next;
+    definitions.set(type, definition);
     if ("files" in code) {
       for (const each of Object.values(activities)) {
         remote?.follow(each, code);
@@ -164,6 +173,12 @@ export function watchPlugins(
   return {
     [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
   };
+}
+
+/** @throws {Error} with the errors for which a start would refuse this code. */
+async function requireReloadable(file: GridFile | undefined): Promise<void> {
+  const errors = (file ? await checkCode(file) : []).filter(({ severity }) => severity === "error");
+  if (errors.length > 0) throw new Error(errors.map(describeProblem).join("\n"));
 }
 
 /**

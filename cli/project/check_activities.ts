@@ -21,11 +21,10 @@ export async function checkActivities(
   { draft, source: file, lookUp, loaded }: GridFile,
   call: Call,
   { runModules, allSandboxed }: { readonly runModules: boolean; readonly allSandboxed: boolean },
-): Promise<{ problems: Problem[]; notRun: string[]; files: string[] }> {
+): Promise<{ problems: Problem[]; notRun: string[] }> {
   const source = withOwners(file, draft);
   const problems = new Problems(source.file);
   const notRun = new Set<string>();
-  const files: string[] = [];
   if (runModules && !allSandboxed) loadEnvFile(path);
   const entries = [...draft.agents.values()];
   for (const { id, type = "", activities: module } of entries) {
@@ -45,7 +44,6 @@ export async function checkActivities(
       try {
         const found = findBelow(module, resolve(path), readGridOptions(call));
         await (runModules ? importActivities(found, declared ?? []) : checkImports(found));
-        files.push(found);
         if (!runModules) notRun.add(module);
       } catch (error) {
         if (repeatsPluginError(loaded, error)) continue;
@@ -54,5 +52,5 @@ export async function checkActivities(
       }
     }
   }
-  return { problems: problems.list(), notRun: [...notRun], files };
+  return { problems: problems.list(), notRun: [...notRun] };
 }

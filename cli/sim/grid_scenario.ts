@@ -8,7 +8,7 @@ import { HandlerWatch } from "../grid/handler_watch.ts";
 import type { Call } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { loadSimulation, readSimulatedFile, type SimulatedFile } from "../../sim/simulate/load.ts";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 
 /**
  * Makes a seed give the same run on every machine, by guarding global functions and fixing the time
@@ -42,6 +42,6 @@ export async function loadWatched(
   watch = new HandlerWatch(),
 ): Promise<GridSimulation> {
   const simulation = await loadSimulation(file, { watch });
-  await requireRightTasks("simulate", file.path, file.loaded);
+  await requireRightCode("simulate", file.path, file);
   return simulation;
 }

@@ -14,7 +14,7 @@ import type { Show } from "../../web/viewer/play.ts";
 import { print } from "../shell/output.ts";
 import { loadSimulation } from "../../sim/simulate/load.ts";
 import { readSimulatedGrid } from "./grid_scenario.ts";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 
 export const command: Command = {
   name: "play",
@@ -108,7 +108,7 @@ async function showOf(name: string, call: Call, source: ScriptImports): Promise<
   }
   const file = await readSimulatedGrid(name, call);
   const parts = await loadSimulation(file);
-  await requireRightTasks("simulate", file.path, file.loaded);
+  await requireRightCode("simulate", file.path, file);
   const { grid, simulation, workload, model, invariants } = parts;
   const own = (path: unknown) => fromFile(findBelow(String(path), resolve(name)));
   const types = [...file.loaded.types].flatMap(([type, { file }]) =>

@@ -16,7 +16,7 @@ import { printError } from "../shell/output.ts";
 import { codeOf, loadRehearsed, type SimulatedFile } from "../../sim/simulate/load.ts";
 import { oneOf } from "../../core/text/wording.ts";
 import { rehearsalOfChange } from "../../sim/rehearsal/change/rehearsal.ts";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 
 /**
  * The scenario in which the grid of `path` takes the place of a running one.
@@ -55,7 +55,7 @@ async function loadChange(
   applied: Applied,
 ): Promise<Rehearsal> {
   const [old, next] = await loadRehearsed(before, after, { watch: new HandlerWatch() });
-  await requireRightTasks("simulate", after.path, after.loaded);
+  await requireRightCode("simulate", after.path, after);
   const leaving: string[] = old.grid.boxes.filter((box) => !next.grid.boxes.includes(box));
   const notLeaving = applied.lost.find((box) => !leaving.includes(box));
   if (notLeaving !== undefined) {

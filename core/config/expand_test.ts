@@ -189,7 +189,7 @@ Deno.test("checkGrid: a key whose members can be written in another order fails 
     const protocol = { get: z.object({ key }) };
     const shape = { type: "store", doc: "", attrs: noFields, protocol, on: protocol };
     return checkGrid(draft, source, { lookUp: () => shape, known: [] })
-      .map(({ severity, failsCheck }) => [severity, failsCheck]);
+      .map(({ severity, stopsCode }) => [severity, stopsCode]);
   };
   const [text, pair] = [z.string(), z.object({ shop: z.string(), user: z.int() })];
   for (const key of [text, z.int(), z.tuple([text, z.int()]), z.object({ shop: text })]) {

@@ -11,7 +11,7 @@ export interface Finding {
   readonly found: string;
   readonly wanted: string;
   readonly hint?: string | undefined;
-  readonly failsCheck?: true;
+  readonly stopsCode?: true;
 }
 
 /** A finding that no other value would mend, with a sentence on what to do. */

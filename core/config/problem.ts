@@ -28,8 +28,8 @@ export interface Problem extends Place {
   readonly wanted: string;
   /** Advice, as sentences that begin with a capital; or the cause, which follows a colon. */
   readonly hint?: string;
-  /** Set for a warning of wrong answers. `ovid check` fails, but boxes start, since the grid may have data already. */
-  readonly failsCheck?: true;
+  /** Set for a warning of wrong answers. It is an error for code that is to run, but the grid loads, so that its data can be read. */
+  readonly stopsCode?: true;
 }
 
 /** The file of a grid, so that problems found later can still point into it. */

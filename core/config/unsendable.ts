@@ -4,6 +4,9 @@
 import { fieldsOf } from "../data/record.ts";
 import { isSchema } from "../definitions/define.ts";
 import { declaredSchemaOf } from "../schema/schema.ts";
+import { printable } from "../text/escape.ts";
+import { quote } from "../text/wording.ts";
+import type { Finding } from "./field.ts";
 import type { AgentShape, Unsendable } from "./shape.ts";
 import type { Member, SchemaNode } from "../schema/node.ts";
 import { nodeOf, partsOf, resolved } from "../schema/node_of.ts";
@@ -13,6 +16,24 @@ const unsendableMax = { count: 20, length: 300 } as const;
 
 /** A lazy schema may make new parts without end. */
 const searchMax = { depth: 200, parts: 20_000 } as const;
+
+const jsonForms: ReadonlyMap<string, string> = new Map([
+  ["Date", "Send a string, and read it with z.iso.datetime() or z.coerce.date()"],
+  ["bigint", "Send a string, and read it with z.coerce.bigint()"],
+  ["Map", "Use a record"],
+  ["Set", "Use an array"],
+]);
+
+export function unsendableFindings(type: string, shape: AgentShape): Finding[] {
+  return unsendableIn(shape).map(({ path, kind, isOptional }) => ({
+    found: printable(`is ${quote(type)}, whose ${path} has the type ${kind}, which cannot be sent`),
+    wanted: "",
+    hint: jsonForms.get(kind) ?? "Use a schema of JSON values",
+    // Only a required part is an error, since a program that never sends an optional part
+    // works.
+    ...!isOptional && { stopsCode: true },
+  }));
+}
 
 export function unsendableIn(shape: AgentShape): readonly Unsendable[] {
   return shape["~unsendable"] ?? schemasOf(shape).flatMap(([root, schema]) => {

@@ -9,7 +9,7 @@ import {
 import { type LoadedGrid, loadGrid } from "../../admin/load.ts";
 import type { CodeWatch } from "./load.ts";
 import { requireGridOptions } from "../../admin/error.ts";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 
 /**
  * Changes a running grid, as `ovid apply GRID --yes` does: it compares the file with the grid that
@@ -71,7 +71,7 @@ export async function applyLoaded(
   options: ApplyGridOptions,
   startWatch?: () => CodeWatch,
 ): Promise<AppliedGrid> {
-  await requireRightTasks("apply", file.path, file);
+  await requireRightCode("apply", file.path, file);
   const { changeGrid, findEnds } = await import("../../admin/apply/apply.ts");
   const { origin, to } = await findEnds(given, file, options);
   const { from } = origin;

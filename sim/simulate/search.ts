@@ -25,7 +25,7 @@ import { ignoredResults } from "../checks/ignored_results.ts";
 import { Untested } from "./untested.ts";
 import { openUserModules, type UserModules } from "./user_modules.ts";
 import { loadSimulation, readSimulatedFile } from "./load.ts";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 
 /** What {@linkcode simulate} has run, all without a failure. */
 export interface SimulationSummary {
@@ -131,7 +131,7 @@ async function load(
   const givenTypes = content.definitions?.map(({ type }) => type);
   const file = await (coverage?.load(read, givenTypes) ?? read());
   const parts = await loadSimulation(file, { importModule, given });
-  await requireRightTasks("simulate", file.path, file.loaded);
+  await requireRightCode("simulate", file.path, file);
   return {
     ...parts,
     invariants: parts.invariants.map((each) =>

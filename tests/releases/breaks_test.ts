@@ -2,7 +2,7 @@
 // reason. e2e/examples_test.ts runs the examples, and tries them without each edit.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { requireRightTasks } from "../../admin/right_tasks.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 import { loadGrid } from "../../box/mod.ts";
 import { hasCommit } from "../e2e/older.ts";
 import { Workspace } from "../e2e/support.ts";
@@ -84,7 +84,7 @@ function readProjects(): Project[] {
 async function load({ files, grid }: Project, edits: readonly Edit[]): Promise<void> {
   using workspace = new Workspace();
   writeFiles(workspace.path, edited("archives", files, edits));
-  await requireRightTasks("run", grid, await loadGrid(workspace.file(grid)));
+  await requireRightCode("run", grid, await loadGrid(workspace.file(grid)));
 }
 
 for (const edit of allEdits.filter(isOfArchives)) {
