@@ -91,6 +91,7 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
     "activities",
     "schema/updates",
     "definitions",
+    "meaning",
     "schema/field_check",
     "workflow",
     "config",

@@ -12,6 +12,7 @@ import type { StewardedBox } from "../../box/box_options.ts";
 import type { ActivitiesByAgent } from "../../box/devices/activities.ts";
 import type { Journal } from "../../box/journal/journal.ts";
 import { readManifest } from "../../box/journal/manifest.ts";
+import { requireReadable } from "../../box/journal/meanings.ts";
 import { agentOfGroup, entryOfData, groupOf, roleOf, wholeType } from "../../core/grid/parts.ts";
 import { type DeployOptions, deployVersion } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
@@ -67,6 +68,7 @@ export async function prepareFor(
   const { activities = {} } = await deployVersion(to, box, preparing);
   requireStartable(to, box);
   await requireNoEarlierData(change, preparing);
+  await requireReadable(preparing.folder, { grid: to.grid, definitions: to.definitions, box });
   const arrivals = arrivalsOn(change.plan, box).join(", ");
   if (arrivals !== "" && refusesData(running.status().room ?? "enough")) {
     throw new Error(`it would get the data of ${arrivals}, but ${diskFullText}`);

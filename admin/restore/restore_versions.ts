@@ -1,26 +1,92 @@
-// Notices a backup from before an `upgrade` that the code no longer has. That is only a warning,
-// since an agent whose `durable` is a schema may also raise its version without any `upgrade`.
+// Refuses a backup that the present code would misread. A backup cannot know whether the versions after its own needed
+// an `upgrade`. So if the code has none for its version, the operator must say that it needs none.
 
-import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { hasOwnUpgrade } from "../../core/host/records/upgrade_end.ts";
+import { type AgentEntry, byPresentNames } from "../../core/grid/grid.ts";
+import { entryOfData } from "../../core/grid/parts.ts";
+import type { AgentId } from "../../core/id.ts";
+import { type Meaning, meaningOf } from "../../core/meaning/meaning.ts";
+import type { DurableImage } from "../../core/messages/envelope.ts";
 import { quote } from "../../core/text/wording.ts";
+import { readManifest } from "../../box/journal/manifest.ts";
+import type { Writer } from "../../box/journal/manifest_file.ts";
+import {
+  agentNameOf,
+  findMisreading,
+  ownerOf,
+  storedVersionOf,
+} from "../../box/journal/meanings.ts";
+import type { StoredBox } from "../change/stored_version.ts";
+import type { LoadedGrid } from "../load.ts";
+
+interface Source {
+  readonly id: AgentId;
+  readonly folder: string;
+  readonly writer: Writer;
+}
+
+/** What the manifest of a restored box takes over from that of the backup. */
+export type Inherited = ReadonlyMap<AgentId, Pick<Writer, "meanings">>;
 
 /**
- * The warning for an agent whose code would read the data of an earlier version without converting
- * them. If `durable` is a function, the agent refuses such data when it starts.
+ * Checks the code of a grid against the data that its agents get from a backup.
+ *
+ * @param options.accepted The data that need no conversion, each as `AGENT:VERSION`.
+ * @throws what `refuse` makes.
  */
-export function describeUnconverted(
-  name: string,
-  stored: number | undefined,
-  agent: AgentDefinition | undefined,
-): string[] {
-  if (agent?.["~updates"] === undefined || hasOwnUpgrade(agent)) return [];
-  if (stored === undefined || stored >= agent.version) return [];
-  return [
-    `the data of ${
-      quote(name)
-    } have version ${stored}, and its code has version ${agent.version} ` +
-    "and no upgrade(), so it will read them as they are. " +
-    "If you have removed an upgrade(), put it back, and restore again",
-  ];
+export async function requireSameMeaning(
+  { grid, definitions, nameOption }: LoadedGrid,
+  boxes: readonly StoredBox[],
+  images: ReadonlyMap<AgentId, DurableImage>,
+  options: { readonly accepted: readonly string[]; readonly refuse: (why: string) => Error },
+): Promise<Inherited> {
+  const sources: Source[] = [];
+  for (const { journal: folder, images } of boxes) {
+    const manifest = await readManifest(folder, grid);
+    for (const id of byPresentNames(images, grid).keys()) {
+      const writer = manifest[id];
+      if (writer !== undefined) sources.push({ id, folder, writer });
+    }
+  }
+  // The data that an agent has left behind come last.
+  sources.sort((a, b) => Number(a.writer.left ?? false) - Number(b.writer.left ?? false));
+  const inherited = new Map<AgentId, Pick<Writer, "meanings">>();
+  for (const entry of grid.agents.values()) {
+    const agent = ownerOf(entry, definitions);
+    const image = images.get(entry.id);
+    const source = sourceOf(entry, sources);
+    if (agent === undefined || image === undefined || source === undefined) continue;
+    const name = agentNameOf(entry);
+    const written = { ...source, image: () => Promise.resolve(image) };
+    const why = await findMisreading(entry, definitions, written);
+    if (why !== undefined) throw options.refuse(`agent ${quote(name)} would misread it: ${why}`);
+    const { meanings } = source.writer;
+    if (meanings?.length) inherited.set(entry.id, { meanings });
+
+    const code = meaningOf(agent);
+    const version = code.version > 1 && await storedVersionOf(entry, definitions, written);
+    const lack = version && describeLack(version, code);
+    if (!lack || options.accepted.includes(`${name}:${version}`)) continue;
+    throw options.refuse(
+      `the data of ${
+        quote(name)
+      } have version ${version}, and its code has version ${code.version} and ${lack}. ` +
+        `Put back the upgrade() from version ${version}. If this code reads those data right, pass ` +
+        nameOption("acceptVersion", `${name}:${version}`),
+    );
+  }
+  return inherited;
+}
+
+/** A group may have other members than in the backup. */
+function sourceOf(entry: AgentEntry, sources: readonly Source[]): Source | undefined {
+  return sources.find(({ id }) => id === entry.id) ??
+    sources.find(({ id, writer }) => writer.of && entryOfData(id) === agentNameOf(entry));
+}
+
+/** If `durable` is a function, an agent without `upgrade` refuses older data by itself. */
+function describeLack(stored: number, { version, fields, upgrade }: Meaning): string | undefined {
+  if (stored >= version) return undefined;
+  if (upgrade === undefined) return fields && "no upgrade()";
+  const isForOne = !upgrade.readsVersion && !upgrade.hasCondition && stored < version - 1;
+  return isForOne ? "an upgrade() that ignores the stored version" : undefined;
 }

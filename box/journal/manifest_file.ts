@@ -3,6 +3,7 @@
 
 import { join } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
+import type { Meanings } from "../../core/meaning/meaning.ts";
 import { textIfThere } from "../if_there.ts";
 import { checksumOf, damaged, jsonIfAny } from "./checked_file.ts";
 import { uncheckedWriters } from "./legacy/format3_files.ts";
@@ -23,6 +24,8 @@ export interface Writer {
   readonly left?: boolean;
   /** The stored format of the agent's data, if that is 5 or later. */
   readonly format?: number;
+  /** What the agent's data were written under. A start of 0.6.0 removes it. */
+  readonly meanings?: Meanings;
 }
 
 /**

@@ -27,6 +27,8 @@ No activity starts until you run ovid release GRID, so a copy touches nothing re
       "Go on without a lost disk, a folder or a majority of a group, or from the middle of a change; acknowledged changes may be lost",
     "--drop-lost":
       'Delete the entities, pending work and keys of agents with "boxes" that an incomplete backup has lost',
+    "--accept-version AGENT:N,...":
+      "Restore data of this older version though the code has no upgrade() for it",
     ...gridFlags,
   },
   examples: {
@@ -46,6 +48,7 @@ No activity starts until you run ovid release GRID, so a copy touches nothing re
       restoreGrid(loaded, backup, {
         fromSurvivor,
         dropLost: call.has("drop-lost"),
+        acceptVersion: call.value("accept-version")?.split(","),
         until,
         signal,
         onProgress: printError,

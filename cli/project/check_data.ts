@@ -9,7 +9,8 @@ import { describeVersion } from "../../admin/change/stored_version.ts";
 import { configAgentOn, fingerprintOf, type Progress, standingBy } from "../../core/grid/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
-import { requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
+import { readManifest, requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
+import { agentNameOf, findMisreading } from "../../box/journal/meanings.ts";
 import { type AgentInstance, attrsOf } from "../../core/host/handlers/instance.ts";
 import { isLedgerRecord, ledgerField, workIn } from "../../core/host/records/ledger.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
@@ -90,6 +91,7 @@ export async function checkData(
       requireVersion(grid, readConfigAgent(box, images.get(configAgentOn(box))).progress);
       requireUndivided(journal, { grid, box }, images.keys());
       await requireOwn(journal, { grid, box, definitions, images });
+      const manifest = await readManifest(journal, grid, box);
       for (const entry of agentsOf(grid, box)) {
         const definition = definitions.get(entry.type);
         const image = images.get(entry.id);
@@ -104,6 +106,16 @@ export async function checkData(
         try {
           const data = dataToCheck(journal, image, definition, open);
           verdict = { ...verdict, ...tryAgent(entry, definitions, data, tell) };
+          const written = {
+            folder: journal,
+            writer: manifest[entry.id],
+            image: () => Promise.resolve(image),
+          };
+          const misreading = await findMisreading(entry, definitions, written);
+          if (misreading !== undefined) {
+            const own = `Cannot run this code of agent "${agentNameOf(entry)}": ${misreading}`;
+            verdict = { ...verdict, fault: [own, verdict.fault].filter(Boolean).join(". ") };
+          }
           fields.add(entry, data, tell);
           verdicts.push(verdict);
         } catch (error) {

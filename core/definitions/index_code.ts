@@ -118,6 +118,12 @@ function withUsed(expression: Tokens, pieces: readonly Tokens[]): Tokens {
   return withUsed([...expression, ";", ...used], pieces.filter((piece) => piece !== used));
 }
 
+/** Whether a function uses a name that it does not declare, other than those of the language and `known`. */
+export function hasFreeNames(tokens: Tokens, known: readonly string[]): boolean {
+  const own = new Set([...builtIn, ...known, ...declaredIn(tokens)]);
+  return variablesIn(splitFunction(tokens).body).some((name) => !own.has(name));
+}
+
 /** The names that are no properties. */
 function variablesIn(tokens: Tokens): string[] {
   return tokens.filter((token, at) =>

@@ -2,6 +2,7 @@
 
 /** The options that messages name. */
 export type OptionName =
+  | "acceptVersion"
   | "agents"
   | "client"
   | "config"

@@ -1,7 +1,8 @@
-// Changes of code that the stored data fit, and that may still be wrong, give a warning.
+// Changes of code that the stored data fit, and that may still be wrong, are refused or give a warning.
 
 import { assert, assertEquals } from "@std/assert";
 import { gridFolder } from "../../admin/folders.ts";
+import { ifThere } from "../../box/if_there.ts";
 import { eventually } from "../eventually.ts";
 import { RealBoxes } from "./real_boxes.ts";
 
@@ -69,9 +70,22 @@ class Wallets extends RealBoxes {
     return this.saidWith(code, "check", this.grid, "--data", folder, "--run-plugins");
   }
 
-  restore(code: string, backup: string): Promise<string> {
+  restore(code: string, backup: string, ...flags: string[]): Promise<string> {
+    ifThere(() => Deno.removeSync(gridFolder(this.grid), { recursive: true }));
+    return this.saidWith(code, "restore", this.grid, backup, ...flags);
+  }
+
+  /** The output of a command that fails with this code. */
+  async refusalOf(code: string, ...args: string[]): Promise<string> {
+    this.writeFile("wallet.ts", code);
+    const running = this.run(...args);
+    assert((await running.end()).code !== 0, running.stdout + running.stderr);
+    return running.stdout + running.stderr;
+  }
+
+  refusedRestore(code: string, backup: string): Promise<string> {
     Deno.removeSync(gridFolder(this.grid), { recursive: true });
-    return this.saidWith(code, "restore", this.grid, backup);
+    return this.refusalOf(code, "restore", this.grid, backup);
   }
 
   /** Makes a backup, and kills the box. */
@@ -86,42 +100,46 @@ class Wallets extends RealBoxes {
 const times = (text: string, part: string): number => text.split(part).length - 1;
 
 const [byId, byOwner] = [walletOf('keyedBy: "id",'), walletOf('keyedBy: "owner",')];
-const rekeyed = 'the keyedBy of "wallets" has changed from "id" to "owner"';
+const rekeyed = 'its keyedBy has changed from "id" to "owner"';
 
 for (const where of ["one box", "a group"]) {
-  Deno.test(`a check, a start and a restore warn of another keyedBy: ${where}`, async () => {
+  Deno.test(`a check, a start and a restore refuse another keyedBy: ${where}`, async () => {
     await using boxes = new Wallets(places[where]);
     await boxes.deploy(byId, "--new");
     const backup = await boxes.backUp("backup");
-    assertEquals(times(await boxes.check(byOwner, backup), rekeyed), 1);
-    await boxes.deploy(byOwner);
-    assertEquals(times(boxes.log, rekeyed), 1);
-    await boxes.stopAll("SIGKILL");
-    assert(!(await boxes.check(byOwner)).includes("keyedBy"));
-    assertEquals(times(await boxes.restore(byOwner, backup), rekeyed), 1);
+    const check = ["check", boxes.grid, "--data", backup];
+    assertEquals(times(await boxes.refusalOf(byOwner, ...check), rekeyed), 1);
+    const start = ["box", boxes.grid, boxes.addresses[0]];
+    assertStringIncludes(await boxes.refusalOf(byOwner, ...start), rekeyed);
+    assertEquals(times(await boxes.refusedRestore(byOwner, backup), rekeyed), 1);
+    await boxes.restore(byId, backup);
+    assertStringIncludes(await boxes.refusalOf(byOwner, ...start), rekeyed);
+    await boxes.deploy(walletOf('keyedBy: "owner", version: 2,'));
   });
 }
 
-Deno.test("ovid box --watch warns of another keyedBy", async () => {
+Deno.test("ovid box --watch refuses another keyedBy", async () => {
   await using boxes = new Wallets(places["one box"]);
   await boxes.deploy(byId, "--watch");
   boxes.writeFile("wallet.ts", byOwner);
-  await eventually("the box warns", () => boxes.log.includes(rekeyed));
+  await eventually("the box refuses", () => boxes.log.includes(rekeyed));
+  await boxes.add("a");
 });
 
 for (const [where, place] of Object.entries(places)) {
   for (const kind of where === "shards" ? ['keyedBy: "id",'] : ['keyedBy: "id",', ""]) {
     const name = `${where}, ${kind === "" ? "without" : "with"} keyedBy`;
 
-    Deno.test(`a restore warns of a backup from before a removed upgrade(): ${name}`, async () => {
+    Deno.test(`a restore refuses a backup from before a removed upgrade(): ${name}`, async () => {
       await using boxes = new Wallets(place);
       const upgrading = walletOf(`${kind} version: 3, upgrade: ({ sum }) => ({ sum: 100 * sum }),`);
       const upgraded = walletOf(`${kind} version: 3,`);
       await boxes.deploy(walletOf(`${kind} version: 2,`), "--new");
       const before = await boxes.backUp("before");
-      const warning =
+      const refusal =
         'data of "wallets" have version 2, and its code has version 3 and no upgrade()';
-      assertEquals(times(await boxes.restore(upgraded, before), warning), 1);
+      assertEquals(times(await boxes.refusedRestore(upgraded, before), refusal), 1);
+      await boxes.restore(upgraded, before, "--accept-version", "wallets:2");
       assert(!(await boxes.restore(upgrading, before)).includes("upgrade()"));
       await boxes.deploy(upgrading);
       const ends = () => times(boxes.log, "has upgraded all");

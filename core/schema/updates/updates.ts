@@ -77,6 +77,7 @@ export function updateParts(
   }, {});
   return {
     "~updates": updates,
+    "~schema": durable,
     durable: () => updates.complete({}),
     apply: (state, each) => updates.apply(state as Fields, each),
     upgrade: (state, from) => updates.upgrade(state, from),

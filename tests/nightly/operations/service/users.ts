@@ -34,9 +34,9 @@ export default defineAgent({
   requests: { put: "done", remove: "done" },
   queries: { get: "profile" },
   durable,
-  upgrade(old) {
+  upgrade(old, from) {
     const state = durable.parse(old);
-    if (!state.isFragile) return state;
+    if (!state.isFragile || from >= release.version) return state;
     if (release.flaw === "upgradeThrows") throw new Error("The upgrade has a flaw");
     return release.flaw === "upgradeMisfits" ? { ...state, ballast: 0 as never } : state;
   },

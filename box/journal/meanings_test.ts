@@ -1,0 +1,131 @@
+import { assertEquals, assertRejects } from "@std/assert";
+import { join } from "@std/path";
+import { z } from "zod";
+import { dataFolder } from "../../admin/folders.ts";
+import { loadGrid } from "../../admin/load.ts";
+import { startBox } from "../../admin/start/start.ts";
+import { AgentClient } from "../../client/agent_client.ts";
+import { defineAgent } from "../../core/definitions/define.ts";
+import { freePorts } from "../../tests/ports.ts";
+import { temporary } from "../../tests/rigs/embedded.ts";
+import { readGridRecord, writeGridRecord } from "./grid_record.ts";
+import { encodeManifest, fileName, readWriters } from "./manifest_file.ts";
+
+const int = z.int().default(0);
+
+/** An agent that counts in `field`, and whose activity never ends. */
+const codeOf = ({ field = "points", input = "cents", ...more }: Record<string, unknown> = {}) =>
+  defineAgent({
+    type: "wallet",
+    keyedBy: "user",
+    protocol: {
+      add: z.object({ user: z.string(), team: z.string(), pays: z.boolean() }),
+      has: z.object({ sum: z.int() }),
+    },
+    requests: { add: "has" },
+    durable: z.object({ [field]: int }),
+    activities: { pay: { input: z.object({ [input]: int }), output: z.null() } },
+    onResult: { pay() {} },
+    on: {
+      add({ durable }, { pays }, ctx) {
+        ctx.update({ [field]: durable[field] + 1 });
+        if (pays) ctx.run("pay", { [input]: 5 });
+        ctx.answer({ type: "has", sum: durable[field] });
+      },
+    },
+    ...more,
+  });
+
+class Site {
+  readonly #folder = temporary();
+  readonly #box = `127.0.0.1:${freePorts(1)[0]}`;
+  readonly #path = this.#folder.file("grid.json");
+  readonly journal = join(dataFolder(this.#path, this.#box), "journal");
+  #isNew = true;
+
+  constructor(readonly place: string) {}
+
+  async start(code = {}) {
+    const box = this.#box;
+    const home = this.place === "box" ? { box } : { boxes: [box] };
+    const shard = this.place === "shard" ? { shard: { by: "user", into: 2 } } : {};
+    const content = { agents: { it: { type: "wallet", ...home, ...shard } } };
+    const grid = await loadGrid(this.#path, { definitions: [codeOf(code)], content });
+    const activities = { it: { pay: () => Promise.reject(new Error("the bank is closed")) } };
+    const options = { activities, isNew: this.#isNew, join: false, useSecret: false };
+    this.#isNew = false;
+    return await startBox(grid, box, options);
+  }
+
+  /** Starts the box, adds a point, and returns the sum. */
+  async add(code = {}, pays = false): Promise<unknown> {
+    await using _running = await this.start(code);
+    await using client = new AgentClient({ agent: "it", boxes: [this.#box] });
+    return (await client.ask({ type: "add", user: "ann", team: "red", pays })).sum;
+  }
+
+  async assertRefused(code: object, why: string): Promise<void> {
+    const before = readWriters(this.journal);
+    await assertRejects(() => this.start(code).then((running) => running.stop()), Error, why);
+    assertEquals(readWriters(this.journal), before);
+  }
+
+  [Symbol.dispose](): void {
+    this.#folder[Symbol.dispose]();
+  }
+}
+
+for (const place of ["box", "boxes", "shard"]) {
+  Deno.test(`a start refuses a rename, once there are data for it to lose: ${place}`, async () => {
+    using site = new Site(place);
+    await (await site.start({ field: "draft" })).stop();
+    assertEquals(await site.add({ input: "amount" }), 1);
+    await site.assertRefused({ field: "score" }, 'have the field "points"');
+    assertEquals(await site.add({}, true), 2);
+    await site.assertRefused({ input: "amount" }, 'pending activity pay has the field "cents"');
+    assertEquals(await site.add(), 3);
+  });
+}
+
+for (const place of ["box", "boxes"]) {
+  Deno.test(`a start refuses another keyedBy for the data of 0.6.0: ${place}`, async () => {
+    using site = new Site(place);
+    await site.add();
+    const writers = Object.entries(readWriters(site.journal))
+      .map(([id, { meanings: _, ...writer }]) => [id, writer]);
+    Deno.writeTextFileSync(
+      join(site.journal, fileName),
+      encodeManifest(Object.fromEntries(writers)),
+    );
+    writeGridRecord(site.journal, { ...readGridRecord(site.journal), keyedBy: { it: "user" } });
+    await site.assertRefused({ keyedBy: "team" }, 'from "user" to "team"');
+    assertEquals(await site.add({ keyedBy: "team", version: 2 }), 1);
+  });
+}
+
+Deno.test("a reload refuses an upgrade that an earlier reload has run", async () => {
+  using site = new Site("box");
+  await site.add();
+  const upgrade = (old) => ({ points: old.points * 100 });
+  {
+    await using running = await site.start();
+    const reload = (version) =>
+      running.box.replace("wallet", { definition: codeOf({ version, upgrade }) });
+    await reload(2);
+    await assertRejects(() => reload(3), Error, "would run again");
+  }
+  assertEquals(await site.add({ version: 2, upgrade }), 101);
+});
+
+Deno.test("a start refuses the next upgrade while an entity still needs the last one", async () => {
+  using site = new Site("box");
+  await site.add();
+  const upgrade = () => {
+    throw new Error("a bug");
+  };
+  await (await site.start({ version: 2, upgrade })).stop();
+  const next = { version: 3, upgrade: (old) => ({ points: old.points * 10 }) };
+  await site.assertRefused(next, "still need the upgrade() of version 2");
+  const both = (old, from) => ({ points: old.points * (from < 2 ? 1000 : 10) });
+  assertEquals(await site.add({ version: 3, upgrade: both }), 1001);
+});
