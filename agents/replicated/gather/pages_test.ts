@@ -18,10 +18,13 @@ Deno.test("a gathered list of failing work tells which holds are partial, and ad
   const cause = { name: "call", behind: "failing" };
   const blocked = (waiting) => [{ ...cause, waiting, queues: queues(waiting) }];
   const merge = beginPage(question, 3);
-  const parts = [{ holds, blocked: blocked(2) }, {}, { blocked: blocked(5) }];
+  const parts = [{ holds, blocked: blocked(2) }, { isHeldByRestore: true }, {
+    blocked: blocked(5),
+  }];
   for (const [shard, more] of parts.entries()) {
     addPagePart(merge, shard, { found: { items: [], ...more } });
   }
   const result = pageResultOf(merge, question, undefined);
   assertEquals([result.holds[0].shards, result.blocked], [{ held: 1, all: 3 }, blocked(7)]);
+  assertEquals(result.isHeldByRestore, true);
 });
