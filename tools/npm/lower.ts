@@ -20,9 +20,11 @@ const ofBoxes = [
   "admin/offline/image_store.ts",
   "admin/restore/",
   "admin/start/start.ts",
+  "agents/misreading.ts",
   "agents/replicated/restore/",
   "box/operator/backup/",
   "box/journal/journal.ts",
+  "box/journal/meanings.ts",
   "box/journal/reading.ts",
   "box/store/",
 ];
