@@ -61,14 +61,16 @@ function contentsOf(entry: AgentEntry, definitions: Definitions, data: StoredDat
   return {
     hasState: isFields(state) ? Object.keys(state).length > 0 : states.size > 0,
     oldest: store?.hasEntities ? store.versions.oldest : undefined,
-    hasPending: (kind, path) =>
-      Iterator.from(pending()).some((work) => {
-        if (work.kind === "alarm" || `${work.kind} ${nameOf(work)}` !== kind) return false;
+    hasPending(kind, path) {
+      for (const work of pending()) {
+        if (work.kind === "alarm" || `${work.kind} ${nameOf(work)}` !== kind) continue;
         const input = work.kind === "question" ? bodyOf(work) : work.input;
+        if (valuesAt(input, parsePath(path)).length === 0 || work.isGivenUp) continue;
         // Work that the schema refuses waits for an operator, and loses nothing.
-        return valuesAt(input, parsePath(path)).length > 0 &&
-          !work.isGivenUp && validateWork(agent, work) === undefined;
-      }),
+        if (validateWork(agent, work) === undefined) return true;
+      }
+      return false;
+    },
   };
 }
 
