@@ -1,6 +1,6 @@
 // Changes of code that the stored data fit, and that may still be wrong, are refused or give a warning.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { gridFolder } from "../../admin/folders.ts";
 import { ifThere } from "../../box/if_there.ts";
 import { eventually } from "../eventually.ts";

@@ -1,7 +1,13 @@
 // An operator's ordinary mistakes on real boxes: edited files, old files, empty disks, wrong ports and new code. Each box
 // has a folder of its own, as on a machine of its own.
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertMatch,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
 import { join } from "@std/path";
 import { dataFolder } from "../../admin/folders.ts";
 import { exists } from "../../box/if_there.ts";
@@ -197,7 +203,7 @@ siteTest("what a box has acknowledged all alone is set aside", 3, async (site, a
 });
 
 siteTest(
-  "so is what it has acknowledged beside a box that missed the change",
+  "a box acknowledges nothing beside one that missed the change, and remembers its disk",
   3,
   async (site, a, b, c) => {
     const agents = (box: string) => ({ ...tillOn({ box }, a, b), third: { type, box: c } });
@@ -212,9 +218,8 @@ siteTest(
     loseDisk(site, b);
     await restart(site, [c]);
     await restart(site, [b]);
-    assertEquals(await add([b]), 1);
+    await assertRejects(() => add([b]), Error, "has lost its data");
     await restart(site, [a]);
-    await logged(site, b, "ran till apart from the grid");
     assertEquals(await add([a]), 3);
   },
 );
