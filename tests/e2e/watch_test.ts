@@ -167,7 +167,7 @@ Deno.test("--watch leaves activities alone if only an agent that shares a file w
     counter(words).replace(
       "protocol: {},",
       "protocol: {}, activities: { greet: { input: z.null(), output: z.string() } },",
-    ).replace("on: {},", "on: {}, onActivity: { greet() {} },");
+    ).replace("on: {},", "on: {}, onResult: { greet() {} },");
   const work = (word: string) =>
     `import { format } from "./format.ts";\nexport default { greet: () => format("${word}", 1) };`;
   workshop.writeFile("grid.json", JSON.stringify({ agents: { own } }));

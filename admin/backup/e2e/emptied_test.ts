@@ -1,6 +1,6 @@
 // Continuous backups of grids in which boxes lose their disks.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { defineAgent } from "ovid";
 import { AgentClient } from "ovid/client";
@@ -90,7 +90,7 @@ Deno.test("a backup adds no point of an emptied agent until a restore, but a new
   await grid.join("before");
   assertEquals(await grid.backUp(), "saved");
   await grid.empty([1], { files: /^(journal|snapshot|store)-/ });
-  assertEquals(await grid.join("meanwhile"), ["meanwhile"]);
+  await assertRejects(() => grid.join("meanwhile"), Error, "has lost its data");
   assertStringIncludes(await grid.backUp(), "Cannot back up club:");
   assertEquals(await grid.backUp("new"), "saved");
   await grid.restore();
