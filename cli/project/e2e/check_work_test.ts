@@ -67,7 +67,11 @@ for (const [place, isKeyed] of [["box", true], ["box", false], ["boxes", true], 
       const { code, stdout, stderr } = await ovid(["check", "g.json", ...flags], { cwd });
       return `${code} ${stdout}${stderr}`;
     };
-    assertMatch(await check(code.replace("n: z.int()", "m: z.int().default(1)")), /^0 /);
+    assertMatch(await check(code.replace("n: z.int()", "$&, m: z.int().default(1)")), /^0 /);
+    assertMatch(
+      await check(code.replace("n: z.int()", "m: z.int().default(1)")),
+      /^3 .*greet has the field "n", and its code has "m" instead/s,
+    );
     const said = await check(
       code.replace(/expire|approve/g, "$&d").replace("z.int()", "z.string()"),
     );

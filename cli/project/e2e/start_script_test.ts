@@ -25,6 +25,6 @@ Deno.test("the start script of a new service passes the same words under npm and
       YARN_ENABLE_IMMUTABLE_INSTALLS: "0",
     });
     for (const word of ["install", "start"]) await project.install(tool, ...first, word);
-    assertEquals(Deno.readTextFileSync(project.file("calls")), "3 box grid.json\n");
+    assertEquals(Deno.readTextFileSync(project.file("calls")), "2 box grid.json\n");
   }
 });
