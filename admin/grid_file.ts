@@ -96,7 +96,7 @@ export interface GridFile {
   /** The plugins that are composites, which `loaded` does not have. */
   readonly serviceFiles?: readonly string[] | undefined;
   readonly pluginFolders?: readonly string[] | undefined;
-  /** The same grid with other code for one type, as after a reload. */
+  /** Checks the grid again with new code for one type, as a reload must. */
   withType(type: string, code: LoadedType): GridFile;
 }
 

@@ -46,7 +46,7 @@ export function drawCode(dice: Dice): Code {
   };
 }
 
-/** The same function, as different authors and formatters write it. */
+/** The `upgrade` of some code, in one of the layouts that authors and formatters give it. */
 function upgradeOf({ steps, readsVersion, isNested, layout }: Code): unknown {
   const [old, quote, gap] =
     [["old", '"', " "], ["stored", "'", "\n  /* a comment */ "]][layout % 2];
