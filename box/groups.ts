@@ -5,26 +5,26 @@ import { groupOf } from "../core/grid/parts.ts";
 import type { HostOptions } from "../core/host/host.ts";
 import type { BoxId } from "../core/id.ts";
 
-/** The replicas of each group of a grid, spares included. */
-export function groupsOf(
-  { grid, definitions }: Pick<HostOptions, "grid" | "definitions">,
-): AgentEntry[][] {
-  const replicas = [...grid.agents.values()].filter(({ type, attrs }) =>
-    definitions.get(type)?.replica !== undefined && attrs["machine"] !== undefined
-  );
+type Running = Pick<HostOptions, "grid" | "definitions">;
+
+/** The replicas of a grid by their groups, whether or not they run a state machine. */
+function replicasByGroup({ grid, definitions }: Running): AgentEntry[][] {
+  const replicas = grid.agents.values()
+    .filter(({ type }) => definitions.get(type)?.replica !== undefined);
   return [...Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs["replicas"])).values()];
 }
 
+/** The replicas of each group of a grid that runs a state machine, spares included. */
+export function groupsOf(running: Running): AgentEntry[][] {
+  return replicasByGroup(running)
+    .map((group) => group.filter(({ attrs }) => attrs["machine"] !== undefined))
+    .filter((group) => group.length > 0);
+}
+
 /** The other boxes that have a replica of a group of which `box` has one. */
-export function groupPeersOf(
-  box: BoxId,
-  { grid, definitions }: Pick<HostOptions, "grid" | "definitions">,
-): Set<BoxId> {
-  const replicas = grid.agents.values().filter(({ type }) => definitions.get(type)?.replica);
-  const groups = Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs["replicas"]));
-  const shared = groups.values().filter((group) => group.some((each) => each.box === box));
-  return new Set(shared.flatMap((group) => group.map((each) => each.box)))
-    .difference(new Set([box]));
+export function groupPeersOf(box: BoxId, running: Running): Set<BoxId> {
+  const shared = replicasByGroup(running).filter((group) => group.some((each) => each.box === box));
+  return new Set(shared.flat().map((each) => each.box)).difference(new Set([box]));
 }
 
 /** What users call a group. */
