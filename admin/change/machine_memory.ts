@@ -3,6 +3,7 @@
 // box with data. It is in the user's state folder, which outlives a volume and a `git clean`.
 
 import { createHash } from "node:crypto";
+import { accessSync, constants } from "node:fs";
 import { dirname, join, resolve } from "@std/path";
 import { z } from "zod";
 import { exists, namesIn, textOf } from "../../box/if_there.ts";
@@ -71,6 +72,21 @@ export class MachineMemory {
     return [...this.#readAll().values()]
       .filter((each) => this.#isOwn(each) && !isOfEarlierProject(each))
       .sort((a, b) => b.writtenAt - a.writtenAt)[0];
+  }
+
+  /**
+   * Whether a command names a data folder that this machine cannot remember, as for a user without
+   * a writable home. The default folder and the tests of a program must need no set-up.
+   */
+  missesVolume(): boolean {
+    const store = this.#store;
+    if (this.#own.isAtHome || this.#own.grids.length === 0) return false;
+    if (store === undefined) return true;
+    return unlessThrown(() => {
+      makeFolderDurably(store, { mode: ownerOnly.folder });
+      accessSync(store, constants.W_OK);
+      return false;
+    }) ?? true;
   }
 
   /** Writes only when a further entry has data. A box must also run for a user without a home. */

@@ -3,8 +3,9 @@ import { join } from "@std/path";
 import { namesIn } from "../../box/if_there.ts";
 import { messageOf } from "../../core/error.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
+import { asInCode } from "../../core/text/option_name.ts";
 import { MachineMemory } from "../change/machine_memory.ts";
-import { requireOwnDisk } from "./empty_start.ts";
+import { type DiskAtStart, requireNoLoss, requireOwnDisk } from "./empty_start.ts";
 
 const box = "127.0.0.1:5001" as BoxId;
 const till = { id: agentId("till"), type: "till", box, attrs: {} };
@@ -72,25 +73,53 @@ Deno.test("MachineMemory forgets the default folder once no file of the project 
   assertEquals(machine.memory("shop").recall()?.disk, hasBirthTimes ? undefined : "first");
 });
 
+Deno.test("MachineMemory misses a named folder only if it cannot write", () => {
+  using machine = new Machine();
+  const misses = (data: string) => machine.memory("shop", { data }).missesVolume();
+  assertEquals(misses("volume"), false);
+  Deno.removeSync(machine.store);
+  Deno.writeTextFileSync(machine.store, "");
+  assertEquals([misses("volume"), misses("")], [true, false]);
+});
+
+/** The refusal of a start on a blank disk, or "starts". */
+function outcomeOf(check: (start: DiskAtStart) => void, start: Partial<DiskAtStart>): string {
+  const blank = { box, folder: "here", isAtHome: true, disk: undefined, stored: [] };
+  const told = { memory: undefined, dropLost: [], hasPeers: false, nameOption: asInCode };
+  try {
+    check({ ...blank, ...told, ...start });
+    return "starts";
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
 Deno.test("requireOwnDisk() refuses a box that has had data, or that may be on a new machine", () => {
   using machine = new Machine();
   machine.memory("shop", { data: "volume" }).remember(report("till"));
   const memory = machine.memory("shop").recall();
-  const outcome = (start: Partial<Parameters<typeof requireOwnDisk>[1]>) => {
-    const blank = { box, folder: "here", isAtHome: true, disk: undefined, stored: [] };
-    const laptop = { memory: undefined, mayBeNewMachine: false, option: "--new" };
-    try {
-      requireOwnDisk(running, { ...blank, ...laptop, ...start });
-      return "starts";
-    } catch (error) {
-      return messageOf(error);
-    }
-  };
+  const outcome = (start: Partial<DiskAtStart>, needsNew = false) =>
+    outcomeOf((disk) => requireOwnDisk(running, disk, needsNew), start);
   assertEquals(outcome({}), "starts");
-  assertMatch(outcome({ memory }), /here lacks the data of till, .*volume\. .*use --new once/);
+  assertMatch(outcome({ memory }), /here lacks the data of till, .*volume\. .*dropLost\S* first/);
   assertMatch(outcome({ memory, disk: "trial" }), /lacks the data of till/);
+  assertMatch(outcome({ memory, dropLost: ["earlier"] }), /lacks the data of till/);
+  assertEquals(outcome({ memory, dropLost: ["first"] }, true), "starts");
   assertEquals(outcome({ memory, disk: "first" }), "starts");
   assertEquals(outcome({ memory, disk: "copy", stored: ["till"] }), "starts");
-  assertMatch(outcome({ mayBeNewMachine: true }), /has no data of till.*use --new once/);
-  assertEquals(outcome({ mayBeNewMachine: true, disk: "first" }), "starts");
+  assertMatch(outcome({}, true), /has no data of till.*first start, use .*isNew/);
+  assertMatch(outcome({ dropLost: ["first"] }, true), /has no data of till/);
+  assertEquals(outcome({ disk: "first" }, true), "starts");
+});
+
+Deno.test("requireNoLoss() lets only a replica found a group that has had no data here", () => {
+  using machine = new Machine();
+  machine.memory("shop").remember(report("till/r1of3"));
+  const memory = machine.memory("shop").recall();
+  const outcome = (founder: string, start: Partial<DiskAtStart> = {}) =>
+    outcomeOf((disk) => requireNoLoss([founder], disk), { memory, ...start });
+  assertMatch(outcome("till/r1of3"), /lacks the data of .*till/);
+  assertEquals(outcome("young/r1of3"), "starts");
+  assertEquals(outcome("till/r1of3", { disk: "first" }), "starts");
+  assertEquals(outcome("till/r1of3", { dropLost: ["first"] }), "starts");
 });

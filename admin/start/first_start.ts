@@ -132,6 +132,8 @@ interface Start {
   readonly images: Images;
   readonly isNew: boolean;
   readonly warn: (text: string) => void;
+  /** Throws if these replicas, of which no other box has heard, must not found a group. */
+  readonly requireFirst?: (founders: readonly AgentId[]) => void;
 }
 
 /**
@@ -140,7 +142,7 @@ interface Start {
  */
 export async function beginReplicas(
   { grid, definitions }: Pick<RunnableGrid, "grid" | "definitions">,
-  { box, folder, images, isNew, warn }: Start,
+  { box, folder, images, isNew, warn, requireFirst }: Start,
   witnesses: Witnesses,
 ): Promise<Grid> {
   const here = replicasIn(grid, definitions).filter((replica) => replica.box === box);
@@ -165,6 +167,7 @@ export async function beginReplicas(
     warn(`agent ${id} is not new, but has lost its disk: other boxes have heard from it`);
   }
   const beginning = claiming.filter(({ id }) => !lost.has(id));
+  if (beginning.length > 0) requireFirst?.(beginning.map(({ id }) => id));
   markFounders(folder, { beginning, withData, now: Date.now() });
   const notNew = new Set([...lost, ...withData.map(({ id }) => id)]);
   return asLost(isNew ? asNew(grid, definitions, notNew) : grid, lost);

@@ -1,8 +1,8 @@
-// The form in which an export has --new. A supervisor repeats its command line for years, and must
-// not let a box begin empty after a later loss.
+// The form in which an export has --new. A supervisor repeats its command line for years, and a
+// box in a new container has no memory that would tell it of a later loss.
 
 /** How long after its export a box may begin empty. */
-export const newForMs = 24 * 3600 * 1000;
+const newForMs = 24 * 3600 * 1000;
 
 /** The deadline for an export that is made at `now`. */
 export const newDeadline = (now: number): string => new Date(now + newForMs).toISOString();

@@ -142,11 +142,17 @@ Deno.test("ovid box begins a group without --new only where no box has run", asy
   assertEquals([second.code, second.stdout], [0, '{"kind":"value","value":"1"}\n'], second.stderr);
 
   wipe();
-  const refused = await ovid([...args, "--new-if-empty"]);
-  assertEquals([refused.code, existsSync(workspace.file(".ovid"))], [1, false]);
-  assertStringIncludes(refused.stderr, "To begin empty, use --new once");
-  const anew = await ovid([...args, "--new"], { stdin: "SET a 2\n" });
+  const refusal = async (flag: string) => {
+    const { code, stderr } = await ovid([...args, flag]);
+    assertEquals([code, existsSync(workspace.file(".ovid"))], [1, false], stderr);
+    return `--drop-lost=${/To begin empty, add --drop-lost (\S+)/.exec(stderr)?.[1]}`;
+  };
+  const drop = await refusal("--new");
+  assertEquals(await refusal("--new-if-empty"), drop);
+  const anew = await ovid([...args, drop], { stdin: "SET a 2\n" });
   assertEquals([anew.code, anew.stdout], [0, '{"kind":"stored"}\n'], anew.stderr);
+  wipe();
+  await refusal(drop);
 });
 
 Deno.test("ovid box says of a replica with an empty disk what it waits for", async () => {

@@ -299,6 +299,36 @@ Deno.test("a box whose peers are down does not start without its volume", async 
   assertEquals((await shop.loss(a))[0], "careful");
 });
 
+for (const place of ["box", "boxes"]) {
+  Deno.test(`with ${place}, a --new that lingers accepts no loss, and an id accepts only its own`, async () => {
+    await using shop = new Shop((a, b) => ({
+      careful: { type: "./careful.ts", ...place === "box" ? { box: a } : { boxes: [a, b] } },
+    }));
+    const { a, b } = shop;
+    const refusedOn = async (box: string, volume: string, ...flags: string[]) => {
+      const data = `--data=${volume}-${box.split(":")[1]}`;
+      const { code, text } = await shop.attempt("box", shop.grid, box, data, "--new", ...flags);
+      assertMatch(`${code} ${text}`, /^1 .*lacks the data of .*careful/s);
+      return `--drop-lost=${/--drop-lost (\w+)/.exec(text)?.[1]}`;
+    };
+    await shop.startBoth("--new");
+    assertEquals(await shop.pay("careful", 5), 5);
+    await shop.untilPeerKnows("careful");
+    await shop.stopAll("SIGKILL");
+    const drop = await refusedOn(a, "second");
+    await shop.start(a, "second", "--new", drop);
+    // The other box returns only after a start without the id.
+    await shop.stop(a, "SIGTERM");
+    await shop.start(a, "second", "--new");
+    if (place === "box") await shop.start(b, "first", "--new");
+    else await shop.start(b, "second", "--new", await refusedOn(b, "second"));
+    await shop.whole();
+    assertEquals(await shop.pay("careful", 1), 1);
+    await shop.stopAll("SIGKILL");
+    await refusedOn(a, "third", drop);
+  });
+}
+
 const release = "272eb849";
 
 Deno.test("an upgrade from 0.5.0 reports no loss, unless a box has missed its volume", {

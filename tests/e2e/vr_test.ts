@@ -146,3 +146,23 @@ Deno.test("the client library, bundled, works from Node", async () => {
   );
   assertEquals([stdout, code], ["node false\n", 0], stderr);
 });
+
+Deno.test("ovid vr server begins empty after a loss only with the id of that loss", async () => {
+  await using servers = new Servers(1);
+  const ask = async (stdin: string) =>
+    (await ovid(["vr", "client", "-members", servers.members], { stdin })).stdout;
+  const dropAfterLoss = async (...flags: string[]) => {
+    await servers.kill(0);
+    Deno.removeSync(servers.workspace.file(".ovid"), { recursive: true });
+    const refused = servers.start(0, "--new", ...flags);
+    assertEquals((await refused.end()).code, 1, refused.stderr);
+    assertStringIncludes(refused.stderr, "are gone from");
+    return `--drop-lost=${/--drop-lost (\w+)/.exec(refused.stderr)?.[1]}`;
+  };
+  await servers.start(0, "--new").up();
+  assertEquals(await ask("SET a 1\n"), '{"result": "1"}\n');
+  const drop = await dropAfterLoss();
+  await servers.start(0, drop).up();
+  assertEquals(await ask("SET a 2\n"), '{"result": "2"}\n');
+  await dropAfterLoss(drop);
+});

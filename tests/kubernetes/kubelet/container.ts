@@ -23,7 +23,11 @@ function environmentOf(container: Container, { pod, sandbox, stored }: Container
     "metadata.name": pod.metadata?.name,
     "status.podIP": sandbox.address,
   };
-  const env: Record<string, string> = { PATH: `/app/vendor:${Deno.env.get("PATH")}` };
+  const env: Record<string, string> = {
+    PATH: `/app/vendor:${Deno.env.get("PATH")}`,
+    // The home is the host's, but a new container must remember no disk.
+    XDG_STATE_HOME: "/state",
+  };
   for (const { secretRef } of container.envFrom ?? []) {
     Object.assign(env, stored.get(`secret/${secretRef?.name}`));
   }

@@ -23,7 +23,10 @@ async function drawVictim(world: World): Promise<string> {
 async function assertRefused({ machines }: World, box: string): Promise<void> {
   const running = machines.spawnBox(box);
   const isUp = () => running.stderr.includes("up, seed");
-  await machines.until("it starts or not", () => isUp() || running.stderr.includes("--new once"));
+  await machines.until(
+    "it starts or not",
+    () => isUp() || running.stderr.includes("To begin empty"),
+  );
   assert(!isUp(), `${box} has started without its data:\n${running.stderr}`);
   assertEquals((await running.end()).code, 1, running.stderr);
   assertMatch(running.stderr, /lacks the data of/);
