@@ -1,6 +1,5 @@
 // Where the boxes of a grid keep their data.
 
-import { homedir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { unlessThrown } from "../core/error.ts";
 import type { BoxId } from "../core/id.ts";
@@ -98,7 +97,12 @@ export function settleFolder(gridFile: string): void {
 
 /** Ovid's folder for what belongs to the user, and to no project. */
 export function stateFolder(): string {
-  return join(Deno.env.get("XDG_STATE_HOME") || join(homedir(), ".local", "state"), "ovid");
+  return join(Deno.env.get("XDG_STATE_HOME") || join(homeFolder(), ".local", "state"), "ovid");
+}
+
+/** node:os reads HOME first too, but loads Node's library, which takes a fifth of a box's start. */
+function homeFolder(): string {
+  return Deno.env.get("HOME") || process.getBuiltinModule("node:os").homedir();
 }
 
 /** A box's address as a part of a file's name: without colons, which Windows and many archive tools do not accept. */

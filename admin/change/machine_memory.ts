@@ -2,14 +2,13 @@
 // box finds a loss even if it has no peer, or none that runs. The memory is a small file for each
 // box with data. It is in the user's state folder, which outlives a volume and a `git clean`.
 
-import { createHash } from "node:crypto";
-import { accessSync, constants } from "node:fs";
 import { dirname, join, resolve } from "@std/path";
 import { z } from "zod";
 import { exists, namesIn, textOf } from "../../box/if_there.ts";
 import type { DiskReport } from "../../box/journal/grid_record.ts";
 import { makeFolderDurably, replaceFile } from "../../box/journal/replace_file.ts";
 import { ownerOnly } from "../../box/owner_only.ts";
+import { wideHashOf } from "../../core/data/wide_hash.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { isConfigAgent } from "../../core/grid/change.ts";
 import { agentOfGroup, entryOfData } from "../../core/grid/parts.ts";
@@ -84,7 +83,7 @@ export class MachineMemory {
     if (store === undefined) return true;
     return unlessThrown(() => {
       makeFolderDurably(store, { mode: ownerOnly.folder });
-      accessSync(store, constants.W_OK);
+      Deno.removeSync(Deno.makeTempFileSync({ dir: store }));
       return false;
     }) ?? true;
   }
@@ -99,8 +98,7 @@ export class MachineMemory {
     const isFirst = this.#last === undefined;
     this.#last = news;
     const { box, address, grids: [grid], folder } = this.#own;
-    const name = createHash("sha256").update(`${box} ${address} ${grid ?? folder}`).digest("hex");
-    const file = join(store, `${name}.json`);
+    const file = join(store, `${wideHashOf([box, address, grid ?? folder])}.json`);
     unlessThrown(() => {
       if (entries.length === 0) return Deno.removeSync(file);
       makeFolderDurably(store, { mode: ownerOnly.folder });
