@@ -22,6 +22,8 @@ export interface NatsOptions {
    * cluster have commas between them, and are tried in turn.
    */
   readonly url: string;
+  /** A word that keeps its addresses apart from those of transports with another word, or with none. */
+  readonly namespace?: string | undefined;
 }
 
 /** How much one end may send before the other reads. */
@@ -55,9 +57,12 @@ export class NatsTransport implements Transport {
   /** The servers' URLs, in the order in which they are tried. */
   #servers: readonly string[];
   #hub: Promise<Hub> | undefined;
+  /** The subject of a listener is this and its address. */
+  readonly #prefix: string;
 
-  constructor({ url }: NatsOptions) {
+  constructor({ url, namespace }: NatsOptions) {
     this.#servers = natsServers(url);
+    this.#prefix = namespace === undefined ? "ovid." : `ovid.${namespace}.`;
   }
 
   async listen(address: string): Promise<Listener> {
@@ -65,8 +70,9 @@ export class NatsTransport implements Transport {
     try {
       const hub = await this.#connected();
       // A server cannot reserve a subject: two boxes that start at the same moment could both have it.
-      if (await hub.hasListener(subjectOf(exact))) throw new Deno.errors.AddrInUse();
-      return await listenAt(exact, () => this.#connected());
+      const subject = this.#prefix + exact;
+      if (await hub.hasListener(subject)) throw new Deno.errors.AddrInUse();
+      return await listenAt(exact, subject, () => this.#connected());
     } catch (error) {
       throw addressError("listen on", exact, error);
     }
@@ -77,7 +83,7 @@ export class NatsTransport implements Transport {
     try {
       signal.throwIfAborted();
       const hub = await unlessAborted(this.#connected(), signal);
-      stream = hub.open(address, subjectOf(address));
+      stream = hub.open(address, this.#prefix + address);
       await unlessAborted(stream.opened, signal);
       return stream;
     } catch (error) {
@@ -124,10 +130,6 @@ export class NatsTransport implements Transport {
       ? errors[0]
       : new AggregateError(errors, errors.map(messageOf).join("; "));
   }
-}
-
-function subjectOf(address: string): string {
-  return `ovid.${address}`;
 }
 
 /** The connection to the server, with the streams that use it. */
@@ -261,7 +263,11 @@ class Hub {
 }
 
 /** Resolves when the server knows of the listener, which resubscribes after each reconnect. */
-async function listenAt(address: string, connected: () => Promise<Hub>): Promise<Listener> {
+async function listenAt(
+  address: string,
+  subject: string,
+  connected: () => Promise<Hub>,
+): Promise<Listener> {
   const closed = Promise.withResolvers<void>();
   const queue = new QueueListener(address, closed.resolve);
   let unsubscribe = () => {};
@@ -280,7 +286,7 @@ async function listenAt(address: string, connected: () => Promise<Hub>): Promise
   async function subscribe(): Promise<void> {
     const hub = await connected();
     if (isClosed) return;
-    const { stop, ready } = hub.hear(subjectOf(address), (message) => offer(hub, message));
+    const { stop, ready } = hub.hear(subject, (message) => offer(hub, message));
     unsubscribe = stop;
     await ready;
     isSubscribed = true;

@@ -50,15 +50,19 @@ export async function openTransport(
 /**
  * How the boxes of this grid reach each other, if not by their addresses. Certificates are checked from end to end, not by
  * the server between them.
+ *
+ * @param portOffset A copy of the grid that runs with an offset gets subjects of its own, as it gets ports of its own.
  */
 export async function openLinks(
   grid: Grid,
   name: string,
   note?: (text: string) => void,
+  portOffset = 0,
 ): Promise<Transport | undefined> {
   if (grid.links === undefined) return undefined;
   const { NatsTransport } = await import("../../transport/nats.ts");
-  const nats = new NatsTransport({ url: grid.links.nats });
+  const namespace = portOffset === 0 ? undefined : `offset-${portOffset}`;
+  const nats = new NatsTransport({ url: grid.links.nats, namespace });
   const options = await tlsOptions(grid, name, note);
   if (options === undefined) return nats;
   const { tlsOver } = await import("../../transport/tls_over.ts");

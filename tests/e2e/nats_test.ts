@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { natsForTests } from "../rigs/nats_server.ts";
 import { eventually } from "../eventually.ts";
-import { onFreePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
+import { freePorts, onFreePorts, ovid, projectPath, Running, Workspace } from "./support.ts";
 
 const nats = await natsForTests();
 
@@ -28,5 +28,32 @@ Deno.test({
     await eventually("a client is linked to both boxes", traces, 60_000);
     await boxes.type("get a\n");
     await eventually("it sees mail", () => client.stdout.includes(" get "), 60_000);
+  },
+});
+
+Deno.test({
+  name: "ovid box: over NATS, a copy with --port-offset does not reach the real boxes",
+  ignore: nats === undefined,
+  async fn() {
+    using real = new Workspace();
+    using copy = new Workspace();
+    const [a, b] = freePorts(4).map((port) => `127.0.0.1:${port}`);
+    const agents = { one: { type: "gobby", boxes: [a, b] } };
+    const start = (workspace, box, ...flags) => {
+      const path = workspace.file("grid.json");
+      Deno.writeTextFileSync(path, JSON.stringify({ agents, links: { nats: nats?.url } }));
+      return new Running(["box", path, box, "--new", "--insecure", "--supervised", ...flags]);
+    };
+    await using realA = start(real, a);
+    await realA.up();
+    await using copyA = start(copy, a, "--port-offset=2");
+    await using copyB = start(copy, b, "--port-offset=2");
+    await Promise.all([copyA.up(), copyB.up()]);
+    const isLinked = async (workspace, ...flags) => {
+      const args = ["status", workspace.file("grid.json"), a, "--insecure", "--json", ...flags];
+      return /"up": ?true/.test((await ovid(args)).stdout);
+    };
+    await eventually("the copy links", () => isLinked(copy, "--port-offset=2"), 60_000);
+    assertEquals(await isLinked(real), false);
   },
 });
