@@ -2,6 +2,7 @@
 
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { AgentClient } from "../../client/agent_client.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { restoreHold } from "../../core/messages/inspection.ts";
@@ -12,6 +13,7 @@ import type { Reach } from "../backup/boxes.ts";
 import { reachOf } from "../backup/reach.ts";
 import { gridError, requireGridOptions } from "../error.ts";
 import { type CheckedGrid, checkGridFile } from "../load.ts";
+import { OperatorLink } from "../operator_link.ts";
 
 export const releaseMsDefault = 60_000;
 
@@ -60,7 +62,8 @@ export async function releaseGrid(
   const reach = await reachOf(checked, options);
   const released: string[] = [];
   const failures: string[] = [];
-  await Promise.all((await askRestored(reach, timeoutMs)).map(async ({ agent, boxes }) => {
+  const restored = await askRestored(reach, timeoutMs);
+  await Promise.all(restored.agents.map(async ({ agent, boxes }) => {
     await using client = new AgentClient({
       isCommand: true,
       agent,
@@ -78,24 +81,50 @@ export async function releaseGrid(
       );
   }));
   if (failures.length > 0) throw failure(failures);
+  // The boxes that are down learn of the release from these.
+  await Promise.all(restored.boxes.map((box) =>
+    tellReleased(reach, box, timeoutMs)
+      .catch((error) => failures.push(`box ${box}: ${messageOf(error)}`))
+  ));
+  if (failures.length > 0) throw failure(failures);
   return released.sort();
 }
 
-/** The agents that the last restore has held. Any box that knows of it can name them all. */
+/** Has a box record the release, so that it holds no agent that is added later. */
+async function tellReleased(
+  { transport, addresses }: Reach,
+  box: BoxId,
+  ms: number,
+): Promise<void> {
+  const address = addresses.get(box) ?? box;
+  await using link = new OperatorLink("release", { transport, address, hello: { releases: true } });
+  await link.hello(ms);
+  const { problem } = await link.call(
+    { type: "release" },
+    ms,
+    (answer) => answer.type === "released" ? fieldsOf(answer) : undefined,
+  );
+  if (problem !== undefined) throw new Error(String(problem));
+}
+
+/** The agents that the last restore has held, and the boxes that have answered and know of it. */
 async function askRestored(
   { transport, addresses }: Reach,
   timeoutMs: number,
-): Promise<NonNullable<BoxStatus["restoredAgents"]>> {
+): Promise<{ agents: NonNullable<BoxStatus["restoredAgents"]>; boxes: BoxId[] }> {
   for (const until = performance.now() + timeoutMs;;) {
     const answers = await Promise.all(
       Array.from(addresses, ([box, address]) => askStatus(transport, box, address)),
     );
-    const agents = answers.flatMap((each) =>
-      "status" in each ? each.status.restoredAgents ?? [] : []
-    );
+    const knowing = answers.filter((each) => "status" in each)
+      .filter(({ status }) => status.restoredAgents !== undefined);
+    const agents = knowing.flatMap(({ status }) => status.restoredAgents ?? []);
     const faults = answers.filter((each) => "fault" in each);
     if (agents.length > 0 || faults.length === 0) {
-      return [...new Map(agents.map((each) => [each.agent, each])).values()];
+      return {
+        agents: [...new Map(agents.map((each) => [each.agent, each])).values()],
+        boxes: knowing.map(({ box }) => box),
+      };
     }
     if (performance.now() >= until || faults.some(({ isRefused }) => isRefused)) {
       throw failure(faults.map(({ box, fault }) => `box ${box}: ${fault}`));

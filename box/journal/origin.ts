@@ -7,6 +7,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
+import { textIfThere } from "../if_there.ts";
 import {
   damaged,
   readWithSumFile,
@@ -15,8 +16,11 @@ import {
   writeWithSumFile,
 } from "./checked_file.ts";
 import { afterMarker, markerOf } from "./markers.ts";
+import { replaceFile } from "./replace_file.ts";
 
 const fileName = "restored";
+/** This file has the id of the hold that `ovid release` has ended. */
+const releasedFileName = "released";
 
 /**
  * Generates a unique name for a restore. The name includes the version marker, because all boxes,
@@ -78,6 +82,7 @@ export class Origin {
   /** The name of the restore, empty for none; undefined while the replicas of this box have no data. */
   #name: string | undefined;
   #hold: RestoreHold | undefined;
+  #isReleased: boolean;
 
   /** @param folder The journal's folder; undefined if the journal is in memory. */
   constructor(folder: string | undefined, hasReplicas: boolean) {
@@ -85,6 +90,8 @@ export class Origin {
     const name = folder && readRestored(folder);
     this.#name = name ?? (hasReplicas ? "" : undefined);
     this.#hold = holdIn(name);
+    this.#isReleased = folder !== undefined && this.#hold !== undefined &&
+      textIfThere(join(folder, releasedFileName)) === this.#hold.id;
   }
 
   /** Undefined if the data come from no restore that holds activities. */
@@ -92,26 +99,45 @@ export class Origin {
     return this.#hold;
   }
 
+  /** Whether the whole grid has been released from that hold. */
+  get isReleased(): boolean {
+    return this.#isReleased;
+  }
+
+  /** @throws {Error} if the disk fails. */
+  markReleased(): void {
+    if (this.#hold === undefined || this.#isReleased) return;
+    if (this.#folder !== undefined) {
+      replaceFile(join(this.#folder, releasedFileName), this.#hold.id);
+    }
+    this.#isReleased = true;
+  }
+
   /** The name of the restore that this box's data come from, for its hello to another box. */
-  get hello(): { readonly restored?: string } {
-    return this.#name === undefined ? {} : { restored: this.#name };
+  get hello(): { readonly restored?: string; readonly released?: true } {
+    if (this.#name === undefined) return {};
+    return { restored: this.#name, ...this.#isReleased && { released: true } };
   }
 
   /**
    * Returns whether a peer's data, by its hello, may come from the same restore as this box's. If
-   * this box's replicas have no data yet, it records the peer's restore as its own.
+   * this box's replicas have no data yet, it records the peer's restore as its own. It also
+   * learns of a release that it has missed.
    *
    * @throws {Error} if the disk fails.
    */
   meet(hello: Json | undefined): boolean {
-    const { restored } = fieldsOf(hello);
-    if (typeof restored !== "string" || restored === this.#name) return true;
-    if (this.#name !== undefined) return false;
-    // The replicas of this box will get their data from the others.
-    if (restored === "") return true;
-    this.#name = restored;
-    this.#hold = holdIn(restored);
-    if (this.#folder !== undefined) markRestored(this.#folder, restored);
+    const { restored, released } = fieldsOf(hello);
+    if (typeof restored !== "string") return true;
+    if (this.#name === undefined) {
+      // The replicas of this box will get their data from the others.
+      if (restored === "") return true;
+      this.#name = restored;
+      this.#hold = holdIn(restored);
+      if (this.#folder !== undefined) markRestored(this.#folder, restored);
+    }
+    if (restored !== this.#name) return false;
+    if (released === true) this.markReleased();
     return true;
   }
 }

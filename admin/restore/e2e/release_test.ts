@@ -26,17 +26,55 @@ const bill = defineAgent({
   onResult: { charge: (_, { ok }, ctx) => ctx.update({ isPaid: ok }) },
 });
 
+/** A grid of bills, each at its place, whose activities add their input to `charged`. */
+function load(folder, places, charged) {
+  const each = (make) =>
+    Object.fromEntries(Object.entries(places).map(([name, place]) => [name, make(place)]));
+  return loadGrid(folder.file("grid.json"), {
+    definitions: [bill],
+    content: { agents: each((place) => ({ type: "bill", ...place })) },
+    activities: each(() => ({ charge: (key) => (charged.add(key), null) })),
+  });
+}
+
+for (const where of ["box", "boxes"]) {
+  Deno.test(`an agent with ${where} that is added after a restore is held until the release`, async () => {
+    using folder = temporary();
+    const [box] = freePorts(1).map((port) => `127.0.0.1:${port}`);
+    const place = where === "box" ? { box } : { boxes: [box] };
+    const charged = new Set<string>();
+    const run = async (added, act) => {
+      const places = Object.fromEntries(added.map((name) => [name, place]));
+      const loaded = await load(folder, { bills: { box }, ...places }, charged);
+      await using _running = await startBox(loaded, box, { isNew: true });
+      const agent = added.at(-1) ?? "bills";
+      const operator = { name: "test" };
+      await using client = new AgentClient({ agent, boxes: [box], deadlineMs: 60_000, operator });
+      await client.ask({ type: "order", key: agent });
+      await act?.(loaded, client);
+      await eventually("the charge", () => charged.has(agent), 60_000);
+      return loaded;
+    };
+
+    const first = await run([]);
+    Deno.renameSync(gridFolder(first.path), folder.file("saved"));
+    await restoreGrid(first, folder.file("saved"));
+    await run(["early"], async (loaded, client) => {
+      const { work } = await client.inspect("ovid.entity", { key: "early" });
+      assertEquals([work.map(({ status }) => status), charged.has("early")], [["held"], false]);
+      assertEquals(await releaseGrid(loaded), ["bills", "early"]);
+    });
+    await run(["early", "late"]);
+  });
+}
+
 for (const where of ["box", "shard"]) {
   Deno.test(`restoreGrid() holds activities until releaseGrid(), with ${where}`, async () => {
     using folder = temporary();
     const boxes = freePorts(where === "box" ? 1 : 3).map((port) => `127.0.0.1:${port}`);
     const place = where === "box" ? { box: boxes[0] } : { boxes, shard: { by: "key", into: 2 } };
     const charged = new Set<string>();
-    const loaded = await loadGrid(folder.file("grid.json"), {
-      definitions: [bill],
-      content: { agents: { bills: { type: "bill", ...place } } },
-      activities: { bills: { charge: (key: string) => (charged.add(key), null) } },
-    });
+    const loaded = await load(folder, { bills: place }, charged);
     let running: RunningBox[] = [];
     const stop = () => Promise.all(running.splice(0).map(({ box }) => box.close()));
     const start = async (isNew = false) =>

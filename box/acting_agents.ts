@@ -1,0 +1,14 @@
+// Which entries of a grid start activities.
+
+import type { AgentEntry } from "../core/grid/grid.ts";
+import { roleOf, wholeType } from "../core/grid/parts.ts";
+import type { HostOptions } from "../core/host/host.ts";
+
+/** Of an agent with `boxes`, only the executors do. */
+export function startsActivities(
+  { type }: AgentEntry,
+  definitions: HostOptions["definitions"],
+): boolean {
+  return (roleOf(type) ?? "executor") === "executor" &&
+    Object.keys(definitions.get(wholeType(type))?.activities ?? {}).length > 0;
+}
