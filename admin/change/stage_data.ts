@@ -7,7 +7,7 @@ import { type GridVersion, type Progress, standingBy } from "../../core/grid/cha
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
-import { hasDisposableData, keepsData } from "../../core/contract/keeps_data.ts";
+import { needsData } from "../../core/contract/keeps_data.ts";
 import { formerOf } from "../../core/grid/parts.ts";
 import { forgetFounders, foundersOf, markFounders } from "../../box/journal/founders.ts";
 import { forgetHeard, readHeard } from "../../box/journal/heard.ts";
@@ -122,7 +122,7 @@ export async function hasOwnData(
   definitions: RunnableGrid["definitions"],
 ): Promise<boolean> {
   const definition = definitions.get(entry.type);
-  if (!keepsData(definition) || hasDisposableData(definition)) return false;
+  if (!needsData(definition)) return false;
   const image: DurableImage = await journal.read(entry.id);
   if (image.snapshot === undefined && image.records.length === 0) return false;
   return !definition?.replica || hasTakenPart(entry, definitions, new Map([[entry.id, image]]));

@@ -5,7 +5,7 @@ import { join } from "@std/path";
 import { gridFolder, realOf } from "../../admin/folders.ts";
 import { foldersIn } from "../../admin/offline/journals.ts";
 import { exists } from "../../box/if_there.ts";
-import { hasDisposableData, keepsData } from "../../core/contract/keeps_data.ts";
+import { needsData } from "../../core/contract/keeps_data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -43,9 +43,7 @@ export function followData(
   const names = namesByBox(volumes);
   const namesOf = (boxes: readonly BoxId[]) =>
     [...new Set(boxes.flatMap((box) => names.get(box) ?? []))].sort();
-  const keepers = [...grid.agents.values()].filter(({ type }) =>
-    keepsData(definitions.get(type)) && !hasDisposableData(definitions.get(type))
-  );
+  const keepers = [...grid.agents.values()].filter(({ type }) => needsData(definitions.get(type)));
   const wanted = namesOf(keepers.map(({ box }) => box));
   const { data, volumes: recorded } = past.record[system];
   const running = runningIn(system, past.text);

@@ -11,6 +11,10 @@ export function keepsData(definition: AgentDefinition | undefined): boolean {
 export const hasDisposableData = (definition: AgentDefinition | undefined): boolean =>
   definition?.type === "vr_client";
 
+/** Whether it would be a loss if an agent began empty. */
+export const needsData = (definition: AgentDefinition | undefined): boolean =>
+  keepsData(definition) && !hasDisposableData(definition);
+
 /** Any timer may be an alarm, and any question a durable one. A gateway, which relays, has neither. */
 export function mayStore(definition: AgentDefinition): boolean {
   const { timers = [], "~relay": relay } = definition;
