@@ -3,8 +3,16 @@
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { nameAgents } from "../change/lost_data.ts";
 
-/** A sentence for each loss that the box of one of these journals has recorded, and no operator has accepted. */
-export function describeLostDisks(journals: readonly string[]): string[] {
+/**
+ * A sentence for each loss that the box of one of these journals has recorded, and no operator has accepted.
+ *
+ * @param matters Selects the agents and parts to tell of. Default: all.
+ */
+export function describeLostDisks(
+  journals: readonly string[],
+  matters: (id: string) => boolean = () => true,
+): string[] {
   return journals.flatMap((journal) => readGridRecord(journal)?.disk?.loss ?? [])
-    .map(({ agents }) => `the data of ${nameAgents(agents)} were lost with a disk`);
+    .map(({ agents }) => agents.filter(matters)).filter((agents) => agents.length > 0)
+    .map((agents) => `the data of ${nameAgents(agents)} were lost with a disk`);
 }

@@ -11,6 +11,7 @@ import { dumpLines } from "../../admin/offline/dump/lines.ts";
 import { placesOf } from "../../admin/offline/dump/places.ts";
 import { gridFolder } from "../../admin/folders.ts";
 import { journalsIn } from "../../admin/offline/journals.ts";
+import { describeLostDisks } from "../../admin/offline/lost_disks.ts";
 import type { LoadedGrid } from "../../admin/load.ts";
 import { readBoxes } from "../../admin/offline/stored_boxes.ts";
 import { isFolder } from "../../box/if_there.ts";
@@ -117,7 +118,10 @@ async function dumpFolder(agent: DumpedAgent, folder: string, source: string): P
   const places = await Promise.try(placesOf, agent, boxes).catch((error) => {
     throw refuse(messageOf(error));
   });
-  let isComplete = true;
+  const isOwn = (part: string) => part === id || isPartOf(part, id);
+  const losses = describeLostDisks(boxes.map(({ journal }) => journal), isOwn);
+  for (const loss of losses) printError(`ovid: ${loss}`);
+  let isComplete = losses.length === 0;
   await streamLines(dumpLines(agent, places, {
     onProgress: printError,
     onMisfit: (text) => printError(`ovid: warning: ${printable(text)}`),

@@ -55,6 +55,8 @@ interface CheckedGrid extends Pick<RunnableGrid, "grid" | "definitions"> {
   readonly unchecked?: readonly string[];
   /** Counts what the code will do to each stored field. */
   readonly fields?: FieldCheck;
+  /** The boxes to read. Default: all. */
+  readonly only?: readonly BoxId[] | undefined;
 }
 
 /**
@@ -67,7 +69,8 @@ interface CheckedGrid extends Pick<RunnableGrid, "grid" | "definitions"> {
  */
 export async function checkData(
   folder: string,
-  { grid, definitions, unchecked = [], fields = new FieldCheck(grid, definitions) }: CheckedGrid,
+  { grid, definitions, unchecked = [], fields = new FieldCheck(grid, definitions), only }:
+    CheckedGrid,
   onProgress?: OnProgress,
 ): Promise<DataVerdict[]> {
   const found = await Array.fromAsync(Deno.readDir(folder), ({ name }) => name).catch((error) => {
@@ -78,7 +81,8 @@ export async function checkData(
   const verdicts: DataVerdict[] = [];
   const tell = sometimes(onProgress);
   let hasUnchecked = false;
-  for (const box of grid.boxes) {
+  const boxes = only ?? grid.boxes;
+  for (const box of boxes) {
     const name = folderNames(box).find((name) => found.includes(name));
     if (name === undefined) continue;
     const journal = join(folder, name, "journal");
@@ -129,7 +133,7 @@ export async function checkData(
     }
   }
   if (verdicts.length > 0 || hasUnchecked) return verdicts;
-  const names = grid.boxes.map((box) => folderNames(box)[0]).join(", ");
+  const names = boxes.map((box) => folderNames(box)[0]).join(", ");
   throw new UsageError(`Cannot check ${JSON.stringify(folder)}: it has no data of ${names}`);
 }
 

@@ -42,6 +42,43 @@ Deno.test("ovid check --data says which agents can read a copy of their data", a
   assertStringIncludes(nowhere.stderr, "it has no data of 127.0.0.1_");
 });
 
+Deno.test("ovid check --data fails without a folder that a restore needs, unless asked for a part", async () => {
+  using workspace = new Workspace().copy("tests", "rigs", "by_hand");
+  const [grid, cwd] = [workspace.file("g.json"), workspace.path];
+  const [a, b, c, later] = freePorts(4).map((port) => `127.0.0.1:${port}`);
+  const type = "./my_counter.ts";
+  const agents = { one: { type, box: b }, all: { type, boxes: [a, b, c] } };
+  await Deno.writeTextFile(grid, JSON.stringify(agents));
+  {
+    await using stack = new AsyncDisposableStack();
+    const start = (box) =>
+      stack.use(new Running(["box", grid, box, "--new", "--supervised"], { cwd }));
+    await Promise.all([a, b, c].map((box) => start(box).up()));
+    const add = ['{"type":"add","id":1,"amount":5}', "--timeout", "60000"];
+    for (const agent of ["all", "one"]) {
+      const { code, stderr } = await ovid(["send", grid, agent, ...add], { cwd });
+      assertEquals(code, 0, stderr);
+    }
+  }
+  const check = async (...flags) => {
+    const checked = await ovid(["check", grid, "--data", ".ovid/g", ...flags], { cwd });
+    return `${checked.code} ${checked.stdout}`;
+  };
+  const remove = (box) =>
+    Deno.remove(join(cwd, ".ovid", "g", box.replace(":", "_")), { recursive: true });
+  // Neither a minority of a group nor a box that has never run is missed.
+  await remove(c);
+  await Deno.writeTextFile(grid, JSON.stringify({ ...agents, more: { type, box: later } }));
+  assertMatch(await check(), /^0 /);
+  await Deno.writeTextFile(grid, JSON.stringify({ ...agents, one: { type, box: later } }));
+  assertMatch(await check(), /^3 .*data of one are not checked, since the grid file/s);
+  await Deno.writeTextFile(grid, JSON.stringify(agents));
+  await remove(b);
+  assertMatch(await check(), new RegExp(`^3 .*${b}: its folder is missing.* of all, one are`, "s"));
+  assertMatch(await check("--box", a), /^0 /);
+  assertMatch(await check("--box", `${a},${b}`), /^3 .*its folder is missing/s);
+});
+
 for (const more of [{ consensus: "vr" }, { consensus: "paxos", shard: { by: "id", into: 2 } }]) {
   Deno.test(`ovid check --data runs the code over the log of ${JSON.stringify(more)}`, async () => {
     using workspace = new Workspace().copy("tests", "rigs", "by_hand");

@@ -4,6 +4,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { backupGrid, loadGrid, restoreGrid, startBox } from "ovid/grid";
 import members from "../../../examples/embedded/members.ts";
+import { ovid, projectPath } from "../../../tests/e2e/support.ts";
 import { eventually } from "../../../tests/eventually.ts";
 import { freePorts } from "../../../tests/ports.ts";
 import { assertCode, temporary } from "../../../tests/rigs/embedded.ts";
@@ -42,6 +43,22 @@ Deno.test("a lost disk fails a backup, and a restore without its data needs from
     );
   }
   assertStringIncludes(await refusal(folder.file("backup")), "club were lost with a disk");
+  const type = projectPath("examples/embedded/members.ts");
+  const file = folder.file("dumped.json");
+  Deno.writeTextFileSync(file, JSON.stringify({ club: { type, box: a }, other: { type, box: b } }));
+  const dump = (agent: string) =>
+    ovid([
+      "dump",
+      file,
+      agent,
+      "--data",
+      folder.file("backup"),
+      "--plugins",
+      projectPath("examples"),
+    ]);
+  const [lost, whole] = [await dump("club"), await dump("other")];
+  assertEquals([lost.code, whole.code], [1, 0], lost.stderr + whole.stderr);
+  assertStringIncludes(lost.stderr, "club were lost with a disk");
   const copy = await load("copy.json");
   const { warnings } = await restoreGrid(copy, folder.file("backup"), { fromSurvivor: true });
   assertEquals(warnings, ["the data of club were lost with a disk"]);
