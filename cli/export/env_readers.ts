@@ -18,9 +18,9 @@ const afterName = (text: string) => text.slice(text.indexOf("=") + 1).trim();
 const readers: Readonly<Record<Supervisor, Reader>> = {
   compose: {
     program: "Compose",
-    advice: "put single quotes around a value with $, # or \\",
+    advice: "put single quotes around a value with $, # or \\, but none around one that ends in \\",
     agrees: ({ text }) =>
-      /^('[^']*'|"([^"$\\]|\\[nr])*"|(?!["'`])[^$#]*)( +#.*)?$/.test(afterName(text)),
+      /^('[^']*(?<!\\)'|"([^"$\\]|\\[nr])*"|(?!["'`])[^$#]*)( +#.*)?$/.test(afterName(text)),
   },
   kubernetes: {
     program: "kubectl",
@@ -48,7 +48,15 @@ export function requireSameEnv(system: Supervisor, gridFile: string): void {
   const refuse = (part: string, remedy: string) =>
     cannotExport(system, `${program} may misread ${part}${env.file}; ${remedy}`);
   if (env.isConverted) throw refuse("", "save it as UTF-8 with LF or CRLF");
-  const lines = env.assignments.filter((each) => !agrees(each)).map(({ line }) => line);
-  if (lines.length === 0) return;
-  throw refuse(`${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")} of `, advice);
+  const requireNone = (lines: readonly number[], remedy: string) => {
+    if (lines.length === 0) return;
+    throw refuse(`${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")} of `, remedy);
+  };
+  const linesOf = (isMisread: (assignment: Assignment) => boolean) =>
+    env.assignments.filter(isMisread).map(({ line }) => line);
+  requireNone(linesOf((each) => !agrees(each)), advice);
+  if (system !== "compose") return;
+  // Compose takes `NAME: value`, and gives a bare `NAME` the value that it has on the host.
+  requireNone(env.ignored, "write NAME=value, or begin a comment with #");
+  requireNone(linesOf(({ text }) => env.hasCrlf && text.includes("\n")), "save it with LF");
 }

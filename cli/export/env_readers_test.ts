@@ -24,3 +24,12 @@ Deno.test("requireSameEnv() refuses the lines that each supervisor reads differe
   ]);
   assertEquals(misread("A\0=\0a\0"), ["it", "it", "it"]);
 });
+
+Deno.test("requireSameEnv() refuses what Compose 5.5 was seen to read differently", () => {
+  for (const text of ["A: b", "HOME", "two words", "A='a\\'", "A='a\r\nb'", 'A="a\r\nb"']) {
+    assertEquals(misread(text)[0], "line 1", text);
+  }
+  for (const text of ["A='a\nb'", "A=a\\", "A='a\\b'\r\nB=b"]) {
+    assertEquals(misread(text)[0], undefined, text);
+  }
+});

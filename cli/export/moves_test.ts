@@ -97,6 +97,19 @@ Deno.test("ovid export keeps the names of an export that has recorded none", asy
   assertEquals(await run("kubernetes", 1, "--name=shop"), "data-shop-0");
 });
 
+Deno.test("ovid export compose takes the name that COMPOSE_PROJECT_NAME would force, or refuses", async () => {
+  using project = checkouts();
+  const run = (folder: string, ...flags: string[]) =>
+    project.run("compose", folder, 1, ...flags).then((text) => volumeOf("compose", text));
+  project.write("shop/.env", "COMPOSE_PROJECT_NAME=live\n");
+  assertEquals(await run("shop"), "live_box-1");
+  await assertRejects(() => run("shop", "--name=other"), UsageError, "the volumes of live");
+  project.clone("shop", "copy");
+  assertEquals(await run("copy"), "live_box-1");
+  project.write("copy/.env", "COMPOSE_PROJECT_NAME=other\n");
+  await assertRejects(() => run("copy"), UsageError, "the volumes of other");
+});
+
 Deno.test("ovid export systemd follows the data to another folder only once they are there", async () => {
   using project = checkouts();
   const unit = await project.run("systemd", "shop", 1);

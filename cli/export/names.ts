@@ -3,6 +3,8 @@
 
 import { basename, dirname, resolve } from "@std/path";
 import { realOf } from "../../admin/folders.ts";
+import { textOf } from "../../box/if_there.ts";
+import { parseEnv } from "../grid/env_syntax.ts";
 import { badValue, type Call, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { deploymentName } from "./deployment.ts";
@@ -11,11 +13,33 @@ import { nameForms, nameIn, recordFile, type Supervisor } from "./volumes.ts";
 
 /**
  * The name that `--name` gives, or else that of the earlier exports. Only a first export takes it
- * from a folder.
+ * from a folder, or from the `.env` of Compose.
  *
- * @throws {UsageError} if the earlier exports leave it open.
+ * @throws {UsageError} if the earlier exports leave it open, or if Compose would use another.
  */
 export function chooseName(system: Supervisor, gridFile: string, call: Call, past: Past): string {
+  const envFile = resolve(dirname(call.value("out") ?? "."), ".env");
+  // Compose prefers this variable to the name in its file.
+  const preferred = system !== "compose" ? undefined : parseEnv(
+    (textOf(envFile) ?? "").replaceAll("\r\n", "\n"),
+  ).assignments.findLast(({ name }) => name === projectVariable)?.value || undefined;
+  const name = findName(system, gridFile, call, past, preferred);
+  if (name === (preferred ?? name)) return name;
+  throw new UsageError(
+    `Cannot name the Compose project ${name}: ${projectVariable} in ${envFile} would give it the volumes of ${preferred}. ` +
+      `Delete that line, or give --name ${preferred} if ${listCommands.compose} shows that name`,
+  );
+}
+
+const projectVariable = "COMPOSE_PROJECT_NAME";
+
+function findName(
+  system: Supervisor,
+  gridFile: string,
+  call: Call,
+  past: Past,
+  preferred: string | undefined,
+): string {
   const given = call.value("name");
   if (given !== undefined) {
     if (nameForms[system].pattern.test(given)) return given;
@@ -24,7 +48,7 @@ export function chooseName(system: Supervisor, gridFile: string, call: Call, pas
   const { name: recorded, volumes } = past.record[system];
   const file = recordFile(gridFile);
   const hasFrom = call.value("from") !== undefined;
-  const derived = system === "compose" ? projectNameOf(call.value("out")) : undefined;
+  const derived = system === "compose" ? preferred ?? projectNameOf(call.value("out")) : undefined;
   const written = nameIn(system, past.text);
   // A compose file without a name runs under that of its folder. That of --from may be a copy.
   const running = written ?? (past.text === "" || hasFrom ? undefined : derived);
@@ -42,7 +66,7 @@ export function chooseName(system: Supervisor, gridFile: string, call: Call, pas
     throw refuse(`${file} lacks it, and the earlier export may have been made in another folder`);
   }
   const name = derived ?? deploymentName(gridFile);
-  if (system === "compose" && (volumes.size > 0 || past.text !== "")) {
+  if (system === "compose" && preferred === undefined && (volumes.size > 0 || past.text !== "")) {
     printError(
       `ovid: the Compose project is named ${name} from now on, after this folder; if docker compose ls shows another name, export again with --name`,
     );

@@ -14,6 +14,8 @@ export interface EnvFile extends ParsedEnv {
   readonly file: string;
   /** Whether the file is not UTF-8 with LF or CRLF line ends, which other programs need. */
   readonly isConverted: boolean;
+  /** Whether some line ends in CRLF, which Ovid reads as LF even inside a value. */
+  readonly hasCrlf: boolean;
 }
 
 /**
@@ -52,13 +54,15 @@ export function readEnvFile(gridFile: string): EnvFile | undefined {
     const text = decodeSavedText(bytes, file, {
       onGuess: (why) => guesses.push(describeFileError(why)),
     });
-    const { assignments, problems } = parseEnv(text);
-    const isConverted = text !== decodeUtf8(bytes)?.replaceAll(/^\ufeff|\r(?=\n)/g, "");
-    return { file, assignments, problems: [...guesses, ...problems], isConverted };
+    const parsed = parseEnv(text);
+    const raw = decodeUtf8(bytes);
+    const hasCrlf = raw?.includes("\r\n") === true;
+    const isConverted = text !== raw?.replaceAll(/^\ufeff|\r(?=\n)/g, "");
+    return { ...parsed, file, problems: [...guesses, ...parsed.problems], isConverted, hasCrlf };
   } catch (error) {
     // A wrong path of the grid gets its own error.
     if (file === undefined) return undefined;
     const problems = [`cannot read it: ${describeFileError(error)}`];
-    return { file, assignments: [], problems, isConverted: false };
+    return { file, assignments: [], ignored: [], problems, isConverted: false, hasCrlf: false };
   }
 }

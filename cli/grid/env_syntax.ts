@@ -14,6 +14,8 @@ export interface Assignment {
 
 export interface ParsedEnv {
   readonly assignments: readonly Assignment[];
+  /** The numbers of the lines that are neither an assignment nor a comment. */
+  readonly ignored: readonly number[];
   readonly problems: readonly string[];
 }
 
@@ -27,6 +29,7 @@ const statement = String.raw`${head}(?<written>${quoted}|[^#\n]*)(?<comment>#[^\
 export function parseEnv(source: string): ParsedEnv {
   const assignments: Assignment[] = [];
   const problems: string[] = [];
+  const ignored: number[] = [];
   let next = 1;
   for (const { 0: whole, groups = {} } of `${source}\n`.matchAll(new RegExp(statement, "gy"))) {
     const { name, written = "", comment } = groups;
@@ -36,6 +39,7 @@ export function parseEnv(source: string): ParsedEnv {
     if (text === "" || text.startsWith("#")) continue;
     if (name === undefined || written.includes("\0")) {
       problems.push(`line ${line} is ignored, because it is not NAME=value`);
+      ignored.push(line);
       continue;
     }
     const [, quote, inner = written.trim()] = /^(["'`])(.*)\1$/s.exec(written.trim()) ?? [];
@@ -47,5 +51,5 @@ export function parseEnv(source: string): ParsedEnv {
     const value = quote === '"' ? inner.replaceAll("\\n", "\n").replaceAll("\\r", "\r") : inner;
     assignments.push({ name, value, line, text });
   }
-  return { assignments, problems };
+  return { assignments, ignored, problems };
 }
