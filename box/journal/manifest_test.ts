@@ -103,6 +103,20 @@ Deno.test("enrol() refuses an agent that got another name, until its old data ar
     await renamed();
   }));
 
+Deno.test("enrol() lets an agent leave beside a blank one, unless that has taken its type", async () => {
+  for (const type of ["till", "counter"]) {
+    await withFolder(async (folder) => {
+      const images = await write(folder, a);
+      const definitions = new Map([...asked("till").definitions, ...asked(type).definitions]);
+      const grid = makeGrid({ a: { type: "till" }, b: { type } });
+      await enrol(folder, { grid, box: boxA, definitions, images });
+      const alone = () => enrol(folder, { ...asked("till", 1, ["b"]), images });
+      if (type === "till") await alone();
+      else await assertRejects(alone, Error, 'Call the agent "a" again');
+    });
+  }
+});
+
 Deno.test("enrol() takes no agent for a renamed one if the box has run without the old one", () =>
   withFolder(async (folder) => {
     const images = await write(folder, a);
