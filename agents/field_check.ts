@@ -133,7 +133,7 @@ function findingsOf(
   }
 }
 
-function loadStates(entry: AgentEntry, definitions: Definitions, data: StoredData): States {
+export function loadStates(entry: AgentEntry, definitions: Definitions, data: StoredData): States {
   const own = definitions.get(entry.type);
   const agent = definitions.get(wholeType(entry.type));
   assert(own !== undefined && agent !== undefined, "an agent and its parts have definitions");

@@ -5,16 +5,12 @@ import { type AgentEntry, byPresentNames } from "../../core/grid/grid.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
 import { type Meaning, meaningOf } from "../../core/meaning/meaning.ts";
+import { ownerOf } from "../../core/meaning/owner_of.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { quote } from "../../core/text/wording.ts";
 import { readManifest } from "../../box/journal/manifest.ts";
 import type { Writer } from "../../box/journal/manifest_file.ts";
-import {
-  agentNameOf,
-  findMisreading,
-  ownerOf,
-  storedVersionOf,
-} from "../../box/journal/meanings.ts";
+import { agentNameOf, findMisreading, storedVersionOf } from "../../box/journal/meanings.ts";
 import type { StoredBox } from "../change/stored_version.ts";
 import type { LoadedGrid } from "../load.ts";
 
@@ -57,7 +53,7 @@ export async function requireSameMeaning(
     if (agent === undefined || image === undefined || source === undefined) continue;
     const name = agentNameOf(entry);
     const written = { ...source, image: () => Promise.resolve(image) };
-    const why = await findMisreading(entry, definitions, written);
+    const why = await findMisreading(entry, { grid, definitions }, written);
     if (why !== undefined) throw options.refuse(`agent ${quote(name)} would misread it: ${why}`);
     const { meanings } = source.writer;
     if (meanings?.length) inherited.set(entry.id, { meanings });

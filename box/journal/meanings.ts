@@ -1,31 +1,33 @@
 // Keeps code away from data that it would misread (core/meaning/misreading.ts). The manifest has what the data of each
 // agent were written under, so that travels with every backup and every copy of the folder.
 
-import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { OvidError } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../../core/grid/grid.ts";
-import { entryOfData, groupOf, roleOf, wholeType } from "../../core/grid/parts.ts";
+import { entryOfData, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
-import { meaningOf, type Meanings, withMeaning } from "../../core/meaning/meaning.ts";
-import { suspicionsOf } from "../../core/meaning/misreading.ts";
+import { type Meaning, meaningOf, withMeaning } from "../../core/meaning/meaning.ts";
+import {
+  type Suspicion,
+  suspicionsOf,
+  suspicionsOfFormat7,
+} from "../../core/meaning/misreading.ts";
+import { ownerOf } from "../../core/meaning/owner_of.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { realFiles } from "./files.ts";
 import { readGridRecord } from "./grid_record.ts";
-import { amendManifest, type ManifestOptions, readManifest } from "./manifest.ts";
+import {
+  amendManifest,
+  type Manifest,
+  type ManifestOptions,
+  readManifest,
+  requireOwn,
+  writeManifest,
+} from "./manifest.ts";
 import type { Writer } from "./manifest_file.ts";
 import { readData } from "./recovery.ts";
 
 type Code = Omit<ManifestOptions, "images">;
 type Definitions = Code["definitions"];
-
-/** The definition whose states and pending work an agent or a part stores; undefined if it stores none. */
-export function ownerOf(
-  { type }: AgentEntry,
-  definitions: Definitions,
-): AgentDefinition | undefined {
-  const stores = [undefined, "replica", "former"].includes(roleOf(type));
-  return stores && definitions.has(type) ? definitions.get(wholeType(type)) : undefined;
-}
 
 /** The name that the grid file has for the agent of these data. */
 export const agentNameOf = ({ id, type }: AgentEntry): string =>
@@ -41,29 +43,34 @@ export interface Written {
 /** Why the code of an agent would misread its data, and what to do; undefined if it reads them right. */
 export async function findMisreading(
   entry: AgentEntry,
-  definitions: Definitions,
+  reader: Pick<Code, "grid" | "definitions">,
   written: Written,
 ): Promise<string | undefined> {
-  const agent = ownerOf(entry, definitions);
+  const agent = ownerOf(entry, reader.definitions);
   if (agent === undefined || written.writer === undefined) return undefined;
-  const stored = written.writer.meanings ?? await keyOfFormat7(entry, definitions, written);
-  const suspicions = suspicionsOf(stored, meaningOf(agent));
+  const { meanings } = written.writer;
+  const suspicions = meanings === undefined
+    ? await suspicionsWithoutMeanings(entry, meaningOf(agent), reader.definitions, written)
+    : suspicionsOf(meanings, meaningOf(agent));
   const image = suspicions.length === 0 ? undefined : await written.image();
   if (image === undefined) return undefined;
-  const { confirmed } = await import("../../agents/misreading.ts");
-  return confirmed(suspicions, entry, definitions, image)?.text;
+  const { confirmedInImage } = await import("../../agents/misreading.ts");
+  return confirmedInImage(suspicions, entry, reader, image);
 }
 
-/** 0.6.0 has stored only `keyedBy`, in the grid record. This is empty unless that has changed. */
-async function keyOfFormat7(
+/** 0.6.0 has stored `keyedBy` in the grid record. */
+async function suspicionsWithoutMeanings(
   entry: AgentEntry,
+  code: Meaning,
   definitions: Definitions,
   written: Written,
-): Promise<Meanings> {
+): Promise<Suspicion[]> {
+  if (withMeaning(undefined, code) === undefined) return [];
+  // A replica whose data cannot be read reports that by itself.
+  const version = await storedVersionOf(entry, definitions, written).catch(() => undefined);
+  if (version === undefined) return [];
   const keyedBy = readGridRecord(written.folder)?.keyedBy?.[agentNameOf(entry)];
-  if (typeof keyedBy !== "string" || keyedBy === ownerOf(entry, definitions)?.keyedBy) return [];
-  const version = await storedVersionOf(entry, definitions, written);
-  return version === undefined ? [] : [{ version, keyedBy }];
+  return suspicionsOfFormat7({ version, ...typeof keyedBy === "string" && { keyedBy } }, code);
 }
 
 /** The version of the agent's code that last ran on these data. */
@@ -89,15 +96,16 @@ export async function storedVersionOf(
 export async function requireReadable(
   folder: string,
   code: Code & Partial<ManifestOptions>,
+  manifest?: Manifest,
 ): Promise<void> {
-  const { grid, box, definitions } = code;
-  const manifest = await readManifest(folder, grid, box);
+  const { grid, box } = code;
+  manifest ??= await readManifest(folder, grid, box);
   using open = new DisposableStack();
   let { images } = code;
   for (const entry of agentsOf(grid, box)) {
     const image = async () =>
       (images ??= byPresentNames(await readData(realFiles, folder, open), grid, box)).get(entry.id);
-    const why = await findMisreading(entry, definitions, {
+    const why = await findMisreading(entry, code, {
       folder,
       writer: manifest[entry.id],
       image,
@@ -115,6 +123,7 @@ export function recordMeanings(
   folder: string,
   code: Code,
   failed: readonly AgentId[] = [],
+  manifest?: Manifest,
 ): Promise<void> {
   return amendManifest(folder, code, (entry, writer) => {
     const agent = failed.includes(entry.id) ? undefined : ownerOf(entry, code.definitions);
@@ -122,5 +131,25 @@ export function recordMeanings(
     if (agent !== undefined && roleOf(entry.type) === "former") return { meanings: [] };
     const meanings = agent && withMeaning(writer?.meanings, meaningOf(agent));
     return meanings && { meanings };
-  });
+  }, manifest);
+}
+
+/**
+ * Checks the code of a starting box against its folder. Returns a function that records this code, to be called once the
+ * agents have read their data. If new code that rejects the data had recorded its version, the earlier code could not
+ * start again.
+ *
+ * @throws what {@linkcode requireOwn} and {@linkcode requireReadable} throw.
+ */
+export async function prepareEnrolment(
+  folder: string,
+  options: ManifestOptions,
+): Promise<(failed: readonly AgentId[]) => Promise<void>> {
+  const before = await readManifest(folder, options.grid, options.box);
+  const enrolled = await requireOwn(folder, options, before);
+  await requireReadable(folder, options, before);
+  return (failed) => {
+    if (failed.length === 0) writeManifest(folder, enrolled, options.grid);
+    return recordMeanings(folder, options, failed, failed.length === 0 ? enrolled : before);
+  };
 }

@@ -5,7 +5,9 @@ import { dataFolder } from "../../admin/folders.ts";
 import { loadGrid } from "../../admin/load.ts";
 import { startBox } from "../../admin/start/start.ts";
 import { AgentClient } from "../../client/agent_client.ts";
+import type { AnyMessage } from "../../core/contract/agent.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
+import { defineWorkflow } from "../../core/workflow/define.ts";
 import { freePorts } from "../../tests/ports.ts";
 import { temporary } from "../../tests/rigs/embedded.ts";
 import { readGridRecord, writeGridRecord } from "./grid_record.ts";
@@ -50,7 +52,10 @@ class Site {
     const home = this.place === "box" ? { box } : { boxes: [box] };
     const shard = this.place === "shard" ? { shard: { by: "user", into: 2 } } : {};
     const content = { agents: { it: { type: "wallet", ...home, ...shard } } };
-    const grid = await loadGrid(this.#path, { definitions: [codeOf(code)], content });
+    const grid = await loadGrid(this.#path, {
+      definitions: [code.workflow ?? codeOf(code)],
+      content,
+    });
     const activities = { it: { pay: () => Promise.reject(new Error("the bank is closed")) } };
     const options = { activities, isNew: this.#isNew, join: false, useSecret: false };
     this.#isNew = false;
@@ -59,15 +64,27 @@ class Site {
 
   /** Starts the box, adds a point, and returns the sum. */
   async add(code = {}, pays = false): Promise<unknown> {
+    return (await this.ask(code, { type: "add", user: "ann", team: "red", pays })).sum;
+  }
+
+  async ask(code: object, message: AnyMessage): Promise<AnyMessage> {
     await using _running = await this.start(code);
     await using client = new AgentClient({ agent: "it", boxes: [this.#box] });
-    return (await client.ask({ type: "add", user: "ann", team: "red", pays })).sum;
+    return await client.ask(message);
   }
 
   async assertRefused(code: object, why: string): Promise<void> {
     const before = readWriters(this.journal);
     await assertRejects(() => this.start(code).then((running) => running.stop()), Error, why);
     assertEquals(readWriters(this.journal), before);
+  }
+
+  /** Makes the manifest one of Ovid 0.6.0. */
+  forgetMeanings(): void {
+    const writers = Object.entries(readWriters(this.journal))
+      .map(([id, { meanings: _, ...writer }]) => [id, writer]);
+    const text = encodeManifest(Object.fromEntries(writers));
+    Deno.writeTextFileSync(join(this.journal, fileName), text);
   }
 
   [Symbol.dispose](): void {
@@ -91,17 +108,53 @@ for (const place of ["box", "boxes"]) {
   Deno.test(`a start refuses another keyedBy for the data of 0.6.0: ${place}`, async () => {
     using site = new Site(place);
     await site.add();
-    const writers = Object.entries(readWriters(site.journal))
-      .map(([id, { meanings: _, ...writer }]) => [id, writer]);
-    Deno.writeTextFileSync(
-      join(site.journal, fileName),
-      encodeManifest(Object.fromEntries(writers)),
-    );
+    site.forgetMeanings();
     writeGridRecord(site.journal, { ...readGridRecord(site.journal), keyedBy: { it: "user" } });
     await site.assertRefused({ keyedBy: "team" }, 'from "user" to "team"');
     assertEquals(await site.add({ keyedBy: "team", version: 2 }), 1);
   });
 }
+
+for (const place of ["box", "boxes"]) {
+  Deno.test(`a start refuses a rename and a repeated upgrade for the data of 0.6.0: ${place}`, async () => {
+    using site = new Site(place);
+    const upgrade = (old) => ({ points: old.points * 100 });
+    await site.add();
+    assertEquals(await site.add({ version: 2, upgrade }), 101);
+    site.forgetMeanings();
+    await site.assertRefused({ version: 2, upgrade, field: "score" }, 'have the field "points"');
+    await site.assertRefused({ version: 3, upgrade }, "Start once with the code of version 2");
+    assertEquals(await site.add({ version: 2, upgrade }), 102);
+  });
+
+  Deno.test(`a start refuses a renamed input of a workflow while a run is open: ${place}`, async () => {
+    using site = new Site(place);
+    const taking = (field: string) => ({
+      workflow: defineWorkflow({
+        type: "wallet",
+        input: z.object({ [field]: int }),
+        output: z.int(),
+        activities: { pay: { input: z.null(), output: z.null() } },
+        signals: { go: z.object({}) },
+        *run(flow, input) {
+          if (input[field] > 1) yield* flow.signal("go");
+          return input[field];
+        },
+      }),
+    });
+    await site.ask(taking("draft"), { type: "start", key: "a", input: { draft: 1 }, wait: true });
+    await site.ask(taking("cents"), { type: "start", key: "b", input: { cents: 5 }, wait: false });
+    await site.assertRefused(taking("amount"), 'pending run has the field "cents"');
+  });
+}
+
+Deno.test("a start accepts the first upgrade of the data of 0.6.0", async () => {
+  using site = new Site("boxes");
+  await site.add({ version: 2 });
+  site.forgetMeanings();
+  const upgrade = (old) => ({ points: old.points * 100 });
+  assertEquals(await site.add({ version: 3, upgrade }), 101);
+});
 
 Deno.test("a reload refuses an upgrade that an earlier reload has run", async () => {
   using site = new Site("box");
@@ -127,5 +180,6 @@ Deno.test("a start refuses the next upgrade while an entity still needs the last
   const next = { version: 3, upgrade: (old) => ({ points: old.points * 10 }) };
   await site.assertRefused(next, "still need the upgrade() of version 2");
   const both = (old, from) => ({ points: old.points * (from < 2 ? 1000 : 10) });
+  await site.assertRefused({ version: 2 }, "still need the upgrade() of version 2");
   assertEquals(await site.add({ version: 3, upgrade: both }), 1001);
 });

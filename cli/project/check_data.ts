@@ -115,7 +115,7 @@ export async function checkData(
             writer: manifest[entry.id],
             image: () => Promise.resolve(image),
           };
-          const misreading = await findMisreading(entry, definitions, written);
+          const misreading = await findMisreading(entry, { grid, definitions }, written);
           if (misreading !== undefined) {
             const own = `Cannot run this code of agent "${agentNameOf(entry)}": ${misreading}`;
             verdict = { ...verdict, fault: [own, verdict.fault].filter(Boolean).join(". ") };

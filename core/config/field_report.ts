@@ -39,12 +39,14 @@ function adviceFor(
   option: string,
 ): string {
   const convert = "Convert it in upgrade(), under a higher version than the data have";
-  const accept = `or pass ${option} ${shellWord(`${agent}:${path}`)}`;
+  const accept = `If the fields are unrelated, drop this one there, and pass ${option} ${
+    shellWord(`${agent}:${path}`)
+  }`;
   if (kind === "misfit") {
     return `it ${detail ?? "has a wrong type"}. ${convert}, or let the schema accept it`;
   }
   if (kind === "reset") {
     return `upgrade() omits this field. ${omissionAdvice}`;
   }
-  return `this looks like a rename to ${renamedTo.join(" or ")}. ${convert}, ${accept}`;
+  return `this looks like a rename to ${renamedTo.join(" or ")}. ${convert}. ${accept}`;
 }

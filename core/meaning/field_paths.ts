@@ -7,12 +7,13 @@ import { parsePath } from "../schema/state/paths.ts";
 /** The kind of each field, by a path such as `lines[].units`. */
 export type FieldPaths = { readonly [path: string]: Kind };
 
-type Kind = "simple" | "collection" | "other";
+/** `simple` is any other primitive, or a union of several. */
+type Kind = "string" | "number" | "boolean" | "simple" | "collection" | "other";
 
 /** Getters may make new schemas without end. A schema that needs more visits counts as one without fields. */
 const walkMax = { depth: 8, visits: 20_000 } as const;
 
-const simpleKinds = ["string", "number", "boolean", "bigint", "literal"];
+const isSimple = (kind: Kind | undefined): boolean => kind !== "collection" && kind !== "other";
 
 /** @param side Whether the stored values are what the schema takes, or what it gives. */
 export function fieldPathsOf(root: unknown, side: "input" | "output"): FieldPaths {
@@ -47,7 +48,8 @@ export function fieldPathsOf(root: unknown, side: "input" | "output"): FieldPath
       case "intersection":
       case "wrapper": {
         const [first = "other", ...rest] = partsOf(node).map(same);
-        return rest.every((kind) => kind === first) ? first : "other";
+        if (rest.every((kind) => kind === first)) return first;
+        return [first, ...rest].every(isSimple) ? "simple" : "other";
       }
       case "lazy":
         return same(resolved(node.resolve));
@@ -57,8 +59,15 @@ export function fieldPathsOf(root: unknown, side: "input" | "output"): FieldPath
       case "transform":
         // An update names the fields of the input, also if a function gets the whole state.
         return side === "input" || path === "" ? same(node.input) : "other";
+      case "string":
+      case "number":
+      case "boolean":
+        return node.kind;
+      case "bigint":
+      case "literal":
+        return "simple";
       default:
-        return simpleKinds.includes(node.kind) ? "simple" : "other";
+        return "other";
     }
   };
   visit(root, "", 0, []);
@@ -73,14 +82,31 @@ export interface Rename {
 const nameOf = (path: string): string => String(parsePath(path).at(-1));
 const parentOf = (path: string): string => path.slice(0, -nameOf(path).length);
 
-/** Each field that has gone while another has come: in the same object, or with the same name in another one. */
-export function renamesBetween(before: FieldPaths = {}, after: FieldPaths = {}): Rename[] {
+/** Whether no value has both kinds. */
+function areDisjoint(one: Kind = "other", other: Kind = "other"): boolean {
+  if (one === other || one === "other" || other === "other") return false;
+  return ![one, other].includes("simple") || [one, other].includes("collection");
+}
+
+/**
+ * Each field that has gone while another has come: in the same object, or with the same name in another one.
+ *
+ * @param types With `same`, the new field must be able to hold the old value as it is.
+ */
+export function renamesBetween(
+  before: FieldPaths = {},
+  after: FieldPaths = {},
+  types: "same" | "any" = "any",
+): Rename[] {
   const added = Object.keys(after).filter((path) => !Object.hasOwn(before, path));
   const gone = Object.keys(before).filter((path) => !Object.hasOwn(after, path));
+  const mayHold = (from: string, to: string): boolean =>
+    types === "same"
+      ? !areDisjoint(before[from], after[to])
+      : before[from] !== "collection" || !isSimple(after[to]);
   return gone.sort((a, b) => a.length - b.length).flatMap((from) => {
     const to = added.find((to) =>
-      !(before[from] === "collection" && after[to] === "simple") &&
-      (parentOf(from) === parentOf(to) || nameOf(from) === nameOf(to))
+      mayHold(from, to) && (parentOf(from) === parentOf(to) || nameOf(from) === nameOf(to))
     );
     return to === undefined ? [] : [{ from, to }];
   });

@@ -11,8 +11,8 @@ function isRefused(...codes: [number, string?][]): boolean {
     { version, keyedBy: "key", ...source && { upgrade: upgradeSourceOf(source) } }
   ));
   const stored = meanings.slice(0, -1).reduce(withMeaning, undefined);
-  const contents = { hasState: true, hasPending: () => false };
-  return suspicionsOf(stored, meanings.at(-1)).some((each) => each.affects(contents));
+  const contents = { hasState: true, hasOlder: () => false, isIdempotent: () => false };
+  return suspicionsOf(stored, meanings.at(-1)).some((each) => each(contents) !== undefined);
 }
 
 const toCents = "(old) => ({ ...old, price: old.price * 1000 })";

@@ -2,13 +2,14 @@
 // compared with the code, as on a real box. A deploy must be refused and change nothing, or else keep every balance.
 
 import { assert, assertEquals } from "@std/assert";
-import { confirmed } from "../../agents/misreading.ts";
+import { readOnlyStorage } from "../../agents/field_check.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
-import { ownerOf } from "../../box/journal/meanings.ts";
+import { confirmed } from "../../agents/stored_contents.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { agentsOf, byPresentNames } from "../../core/grid/grid.ts";
 import { meaningOf, type Meanings, withMeaning } from "../../core/meaning/meaning.ts";
-import { suspicionsOf } from "../../core/meaning/misreading.ts";
+import { suspicionsOf, suspicionsOfFormat7 } from "../../core/meaning/misreading.ts";
+import { ownerOf } from "../../core/meaning/owner_of.ts";
 import { seededRandom } from "../../core/random.ts";
 import { boxes, ChangingCode } from "../rigs/changing_code.ts";
 import { Dice } from "../rigs/schemas/shapes.ts";
@@ -25,6 +26,8 @@ export class Trial {
   readonly #meanings = new Map<string, Meanings | undefined>();
   readonly #euros = new Map<string, number>();
   #code: Code;
+  /** The edits that were possible at the last deploy. */
+  #possible: readonly string[] | undefined;
 
   /** @param compare A canary has a flawed one. */
   constructor(seed: number, compare = suspicionsOf) {
@@ -38,7 +41,9 @@ export class Trial {
     const types = { asks: ["add"], answers: ["has"] };
     const snapshots = dice.pick(["often", "never"] as const);
     this.#grid = new ChangingCode({ it }, definition, types, BigInt(seed), snapshots);
-    for (const box of this.#boxes) this.#record(box, definition);
+    // Ovid 0.6.0 has recorded no meanings.
+    if (dice.upTo(3) === 0) this.story.push("data of 0.6.0: at first");
+    else for (const box of this.#boxes) this.#record(box, definition);
     this.#grid.world.runFor(300);
   }
 
@@ -59,17 +64,28 @@ export class Trial {
     this.#euros.set(key, expected);
     const answer = this.#grid.ask("it", { type: "add", [owner]: key, team: "red", euros }, 20_000);
     assertEquals(answer.euros, expected, `the balance of ${key} is wrong`);
+    assertEquals(answer.stale, [], `${key} has stale values`);
   }
 
-  #deploy(name: string): void {
+  /** Prefers an edit that the last one has made possible, since such pairs would be rare otherwise. */
+  #drawEdit(name: string): { readonly kind: string; readonly code: Code } {
     const dice = this.#dice;
-    const edits = dice.pick([rightEdits, rightEdits, wrongEdits]);
-    const possible = Object.entries(edits).flatMap(([kind, edit]) => {
+    const possible = Object.entries({ ...rightEdits, ...wrongEdits }).flatMap(([kind, edit]) => {
       const change = edit(this.#code, name, dice);
       return change === undefined ? [] : [{ kind, code: { ...this.#code, ...change } }];
     });
-    const { kind, code } = dice.pick(possible);
+    const fresh = possible.filter(({ kind }) => this.#possible?.includes(kind) === false);
+    this.#possible = possible.map(({ kind }) => kind);
+    if (fresh.length > 0 && dice.upTo(3) > 0) return dice.pick(fresh);
+    const edits = dice.pick([rightEdits, rightEdits, rightEdits, wrongEdits]);
+    return dice.pick(possible.filter(({ kind }) => kind in edits));
+  }
+
+  #deploy(name: string): void {
+    const { kind, code } = this.#drawEdit(name);
     const definition = definitionOf(code);
+    // Nothing records a field that leaves with the step from 0.6.0, so the model does not bring it back.
+    const removed = this.#meanings.size === 0 ? undefined : code.removed;
     const { world } = this.#grid;
     this.story.push(`${kind}: ${JSON.stringify(code)}`);
     for (const box of this.#boxes) {
@@ -77,7 +93,7 @@ export class Trial {
       const refusal = this.#refusalOf(box, definition);
       if (refusal !== undefined) {
         this.story.push(`refused: ${refusal}`);
-        assert(edits === wrongEdits, "a right edit was refused");
+        assert(kind in wrongEdits, "a right edit was refused");
         assertEquals(box, this.#boxes[0], "the first box refuses");
         if (this.#boxes.length > 1) {
           world.runFor(3000);
@@ -90,7 +106,7 @@ export class Trial {
     }
     // The manual says to wait for the end of an upgrade.
     if (code.version > this.#code.version) world.runFor(this.#boxes.length > 1 ? 3000 : 1500);
-    this.#code = code;
+    this.#code = { ...code, removed };
   }
 
   #record(box: string, definition: AgentDefinition): void {
@@ -98,17 +114,22 @@ export class Trial {
   }
 
   #refusalOf(box: string, definition: AgentDefinition): string | undefined {
-    const suspicions = this.#compare(this.#meanings.get(box) ?? [], meaningOf(definition));
+    const stored = this.#meanings.get(box);
+    const { version, keyedBy } = this.#code;
+    const suspicions = stored === undefined
+      ? suspicionsOfFormat7({ version, keyedBy }, meaningOf(definition))
+      : this.#compare(stored, meaningOf(definition));
     if (suspicions.length === 0) return undefined;
     const { world, world: { grid } } = this.#grid;
     const definitions = withParts(new Map([["code", definition]]), grid);
     const disk = world.dataOn(box);
     const before = JSON.stringify([...disk.images()]);
     const entry = agentsOf(grid, box).find((each) => ownerOf(each, definitions));
-    const image = { ...byPresentNames(disk.images(), grid).get(entry.id), stores: disk.stores };
-    const found = confirmed(suspicions, entry, definitions, image);
+    const image = byPresentNames(disk.images(), grid).get(entry.id);
+    const data = { image, storage: readOnlyStorage(disk.stores) };
+    const found = confirmed(suspicions, entry, { grid, definitions }, data);
     assertEquals(JSON.stringify([...disk.images()]), before, "the check has changed the data");
-    return found?.text;
+    return found;
   }
 }
 

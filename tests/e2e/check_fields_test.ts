@@ -24,6 +24,11 @@ export default defineAgent({
 const omitting = wallet("cents", "version: 2, upgrade: (old) => ({ cents: old.euros * 100 }),");
 const forgetting = wallet("cents", "version: 2, upgrade: (old) => ({ owner: old.owner }),");
 const right = omitting.replace("({ cents: old", "({ ...old, cents: old");
+const inCents = wallet(
+  "cents",
+  "version: 2, upgrade: (old) => ({ ...old, cents: old.cents * 100 }),",
+);
+const again = inCents.replace("version: 2", "version: 3");
 
 Deno.test("ovid check --data counts each entity of replicated shards once, by field", async () => {
   using workspace = new Workspace();
@@ -65,11 +70,18 @@ Deno.test("ovid check --data counts each entity of replicated shards once, by fi
   assertStringIncludes(await check(0, right, "copy"), "none gains a default or loses a value");
 });
 
-Deno.test("ovid sim --from refuses an omitted field, and takes a loss that is accepted", async () => {
+Deno.test("ovid sim --from refuses what a box would, and takes a loss that is accepted", async () => {
   using workspace = new Workspace();
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
   for (
-    const [name, source] of Object.entries({ old: wallet("euros"), omitting, forgetting, right })
+    const [name, source] of Object.entries({
+      old: wallet("euros"),
+      omitting,
+      forgetting,
+      right,
+      inCents,
+      again,
+    })
   ) {
     const agents = { it: { type: `./${name}.ts`, boxes } };
     Deno.writeTextFileSync(workspace.file(`${name}.ts`), source);
@@ -86,4 +98,6 @@ Deno.test("ovid sim --from refuses an omitted field, and takes a loss that is ac
   assertStringIncludes(refused, "--from old.json --accept-loss euros");
   await rehearse(0, "forgetting.json", "--jobs", "2", "--accept-loss", "euros");
   await rehearse(0, "right.json", "--jobs", "1");
+  Deno.copyFileSync(workspace.file("inCents.json"), workspace.file("old.json"));
+  assertStringIncludes(await rehearse(10, "again.json", "--jobs", "1"), "would run again");
 });

@@ -28,28 +28,31 @@ export const renameEvent = "state.likely_rename";
 export const renameSampleSize = 10_000;
 
 /**
- * Describes a state that looks as if an `upgrade` is missing: one of its objects has a field that the schema
+ * Why a state looks as if an `upgrade` is missing: one of its objects has a field that the schema
  * lacks, and lacks a field of the same kind, whose default would take the place of the value.
  */
-export function describeRename(
+export function likelyRenames(
   { "~updates": updates }: AgentDefinition,
   state: unknown,
-): string | undefined {
-  if (updates === undefined) return undefined;
+): { readonly from: string; readonly to: string }[] {
+  if (updates === undefined) return [];
   const differences = updates.differencesOf(updates.recorded(state));
   const unknown = new Set(
     differences.filter(({ kind }) => kind === "unknown").map(({ path }) => path),
   );
-  for (const { gap, path } of unknown.size === 0 ? [] : differences) {
-    if (gap === undefined) continue;
+  return (unknown.size === 0 ? [] : differences).flatMap(({ gap, path }) => {
+    if (gap === undefined) return [];
     const parent = path.slice(0, -gap.name.length);
-    const old = Object.keys(gap.object).find((name) =>
-      unknown.has(parent + name) && typeof gap.object[name] === typeof gap.value
-    );
-    if (old === undefined) continue;
-    return `a stored state has "${parent}${old}" and no "${path}"`;
-  }
-  return undefined;
+    return Object.keys(gap.object)
+      .filter((name) => unknown.has(parent + name) && typeof gap.object[name] === typeof gap.value)
+      .map((name) => ({ from: parent + name, to: path }));
+  });
+}
+
+/** The first of the {@linkcode likelyRenames} of a state, in words. */
+export function describeRename(definition: AgentDefinition, state: unknown): string | undefined {
+  const [first] = likelyRenames(definition, state);
+  return first && `a stored state has "${first.from}" and no "${first.to}"`;
 }
 
 /** Whether an agent could not read its durable state, since that has another version and the agent no `upgrade`. */

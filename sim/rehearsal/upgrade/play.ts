@@ -7,7 +7,11 @@ import { describeFields } from "../../../core/config/field_report.ts";
 import { type FieldReport, isRefused } from "../../../core/schema/field_check/tally.ts";
 import { type AgentEntry, agentsOf, byPresentNames } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
-import { wholeType } from "../../../core/grid/parts.ts";
+import { entryOfData, wholeType } from "../../../core/grid/parts.ts";
+import { meaningOf, withMeaning } from "../../../core/meaning/meaning.ts";
+import { suspicionsOf } from "../../../core/meaning/misreading.ts";
+import { ownerOf } from "../../../core/meaning/owner_of.ts";
+import { quote } from "../../../core/text/wording.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { GroupJudge, type Judge, paxosGroup, vrGroup } from "../../workload/replicated.ts";
 import { acceptLossFlag } from "../../report/repeat_command.ts";
@@ -17,6 +21,7 @@ import type { World } from "../../world/world.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
 import type { Program } from "../../world/definitions.ts";
 import { FieldCheck, readOnlyStorage } from "../../../agents/field_check.ts";
+import { confirmed } from "../../../agents/stored_contents.ts";
 
 /**
  * How long replicas may differ once all have the new code, while one hands its state to the others.
@@ -72,6 +77,8 @@ export function rehearsed(
     if (event.kind !== "upgrade") return;
     const refused = refusedFields(world, event.box, next, acceptedLosses);
     if (refused) violated(`The new code would harm the data of box ${event.box}:\n${refused}`);
+    const misreading = findMisreading(world, event.box, next, old);
+    if (misreading !== undefined) throw refusal(event.box, new Error(misreading));
     callAll();
   });
   return {
@@ -121,6 +128,26 @@ function refusedFields(
   } catch (error) {
     throw refusal(box, error);
   }
+}
+
+/** Why a box that has run `old` would refuse to start with the code of `next`. */
+function findMisreading(world: World, box: BoxId, next: Program, old: Program): string | undefined {
+  const disk = world.dataOn(box);
+  const images = byPresentNames(disk.images(), next.grid);
+  for (const entry of agentsOf(next.grid, box)) {
+    const earlier = old.grid.agents.get(entry.id);
+    const before = earlier && ownerOf(earlier, old.definitions);
+    const after = ownerOf(entry, next.definitions);
+    const image = images.get(entry.id);
+    if (before === undefined || after === undefined || image === undefined) continue;
+    const stored = withMeaning(undefined, meaningOf(before)) ?? [];
+    const data = { image, storage: readOnlyStorage(disk.stores) };
+    const why = confirmed(suspicionsOf(stored, meaningOf(after)), entry, next, data);
+    if (why !== undefined) {
+      return `agent ${quote(entryOfData(entry.id))} would misread them: ${why}`;
+    }
+  }
+  return undefined;
 }
 
 /**

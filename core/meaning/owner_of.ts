@@ -1,0 +1,14 @@
+// Whose code gives meaning to the data of an entry of the grid. A replica stores the states of the agent that it replicates.
+
+import type { AgentDefinition } from "../contract/definition.ts";
+import type { AgentEntry } from "../grid/grid.ts";
+import { roleOf, wholeType } from "../grid/parts.ts";
+
+/** The definition whose states and pending work an agent or a part stores; undefined if it stores none. */
+export function ownerOf(
+  { type }: AgentEntry,
+  definitions: ReadonlyMap<string, AgentDefinition>,
+): AgentDefinition | undefined {
+  const stores = [undefined, "replica", "former"].includes(roleOf(type));
+  return stores && definitions.has(type) ? definitions.get(wholeType(type)) : undefined;
+}
