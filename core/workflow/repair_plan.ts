@@ -2,6 +2,7 @@
 // here: before a repair is accepted, and again before each step that begins while the code has yet
 // to catch up.
 
+import { identityFormat } from "../contract/stored_format.ts";
 import type { Clock } from "../contract/repair_choices.ts";
 import type { Json } from "../data/data.ts";
 import { mustCancelFirst } from "./cancel_order.ts";
@@ -76,7 +77,7 @@ export function planRepair(
   // A forced repair must not repeat a step only because the step has the old time in its arguments.
   const repeatsMore = run.repair?.isForced && draft.preview.unmatched.length > unmatched.length;
   const moved = repeatsMore ? resumedAfter(afterAll) : draft;
-  const mayAsk = run.beginning?.format === 8;
+  const mayAsk = run.beginning?.format === identityFormat;
   // The time in a step's arguments may change when a cancel is due, which is no decision of the code.
   const isSame = ({ preview: seen, records, matching }: Draft) =>
     isSamePath(unmoved.preview, seen) ||
