@@ -143,7 +143,7 @@ async function inspectText(
       .filter(([, { type = "" }]) => roleOf(type) === undefined && !services.has(type)),
   );
   const types = Array.from(agents.values(), ({ type }) => type ?? "");
-  const own = byType(options.definitions ?? []);
+  const own = await byType(options.definitions ?? []);
   const builtIns = new Map([...await loadBuiltIns([...types, ...draft.plugins.keys()]), ...own]);
   const skip = skipped && ((type: string) => void skipped.add(type));
   const loader = { ...options, builtIns, nameOption, skip };
@@ -199,7 +199,9 @@ async function inspectText(
   return checked(await addParts(plain, grid));
 }
 
-function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefinition> {
+async function byType(
+  definitions: readonly AgentDefinition[],
+): Promise<Map<string, AgentDefinition>> {
   const own = new Map<string, AgentDefinition>();
   for (const definition of new Set(definitions)) {
     const { type } = definition;
@@ -209,7 +211,8 @@ function byType(definitions: readonly AgentDefinition[]): Map<string, AgentDefin
       const cannot = `Cannot use a definition of type ${JSON.stringify(type)}`;
       throw gridError("option.invalid", `${cannot}: ${other} has that type; give it another one`);
     }
-    own.set(type, withSafeDefaults(definition));
+    const { readProgram, withSurroundings } = await import("../box/plugins/surroundings.ts");
+    own.set(type, await withSurroundings(withSafeDefaults(definition), readProgram));
   }
   return own;
 }

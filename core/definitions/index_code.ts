@@ -2,9 +2,9 @@
 // fields need not wait. Source that it cannot take apart counts for all fields. What the source does not show is found when
 // the entities are compared with the index (../host/store/index_sweep.ts).
 
-import type { AgentDefinition } from "../contract/definition.ts";
+import type { AgentDefinition, Surroundings } from "../contract/definition.ts";
+import { isWorkflow } from "../contract/is_workflow.ts";
 import { digestOf } from "../data/digest.ts";
-import { fieldsOf } from "../data/record.ts";
 import {
   isName,
   openerOf,
@@ -12,6 +12,7 @@ import {
   splitTokens,
   type Tokens,
   tokensOf,
+  withoutFormatting,
 } from "../text/tokens.ts";
 
 /** Stands for all fields. */
@@ -23,9 +24,9 @@ export interface IndexCode {
   readonly sortable: readonly string[];
   /** A digest of the source of each field, and of {@linkcode anyField}. */
   readonly fields: ReadonlyMap<string, number>;
-  /** See `AgentDefinition["~filesDigest"]`. */
-  readonly files?: number | undefined;
-  /** A digest of the default of each field of the state, which entities without that field show. */
+  /** See `AgentDefinition["~surroundings"]`. */
+  readonly surroundings?: Readonly<Record<keyof Surroundings, number>> | undefined;
+  /** For each field of the state, a digest of its default and of those within it. */
   readonly defaults?: ReadonlyMap<string, number>;
 }
 
@@ -39,17 +40,50 @@ const transparent = "parse safeParse structuredClone stringify assign keys hasOw
   " ",
 );
 
-export function indexCodeOf(definition: AgentDefinition): IndexCode {
-  const { index, version, sortable = [], "~filesDigest": files } = definition;
+/** The names of the language whose results may depend on the time zone or the locale. */
+const localName =
+  /^(Date|Intl|\w*[lL]ocale\w*|to(Date|Time)?String|[gs]et(FullYear|Month|Date|Day|Hours|Minutes|TimezoneOffset))$/;
+
+/** @param before What the store has, which saves work if the surroundings are the same. */
+export function indexCodeOf(definition: AgentDefinition, before?: IndexCode): IndexCode {
+  const { index, version, sortable = [] } = definition;
   const sources = sourcesOf(tokensOf(String(index)));
-  const fields = new Map(Array.from(sources, ([field, source]) => [field, digestOf(source)]));
-  return { version, sortable: [...sortable], fields, files, defaults: defaultsOf(definition) };
+  return {
+    version,
+    sortable: [...sortable],
+    fields: new Map(Array.from(sources, ([field, source]) => [field, digestOfSource(source)])),
+    surroundings: surroundingsOf(definition, before),
+    defaults: defaultsOf(definition),
+  };
+}
+
+const digestOfSource = (source: Tokens): number => digestOf(withoutFormatting(source));
+
+function surroundingsOf(
+  { "~surroundings": now }: AgentDefinition,
+  before: IndexCode | undefined,
+): IndexCode["surroundings"] {
+  const known = before?.surroundings;
+  if (now === undefined) return known;
+  return { ...now, essence: now.exact === known?.exact ? known.essence : now.essence() };
 }
 
 function defaultsOf({ "~updates": updates }: AgentDefinition): Map<string, number> {
-  const defaults = Object.entries(fieldsOf(updates?.complete({})));
-  return new Map(defaults.map(([name, value]) => [name, digestOf(value)]));
+  return new Map(Array.from(updates?.defaults() ?? [], ([name, all]) => [name, digestOf(all)]));
 }
+
+/** Whether `index` uses a function or a constant from outside itself. That of a workflow is Ovid's own. */
+export function usesOuterNames(definition: AgentDefinition): boolean {
+  if (definition.index === undefined || isWorkflow(definition)) return false;
+  return hasFreeNames(tokensOf(String(definition.index)), []);
+}
+
+/** Whether `index` itself may use the time zone or the locale. */
+export function usesLocale(definition: AgentDefinition): boolean {
+  return !isWorkflow(definition) && hasLocalName(tokensOf(String(definition.index)));
+}
+
+const hasLocalName = (tokens: Tokens): boolean => tokens.some((token) => localName.test(token));
 
 /** All fields that the source of an `index` can return; undefined unless it returns one object literal that names them all. */
 export function literalFieldsOf(source: string): string[] | undefined {
@@ -72,19 +106,35 @@ export function changedFields(
   if (before.version !== definition.version && delegates(upgrade)) return [anyField];
   const isNewVersion = before.version !== definition.version;
   const written = isNewVersion ? writtenIn(upgrade) : new Set<string>();
-  const defaults = defaultsOf(definition);
-  for (const name of [...defaults.keys(), ...before.defaults?.keys() ?? []]) {
-    if ((before.defaults ?? defaults).get(name) !== defaults.get(name)) written.add(name);
-  }
-  // A definition that a program has made has no files. Its author raises the version instead.
-  const { "~filesDigest": files = before.files } = definition;
-  const isEdited = isNewVersion || files !== before.files;
+  const { defaults = new Map<string, number>(), surroundings } = indexCodeOf(definition, before);
+  const redefaulted = [...defaults.keys(), ...before.defaults?.keys() ?? []]
+    .filter((name) => (before.defaults ?? defaults).get(name) !== defaults.get(name));
+  for (const name of redefaulted) written.add(name);
+  const hasMoved = surroundings?.locale !== (before.surroundings ?? surroundings)?.locale;
+  const isEdited = isNewVersion || hasMoved || redefaulted.length > 0 ||
+    surroundings?.essence !== before.surroundings?.essence;
+  const { parameters } = splitFunction(tokens);
   return [...new Set([...sources.keys(), ...before.fields.keys()])].filter((field) => {
     const source = sources.get(field);
-    if (source === undefined || before.fields.get(field) !== digestOf(source)) return true;
+    if (source === undefined) return true;
+    // Until format 8, a digest included the formatting.
+    const stored = before.fields.get(field);
+    if (stored !== digestOfSource(source) && stored !== digestOf(source)) return true;
     return (isEdited && variablesIn(source).some((name) => !known.has(name))) ||
+      (hasMoved && hasLocalName(source)) ||
+      (redefaulted.length > 0 && usesWholeState(source, parameters)) ||
       source.some((token) => written.has(unquoted(token)));
   });
+}
+
+/** Whether a field's source uses the state, or the rest of it, other than by naming a property. */
+function usesWholeState(source: Tokens, parameters: Tokens): boolean {
+  const whole = parameters[0] === "{" ? parameters[parameters.indexOf("...") + 1] : parameters[0];
+  const uses = source.filter((token, at) =>
+    token === whole && source[at - 1] !== "." && source[at + 1] !== "." && source[at + 1] !== "?"
+  );
+  // One of them declares the parameter.
+  return isName(whole ?? "") && uses.length > 1;
 }
 
 /** For each field of the object that a function returns: its expression, and the parameters and statements that this uses. */

@@ -1,3 +1,5 @@
+import { z } from "zod";
+import { defineAgent } from "./define.ts";
 import { assertEquals } from "@std/assert";
 import { changedFields, indexCodeOf } from "./index_code.ts";
 
@@ -104,22 +106,46 @@ Deno.test("a regular expression or a nested template hides no change", () => {
   assertEquals(changed(indexWith("/[(,]/.test(a)"), { index, version: 1 }), "b");
 });
 
-Deno.test("indexCodeOf() gives the digests that stores have", () => {
+Deno.test("changedFields() knows the digests that stores of 0.6.0 have", () => {
   const index = "({ a, b }) => ({ a: a?.[0] ?? 1.5e-3, b: `${a}:${b >= 1_000 && b !== 'x'}` })";
-  assertEquals([...indexCodeOf({ index, version: 1 }).fields], [
-    ["*", 821347078],
-    ["a", 1451469963],
-    ["b", 648895421],
-  ]);
+  const fields = new Map([["*", 821347078], ["a", 1451469963], ["b", 648895421]]);
+  assertEquals(changedFields({ version: 1, sortable: [], fields }, { index, version: 1 }), []);
 });
 
-Deno.test("a changed default changes the fields that read it", () => {
-  const codeOf = (status: string) => ({
-    index: plain,
-    version: 1,
-    "~updates": { complete: () => ({ status, customer: "" }) },
-  });
-  const before = indexCodeOf(codeOf("open"));
-  assertEquals(changedFields(before, codeOf("open")), []);
-  assertEquals(changedFields(before, codeOf("new")), ["status"]);
+Deno.test("reformatting changes no field", () => {
+  const before = indexCodeOf({ index: "s => ({ a: s.a.some(x => f(x, 'y')) })", version: 1 });
+  const index = '(s) => ({ a: s.a.some((x) => f(x, /* why */ "y",)), })';
+  assertEquals(changedFields(before, { index, version: 1 }), []);
 });
+
+const holders = {
+  nothing: (line) => line,
+  array: (line) => z.array(line).default([]),
+  tuple: (line) => z.tuple([line]).optional(),
+  record: (line) => z.record(z.string(), line).default({}),
+  map: (line) => z.map(z.string(), line).default(new Map()),
+  union: (line) => z.union([z.string(), line]).nullable().default(null),
+  lazy: (line) => z.array(z.lazy(() => z.object({ line }))).default([]),
+};
+
+for (const [name, hold] of Object.entries(holders)) {
+  Deno.test(`a changed default changes only the fields that may read it: within ${name}`, () => {
+    const codeOf = (unit: string) => {
+      const own = z.string().default(unit);
+      return defineAgent({
+        type: "order",
+        keyedBy: "key",
+        protocol: { get: z.object({ key: z.string() }) },
+        durable: z.object({
+          lines: hold(name === "nothing" ? own : z.object({ unit: own })),
+          note: z.string().default(""),
+        }),
+        index: (s) => ({ a: String(s.lines), b: s.note, c: JSON.stringify(s) }),
+        on: { get() {} },
+      });
+    };
+    const before = indexCodeOf(codeOf("kg"));
+    assertEquals(changedFields(before, codeOf("kg")), []);
+    assertEquals(changedFields(before, codeOf("g")), ["a", "c"]);
+  });
+}

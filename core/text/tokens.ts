@@ -37,6 +37,18 @@ export function tokensOf(source: string): Tokens {
   return tokens;
 }
 
+/** Removes what formatters disagree on: quotes, semicolons, last commas, and the parentheses in `(x) =>`. */
+export function withoutFormatting(tokens: Tokens): Tokens {
+  const opensParameter = (at: number): boolean =>
+    tokens[at] === "(" && tokens[at + 2] === ")" && tokens[at + 3] === "=>";
+  return tokens.flatMap((token, at) => {
+    if (token === ";" || (token === "," && depthChangeOf(tokens[at + 1]) < 0)) return [];
+    if (opensParameter(at) || opensParameter(at - 2)) return [];
+    if (!/^["']/.test(token)) return token;
+    return `"${token.slice(1, -1).replaceAll(/\\(["'])|\\./g, (all, quote) => quote ?? all)}"`;
+  });
+}
+
 export const isName = (token: string): boolean => /^[\p{L}_$]/u.test(token);
 
 const depthChangeOf = (token = " "): number =>

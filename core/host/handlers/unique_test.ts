@@ -59,8 +59,8 @@ Deno.test("a refused step leaves volatile state and timers as they were", () => 
 });
 
 /** An agent that has begun to build the index of its unique field. */
-function building(): Accounts {
-  const agent = new Accounts();
+function building(limits: object = { builtAtOnce: 64 }): Accounts {
+  const agent = new Accounts(accountOf(), limits);
   for (const key of ["a", "b"]) agent.act(key, "note:x");
   for (let key = 0; key < 600; key++) agent.act(`${key}`, "note:-");
   agent.checkpoint();
@@ -77,6 +77,12 @@ Deno.test("no value is claimed while its field is built, and an old duplicate ca
   assertEquals(tries(), ["indexing", "indexing", "ok"]);
   agent.advance(1000);
   assertEquals(tries(), ["taken", "ok", "ok"]);
+});
+
+Deno.test("the first claim in a small store finishes the build, also if it is refused", () => {
+  const agent = building({});
+  const claims = [agent.act("599", "note:x"), agent.act("599", "note:y"), agent.act("d", "note:y")];
+  assertEquals(claims.map(outcome), ["taken", "ok", "taken"]);
 });
 
 Deno.test("indexing is no certain failure if a copy of the request may still take effect", () => {

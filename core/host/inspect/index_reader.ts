@@ -7,7 +7,7 @@ import { copyJson } from "../../data/data.ts";
 import { textOfRowKey } from "../../store.ts";
 import { dataOf, type Step } from "../step.ts";
 import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../index/index_rows.ts";
-import { compareEntity, sampleIndex, sweepIndex } from "../store/index_sweep.ts";
+import { compareEntity, prepareIndex, sampleIndex } from "../store/index_sweep.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
 import { presentFields, type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
@@ -26,8 +26,8 @@ export class IndexReader {
     const data = dataOf(step);
     this.#step = step;
     this.#base = baseOf(data);
-    // Run the first batch of an index build now, so that a small store is ready at once.
-    if (step.scope?.isQuery && this.#base.index.count === 0) sweepIndex(this.#base);
+    // A claim has prepared the index before its handler changed the entity.
+    if (step.scope?.isQuery) prepareIndex(this.#base);
     sampleIndex(this.#base);
     this.#recent = recentIndexOf(data.entities);
     this.#recent.update(step.instance.definition);

@@ -24,8 +24,9 @@ function listAll(agent, options = {}, type = "list") {
 
 const keysOf = (items) => items.map(({ key }) => key);
 
-function filled(count: number, index) {
-  const agent = new Accounts(accountOf({ index }));
+/** By default the store counts as large, so that lists wait for a build. */
+function filled(count: number, index, limits: object = { builtAtOnce: 64 }) {
+  const agent = new Accounts(accountOf({ index }), limits);
   for (let key = 0; key < count; key++) agent.act(`${1e5 + key}`, `note:${key % 2}`);
   agent.checkpoint();
   return agent;
@@ -166,7 +167,8 @@ Deno.test("after a change of the agent's files, only a field that calls a functi
   const agent = filled(1000, index);
   const deploy = (files: number) => {
     agent.checkpoint();
-    agent.restart({ ...accountOf({ index }), "~filesDigest": files });
+    const surroundings = { exact: files, essence: () => files, locale: 0 };
+    agent.restart({ ...accountOf({ index }), "~surroundings": surroundings });
     return [{ isRare: true }, { count: 1 }].map((where) => agent.inspect("list", { where }).code);
   };
   agent.act("100900", "note:odd");
@@ -178,6 +180,23 @@ Deno.test("after a change of the agent's files, only a field that calls a functi
   assertEquals(deploy(2), ["indexing", undefined]);
   agent.advance(1000);
   assertEquals(keysOf(listAll(agent, { where: { isRare: true } })), ["100900"]);
+});
+
+Deno.test("a small store answers the first list after a change of its index", () => {
+  const agent = filled(3000, indexes[0], {});
+  agent.restart(accountOf({ index: ({ notes }) => ({ first: notes[0] }) }));
+  assertEquals(listAll(agent, { where: { first: "1" } }).length, 1500);
+});
+
+Deno.test("a very small store notices any change of a function that index calls", () => {
+  let rare = "none";
+  const index = ({ notes }) => ({ isRare: notes.includes(rare) });
+  const agent = filled(500, index, {});
+  agent.act("100490", "note:odd");
+  agent.checkpoint();
+  rare = "odd";
+  agent.restart();
+  assertEquals(keysOf(listAll(agent, { where: { isRare: true } })), ["100490"]);
 });
 
 Deno.test("a list indexes only the entities that have changed since the list before", () => {

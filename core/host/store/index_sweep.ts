@@ -1,13 +1,14 @@
 // Verifies the stored index against the fields that the current code computes for each entity,
 // since a deploy may change them. A sample is checked before the first list query, and then all
-// entities in the background.
+// entities in the background. A small store is checked in full before that query.
 
 import type { IndexedFields } from "../../contract/index_fields.ts";
+import { usesOuterNames } from "../../definitions/index_code.ts";
 import { isLostRow, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { differingFields, endOf, parseFields } from "../index/index_rows.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { presentFields } from "../index/recent_index.ts";
-import { sweptAtOnce } from "./rules.ts";
+import { builtAtOnce, sweptAtOnce } from "./rules.ts";
 
 /**
  * Limits on the sample. It takes one entity for each of a field's first `values` values, up to a
@@ -46,6 +47,27 @@ export function sweepIndex(data: KeyedData): void {
   index.markStale([...differing]);
   if (index.isBuilding) data.touch();
   if (entities.keys(index.from, 1).length === 0) index.finish();
+}
+
+/**
+ * Does what little work lets a list query or a claim use the index, so that a small store need not
+ * refuse them. The running handler must not have changed any entity yet.
+ */
+export function prepareIndex(data: KeyedData): void {
+  const { index, entities, options: { limits } } = data;
+  if (index.from === undefined || entities.isOutdated) return;
+  const sweepUpTo = (count: number) => {
+    if (entities.size > Math.min(count, limits.rows, limits.builtAtOnce ?? builtAtOnce)) return;
+    // A batch has a limited length too, so large entities cannot stall the agent.
+    const batches = count / sweptAtOnce.rows + 1;
+    for (let batch = 0; batch < batches && index.from !== undefined; batch++) sweepIndex(data);
+  };
+  if (!index.isSampled) {
+    // A function that `index` calls may have read anything, such as a file.
+    sweepUpTo(usesOuterNames(entities.code.definition) ? sampleMax.entities : sweptAtOnce.rows);
+  }
+  sampleIndex(data);
+  if (index.isBuilding) sweepUpTo(builtAtOnce);
 }
 
 /**

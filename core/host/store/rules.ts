@@ -11,6 +11,9 @@ export const cacheMbDefault = { box: 80, agentMin: 32 } as const;
 /** The batch size of a background sweep, in rows and in characters. */
 export const sweptAtOnce = { rows: 64, length: 100_000 } as const;
 
+/** In a store with up to this many entities, a call that needs the index finishes its build. */
+export const builtAtOnce = 4096;
+
 /**
  * The limits of a store's cache, and the thresholds at which a flush is due. If twice a threshold
  * builds up during a flush, the agent handles no messages until that flush ends (backpressure).
@@ -32,6 +35,8 @@ export interface StoreLimits {
    * lagging replicas often need a copy of the whole store.
    */
   readonly logEntries?: number;
+  /** Overrides {@linkcode builtAtOnce}. */
+  readonly builtAtOnce?: number;
 }
 
 export const storeLimits: StoreLimits = {

@@ -24,6 +24,7 @@ import { assert, messageOf } from "../../error.ts";
 import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema.ts";
 import { describeMisfit, type Difference } from "../state/differences.ts";
+import { defaultsByField } from "../state/defaults.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
 import { isOmitted } from "../state/omissions.ts";
 import { formatPath, parsePath } from "../state/paths.ts";
@@ -137,6 +138,10 @@ class StateUpdates implements Updates {
     const misfit = this.#nested.complete(state) ?? null;
     this.#verdicts.set(state, misfit);
     return misfit;
+  }
+
+  defaults(): Map<string, string[]> {
+    return defaultsByField(this.#schema.type);
   }
 
   markComplete(state: unknown): void {

@@ -35,7 +35,8 @@ export const onHost = (
   random: Random,
   stores: Stores = new MapStores(),
 ): Placement => {
-  const limits = { ...storeLimits, entities: pick(random, [1, 8, Infinity]), rows: 1e6 };
+  const entities = pick(random, [1, 8, Infinity]);
+  const limits = { ...storeLimits, entities, rows: 1e6, builtAtOnce: 64 };
   const agent = new Stepper(definition, {}, { stores, limits });
   let number = 0;
   let endFlush: (() => void) | undefined;
