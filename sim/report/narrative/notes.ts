@@ -25,7 +25,6 @@ const warnings = [
   "answer.too_large",
   "value.too_large",
   "snapshot.differs",
-  "state.nan",
   "state.unstored",
 ];
 
