@@ -16,12 +16,17 @@ import type { LoadedGrid } from "./load.ts";
  * All problems of a grid and its code. None of the code runs.
  *
  * @param warns Whether to look for warnings too where that takes time.
+ * @param passed See {@linkcode checkTasks}.
  */
-export async function checkCode(file: GridFile, warns = false): Promise<Problem[]> {
+export async function checkCode(
+  file: GridFile,
+  warns = false,
+  passed?: number,
+): Promise<Problem[]> {
   const problems = [
     ...file.problems,
     ...checkSchemas(file),
-    ...await checkTasks(file.loaded),
+    ...await checkTasks(file.loaded, passed),
     ...await checkModules(modulesOf(file), warns),
   ];
   return problems.map(({ stopsCode, ...problem }): Problem =>
@@ -39,10 +44,15 @@ export async function requireRightCode(
   act: string,
   path: string,
   code: GridFile | Pick<LoadedGrid, "types" | "written">,
+  passed?: number,
 ): Promise<void> {
   const file = "problems" in code ? code : code.written?.file;
   // A grid that a program has put together has no file, and only its workflows can be read.
-  const problems = file ? await checkCode(file) : "types" in code ? await checkTasks(code) : [];
+  const problems = file
+    ? await checkCode(file, false, passed)
+    : "types" in code
+    ? await checkTasks(code)
+    : [];
   if (problems.some(({ severity }) => severity === "error")) throw refused(act, path, problems);
 }
 

@@ -5,6 +5,7 @@
 import { relative } from "@std/path";
 import type { Problem } from "../../core/config/problem.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import { digestOf } from "../../core/data/digest.ts";
 import { printable } from "../../core/text/escape.ts";
 import { isScript } from "../plugins/own_files.ts";
 import { readSources, type Sources } from "../plugins/sources.ts";
@@ -13,12 +14,32 @@ import type { Loaded } from "../start/loader.ts";
 /**
  * Finds the tasks that never begin, are begun twice or run after a bug, in the workflows and the
  * user's files that they import.
+ *
+ * @param passed The {@linkcode digestOfWorkflows} of code that has passed, and is not parsed again.
  */
-export async function checkTasks({ types }: Pick<Loaded, "types">): Promise<Problem[]> {
+export async function checkTasks(
+  loaded: Pick<Loaded, "types">,
+  passed?: number,
+): Promise<Problem[]> {
+  const workflows = await readWorkflows(loaded);
+  return passed !== undefined && passed === digestOfSources(workflows)
+    ? []
+    : await checkSources(workflows);
+}
+
+/** A digest of all that {@linkcode checkTasks} reads. */
+export async function digestOfWorkflows(loaded: Pick<Loaded, "types">): Promise<number> {
+  return digestOfSources(await readWorkflows(loaded));
+}
+
+const digestOfSources = (all: readonly Sources[]): number =>
+  digestOf(all.map(({ content }) => content));
+
+function readWorkflows({ types }: Pick<Loaded, "types">): Promise<Sources[]> {
   const workflows = [...types.values()].flatMap(({ file, definition, plugin }) =>
     file !== undefined && isWorkflow(definition) ? [plugin?.sources ?? readSources(file)] : []
   );
-  return await checkSources(await Promise.all(workflows));
+  return Promise.all(workflows);
 }
 
 async function checkSources(workflows: readonly Sources[]): Promise<Problem[]> {

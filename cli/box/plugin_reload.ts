@@ -19,9 +19,7 @@ import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
 import type { Call } from "../shell/command.ts";
-import { checkCode } from "../../admin/code_check.ts";
-import type { GridFile } from "../../admin/grid_file.ts";
-import { describeProblem } from "../../core/config/problem.ts";
+import { requireRightCode } from "../../admin/code_check.ts";
 import { warnOfUnreadableEntities } from "./unreadable_entities.ts";
 
 /** A module with activities, as it was when its box started. */
@@ -101,7 +99,7 @@ export function watchPlugins(
     sources: Sources,
     reload: number,
   ) => {
-    await requireReloadable(present);
+    if (present) await requireRightCode("reload", present.source.file, present);
     const declared = [
       ...new Set(users.flatMap(({ type }) => Object.keys(definitions.get(type)?.activities ?? {}))),
     ];
@@ -132,7 +130,7 @@ export function watchPlugins(
       ...sandboxed && { sandboxed },
     };
     const next = present?.withType(type, loaded);
-    await requireReloadable(next);
+    if (next) await requireRightCode("reload", next.source.file, next);
     const agents = await box.replace(type, replacement);
     present = next;
     definitions.set(type, definition);
@@ -173,12 +171,6 @@ export function watchPlugins(
   return {
     [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
   };
-}
-
-/** @throws {Error} with the errors for which a start would refuse this code. */
-async function requireReloadable(file: GridFile | undefined): Promise<void> {
-  const errors = (file ? await checkCode(file) : []).filter(({ severity }) => severity === "error");
-  if (errors.length > 0) throw new Error(errors.map(describeProblem).join("\n"));
 }
 
 /**
