@@ -171,7 +171,8 @@ function withUsed(expression: Tokens, pieces: readonly Tokens[]): Tokens {
 /** Whether a function uses a name that it does not declare, other than those of the language and `known`. */
 export function hasFreeNames(tokens: Tokens, known: readonly string[]): boolean {
   const own = new Set([...builtIn, ...known, ...declaredIn(tokens)]);
-  return variablesIn(splitFunction(tokens).body).some((name) => !own.has(name));
+  const { parameters, body } = splitFunction(tokens);
+  return variablesIn([...parameters, ...body]).some((name) => !own.has(name));
 }
 
 /** The names that are no properties. */
@@ -183,10 +184,22 @@ function variablesIn(tokens: Tokens): string[] {
 
 /** The parameters and the variables of a function, and of the arrow functions in it. */
 function declaredIn(tokens: Tokens): string[] {
-  return variablesIn(splitFunction(tokens).parameters).concat(tokens.flatMap((token, at) => {
+  return boundIn(splitFunction(tokens).parameters).concat(tokens.flatMap((token, at) => {
     if (token !== "=>" && token !== "=" && token !== "of") return [];
-    return variablesIn(tokens.slice(openerOf(tokens, at - 1), at));
+    return boundIn(tokens.slice(openerOf(tokens, at - 1), at));
   }));
+}
+
+/** The names that a pattern binds, without those in its default values. */
+function boundIn(pattern: Tokens): string[] {
+  const isDefault = (at: number): boolean => {
+    for (let before = at - 1; before >= 0; before = openerOf(pattern, before) - 1) {
+      if (pattern[before] === "=") return true;
+      if (pattern[before] === ",") return false;
+    }
+    return false;
+  };
+  return variablesIn(pattern.filter((token, at) => !isName(token) || !isDefault(at)));
 }
 
 /** Whether an upgrade gives its whole state to another function, other than to check or copy it, or to compute one property. */

@@ -149,3 +149,8 @@ for (const [name, hold] of Object.entries(holders)) {
     assertEquals(changedFields(before, codeOf("g")), ["a", "c"]);
   });
 }
+
+Deno.test("a constant in the default of a parameter comes from outside", () => {
+  const index = "({ a = LIMIT, b = 1, c }) => ({ a, b, c })";
+  assertEquals(changed(index, { index, version: 2 }), "a");
+});
