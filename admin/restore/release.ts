@@ -107,7 +107,7 @@ async function tellReleased(
   if (problem !== undefined) throw new Error(String(problem));
 }
 
-/** The agents that the last restore has held, and the boxes that have answered and know of it. */
+/** The agents that the last restore has held, and the boxes that have answered. */
 async function askRestored(
   { transport, addresses }: Reach,
   timeoutMs: number,
@@ -116,14 +116,13 @@ async function askRestored(
     const answers = await Promise.all(
       Array.from(addresses, ([box, address]) => askStatus(transport, box, address)),
     );
-    const knowing = answers.filter((each) => "status" in each)
-      .filter(({ status }) => status.restoredAgents !== undefined);
-    const agents = knowing.flatMap(({ status }) => status.restoredAgents ?? []);
+    const answered = answers.filter((each) => "status" in each);
+    const agents = answered.flatMap(({ status }) => status.restoredAgents ?? []);
     const faults = answers.filter((each) => "fault" in each);
     if (agents.length > 0 || faults.length === 0) {
       return {
         agents: [...new Map(agents.map((each) => [each.agent, each])).values()],
-        boxes: knowing.map(({ box }) => box),
+        boxes: answered.map(({ box }) => box),
       };
     }
     if (performance.now() >= until || faults.some(({ isRefused }) => isRefused)) {

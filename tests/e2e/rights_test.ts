@@ -43,6 +43,7 @@ const operands: Readonly<Record<string, readonly string[]>> = {
   compact: [],
   apply: ["--yes", "--rehearse=0"],
   grid: [],
+  release: [],
 };
 
 const agentCode = `
