@@ -18,6 +18,7 @@ import { assert, messageOf } from "../../core/error.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
+import { nanError } from "../../core/host/records/stored_state.ts";
 import { isStoreOmitted } from "../../admin/backup/marker.ts";
 import { requireWhole } from "../../admin/backup/checksums.ts";
 import { describeLostDisks } from "../../admin/offline/lost_disks.ts";
@@ -169,6 +170,9 @@ function tryAgent(
   try {
     const instance = loadOffline(entry, own, data);
     const found = checkAgent(instance, agent ?? own, tell);
+    if (instance.fieldWithNaN !== undefined) {
+      throw nanError(instance.fieldWithNaN, `${countRecords(data.image)} records`);
+    }
     const warning = checkIndex(instance, tell);
     return warning === undefined ? found : { ...found, warning };
   } catch (error) {

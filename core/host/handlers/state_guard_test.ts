@@ -121,8 +121,7 @@ const styles = {
   "sloppy code": { parts: updated, mayBeLarge: true, define: defineSloppily },
   apply: {
     parts: {
-      // A replay may make NaN only if the initial state has one.
-      durable: () => ({ mean: NaN }),
+      durable: () => ({}),
       record: z.tuple([z.string(), z.int()]),
       apply: (durable, [name, seed]) => void (durable[name] = valueOf(seed, false)),
     },
@@ -139,7 +138,7 @@ for (const [style, { parts, mayBeLarge, define }] of Object.entries(styles)) {
       for (let seed = 1n; seed <= 6n; seed++) {
         const random = seededRandom(seed);
         const { agent, step, read } = hosted({ ...parts, ...keys }, define);
-        const model = style === "apply" ? { mean: NaN } : {};
+        const model = {};
         for (let round = 0; round < 12; round++) {
           const [name, drawn] = [pick(random, ["a", "b"]), randomInteger(random, 1, 1e6)];
           const store: Act = (_, ctx) =>

@@ -177,7 +177,7 @@ export class Dispatcher {
 
   start(context: RecordingContext): void {
     const { instance } = context;
-    const { definition, startReason } = instance;
+    const { definition, startReason, fieldWithNaN } = instance;
     if (this.refusals.lossOf(instance) !== undefined) {
       instance.status = "stopped";
       return this.#effects.ending(context.self);
@@ -186,6 +186,9 @@ export class Dispatcher {
     const note = (event: string, detail: Json) => this.#effects.note(context.self, event, detail);
     instance.start(note);
     noteStart(context);
+    if (fieldWithNaN !== undefined) {
+      note("state.nan", `its durable state has NaN in ${fieldWithNaN}`);
+    }
     const start: Handler = (state) => {
       if (instance.recordedAttrs.isMissing) this.#effects.appendAttrs(instance);
       if (definition.activities !== undefined) resumeAttempts(context);

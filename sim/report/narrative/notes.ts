@@ -25,6 +25,7 @@ const warnings = [
   "answer.too_large",
   "value.too_large",
   "snapshot.differs",
+  "state.nan",
   "state.unstored",
 ];
 
