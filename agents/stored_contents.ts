@@ -80,6 +80,7 @@ function loadContents(entry: AgentEntry, reader: Reader, data: StoredData): Cont
   const stored = () => unconvertedStates(entry, agent, reader, data);
   return {
     hasState,
+    fieldWithNaN: instance.fieldWithNaN,
     hasOlder(version) {
       if (!hasState || (versions?.oldest ?? 0) >= version) return false;
       // The store's `oldest` is only a bound. Each update has its version, but no record of `apply`.

@@ -53,7 +53,7 @@ class Site {
     const shard = this.place === "shard" ? { shard: { by: "user", into: 2 } } : {};
     const content = { agents: { it: { type: "wallet", ...home, ...shard } } };
     const grid = await loadGrid(this.#path, {
-      definitions: [code.workflow ?? codeOf(code)],
+      definitions: [code.definition ?? codeOf(code)],
       content,
     });
     const activities = { it: { pay: () => Promise.reject(new Error("the bank is closed")) } };
@@ -130,7 +130,7 @@ for (const place of ["box", "boxes"]) {
   Deno.test(`a start refuses a renamed input of a workflow while a run is open: ${place}`, async () => {
     using site = new Site(place);
     const taking = (field: string) => ({
-      workflow: defineWorkflow({
+      definition: defineWorkflow({
         type: "wallet",
         input: z.object({ [field]: int }),
         output: z.int(),
@@ -182,4 +182,33 @@ Deno.test("a start refuses the next upgrade while an entity still needs the last
   const both = (old, from) => ({ points: old.points * (from < 2 ? 1000 : 10) });
   await site.assertRefused({ version: 2 }, "still need the upgrade() of version 2");
   assertEquals(await site.add({ version: 3, upgrade: both }), 1001);
+});
+
+Deno.test("a start refuses another apply that makes NaN, but not the apply that has stored it", async () => {
+  const tillOf = (apply) => ({
+    definition: defineAgent({
+      type: "wallet",
+      keyedBy: "user",
+      protocol: { add: z.object({ user: z.string() }), has: z.object({ sum: z.string() }) },
+      requests: { add: "has" },
+      activities: { pay: { input: z.null(), output: z.null() } },
+      record: z.looseObject({}),
+      durable: () => ({ total: 0 }),
+      apply,
+      on: {
+        add({ durable }, _, ctx) {
+          ctx.append({ cents: 5 });
+          ctx.answer({ type: "has", sum: String(durable.total) });
+        },
+      },
+    }),
+  });
+  const cents = tillOf((durable, record) => void (durable.total += record.cents));
+  const euros = tillOf((durable, record) => void (durable.total += record.euros));
+  using site = new Site("box");
+  assertEquals(await site.add(cents), "5");
+  await site.assertRefused(euros, 'makes NaN of the stored records, in "total"');
+  assertEquals(await site.add(cents), "10");
+  using other = new Site("box");
+  assertEquals([await other.add(euros), await other.add(euros)], ["NaN", "NaN"]);
 });

@@ -47,6 +47,10 @@ export function upgradeSourceOf(upgrade: unknown): UpgradeSource {
   };
 }
 
+/** The digest of any function's source, which also ignores what a formatter changes. */
+export const digestOfFunction = (code: unknown): number =>
+  digestOfTokens(normalized(tokensOf(String(code)), []));
+
 const digestOfTokens = (tokens: Tokens): number =>
   digestOf(tokens.filter((token) => !ignored.includes(token)));
 
