@@ -188,8 +188,7 @@ Deno.test("a start refuses another apply that makes NaN, but not the apply that 
   const tillOf = (apply) => ({
     definition: defineAgent({
       type: "wallet",
-      keyedBy: "user",
-      protocol: { add: z.object({ user: z.string() }), has: z.object({ sum: z.string() }) },
+      protocol: { add: z.object({}), has: z.object({ sum: z.string() }) },
       requests: { add: "has" },
       activities: { pay: { input: z.null(), output: z.null() } },
       record: z.looseObject({}),
