@@ -51,6 +51,12 @@ const REFUSALS: readonly Refusal[] = [
     reason: "a package comes from whichever registry the user has",
   },
   {
+    files: /^(?!CHANGELOG\.md$)/,
+    // Without "--", npx takes a flag such as --help for its own.
+    pattern: /\b(npx|bunx|dlx|npm exec)( -y| --yes| --no| --)* (?<!--no -- )(ovid|tsc)\b/,
+    reason: 'npm has a stranger\'s package of that name; write "npx --no --" before it',
+  },
+  {
     files: /^(?!tests\/conformance\/).*\.(ts|md)$/,
     // One journal format has the name "nobody".
     pattern: /(?<!agentId\(")\b(nobody|whoever|whomever|is none|are none|what is no|in peace)\b/i,

@@ -10,6 +10,7 @@ const registryHost = ["registry", "npmjs", "org"].join(".");
 Deno.test("findUntidy() leaves a tidy file alone", () => {
   const text = 'const to = "a.ts"; // Not xxx.\nfetch("/home");\nregistry.get("kvs");\n=======\n';
   assertEquals(findUntidy("core/a.ts", text), []);
+  assertEquals(findUntidy("docs/a.md", "npx --no -- ovid; npx -y --package=./a.tgz ovid\n"), []);
   assertEquals(findUntidy("docs/a.md", "See ../tmp/a, ~/work, $HOME/home/a and a/root/b.\n"), []);
 });
 
@@ -25,6 +26,10 @@ Deno.test("findUntidy() finds each thing once, with its place", () => {
     [".ci/run", `cd ${workFolder}`, workFolder],
     ["deno.lock", `at ${registryHost}/zod`, registryHost],
     ["core/a.ts", "// Nobody reads it.", "Nobody"],
+    ["docs/a.md", "Run `npx ovid status`", "npx ovid"],
+    ["cli/a.ts", "npx -y ovid@latest", "npx -y ovid"],
+    ["docs/a.md", "npx --no ovid --help", "npx --no ovid"],
+    ["docs/a.md", "bunx ovid", "bunx ovid"],
     ["docs/a.md", "The name is none.", "is none"],
     ["core/a.ts", "`${name} is 3, want a text`", ", want a "],
     [".ci/run", "npm --registry=https://my.registry/x", "https://my.registry/x"],

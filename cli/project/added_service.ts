@@ -28,12 +28,12 @@ export interface AddedService {
   readonly project: HostProject;
 }
 
-/** Each package manager's commands to add a package and to run a package's executable. */
+/** Each package manager's commands to add a package, and to run an executable without fetching it. */
 const managerWords: Readonly<Record<PackageManager, { add: string; exec: string }>> = {
-  npm: { add: "npm install", exec: "npx" },
+  npm: { add: "npm install", exec: "npx --no --" },
   pnpm: { add: "pnpm add", exec: "pnpm exec" },
   yarn: { add: "yarn add", exec: "yarn" },
-  bun: { add: "bun add", exec: "bunx" },
+  bun: { add: "bun add", exec: "bun run" },
 };
 
 /** The texts of the service's files, by their names in its folder. */

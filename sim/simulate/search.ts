@@ -187,7 +187,7 @@ async function explain(
   }
   let isShrunk = false;
   const notes = modules.needsNpx && call === undefined
-    ? ["In your project, put npx before ovid."]
+    ? ["In your project, put npx --no -- before ovid."]
     : [];
   if (settings.shrink && (result.verdict === "safety" || result.verdict === "liveness")) {
     const limits = { msMax: shrinkMsMax, signal };

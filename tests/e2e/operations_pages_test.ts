@@ -19,7 +19,7 @@ async function follow(page: string, written: readonly string[]): Promise<void> {
   // In their order, in which the program lists boxes.
   const free = freePorts(written.length).map(String).sort();
   const moved = page.replaceAll(/\b\d{4}\b/g, (port) => free[written.indexOf(port)] ?? port);
-  await followPage(moved.replaceAll("npx ovid", "ovid"), workspace.path);
+  await followPage(moved.replaceAll("npx --no -- ovid", "ovid"), workspace.path);
 }
 
 Deno.test("the manual's invoices are imported and exported (needs Linux and sqlite3)", {

@@ -87,7 +87,7 @@ async function openClone(home: string): Promise<Terminal> {
   moveToFreePorts(join(clone, "examples/kvs/grid.json"));
   Deno.mkdirSync(join(home, "bin"));
   const npx = `#!/bin/sh
-    [ "$1" = ovid ] && shift && exec node_modules/.bin/ovid "$@"
+    [ "$1 $2 $3" = "--no -- ovid" ] && shift 3 && exec node_modules/.bin/ovid "$@"
     shift 2
     [ "$*" = "task compile" ] && [ -n "$OVID_BINARY" ] && mkdir dist && exec cp "$OVID_BINARY" dist
     exec '${Deno.execPath()}' "$@"`;
@@ -154,7 +154,7 @@ Deno.test("README.md, docs/start.md: every command prints what the page says", a
   const replicas = onFreePorts(/"boxes".*/.exec(replicatePage)?.[0] ?? "");
   Deno.writeTextFileSync(grid, Deno.readTextFileSync(grid).replace(/"box": *"[^"]*"/, replicas));
   const { meter } = JSON.parse(Deno.readTextFileSync(grid)).agents;
-  await first.run(next("npx ovid apply"));
+  await first.run(next("npx --no -- ovid apply"));
   const pid = await logged(new RegExp(`^${meter.boxes[0]} \\| .* process (\\d+)`, "m"));
   Deno.kill(Number(pid), "SIGKILL");
   for (const command of [repeat, list, next("curl")]) await curl(command);

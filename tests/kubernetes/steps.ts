@@ -129,7 +129,9 @@ export async function finishChange({ operator }: Rig): Promise<void> {
 
 /** Goes back to a point of the shipped backup. Only the writes between that point and the restart may be lost. */
 export async function restore({ operator, writer, print }: Rig): Promise<void> {
-  await operator.run(`${operator.block("Restore", 1)}npx ovid points saved --verify; rm -r saved`);
+  await operator.run(
+    `${operator.block("Restore", 1)}npx --no -- ovid points saved --verify; rm -r saved`,
+  );
   const now = Date.now();
   const point = await eventually("rclone has shipped a new point", () => {
     const time = ifThere(() => pointsOf(chainsIn(join("remote", "shop"))).at(-1)?.time) ?? 0;

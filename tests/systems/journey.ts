@@ -54,7 +54,7 @@ async function createService(archive: string, folder: string): Promise<string> {
 async function testService(cwd: string): Promise<void> {
   edit(join(cwd, "agent.test.ts"), "runs: 50", "runs: 3");
   assert.match(await run("npm test", cwd), /Tests +4 passed/);
-  assert.match(await run("npx ovid check grid.json --run-plugins", cwd), /meter/);
+  assert.match(await run("npx --no -- ovid check grid.json --run-plugins", cwd), /meter/);
   assert.match(await run(`${ovid} sim grid.json 1 --runs 4 --jobs 2`, cwd), /hash \w+/);
 }
 

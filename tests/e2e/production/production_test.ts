@@ -123,7 +123,7 @@ async function ship(
   async function deploy(...flags: string[]): Promise<Map<string, Unit>> {
     Deno.writeTextFileSync(file, JSON.stringify(grid));
     const place = { cwd, env: { HOME: cwd } };
-    for (const [line] of manual.matchAll(/(?<=^npx ovid )keys .*/gm)) {
+    for (const [line] of manual.matchAll(/(?<=^npx --no -- ovid )keys .*/gm)) {
       await fine([site.ovid, ...line.split(" ")], place);
     }
     await fine([site.ovid, "export", system, "grid.json", "--out=out.yaml", ...flags], place);

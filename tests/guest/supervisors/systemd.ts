@@ -47,7 +47,7 @@ export const systemd: Supervisor = {
   async start(server) {
     await server.run(`${harden(readHardening().user)}
       printf '%s\\n' [Service] MemoryMax=512M CPUQuota=100% >${boxUnit}.d/limits.conf
-      npx ovid export systemd grid.json --new --out ${boxUnit}`);
+      npx --no -- ovid export systemd grid.json --new --out ${boxUnit}`);
     await server.follow(boxUnit, ["systemctl --user enable", "sudo"]);
   },
 
