@@ -5,6 +5,7 @@ import { isLoopback, readBox } from "../core/config/address.ts";
 import type { Grid } from "../core/grid/grid.ts";
 import type { BoxId } from "../core/id.ts";
 import type { OptionNamer } from "../core/text/option_name.ts";
+import type { Forwarding } from "../transport/secret.ts";
 import { gridError, optionError } from "./error.ts";
 import type { CheckedGrid } from "./load.ts";
 import type { OptionTable } from "../core/text/option_table.ts";
@@ -14,8 +15,8 @@ export interface ReachOptions {
   /** Other addresses of some boxes, such as `{ "10.0.0.1:5000": "store:5000" }`. Default: those in the grid. */
   readonly addresses?: { readonly [box: string]: string } | undefined;
   /**
-   * Whether to use the secret beside the grid's data, if there is one. Only boxes of one machine can share it. Default:
-   * true, unless the grid was loaded as `insecure`.
+   * Whether to use the secret beside the grid's data. Only boxes of one machine can share it. Default: true, unless the
+   * grid was loaded as `insecure`.
    */
   readonly useSecret?: boolean | undefined;
   /**
@@ -65,6 +66,15 @@ export function addressesOf(
     all.set(box, address);
   }
   return all;
+}
+
+/** An address that the user has given for a box may be that of a tunnel to the box's usual one. */
+export function forwardingOf(
+  given: Iterable<readonly [BoxId, string]>,
+  usualOf: (box: BoxId) => string = (box) => box,
+): Forwarding {
+  const usual = new Map(Array.from(given, ([box, address]) => [address, usualOf(box)]));
+  return (address) => usual.get(address);
 }
 
 /** What is expected in place of `address`; undefined if a box may have it. */

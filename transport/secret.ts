@@ -15,6 +15,9 @@ export function drawSecret(): string {
   return crypto.getRandomValues(new Uint8Array(32)).toHex();
 }
 
+/** For an address that may only forward connections, the one on which its box listens then. */
+export type Forwarding = (address: string) => string | undefined;
+
 /**
  * Wraps `transport` for boxes that know `secret`. Dialling reaches only such boxes. Listening also accepts others, as
  * untrusted connections: programs outside the grid may join, but not as boxes.
@@ -24,28 +27,44 @@ export function drawSecret(): string {
 export function withSecret(
   transport: Transport,
   secret: string | undefined | (() => string | undefined),
+  forwarding?: Forwarding,
 ): Transport {
   if (secret === undefined) return transport;
   const provers = new Map<string, Prove>();
-  const opened = (connection: Connection, address: string, open: typeof askBox) => {
+  const opened = (
+    connection: Connection,
+    open: (opening: Opening, prove: Prove) => Promise<boolean>,
+  ) => {
     const found = typeof secret === "string" ? secret : secret();
     if (found === undefined) return connection;
     const prove = provers.get(found) ?? proverOf(found);
     provers.set(found, prove);
     const opening = new Opening(connection);
-    const over = open(opening, address, prove).then((trusted) => ({ trusted, rest: opening.rest }));
+    const over = open(opening, prove).then((trusted) => ({ trusted, rest: opening.rest }));
     return new OpeningConnection(connection, over);
   };
   return {
-    dial: async (address, signal) => opened(await transport.dial(address, signal), address, askBox),
+    dial: async (address, signal) =>
+      opened(
+        await transport.dial(address, signal),
+        (opening, prove) => askBox(opening, listenersAt(address, forwarding), prove),
+      ),
     async listen(address): Promise<Listener> {
       const listener = await transport.listen(address);
       return wrapAccepted(
         listener,
-        (connection) => opened(connection, listener.address, answerBox),
+        (connection) =>
+          opened(connection, (opening, prove) => answerBox(opening, listener.address, prove)),
       );
     },
   };
+}
+
+/** The addresses that the listener which was dialled at `address` may have. A listener knows no host name. */
+function listenersAt(address: string, forwarding: Forwarding | undefined): string[] {
+  const port = /^localhost(:\d+)$/.exec(address)?.[1];
+  const direct = port === undefined ? [address] : [`127.0.0.1${port}`, `[::1]${port}`, address];
+  return direct.concat(forwarding?.(address) ?? []);
 }
 
 function proverOf(secret: string): Prove {
@@ -62,17 +81,22 @@ function proverOf(secret: string): Prove {
 type Prove = (role: "dials" | "listens", address: string, ...numbers: string[]) => Promise<string>;
 
 /** The dialling end's handshake. Throws unless the other end knows the secret. */
-async function askBox(opening: Opening, address: string, prove: Prove): Promise<boolean> {
+async function askBox(
+  opening: Opening,
+  addresses: readonly string[],
+  prove: Prove,
+): Promise<boolean> {
   const ours = drawSecret();
   await opening.say(ours);
   const [theirs = "", proof] = await opening.words() ?? [];
   // If the connection has ended, the next read reports that.
   if (opening.ended) return false;
-  if (proof !== await prove("listens", address, ours, theirs)) {
-    throw new Error("the peer does not know the secret of this grid");
+  for (const address of addresses) {
+    if (proof !== await prove("listens", address, ours, theirs)) continue;
+    await opening.say(await prove("dials", address, ours, theirs));
+    return true;
   }
-  await opening.say(await prove("dials", address, ours, theirs));
-  return true;
+  throw new Error("the peer does not know the secret of this grid");
 }
 
 /**

@@ -1,7 +1,7 @@
 // How a program with the right to control reaches the boxes of a running grid.
 
 import type { Grid } from "../../core/grid/grid.ts";
-import { addressesOf, type ReachOptions, validateAddress } from "../addresses.ts";
+import { addressesOf, forwardingOf, type ReachOptions, validateAddress } from "../addresses.ts";
 import { withGridSecret } from "../keys/secret.ts";
 import { openAsClient } from "../keys/security.ts";
 import type { CheckedGrid } from "../load.ts";
@@ -21,7 +21,9 @@ export async function reachOf(
   const plain = await openAsClient(grid, identity, nameOption);
   const mayBeRemote = insecure || grid.security !== undefined;
   return {
-    transport: useSecret ? withGridSecret(plain, ...grids) : plain,
+    transport: useSecret
+      ? withGridSecret(plain, grids, forwardingOf(addresses, addressOfNew))
+      : plain,
     addresses,
     addressOfNew: (box, told) =>
       told !== box && validateAddress(told, mayBeRemote, nameOption) === undefined

@@ -2,9 +2,9 @@
 // agents nor read their mail.
 
 import { dirname, join } from "@std/path";
-import { unlessThrown } from "../../core/error.ts";
+import { messageOf, OvidError, unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
-import { drawSecret, withSecret } from "../../transport/secret.ts";
+import { drawSecret, type Forwarding, withSecret } from "../../transport/secret.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { ifThere } from "../../box/if_there.ts";
 import {
@@ -16,6 +16,7 @@ import {
   writeWithSumFile,
 } from "../../box/journal/checked_file.ts";
 import { makeFolderDurably } from "../../box/journal/replace_file.ts";
+import { gridError } from "../error.ts";
 import { gridFolder, realOf } from "../folders.ts";
 import { ignoreOvidFolder } from "../git/ignore_data.ts";
 
@@ -46,18 +47,36 @@ export function removeSecret(folder: string): void {
   for (const file of [path, sumFileOf(path)]) ifThere(() => Deno.removeSync(file));
 }
 
-/** Creates the secret of a grid, unless there is one. */
+/**
+ * Creates the secret of a grid, unless there is one. Boxes that already run from the same grid file use it for their next
+ * connections.
+ *
+ * @throws {OvidError} `start.failed` if it cannot be read or written.
+ */
 export function makeSecret(grid: Grid): void {
   if (grid.security !== undefined || findSecret(grid) !== undefined) return;
   const folder = gridFolder(grid.file);
-  makeFolderDurably(folder);
-  ignoreOvidFolder(folder);
-  // Boxes that start together must not each draw their own.
-  using lock = Deno.openSync(join(dirname(folder), ".lock"), { write: true, create: true });
-  lock.lockSync(true);
-  if (findSecret(grid) !== undefined) return;
-  removeSecret(folder);
-  writeWithSumFile(join(folder, name), drawSecret(), ownerOnly);
+  const advice = `Let this user write to ${dirname(folder)}, which may be a link to another disk`;
+  refuseOnError("write", folder, advice, () => {
+    makeFolderDurably(folder);
+    ignoreOvidFolder(folder);
+    // Boxes that start together must not each draw their own.
+    using lock = Deno.openSync(join(dirname(folder), ".lock"), { write: true, create: true });
+    lock.lockSync(true);
+    if (findSecret(grid) !== undefined) return;
+    removeSecret(folder);
+    writeWithSumFile(join(folder, name), drawSecret(), ownerOnly);
+  });
+}
+
+function refuseOnError<T>(verb: string, folder: string, advice: string, act: () => T): T {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof OvidError) throw error;
+    const cannot = `Cannot ${verb} the grid's secret in ${folder}`;
+    throw gridError("start.failed", `${cannot}: ${messageOf(error)}. ${advice}`);
+  }
 }
 
 function secretOf(grid: Grid): Content<string> | undefined {
@@ -68,10 +87,11 @@ function secretOf(grid: Grid): Content<string> | undefined {
 /**
  * The secret for a box, if there is one. One without a checksum gets it here.
  *
- * @throws {OvidError} `journal.corrupt` or `format.newer`
+ * @throws {OvidError} `journal.corrupt`, `format.newer`, or `start.failed` if it cannot be read.
  */
 export function findSecret(grid: Grid): string | undefined {
-  const found = secretOf(grid);
+  const advice = "Start the box as the user who owns that folder";
+  const found = refuseOnError("read", gridFolder(grid.file), advice, () => secretOf(grid));
   if (found?.isChecked !== false) return found?.value;
   // A box with a data folder of its own must start even if that of the grid is read-only.
   unlessThrown(() => writeSumFile(join(gridFolder(grid.file), name), found.value, ownerOnly));
@@ -81,16 +101,21 @@ export function findSecret(grid: Grid): string | undefined {
 /**
  * Wraps the connections of a client that reads all mail. The secret may exist only once the grid runs.
  *
- * @param grids Versions of one grid. Its boxes may have been started from any of their files.
+ * @param versions A grid, or several versions of it. Its boxes may have been started from any of their files.
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function withGridSecret(transport: Transport, ...grids: readonly Grid[]): Transport {
+export function withGridSecret(
+  transport: Transport,
+  versions: Grid | readonly Grid[],
+  forwarding?: Forwarding,
+): Transport {
+  const grids = [versions].flat();
   const secret = () => grids.values().map(secretOf).find((found) => found !== undefined)?.value;
   // An error while dialling would look like a box that is down.
   secret();
   return {
     listen: (address) => transport.listen(address),
-    dial: (address, signal) => withSecret(transport, secret()).dial(address, signal),
+    dial: (address, signal) => withSecret(transport, secret(), forwarding).dial(address, signal),
   };
 }
 

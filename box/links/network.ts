@@ -8,23 +8,25 @@ import type { Transport } from "../../transport/transport.ts";
 import type { BoxOptions } from "../box_options.ts";
 
 type LinkOptions =
-  & Pick<BoxOptions, "box" | "secret" | "addressOf">
+  & Pick<BoxOptions, "box" | "secret" | "addressOf" | "forwarding">
   & {
     readonly [K in "links" | "presentSecret"]?: BoxOptions[K] | undefined;
   };
 
 /** How the mesh reaches other boxes, and how programs outside the grid reach this one. */
 export function linksOf(
-  { box, links, secret: known, presentSecret, addressOf = (id) => id }: LinkOptions,
+  { box, links, secret: known, presentSecret, forwarding, addressOf = (id) => id }: LinkOptions,
   transport: Transport,
 ): Pick<MeshOptions, "transport" | "addressOf" | "beat" | "entrance"> {
   const secret = known ?? presentSecret;
-  if (links === undefined) return { addressOf, transport: withSecret(transport, secret) };
+  if (links === undefined) {
+    return { addressOf, transport: withSecret(transport, secret, forwarding) };
+  }
   return {
     addressOf: (id) => id,
     transport: withSecret(links, secret),
     beat: links.beat && (() => links.beat?.()),
-    entrance: { transport: withSecret(transport, secret), address: addressOf(box) },
+    entrance: { transport: withSecret(transport, secret, forwarding), address: addressOf(box) },
   };
 }
 

@@ -1,5 +1,6 @@
 // How a command reaches the boxes of a running grid, by its flags.
 
+import { forwardingOf } from "../../admin/addresses.ts";
 import { withGridSecret } from "../../admin/keys/secret.ts";
 import { openAsClient } from "../../admin/keys/security.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -7,7 +8,7 @@ import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import type { Call } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
-import { readClientAddresses, shiftedAddress, usesSecret } from "./addresses.ts";
+import { readClientAddresses, shiftedAddress } from "./addresses.ts";
 
 export interface GridAccess {
   /** The grid file, as it was given. */
@@ -31,10 +32,12 @@ export async function accessAs(
 ): Promise<GridAccess> {
   const addresses = readClientAddresses(call, grid);
   const plain = await openAsClient(grid, call.value("identity"), asFlag);
+  const forwarding = forwardingOf(addresses, (box) => shiftedAddress(call, box));
+  const usesSecret = role === "operator" && !call.has("insecure");
   return {
     path: call.operands[0] ?? "",
     grid,
-    transport: role === "operator" && usesSecret(call) ? withGridSecret(plain, grid) : plain,
+    transport: usesSecret ? withGridSecret(plain, grid, forwarding) : plain,
     addressOf: (box) => addresses.get(box) ?? shiftedAddress(call, box),
   };
 }

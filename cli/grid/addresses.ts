@@ -75,14 +75,6 @@ export function shiftedAddress(call: Call, box: BoxId): string {
   return `${box.slice(0, colon)}:${port}`;
 }
 
-/**
- * Whether a command uses the shared secret of a grid's boxes. Boxes on several machines have no
- * file in common.
- */
-export function usesSecret(call: Call): boolean {
-  return !call.has("insecure") && call.value("at") === undefined;
-}
-
 /** The flags about addresses and certificates, as options of the library. */
 export function readReach(call: Call, grid: Grid): ReachOptions & { identity: string | undefined } {
   const addresses = [...readClientAddresses(call, grid)];
@@ -91,7 +83,7 @@ export function readReach(call: Call, grid: Grid): ReachOptions & { identity: st
     identity: call.value("identity"),
     addresses: Object.fromEntries(addresses.filter(([box]) => !further.has(box))),
     addressOfNew: (box) => further.get(box) ?? shiftedAddress(call, box),
-    useSecret: usesSecret(call),
+    useSecret: !call.has("insecure"),
   };
 }
 

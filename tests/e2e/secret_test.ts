@@ -3,9 +3,11 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { join } from "@std/path";
 import { AgentClient } from "ovid/client";
+import { startBox, startGrid } from "ovid/grid";
 import { gridFolder } from "../../admin/folders.ts";
 import { exists } from "../../box/if_there.ts";
 import { RealBoxes } from "./real_boxes.ts";
+import { freePorts } from "./support.ts";
 
 const echo = `import { defineAgent } from "ovid"; import { z } from "zod";
 export default defineAgent({
@@ -50,11 +52,39 @@ Deno.test("a box with only GoOvid's agents creates a secret only with --secret",
   assert(hasSecret(site));
 });
 
-Deno.test("a box that cannot write the secret starts, and warns", async () => {
+Deno.test("a box that cannot write the secret refuses to start", async () => {
   await using site = new RealBoxes({ boxes: 1 });
   writeGrid(site, "./echo.ts");
   site.writeFile(".ovid", "a file in place of the folder");
-  site.startBoxes("--data", "data");
-  await site.up();
-  assertMatch(site.logs, /the grid has no secret/);
+  const [box] = site.startBoxes("--data", "data");
+  assertEquals((await box?.end())?.code, 1);
+  assertMatch(site.logs, /Cannot write the grid's secret in .*Let this user write to/);
+});
+
+Deno.test("boxes that --at moves on loopback keep their secret", async () => {
+  await using site = new RealBoxes({ boxes: 2 });
+  writeGrid(site, "./echo.ts");
+  const ports = freePorts(2);
+  const at = `--at=${site.addresses.map((box, index) => `${box}=localhost:${ports[index]}`)}`;
+  site.startBoxes(at);
+  await site.fine("status", site.grid, at, "--wait=60000");
+  await site.fine("work", site.grid, "a1", at);
+  const other = site.run("work", site.grid, "a0", at, "--insecure");
+  assertEquals((await other.end()).code, 1);
+  assertMatch(other.stderr, /does not know the secret/);
+});
+
+Deno.test("startBox() and startGrid() keep out an operator without the secret", async () => {
+  await using site = new RealBoxes({ boxes: 1 });
+  writeGrid(site, "./echo.ts");
+  const file = site.workspace.file("grid.json");
+  await using test = await startGrid(file);
+  assert(!hasSecret(site));
+  await using _embedded = await startBox(file, site.addresses[0] ?? "");
+  assert(hasSecret(site));
+  for (const flags of [[], [`--at=${test.boxes[0]}=${test.address(test.boxes[0] ?? "")}`]]) {
+    const other = site.run("work", site.grid, "a0", "--insecure", ...flags);
+    assertEquals((await other.end()).code, 1);
+    assertMatch(other.stderr, /does not know the secret/);
+  }
 });

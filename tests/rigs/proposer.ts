@@ -24,7 +24,7 @@ export class Proposer {
     const isForBox = ["ovid.prepareFor", "ovid.summon"].includes(message.type);
     const plain = await openTransport(this.from.grid, this.identity);
     const link = new ClientLink({
-      transport: withGridSecret(plain, this.from.grid, this.to.grid),
+      transport: withGridSecret(plain, [this.from.grid, this.to.grid]),
       address: box,
       client,
       hello,
