@@ -1,6 +1,7 @@
 // The program: reads the subcommand, runs it, and ends the process.
 
 import { systemHas } from "../box/system.ts";
+import { redactSpans } from "../box/telemetry/spans/redact_spans.ts";
 import { inColumns } from "../core/text/wording.ts";
 import { messageOf } from "../core/error.ts";
 import {
@@ -98,5 +99,7 @@ async function help([topic]: readonly string[]): Promise<number> {
 if (import.meta.main) {
   requireDeno();
   prepareProcess();
+  // Any command may run code that calls `fetch`, even while a plugin is imported.
+  redactSpans();
   await leave(await main(Deno.args));
 }

@@ -7,13 +7,11 @@ import { exporterTo } from "../../box/telemetry/metrics/open_telemetry.ts";
 import type { BoxTelemetry } from "../../box/telemetry/telemetry.ts";
 import { BoxSpans } from "../../box/telemetry/spans/box_spans.ts";
 import { hasTelemetry, startSpan } from "../../box/telemetry/spans/runtime.ts";
-import { redactSpans } from "../../box/telemetry/spans/redact_spans.ts";
 import { inSeconds } from "../../box/telemetry/metrics/histogram.ts";
 
 /** The telemetry of a box; undefined if it is disabled. */
 export async function openTelemetry(box: BoxId): Promise<BoxTelemetry | undefined> {
   if (!hasTelemetry()) return undefined;
-  redactSpans();
   const api = await import("@opentelemetry/api");
   const meter = api.metrics.getMeter("ovid");
   const here = { "ovid.box": box };

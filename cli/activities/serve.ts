@@ -23,8 +23,6 @@ import { ModuleSignals } from "./module_signals.ts";
 import { pipeWriter } from "./pipe_writer.ts";
 import { Programs } from "./programs.ts";
 import { StallReporter, writing } from "./stall_reporter.ts";
-import { redactSpans } from "../../box/telemetry/spans/redact_spans.ts";
-import { hasTelemetry } from "../../box/telemetry/spans/runtime.ts";
 
 /** How long after its start an activity process has usually loaded its modules. */
 const startMs = 5000;
@@ -59,7 +57,6 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
     error: logAt("error"),
   };
   onActivityCode(() => surviveActivities(log));
-  if (hasTelemetry()) redactSpans();
   await stallReporter.start();
   const signals = new ModuleSignals((signal) => report({ type: "listens", signal }));
   const programs = new Programs(log);

@@ -4,6 +4,7 @@
 import { selfCommand } from "../shell/self.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { replaceProcess } from "../../box/isolation/thread.ts";
+import { hasTelemetry } from "../../box/telemetry/spans/runtime.ts";
 import { systemHas } from "../../box/system.ts";
 
 /**
@@ -19,7 +20,9 @@ const preparedBoxVariable = "OVID_TELEMETRY_BOX";
  * @param box Empty for a process that only starts boxes.
  */
 export function nameService(box: string): void {
-  if (Deno.env.get("OTEL_DENO") !== "true" || Deno.env.get(preparedBoxVariable) === box) return;
+  // A variable from .env takes effect in the new process.
+  const mayExport = hasTelemetry() || Deno.env.has("OTEL_DENO");
+  if (!mayExport || Deno.env.get(preparedBoxVariable) === box) return;
   if (!systemHas.exec) return;
   const attributes = (Deno.env.get("OTEL_RESOURCE_ATTRIBUTES") ?? "").split(",").filter((each) =>
     each.trim() !== "" && !each.trim().startsWith("service.instance.id=")

@@ -1,5 +1,6 @@
 // The signals that ask a program to end, and their exit codes.
 
+import { hasTelemetry } from "../../box/telemetry/spans/runtime.ts";
 import { startThread } from "../../box/isolation/thread.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { systemHas } from "../../box/system.ts";
@@ -99,7 +100,7 @@ const exitNow = Deno.exit;
 
 /** Ends the process with this exit code. */
 export async function leave(code: number): Promise<never> {
-  if (Deno.env.get("OTEL_DENO") === "true") {
+  if (hasTelemetry()) {
     // The telemetry export at exit blocks this thread, so another thread enforces the time limit.
     await startThread(({ exit }, { code, afterMs }) => {
       setTimeout(() => exit(code), afterMs);

@@ -3,13 +3,13 @@
 
 import type { Attributes, Span } from "@opentelemetry/api";
 import { redact } from "../../../transport/redaction.ts";
-import { startSpan } from "./runtime.ts";
+import { hasTelemetry, startSpan } from "./runtime.ts";
 
 let isInstalled = false;
 
-/** Redacts the URLs and errors in all later spans of this process. Needs `OTEL_DENO=true`. */
+/** Redacts the URLs and errors in all later spans of this process, if it has telemetry. */
 export function redactSpans(): void {
-  if (isInstalled) return;
+  if (isInstalled || !hasTelemetry()) return;
   isInstalled = true;
   // A span that never ends is not exported.
   const methods: Span = Object.getPrototypeOf(startSpan("", {}));

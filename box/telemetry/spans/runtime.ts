@@ -1,6 +1,7 @@
 // Starts spans through Deno's own tracer. It needs no import, so an activity process loads nothing for it.
 
 import type { ContextManager, Span, SpanOptions, Tracer, TracerProvider } from "@opentelemetry/api";
+import { unlessThrown } from "../../../core/error.ts";
 import { parseTraceparent } from "../../../core/messages/traceparent.ts";
 import { apiKey, spanKey } from "../../../transport/active_span.ts";
 
@@ -11,9 +12,12 @@ export const errorStatus = 2;
 const runtime = (): { tracerProvider: TracerProvider; contextManager: ContextManager } =>
   Deno.telemetry;
 
-/** Whether Deno has started with telemetry. `OTEL_DENO` does not tell, since it may have been set later. */
+/**
+ * Whether Deno has started with telemetry. The runtime is asked, since several variables enable it, and any may have been
+ * set later. Another SDK registers under the same key, but then Deno refuses to start a span.
+ */
 export const hasTelemetry = (): boolean =>
-  apiKey in globalThis && Deno.env.get("OTEL_DENO") === "true";
+  apiKey in globalThis && unlessThrown(() => startSpan("", {})) !== undefined;
 
 let tracer: Tracer | undefined;
 
