@@ -15,7 +15,7 @@ export function ruleFor(name: string): string {
 }
 
 /**
- * Appends those rules that the .gitignore of `folder` lacks, unless the user has negated them with `!`. Nothing is synced:
+ * Appends those rules that the .gitignore of `folder` lacks, unless the user has negated exactly them with `!`. Nothing is synced:
  * the next call replaces the rules that a loss of power has taken.
  *
  * @returns False if the rules cannot be written, as in a folder that is missing or read-only, or on a full disk.
@@ -27,8 +27,11 @@ export function addIgnoreRules(folder: string, rules: readonly string[]): boolea
   return unlessThrown(() => {
     const text = withoutByteOrderMark(textIfThere(path) ?? "");
     const lines = text.split(/\r?\n/);
+    // The last line that matches decides. So a rule is certain to hold only below the last exception, whatever that matches.
+    const certain = lines.slice(lines.findLastIndex((line) => line.startsWith("!")) + 1);
     const has = (rule: string): boolean =>
-      ["*", rule, `!${rule}`, `!${rule.slice(1)}`].some((line) => lines.includes(line));
+      certain.includes("*") || certain.includes(rule) ||
+      (rule !== "*" && (lines.includes(`!${rule}`) || lines.includes(`!${rule.slice(1)}`)));
     const missing = rules.filter((rule) => !has(rule));
     if (missing.length === 0) return true;
     const added = [

@@ -15,7 +15,7 @@ function repository(files: Readonly<Record<string, unknown>>): Project {
 }
 
 Deno.test("addIgnoreRules() keeps a user's text and line ends, and adds each rule once", () => {
-  const own = "\uFEFF/a\r\n!b\r\ndist";
+  const own = "\uFEFF!b\r\n/a\r\ndist";
   using project = repository({ ".gitignore": own, a: "", b: "", "c[1]*": "", c1: "" });
   const rules = ["a", "b", "c[1]*"].map(ruleFor);
   for (const _ of [1, 2]) assertEquals(addIgnoreRules(project.path, rules), true);
@@ -24,6 +24,23 @@ Deno.test("addIgnoreRules() keeps a user's text and line ends, and adds each rul
     `${own}\r\n# Ovid's data and secrets.\r\n/c\\[1]\\*\r\n`,
   );
   assertEquals(takenByGit(project.path), [".gitignore", "b", "c1"]);
+});
+
+Deno.test("addIgnoreRules() hides a key from git after any two lines of the user's", () => {
+  const lines = ["*", "/ca.key", "*.key", "!ca.*", "!*.key", "!*", "!**/c?.key", "!.gitignore"];
+  const texts = lines.flatMap((first) => lines.map((second) => `${first}\n${second}\n`));
+  const rules = [ruleFor("ca.key"), "*"];
+  const cases = rules.flatMap((rule) => texts.map((text) => ({ rule, text })));
+  using project = repository({});
+  for (const [at, { rule, text }] of cases.entries()) {
+    project.write({ [`${at}/.gitignore`]: text, [`${at}/ca.key`]: "" });
+    const [once, twice] = [1, 2].map(() => {
+      addIgnoreRules(project.file(`${at}`), [rule]);
+      return Deno.readTextFileSync(project.file(`${at}/.gitignore`));
+    });
+    assertEquals(twice, once);
+  }
+  assertEquals(takenByGit(project.path).filter((path) => path.endsWith(".key")), []);
 });
 
 Deno.test("addIgnoreRules() creates no folder, and writes through no link", () => {
