@@ -3,17 +3,22 @@
 // their formatting.
 
 import { dirname, join, relative } from "@std/path";
-import { exists } from "../../box/if_there.ts";
+import { exists, textOf } from "../../box/if_there.ts";
 import { Projects, zodVersion } from "../../box/plugins/project.ts";
 import { slashed } from "../../box/system.ts";
 import { shellWord } from "../../core/text/wording.ts";
+import { unlessThrown } from "../../core/error.ts";
+import { describeMissing, missingRules } from "../export/exposed_secrets.ts";
+import { envFileOf } from "../grid/env_file.ts";
 import { assistantGuide, guideName } from "./assistant_guide.ts";
 import type { HostProject, PackageManager } from "./host_project.ts";
 import {
+  boxPort,
   checkScript,
   compilerSettingsWith,
   curlLine,
   exampleFiles,
+  gatewayPort,
   secretRules,
   testSettings,
   toolVersions,
@@ -41,6 +46,15 @@ export async function addedFiles(service: AddedService): Promise<Map<string, str
   const { name, folder, project } = service;
   const installed = slashed(relative(folder, packageFolder(project)));
   const files = await exampleFiles(name, installed);
+  const ports = portsOf(service);
+  const grid = files.get("grid.json") ?? "";
+  files.set(
+    "grid.json",
+    grid.replaceAll(`:${boxPort}"`, `:${ports.box}"`).replace(
+      ` ${gatewayPort},`,
+      ` ${ports.gateway},`,
+    ),
+  );
   if (project.runner === "vitest") {
     files.set("agent.test.ts", vitestTest(name)).set("vitest.config.ts", testSettings);
   } else {
@@ -56,6 +70,31 @@ export async function addedFiles(service: AddedService): Promise<Map<string, str
     for (const [file, text] of files) files.set(file, text.replace('from "zod"', 'from "zod/v4"'));
   }
   return files;
+}
+
+/** How many ports each service has for its boxes, so that it can be replicated. */
+const boxPortsPerService = 10;
+
+/** The first ports that no other grid file of the workspace has. */
+function portsOf({ folder, project }: AddedService): { box: number; gateway: number } {
+  const numbers = gridTextsIn(project.root, folder).flatMap((text) => text.match(/\d+/g) ?? []);
+  const taken = new Set(numbers.map(Number));
+  let box = boxPort;
+  let gateway = gatewayPort;
+  while (taken.has(box)) box += boxPortsPerService;
+  while (taken.has(gateway)) gateway++;
+  return { box, gateway };
+}
+
+/** The texts of the JSON files below `folder` that place an agent, except those in the folder `own`. */
+function gridTextsIn(folder: string, own: string): string[] {
+  const entries = folder === own ? [] : unlessThrown(() => [...Deno.readDirSync(folder)]) ?? [];
+  return entries.flatMap(({ name, isDirectory }) => {
+    if (name.startsWith(".") || name === "node_modules") return [];
+    if (isDirectory) return gridTextsIn(join(folder, name), own);
+    const text = name.endsWith(".json") ? textOf(join(folder, name)) ?? "" : "";
+    return /"box(es)?"\s*:/.test(text) ? [text] : [];
+  });
 }
 
 /**
@@ -85,6 +124,7 @@ export function remainingSteps(service: AddedService): string[] {
   const way = relative(Deno.cwd(), project.folder);
   return [
     ...exclusionAdvice(folder),
+    ...imageAdvice(folder),
     "Next:",
     ...way === "" ? [] : [`  cd ${shellWord(way)}`],
     ...installCommands(project).map((line) => `  ${line}`),
@@ -92,7 +132,7 @@ export function remainingSteps(service: AddedService): string[] {
     `  ${project.manager} run ${script}`,
     `  ${managerWords[project.manager].exec} ovid box ${grid} --watch`,
     "and while it runs, in another terminal:",
-    `  ${curlLine(name)}`,
+    `  ${curlLine(name, undefined, undefined, portsOf(service).gateway)}`,
   ];
 }
 
@@ -110,6 +150,21 @@ function exclusionAdvice(folder: string): string[] {
     `The service has its own compiler settings, so add ${entry} to "exclude" in ${place}.`,
     "",
   ];
+}
+
+/** Advice to keep the service's secrets out of the project's images. `ovid check` insists on it. */
+function imageAdvice(folder: string): string[] {
+  const grid = join(folder, "grid.json");
+  const secrets = [
+    { file: join(folder, ".ovid", "grid", "secret"), folder: join(folder, ".ovid") },
+    { file: join(folder, "keys", "ca.key"), folder: join(folder, "keys") },
+    { file: join(folder, ".env") },
+    { file: envFileOf(grid) },
+  ];
+  return missingRules(grid, secrets).flatMap((missing) => [
+    `Your images must not have the service's data and secrets. ${describeMissing(missing)}.`,
+    "",
+  ]);
 }
 
 /** A name that no script of the project has. */

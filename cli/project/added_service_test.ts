@@ -75,3 +75,21 @@ Deno.test("readHostProject() names a package.json that it cannot read", () => {
   const read = () => readHostProject(project.file("orders"));
   assertThrows(read, UsageError, `Cannot read ${project.file("package.json")}`);
 });
+
+Deno.test("an added service gets ports that no other grid of the project has", async () => {
+  const grid = (box: number, port: number) => ({ a: { box: `127.0.0.1:${box}`, attrs: { port } } });
+  const { files, steps } = await plan({
+    "package.json": {},
+    "one/grid.json": grid(5100, 8080),
+    "services/two/shop.json": grid(5110, 8081),
+  });
+  const { web } = JSON.parse(files.get("grid.json") ?? "").agents;
+  assertEquals([web.box, web.attrs.port], ["127.0.0.1:5120", 8082]);
+  assertStringIncludes(steps, "localhost:8082/orders/add");
+});
+
+Deno.test("an added service names the lines that the project's .dockerignore lacks", async () => {
+  const own = { "package.json": {}, Dockerfile: "COPY . .", ".dockerignore": ".ovid\n**/.env\n" };
+  assertStringIncludes((await plan(own)).steps, 'lines "orders/.ovid", "orders/keys" at the end');
+  assert(!(await plan({ "package.json": {} })).steps.includes("dockerignore"));
+});
