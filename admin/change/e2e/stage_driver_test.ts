@@ -51,7 +51,8 @@ class Site {
     for (const box of boxes) {
       const say = (text: string) => void this.lines.push(`${box} ${text}`);
       const log = { debug() {}, info: say, warn: say, error: say };
-      const started = await startBox(grid, box, { log, ...options });
+      // As on several machines: a `Proposer` does not join the folders of two files, as `applyGrid` does.
+      const started = await startBox(grid, box, { log, useSecret: false, ...options });
       this.running.set(box, started);
       await throwIfFailed(started.box);
     }
@@ -352,16 +353,15 @@ Deno.test("a box comes back from a new file, though its old folder is there and 
   for (const [index, box] of [a, b, a].entries()) {
     grids.push(await site.grid(`${index}.json`, { list: box }));
   }
-  makeSecret(grids[0].grid);
-  await site.start(grids[0], [a]);
+  await site.start(grids[0], [a], { useSecret: true });
   await add("list", [a], "red");
   // This one finds no box to ask, and runs its file until it is told of the change.
-  await site.start(grids[1], [b]);
+  await site.start(grids[1], [b], { useSecret: true });
   await applyGrid(grids[0], grids[1]);
   await site.stop([a]);
   makeSecret(grids[2].grid);
   await assertRejects(() => startBox(grids[2], b, { join: true }), Error, "in use");
-  await site.start(grids[2], [a], { join: true });
+  await site.start(grids[2], [a], { join: true, useSecret: true });
   await applyGrid(grids[1], grids[2]);
   await site.stop();
   await site.start(grids[2], [a]);
