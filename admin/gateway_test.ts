@@ -106,7 +106,7 @@ Deno.test("a user's own type named gateway goes before the built-in one", async 
 
 Deno.test("a gateway lists only agents that it exposes, and that have an index", async () => {
   assertEquals(await problemsOf({ list: ["orders", "inner"] }), [
-    'list[0] is "orders", but open declares no index. Give its definition keyedBy and index, or remove it from "list"',
+    'list[0] is "orders", but open has no keyedBy. Give its definition keyedBy, or remove it from "list"',
     'list[1] is "inner", which is not exposed. Add it to "expose"',
   ]);
 });

@@ -121,7 +121,8 @@ function serve(
   if (target && isForEvents(request, target)) return openStream(state, ctx, request, target.agent);
   if (state.isStopping) return stoppingAnswer;
   const { path, method } = request;
-  if (path === openApiPath || (path === metricsPath && ctx.attrs.metrics)) {
+  const { token, metrics = token !== undefined } = ctx.attrs;
+  if (path === openApiPath || (path === metricsPath && metrics)) {
     // Health checks of proxies send HEAD; the HTTP device leaves out the body.
     if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
     return path === openApiPath ? describe(ctx) : serveMetrics(request, ctx);

@@ -136,7 +136,7 @@ for (const [where, home] of Object.entries(homes)) {
     assertEquals(post("/counter/get", { name: "d" }), [200, { marks: [2] }]);
     assertEquals(post("/counter/slow", { name: "a", ms: 15_000 }), [200, { marks: [1, 1] }]);
     assertEquals(post("/counter/add", { name: "a", mark: -1 }), [500, {
-      error: "counter threw an error for add: no debts",
+      error: "counter threw an error for add: the details are in the log",
       certain: true,
     }]);
     assertEquals(post("/counter/get", { name: "a" }), [200, { marks: [1, 1] }]);
@@ -455,14 +455,16 @@ Deno.test("gateway refuses every token while no box has read its variable", () =
   assertEquals(post("/counter/get", { name: "a" }, { authorization: "Bearer TOKEN" })[0], 401);
 });
 
-Deno.test("gateway serves /metrics only with its token, and unless that is turned off", () => {
+Deno.test("gateway serves /metrics only with its token, or if its attrs ask for that", () => {
   const token = "0123456789abcdef";
   const statusOf = (attrs, headers = {}, method = "GET") =>
     site(undefined, attrs).post("/metrics", "", headers, { method })[0];
   assertEquals(statusOf({ token }, { authorization: `Bearer ${token}` }), 200);
   assertEquals(statusOf({ token }), 401);
-  assertEquals(statusOf({}, {}, "POST"), 405);
-  assertEquals(statusOf({ metrics: false }), 404);
+  assertEquals(statusOf({}), 404);
+  assertEquals(statusOf({ metrics: true }), 200);
+  assertEquals(statusOf({ metrics: true }, {}, "POST"), 405);
+  assertEquals(statusOf({ token, metrics: false }, { authorization: `Bearer ${token}` }), 404);
 });
 
 Deno.test("a gateway takes a body of up to 4 MiB, or of its own lower limit", () => {

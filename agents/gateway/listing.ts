@@ -16,6 +16,7 @@ import {
   type ListQuery,
 } from "../../core/messages/list_steps.ts";
 import { errorAnswer, type GatewayAnswer } from "../http/answer.ts";
+import { shownAnswer, shownFailure } from "./hidden_errors.ts";
 
 /** A page ends early once it has roughly this many characters, since the gateway holds it in memory. */
 export const pageLengthMax = 2 << 20;
@@ -24,6 +25,8 @@ type Entity = Results["ovid.list"]["items"][number];
 
 interface OpenList {
   readonly type: "ovid.list";
+  /** Whether its agent is a workflow. */
+  readonly isOfRuns: boolean;
   readonly progress: ListProgress<ListQuery, Entity>;
   /** The rough length of the page so far. */
   length: number;
@@ -44,8 +47,9 @@ export type Listing = OpenList | OpenCount;
 export function beginListing(
   type: Listing["type"],
   options: ListQuery & { readonly field?: string },
+  isOfRuns = false,
 ): Listing {
-  if (type === "ovid.list") return { type, progress: beginList(options), length: 0 };
+  if (type === "ovid.list") return { type, isOfRuns, progress: beginList(options), length: 0 };
   const { field, limit, ...filter } = options;
   return {
     type,
@@ -81,9 +85,13 @@ export function partialAnswer(listing: Listing | undefined): GatewayAnswer | und
   return canResume ? pageAnswer(listing) : undefined;
 }
 
-function pageAnswer({ progress: { query, question, page }, lost }: OpenList): GatewayAnswer {
+function pageAnswer(
+  { isOfRuns, progress: { query, question, page }, lost }: OpenList,
+): GatewayAnswer {
   const { items, next } = page;
-  const failed = question && lost ? [...page.failed ?? [], ...lost] : page.failed;
+  const failed = (question && lost ? [...page.failed ?? [], ...lost] : page.failed)?.map(
+    shownFailure,
+  );
   const option = "partial=true to the path /entities/list";
   const lack = query.partial
     ? undefined
@@ -93,7 +101,7 @@ function pageAnswer({ progress: { query, question, page }, lost }: OpenList): Ga
   const entities = items.map((item) =>
     item.answer === undefined
       ? item
-      : { ...item, answer: { ...fieldsOf(item.answer), type: undefined } }
+      : { ...item, answer: { ...shownAnswer(fieldsOf(item.answer), isOfRuns), type: undefined } }
   );
   return { status: 200, body: JSON.stringify({ entities, failed, next }) };
 }

@@ -110,12 +110,19 @@ for (const [where, home] of Object.entries(homes)) {
     const { call, keys } = site(home);
     const { entities, failed } = call('list?offset=3&partial=true&ask={"type":"get","pad":3}');
     assertEquals([entities.length, entities[0].answer], [1, { text: "d.." }]);
-    assertEquals(failed, [{ key: "e", code: "threw", why: "no view" }]);
+    assertEquals(failed, [{
+      key: "e",
+      code: "threw",
+      why: "its code threw an error; the details are in the log",
+    }]);
     assertEquals(keys("list", { ask: { type: "get" }, partial: true }), "abcd");
     for (const query of ["", "&partial=false"]) {
       const { status, code, error } = call(`list?ask=get${query}`);
       assertEquals([status, code], [500, "incomplete"]);
-      assertMatch(error, /"e" \(no view\).*partial=true/);
+      assertMatch(
+        error,
+        /"e" \(its code threw an error; the details are in the log\).*partial=true/,
+      );
     }
     assertEquals(call("list?partial=yes").status, 400);
     assertEquals(call("list", { ask: { type: "get", pad: "x" } }).status, 400);

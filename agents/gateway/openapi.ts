@@ -103,9 +103,10 @@ export function openApiOf(
       add("post", exposed.type, operationOf(exposed, bodyOf));
     }
     if (takesSubscribers(definition)) {
-      add("get", eventsName, streamOf(definition, eventSchemaOf(definition, nameOf)));
+      const event = eventSchemaOf(definition, nameOf);
+      add("get", eventsName, streamOf(definition, event, listed.includes(agent)));
     }
-    if (!listed.includes(agent)) continue;
+    if (!listed.includes(agent) || definition.index === undefined) continue;
     add("get", listName, listOf(listName, describePlainList()));
     // An exposed agent of a composite keeps its paths.
     if (agents.has(`${agent}/${listName}`)) continue;
@@ -237,7 +238,7 @@ function askSchemaOf(schema: Fields, type: string, keyedBy: string): Fields {
   };
 }
 
-function streamOf({ keyedBy }: AgentDefinition, event: Fields): Fields {
+function streamOf({ keyedBy }: AgentDefinition, event: Fields, isListed: boolean): Fields {
   const parameter = (name: string, place: string, description: string) => (
     { name, in: place, description, schema: { type: "string" } }
   );
@@ -245,9 +246,10 @@ function streamOf({ keyedBy }: AgentDefinition, event: Fields): Fields {
     summary: eventsName,
     description: "What the agent publishes from now on, as server-sent events.",
     parameters: [
-      ...keyedBy === undefined
-        ? []
-        : [parameter("key", "query", `Only the events of this ${keyedBy}`)],
+      ...keyedBy === undefined ? [] : [{
+        ...parameter("key", "query", `Only the events of this ${keyedBy}`),
+        ...!isListed && { required: true },
+      }],
       parameter("Last-Event-ID", "header", "The last id that an earlier stream has given"),
     ],
     responses: {

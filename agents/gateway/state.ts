@@ -19,7 +19,7 @@ const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
     .describe("The agents whose requests, queries and events it serves"),
   list: z.array(agentIdAttr).default([]).describe(
-    "Those of them whose entities it lists, by their index",
+    "Those of them whose keys it shows: in lists, and in the events of all entities",
   ),
   ...portAttrs,
   token: portAttrs.token.optional()
@@ -35,8 +35,8 @@ const attrs = z.strictObject({
   bodyBytesMax: z.int().min(1).max(httpLimits.bodyBytes).optional().describe(
     "A request with a larger body gets 413, in bytes; by default 4 MiB, the limit of all values",
   ),
-  metrics: z.boolean().default(true).describe(
-    "Whether it serves the metrics of its box at /metrics",
+  metrics: z.boolean().optional().describe(
+    "Whether it serves the metrics of its box at /metrics; by default only with a token or certificates",
   ),
 }).check(loopbackUnlessPublic);
 

@@ -1,4 +1,4 @@
-// Server-sent events: `GET /AGENT/events`, and `?key=KEY` for one entity. The gateway is one subscriber of each agent
+// Server-sent events: `GET /AGENT/events?key=KEY` for one entity, and without a key for all. The gateway is one subscriber of each agent
 // (core/messages/subscriber.ts), however many streams it has.
 //
 // The answer begins only when the subscription holds, so a reader that has the headers misses nothing in silence. Events
@@ -28,12 +28,12 @@ import {
   type Topic,
   unsubscribe,
 } from "../../core/messages/subscriber.ts";
+import { quote } from "../../core/contract/http_guard.ts";
 import {
   askToRetry,
   beginEvents,
   errorAnswer,
   type GatewayAnswer,
-  quote,
   respond,
   stoppingAnswer,
   wrongMethod,
@@ -78,6 +78,7 @@ export function openStream(
   if (first !== undefined && (first[0] !== "key" || others.length > 0)) {
     return errorAnswer(400, `The query is ${quote(query)}, expected key=KEY or none`, true);
   }
+  if (first === undefined && !mayStreamAll(agent, ctx)) return unlistedAnswer(agent);
   const reader: Reader = {
     origin: headers["origin"],
     lastId: headers["last-event-id"] || undefined,
@@ -93,6 +94,12 @@ export function openStream(
   const hasRoom = enterReserve(state.reserve, request, () => groupsOf(channel, ctx));
   if (hasRoom) channel.waiting.set(id, reader);
   else turnAway(state, ctx, id, reader, crowdedAnswer(agent));
+}
+
+/** The events of all entities give away their keys, as a list does. */
+function mayStreamAll(agent: AgentId, ctx: GatewayContext): boolean {
+  return ctx.attrs.list.includes(agent) ||
+    internalsOf(ctx).declaredBy(agent)?.keyedBy === undefined;
 }
 
 function groupsOf({ agent, topic }: Channel, ctx: GatewayContext): unknown[] {
@@ -166,23 +173,30 @@ export function writeStreams({ streams }: Gateway, ctx: GatewayContext, most = w
   ctx.setTimer("write", 0);
 }
 
-/** Ends the streams of the agents that are no longer exposed. The others may have moved. */
+/** Ends the streams of the agents that are no longer exposed, and of all keys of those no longer listed. The others may have moved. */
 export function regridStreams(state: Gateway, ctx: GatewayContext): void {
   for (const publisher of state.streams.publishers.values()) {
     const { agent, subscriber } = publisher;
-    if (ctx.attrs.expose.includes(agent)) renewFeeds(subscriber, portsOf(state, ctx, publisher));
-    else endStreams(state, ctx, agent, errorAnswer(404, `${agent} is no longer exposed`, true));
+    if (!ctx.attrs.expose.includes(agent)) {
+      const answer = errorAnswer(404, `${agent} is no longer exposed`, true);
+      endStreams(state, ctx, (channel) => channel.agent === agent, answer);
+      continue;
+    }
+    const all = publisher.channels.get(null);
+    if (all !== undefined && !mayStreamAll(agent, ctx)) {
+      endStreams(state, ctx, (channel) => channel === all, unlistedAnswer(agent));
+    }
+    renewFeeds(subscriber, portsOf(state, ctx, publisher));
   }
 }
 
-/** Ends all streams, or those of one agent. Readers come back by themselves, and are then told of the gap. */
+/** Ends all streams, or those of some channels. Readers come back by themselves, and are then told of the gap. */
 export function endStreams(
   state: Gateway,
   ctx: GatewayContext,
-  only?: AgentId,
+  isEnded: (channel: Channel) => boolean = () => true,
   answer = stoppingAnswer,
 ): void {
-  const isEnded = ({ agent }: Channel) => agent === (only ?? agent);
   writeStreams(state, ctx, Infinity);
   for (const [id, channel] of state.streams.channels) {
     if (!isEnded(channel)) continue;
@@ -310,6 +324,11 @@ function turnAway(
   if (!retries) return respond(ctx, id, answer, origin);
   // No channel has this id, so the reader hears of the gap again when it is over.
   askToRetry(ctx, id, origin, `id: 0\n${frameOf(missed)}`);
+}
+
+function unlistedAnswer(agent: AgentId): GatewayAnswer {
+  const why = `the gateway's attr "list" does not name it. Ask for one key, by key=KEY`;
+  return errorAnswer(403, `Cannot stream the events of all keys of ${quote(agent)}: ${why}`, true);
 }
 
 function lateAnswer(agent: AgentId): GatewayAnswer {

@@ -63,7 +63,7 @@ function site(home: object = homes["one box"], attrs = {}) {
     web: {
       type: "gateway",
       box: front,
-      attrs: { port: 80, expose: ["topics", "plain"], ...attrs },
+      attrs: { port: 80, expose: ["topics", "plain"], list: ["topics"], ...attrs },
     },
   };
   const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
@@ -272,4 +272,13 @@ Deno.test("gateway's full port lets a reader that comes back retry", () => {
   for (let count = 0; count < httpLimits.streams; count++) begin("", { accept });
   const { answer, body } = begin("", { accept, "last-event-id": "earlier" });
   assertEquals([answer?.status, body], [200, "retry: 1000\n"]);
+});
+
+Deno.test("gateway streams the events of all keys only of an agent in its list", () => {
+  const { get } = site(homes["shards"], { list: [] });
+  for (const headers of [{}, { "last-event-id": "0" }]) {
+    assertEquals(get("", headers).answer?.status, 403);
+  }
+  assertEquals(get("key=a").answer?.status, 200);
+  assertEquals(get("", {}, "/plain/events").answer?.status, 200);
 });

@@ -1,6 +1,7 @@
 // How both gateways answer: in JSON, and with errors that say whether the operation certainly did not happen.
 
 import type { HttpOutput } from "../../core/contract/devices.ts";
+import { quote } from "../../core/contract/http_guard.ts";
 import {
   accessHeaders,
   eventsContentType,
@@ -49,11 +50,6 @@ export function wrongMethod(method: string, allow: string): GatewayAnswer {
 
 export function notFound(path: string, known: readonly string[]): GatewayAnswer {
   return errorAnswer(404, `The path is ${quote(path)}, expected one of ${known.join(", ")}`, true);
-}
-
-/** Quotes a client's text for an error, cut to 100 characters. */
-export function quote(text: string): string {
-  return JSON.stringify(text.length > 100 ? `${text.slice(0, 100)}...` : text);
 }
 
 /** @param origin The request's `Origin`. Only an allowed one gets the header that lets its page read the answer. */

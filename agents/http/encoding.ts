@@ -1,7 +1,8 @@
 // Text outside ASCII in headers and queries. Clients encode it in different ways, and a key must be the same for all.
 
 import type { HttpHeaders } from "../../core/contract/http_rules.ts";
-import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";
+import { quote } from "../../core/contract/http_guard.ts";
+import { errorAnswer, type GatewayAnswer } from "./answer.ts";
 
 /** Undefined unless the text is percent-encoded UTF-8. */
 export function percentDecoded(text: string): string | undefined {

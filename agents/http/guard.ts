@@ -1,12 +1,9 @@
-// Decides which requests a gateway allows. Any web page in a browser on this machine can send requests to loopback: with an
-// Origin that the page cannot forge, or through a name that was made to point here. Both are refused here, with or
-// without a token.
+// Decides which requests a gateway allows: by Host and Origin, as every port does, and by its token.
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { errorAnswer, type GatewayAnswer, quote } from "./answer.ts";
-import { isLoopbackName, type PortAttrs } from "./port.ts";
-
-const hostForm = /^(?:\[([0-9a-f:.]+)\]|([0-9a-z._-]+))(?::\d{1,5})?$/;
+import { validateCaller } from "../../core/contract/http_guard.ts";
+import { errorAnswer, type GatewayAnswer } from "./answer.ts";
+import type { PortAttrs } from "./port.ts";
 
 /** What every page may send. Some stand-ins for EventSource send cache-control. */
 const usualHeaders =
@@ -25,26 +22,10 @@ export function guardAnswerOf(
   { method, headers }: Pick<HttpRequest, "method" | "headers">,
   attrs: Pick<PortAttrs, "hostname" | "hosts" | "origins" | "token" | "allowHeaders">,
 ): GatewayAnswer | undefined {
-  const host = headers["host"] ?? "";
-  const [, sixth, other] = hostForm.exec(host.toLowerCase()) ?? [];
-  const name = sixth ?? other ?? "";
-  // DNS rebinding: a foreign name that points to this machine would give a foreign page the same origin.
-  if (!isLoopbackName(name) && name !== attrs.hostname && !attrs.hosts.includes(name)) {
-    return forbidden(`The Host is ${quote(host)}, expected a name of loopback or of this gateway`);
-  }
-  const origin = headers["origin"];
-  if (origin !== undefined && !attrs.origins.includes(origin)) {
-    return forbidden(
-      `The Origin is ${quote(origin)}, expected none, or one of the gateway's attrs`,
-    );
-  }
-  const site = headers["sec-fetch-site"];
-  // Images and links on foreign pages send no Origin.
-  if (origin === undefined && site !== undefined && site !== "same-origin" && site !== "none") {
-    return forbidden(`Sec-Fetch-Site is ${quote(site)}, expected no page of another site`);
-  }
+  const problem = validateCaller(headers, attrs, { onlyListed: true });
+  if (problem !== undefined) return errorAnswer(403, problem, true);
   // A preflight request, which browsers send without a token. The answer only says which headers a page may send.
-  if (method === "OPTIONS" && origin !== undefined) return preflightAnswer(attrs.allowHeaders);
+  if (method === "OPTIONS" && "origin" in headers) return preflightAnswer(attrs.allowHeaders);
   if (attrs.token === undefined) return undefined;
   const [, token] = /^Bearer ([!-~]+)$/i.exec(headers["authorization"] ?? "") ?? [];
   if (token === undefined) {
@@ -61,10 +42,6 @@ export function isSame(given: string, wanted: string): boolean {
     difference |= given.charCodeAt(index) ^ wanted.charCodeAt(index % wanted.length);
   }
   return difference === 0;
-}
-
-function forbidden(error: string): GatewayAnswer {
-  return errorAnswer(403, error, true);
 }
 
 function unauthorised(error: string): GatewayAnswer {

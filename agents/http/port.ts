@@ -2,15 +2,10 @@
 
 import { z } from "zod";
 import { tokenForm } from "../../core/grid/gateway.ts";
+import { isLoopbackName } from "../../core/contract/http_guard.ts";
 import type { PortRules } from "../../core/contract/http_rules.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import type { PortContext } from "./answer.ts";
-
-/** Whether only this machine can reach `hostname`. */
-export function isLoopbackName(hostname: string): boolean {
-  return hostname === "localhost" || hostname === "::1" ||
-    /^127\.\d{1,3}\.\d{1,3}\.\d{1,3}$/.test(hostname);
-}
 
 const hostname = z.string().regex(
   /^[0-9a-z.:-]{1,253}$/,
@@ -68,6 +63,7 @@ export function listen(
   const { hostname, port, origins, allowCredentials } = ctx.attrs;
   const rules: PortRules = {
     ...own,
+    checksCallers: true,
     ...origins.length > 0 && { origins },
     ...allowCredentials && { allowCredentials },
   };

@@ -1,9 +1,10 @@
 // The device `http`: ports at which untrusted clients make requests to agents. The device frames requests and answers
-// and enforces limits; the agent decides what is served, and which clients may ask.
+// and enforces limits; it also refuses foreign web pages. The agent decides what is served, and to whom.
 
 import { fieldsOf } from "../../core/data/record.ts";
 import type { HttpEvent, HttpLimits, HttpOutput } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
+import type { AllowedCallers } from "../../core/contract/http_guard.ts";
 import { limitsOfPort, type PortRules } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import { formatAddress, parseAddress, shiftPort } from "../../transport/address.ts";
@@ -88,7 +89,7 @@ export class HttpServers {
 interface HttpServerOptions extends Omit<HttpServersOptions, "event"> {
   readonly capacity: HttpCapacity;
   readonly address: string;
-  readonly rules: PortRules;
+  readonly rules: PortRules & AllowedCallers;
   readonly event: (event: HttpEvent) => void;
   readonly nextId: () => number;
 }

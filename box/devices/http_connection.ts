@@ -11,7 +11,9 @@ import {
   httpProblems,
   type PortRules,
   refusalOf,
+  refuseCaller,
 } from "../../core/contract/http_rules.ts";
+import type { AllowedCallers } from "../../core/contract/http_guard.ts";
 import { bulkGrace } from "../../core/messages/bulk.ts";
 import type { Backlog } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
@@ -40,7 +42,7 @@ export interface HttpPort {
    * still arriving.
    */
   readonly largeBodies: Quota;
-  readonly rules: PortRules;
+  readonly rules: PortRules & AllowedCallers;
   nextId(): number;
   /** A complete request has arrived. */
   ask(request: HttpRequest, connection: HttpConnection): void;
@@ -280,6 +282,8 @@ export class HttpConnection {
 
   #askAgent({ method, target, headers, keepsAlive }: RequestHead): void {
     const port = this.#port;
+    const foreign = refuseCaller(headers, port.rules);
+    if (foreign !== undefined) return this.#refuse(foreign);
     const bytes = this.#body.subarray(0, this.#bodyBytes);
     if (!isUtf8(bytes)) return this.#refuse({ status: 400, error: "The body is not UTF-8" });
     const quota = asksForStream(headers) ? port.capacity.streams : port.requests;

@@ -152,7 +152,7 @@ Deno.test("HttpConnection limits all bodies together", async () => {
 
 Deno.test("HttpConnection says how much of a port's reserve a request takes", async () => {
   await using a = await bench({ requests: 2, allBodiesBytes: 4, lingerMs: 0 });
-  const rules = { origins: [], hasReserve: true };
+  const rules = { hosts: ["a"], origins: [], hasReserve: true };
   a.servers.takeOutput(agent, { type: "listen", hostname: "127.0.0.1", port: a.port, ...rules });
   await a.next("listening");
   const post = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc";

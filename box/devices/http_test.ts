@@ -368,7 +368,9 @@ Deno.test("HttpServers lets the allowed web pages read its own refusals, and no 
       await server.pass(150);
       const text = await server.skipPauses(readAll(connection));
       const allowed = /^access-control-allow-origin: (.*)$/m.exec(text)?.[1];
-      const wanted = [`${status}`, origin === page ? page : undefined];
+      // A foreign page is refused once its request is whole.
+      const foreign = status === 503 ? 403 : status;
+      const wanted = origin === page ? [`${status}`, page] : [`${foreign}`, undefined];
       assertEquals([text.split(" ")[1], allowed], wanted, text);
     }
   }

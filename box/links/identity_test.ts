@@ -67,7 +67,8 @@ const note = 'mail boss diary {"type":"note","by":"boss"}\n';
 const asBoxB = `hello {"ovid":1,"box":"${boxB}"}\n${note}`;
 const asClient = (name: string) =>
   `hello {"ovid":1,"client":"${name}"}\nmail ${name} diary {"type":"note","by":"${name}"}\n`;
-const request = (method: string) => `${method} / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n`;
+const request = (method: string) =>
+  `${method} / HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`;
 
 slow.test("Box with certificates: only the right one reaches an agent, a master port, or an HTTP port", async () => {
   const own = await authority.own;

@@ -1,6 +1,7 @@
 // `ovid box --idle`: what a pod of Kubernetes runs once its box has left the grid. A StatefulSet
 // keeps that pod, and probes it like the others.
 
+import { validateScraper } from "../../box/telemetry/metrics/port.ts";
 import { parseAddress } from "../../transport/address.ts";
 import { type Call, UsageError } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
@@ -16,6 +17,11 @@ export async function runIdle(call: Call): Promise<number> {
   const signalled = Promise.withResolvers<number>();
   using _signals = onStopSignals(signalled.resolve);
   const onListen = () => print("This box has left its grid, and runs nothing");
-  await using _server = Deno.serve({ ...parseAddress(address), onListen }, () => new Response(""));
+  const place = parseAddress(address);
+  await using _server = Deno.serve({ ...place, onListen }, ({ url, headers }) => {
+    const request = { path: new URL(url).pathname, headers: Object.fromEntries(headers) };
+    const foreign = validateScraper(request, place);
+    return foreign === undefined ? new Response("") : new Response(foreign, { status: 403 });
+  });
   return await signalled.promise;
 }

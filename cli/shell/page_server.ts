@@ -1,5 +1,6 @@
 // Serves pages to browsers on this machine.
 
+import { validateCaller } from "../../core/contract/http_guard.ts";
 import { messageOf } from "../../core/error.ts";
 import { escapeXml } from "../../core/text/xml.ts";
 import { addressError } from "../../transport/address.ts";
@@ -28,7 +29,10 @@ export async function servePages(
       port,
       signal: closing.signal,
       onListen: (address) => print(`http://${hostname}:${address.port}${path}  (Ctrl-C ends it)`),
-    }, answer);
+    }, (request) => {
+      const foreign = validateCaller(Object.fromEntries(request.headers), { hostname });
+      return foreign === undefined ? answer(request) : new Response(foreign, { status: 403 });
+    });
   } catch (error) {
     throw addressError("listen on", `${hostname}:${port}`, error);
   }

@@ -48,7 +48,9 @@ export type HttpOutput =
     readonly type: "listen";
     readonly hostname: string;
     readonly port: number;
-    /** Web pages of these origins may read the answers that the driver gives itself, such as to a body that is too long. */
+    /** Further names in the Host header that are accepted, such as a proxy's, in small letters. */
+    readonly hosts?: readonly string[];
+    /** Web pages of these other origins may send requests, and read the refusals that the driver gives itself. */
     readonly origins?: readonly string[];
   }
   /** The whole answer to a request. */
@@ -200,7 +202,12 @@ const outputFields: {
   file: { append: { path: isText, text: isText }, write: { path: isText, lines: isTexts } },
   process: { start: { box: isText, loss: isNumber }, kill: { box: isText }, end: {} },
   http: {
-    listen: { hostname: isText, port: isPort, origins: (value) => isTexts(value ?? []) },
+    listen: {
+      hostname: isText,
+      port: isPort,
+      hosts: (value) => isTexts(value ?? []),
+      origins: (value) => isTexts(value ?? []),
+    },
     respond: { ...answer, body: isText },
     begin: answer,
     chunk: { id: isNumber, text: isText },

@@ -1,6 +1,7 @@
 // The rules of the device `http` that its real driver and its simulated one share: which headers pass, and what is refused.
 
 import { corsHeaders, type HttpLimits } from "./devices.ts";
+import { type AllowedCallers, validateCaller } from "./http_guard.ts";
 
 /** Headers by their names in lower case. */
 export type HttpHeaders = { readonly [name: string]: string };
@@ -107,8 +108,10 @@ export const httpProblems = {
   }),
 };
 
-/** What the driver knows of a port from its `listen`. Only the gateways give more than `origins`. */
+/** What the driver knows of a port from its `listen`. Only Ovid's own ports give more than `origins`. */
 export interface PortRules {
+  /** Whether the owner of the port calls the guard for Host and Origin, so that it can exempt probes. */
+  readonly checksCallers?: boolean;
   /** The web pages that may read an answer. */
   readonly origins?: readonly string[];
   /** Whether they may do so when they have sent credentials. */
@@ -119,6 +122,15 @@ export interface PortRules {
   readonly hasReserve?: boolean;
   /** A limit for bodies that is lower than the driver's. */
   readonly bodyBytesMax?: number | undefined;
+}
+
+/** The driver's refusal of a request for its Host or its Origin, if any. */
+export function refuseCaller(
+  headers: HttpHeaders,
+  rules: PortRules & AllowedCallers,
+): HttpProblem | undefined {
+  const error = rules.checksCallers ? undefined : validateCaller(headers, rules);
+  return error === undefined ? undefined : { status: 403, error };
 }
 
 /** The driver's limits as they apply to one port. */

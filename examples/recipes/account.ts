@@ -12,6 +12,7 @@ export default defineAgent({
     done: z.object({ ok: z.boolean() }),
   },
   requests: { transfer: "done", credit: "done" },
+  fromClients: ["transfer"], // A client that could send a credit would make money.
   asks: { credit: "done" },
   durable: z.object({ cents: z.int().default(0) }),
   on: {

@@ -2,6 +2,9 @@ import { assertEquals } from "@std/assert";
 import { defineScriptedClient, simulate } from "ovid/sim";
 import account from "./account.ts";
 
+// Lets the test pay in, as an operator would.
+const funded = { ...account, fromClients: ["transfer", "credit"] };
+
 const payer = defineScriptedClient({
   name: "payer",
   agents: { accounts: account },
@@ -24,7 +27,7 @@ const payer = defineScriptedClient({
 Deno.test("a transfer between shards neither loses nor makes money, whichever box crashes", async () => {
   const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
   await simulate({
-    agents: { accounts: { type: account, boxes, shard: { by: "account", into: 2 } } },
+    agents: { accounts: { type: funded, boxes, shard: { by: "account", into: 2 } } },
     // Generated clients would pay into the same accounts.
     simulation: { scriptedClients: [payer], workload: { type: "generated", clients: [0, 0] } },
   }, { runs: 2 });

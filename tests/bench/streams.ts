@@ -63,7 +63,9 @@ await ask();
 const memoryBefore = memoryOf(pids);
 const connections = await Promise.all(Array.from({ length: streams }, async () => {
   const connection = await Deno.connect({ hostname: "127.0.0.1", port });
-  await connection.write(new TextEncoder().encode("GET /events HTTP/1.1\r\nHost: a\r\n\r\n"));
+  await connection.write(
+    new TextEncoder().encode("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n"),
+  );
   return connection;
 }));
 for (const connection of connections) await readUntil(connection, "\r\n\r\n");

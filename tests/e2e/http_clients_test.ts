@@ -59,7 +59,7 @@ async function startTill(attrs: object = {}) {
     `http://127.0.0.1:${port}`,
     workspace.file("grid.json"),
   ];
-  const web = { type: "gateway", box, attrs: { port, expose: ["till"], ...attrs } };
+  const web = { type: "gateway", box, attrs: { port, expose: ["till"], list: ["till"], ...attrs } };
   Deno.writeTextFileSync(
     grid,
     JSON.stringify({ agents: { till: { type: "./till.ts", box }, web } }),

@@ -32,7 +32,7 @@ Deno.test("a port, a gateway and OpenTelemetry have the same figures, also of a 
     JSON.stringify({
       plain: { type: "./door.js", box },
       sandboxed: { type: "./other.js", box, sandbox: true },
-      web: { type: "gateway", box, attrs: { port, expose } },
+      web: { type: "gateway", box, attrs: { port, expose, metrics: true } },
     }),
   );
   Deno.writeTextFileSync(workspace.file("other.js"), code.replace('"door"', '"other"'));

@@ -23,6 +23,7 @@ export default defineAgent({
   },
   requests: { set: "is", request: "is", alarm: "is", result: "is", answer: "is" },
   queries: { get: "is", query: "is" },
+  fromClients: ["set", "get", "request", "query", "alarm", "result", "answer"],
   asks: { get: "is" },
   timers: ["ring"],
   activities: { fetch: { input: z.null(), output: z.string() } },

@@ -82,7 +82,13 @@ export async function bench(
       await new Promise<void>((resolve) => wakers.push(resolve));
     }
   };
-  servers.takeOutput(agent, { type: "listen", hostname: "127.0.0.1", port: 0, origins });
+  servers.takeOutput(agent, {
+    type: "listen",
+    hostname: "127.0.0.1",
+    port: 0,
+    hosts: ["a"],
+    origins,
+  });
   const { port } = await next("listening");
   const connect = () => Deno.connect({ hostname: "127.0.0.1", port });
   return {

@@ -3,7 +3,7 @@ import type { HttpOutput, HttpRequest } from "../../../core/contract/devices.ts"
 import type { Json } from "../../../core/data/data.ts";
 import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { gatewayAsksMax, gobbyGateway } from "./gateway.ts";
-import { quote } from "../../http/answer.ts";
+import { quote } from "../../../core/contract/http_guard.ts";
 import { isSame } from "../../http/guard.ts";
 import { requestLengthMax } from "./routes.ts";
 
@@ -19,6 +19,7 @@ function gateway(attrs: { readonly [name: string]: Json } = {}): Rig {
   });
   assertEquals(agent.take().http, [{
     type: "listen",
+    checksCallers: true,
     hostname: String(attrs["hostname"] ?? "127.0.0.1"),
     port: 8080,
     ...Array.isArray(attrs["origins"]) ? { origins: attrs["origins"].map(String) } : {},

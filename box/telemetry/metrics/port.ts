@@ -1,7 +1,12 @@
 // A port that serves only the metrics of a box, and the probes of its supervisor. It speaks plain HTTP, also in a grid with certificates.
 
 import { httpLimits, type HttpRequest } from "../../../core/contract/devices.ts";
-import { metricsContentType, metricsPath } from "../../../core/contract/http_rules.ts";
+import { type AllowedCallers, validateCaller } from "../../../core/contract/http_guard.ts";
+import {
+  metricsContentType,
+  metricsPath,
+  type PortRules,
+} from "../../../core/contract/http_rules.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { parseAddress } from "../../../transport/address.ts";
 import { tcp } from "../../../transport/tcp.ts";
@@ -33,6 +38,7 @@ export function serveMetrics(
   address: string,
   box: PortReadings,
 ): Promise<HttpServers> {
+  const place = parseAddress(address);
   const listening = Promise.withResolvers<HttpServers>();
   const servers: HttpServers = new HttpServers({
     ...network,
@@ -48,7 +54,7 @@ export function serveMetrics(
   });
 
   async function respond(request: HttpRequest): Promise<void> {
-    const [status, body] = await answerTo(request, box);
+    const [status, body] = await answerTo(request, place, box);
     servers.takeOutput(owner, {
       type: "respond",
       id: request.id,
@@ -59,14 +65,27 @@ export function serveMetrics(
     });
   }
 
-  servers.takeOutput(owner, { type: "listen", ...parseAddress(address) });
+  const rules: PortRules = { checksCallers: true };
+  servers.takeOutput(owner, { type: "listen", ...place, ...rules });
   return listening.promise;
 }
 
+/** Why the port refuses a caller; undefined if it does not. A probe may call by any name. */
+export function validateScraper(
+  { path, headers }: Pick<HttpRequest, "path" | "headers">,
+  allowed: AllowedCallers,
+): string | undefined {
+  return path === livePath || path === readyPath ? undefined : validateCaller(headers, allowed);
+}
+
 async function answerTo(
-  { method, path }: HttpRequest,
+  request: HttpRequest,
+  allowed: AllowedCallers,
   box: PortReadings,
 ): Promise<[status: number, body: string]> {
+  const { method, path } = request;
+  const foreign = validateScraper(request, allowed);
+  if (foreign !== undefined) return [403, `${foreign}\n`];
   const refusal = `This port serves only GET ${paths.join(", ")}\n`;
   if (!paths.includes(path)) return [404, refusal];
   if (method !== "GET" && method !== "HEAD") return [405, refusal];

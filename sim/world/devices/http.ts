@@ -24,8 +24,10 @@ import {
   limitsOfPort,
   type PortRules,
   refusalOf,
+  refuseCaller,
   withReserve,
 } from "../../../core/contract/http_rules.ts";
+import type { AllowedCallers } from "../../../core/contract/http_guard.ts";
 import type { Observer } from "../transcript.ts";
 import { type OptionTable, requireOptions } from "../../../core/text/option_table.ts";
 
@@ -77,7 +79,7 @@ export class SimulatedExchange {
 /** An agent that listens. */
 interface Port {
   readonly box: string;
-  readonly rules: PortRules;
+  readonly rules: PortRules & AllowedCallers;
   readonly open: Map<number, OpenExchange>;
   /** The ids in `open` that count as streams. */
   readonly streams: Set<number>;
@@ -160,7 +162,9 @@ export class SimulatedHttp {
     const { headers: told, twice } = joinHeaders(lines);
     const open = { exchange, method, headers: told };
     const problem = validateSize([path, query], lines, body, port.rules) ??
-      (twice === undefined ? this.#validateRoom(port, told) : httpProblems.twice(twice));
+      (twice === undefined
+        ? refuseCaller(told, port.rules) ?? this.#validateRoom(port, told)
+        : httpProblems.twice(twice));
     if (problem !== undefined) {
       refuse(port, open, problem, true);
       return exchange;

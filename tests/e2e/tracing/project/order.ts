@@ -11,6 +11,7 @@ export default defineAgent({
   unknownFields: "drop",
   protocol: { pay: keyed, forward: keyed, paid: z.object({}) },
   requests: { pay: "paid", forward: "paid" },
+  fromClients: ["pay", "forward"],
   asks: { pay: "paid" },
   routes: ["next"],
   durable: z.object({}),

@@ -34,6 +34,7 @@ export default defineAgent({
   },
   requests: { credit: "done", pay: "done" },
   queries: { get: "book" },
+  fromClients: ["credit", "pay", "get"],
   asks: { credit: "done", count: "done" },
   routes: ["tally"],
   timers: ["count"],

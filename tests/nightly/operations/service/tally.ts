@@ -19,6 +19,7 @@ export default defineAgent({
     book,
   },
   requests: { count: "done" },
+  fromClients: ["get"],
   queries: { get: "book" },
   durable: book,
   upgrade(old, from) {
