@@ -20,12 +20,13 @@ export interface ChannelOptions {
   readonly name: string | undefined;
   readonly servers: Readonly<Record<string, string>>;
   readonly sessionTtlMs: number;
-  readonly abortOnRelease: boolean;
   readonly deadlineMs: number;
   readonly transport: Transport;
   readonly isCommand?: boolean | undefined;
   readonly clock: Clock;
   readonly warn: (warning: string) => void;
+  /** Called when someone else has released a lock of the session. */
+  readonly revoked: (key: string, token: number) => void;
 }
 
 export interface AskOptions {
@@ -64,6 +65,7 @@ type Done = Extract<AskOutcome, { kind: "done" }>;
 type Request = { type: "ask"; id: number; [field: string]: Json | undefined };
 
 const readAnswer = quickParse(gobbyClientProtocol.answer);
+const readRevoked = quickParse(gobbyClientProtocol.revoked);
 const readSession = quickParse(gobbyClientProtocol.session);
 
 /** The requests, watches and session of one GobbyClient. */
@@ -74,7 +76,7 @@ export class GobbyChannel {
   readonly deadlineMs: number;
   readonly #host: ClientHost;
   readonly #sessionTtlMs: number;
-  readonly #abortOnRelease: boolean;
+  readonly #revoked: ChannelOptions["revoked"];
   readonly #calls: Calls<Done>;
   readonly #watches = new Map<number, WatchListener>();
   #lastId = 0;
@@ -95,7 +97,7 @@ export class GobbyChannel {
     this.clock = clock;
     this.deadlineMs = deadlineMs;
     this.#sessionTtlMs = sessionTtlMs;
-    this.#abortOnRelease = options.abortOnRelease;
+    this.#revoked = options.revoked;
     this.#host = new ClientHost({
       name,
       definition: gobbyClient,
@@ -158,15 +160,15 @@ export class GobbyChannel {
   }
 
   /**
-   * Releases a lock or a key by an idempotent operation. Resolves when that is done, or when the
-   * session that holds it is over. Never rejects, and the client agent keeps retrying.
+   * Releases a lock or a key by an idempotent operation. Resolves with its result, or without one
+   * when the session that holds it is over. Never rejects, and the client agent keeps retrying.
    */
-  async giveBack(operation: Operation, session?: GobbySession): Promise<void> {
+  async giveBack(operation: Operation, session?: GobbySession): Promise<GobbyResult | undefined> {
     // Update the abort signals now, since a program may check its lock's signal right after it has
     // begun the release.
     this.lookAtClock();
     const options = { signal: session?.ended, deadlineMs: longestMs, untilDone: true };
-    await this.#makeRequest(operation, false, options).catch(() => {});
+    return (await this.#makeRequest(operation, false, options).catch(() => undefined))?.result;
   }
 
   /**
@@ -255,7 +257,10 @@ export class GobbyChannel {
       const { id, outcome } = readAnswer(message);
       this.#calls.settleCall(id, outcome);
     } else if (type === "session") this.#onSessionState(readSession(message));
-    else if (type === "watching" || type === "events" || type === "watchEnded") {
+    else if (type === "revoked") {
+      const { key, token } = readRevoked(message);
+      this.#revoked(key, token);
+    } else if (type === "watching" || type === "events" || type === "watchEnded") {
       if (typeof message.id !== "number") return;
       const watch = this.#watches.get(message.id);
       if (type === "watchEnded") this.#watches.delete(message.id);
@@ -274,7 +279,7 @@ export class GobbyChannel {
       // An aborted signal stays aborted, so a session that is safe again after `jeopardy` gets a
       // new object.
       if (this.#session?.number !== number || this.#session.signal.aborted) {
-        this.#session = new SafeSession(record, this.#abortOnRelease);
+        this.#session = new SafeSession(record);
       }
       return;
     }

@@ -55,21 +55,30 @@ export function isInterruption(error: unknown): boolean {
     (error.code === "timeout" || error.reasons.why === overWhy);
 }
 
-/** The session behind a lock, a permit or a wait is in doubt, lost or closed. */
+/** The session behind a lock, a permit or a wait is in doubt, lost or closed, or someone took the lock or permit away. */
 export class SessionError extends Error {
   /** The name of the class, which logs show. */
   override readonly name = "SessionError";
 
   /** Made by the client, when the session's state changes. */
   constructor(
-    /** `jeopardy`: the session may have expired, or may recover. `lost`, `closed`: it is over. */
-    readonly state: "jeopardy" | "lost" | "closed",
+    /**
+     * `jeopardy`: the session may have expired, or may recover. `lost`, `closed`: it is over.
+     * `revoked`: someone has released the lock, or has deleted or replaced the key of the permit or leader.
+     */
+    readonly state: "jeopardy" | "lost" | "closed" | "revoked",
     /** The number of the session. */
     readonly session: number,
+    /** The name of the lock or key that was revoked. */
+    readonly key?: string,
   ) {
     super(
       state === "jeopardy"
         ? `Session ${session} is in doubt: no master answers`
+        : state === "revoked"
+        ? `Session ${session} no longer holds ${
+          JSON.stringify(key)
+        }: someone has released, deleted or replaced it`
         : `Session ${session} is ${state}`,
     );
   }

@@ -9,7 +9,7 @@ import { pause } from "../transport/pause.ts";
 import { unlessAborted } from "../transport/unless_aborted.ts";
 import { possibleMs } from "./durations.ts";
 import type { GobbyChannel } from "./gobby_channel.ts";
-import { isInterruption, isTaken, NotFreeError } from "./gobby_error.ts";
+import { isInterruption, isTaken, NotFreeError, SessionError } from "./gobby_error.ts";
 import type { GobbySession, SafeSession } from "./gobby_session.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 
@@ -37,8 +37,8 @@ export interface GobbyLock extends AsyncDisposable {
   /** The session that holds the lock. */
   readonly session: GobbySession;
   /**
-   * Aborts at once, with a SessionError as its reason, if the lock may be lost before its release.
-   * With the client's `abortOnRelease`, the release aborts it too.
+   * Aborts at once when the lock is no longer safe to rely on. The reason is a SessionError if the
+   * lock may be lost, whoever took it away, and an AbortError after `release`.
    */
   readonly signal: AbortSignal;
   /**
@@ -73,6 +73,10 @@ interface Claim {
   session?: GobbySession;
   /** Set once the lock's release has begun. */
   isReleased?: true;
+  /** The token that someone else has released. The news may arrive before the call has resumed. */
+  revokedToken?: number;
+  /** Ends the hold if `revokedToken` is its token. */
+  checkRevoked?: () => void;
 }
 
 /**
@@ -82,6 +86,8 @@ interface Claim {
 export class Locks {
   readonly #channel: GobbyChannel;
   readonly #queues = new Map<string, Set<Claim>>();
+  /** The locks that Gobby no longer knew at their release. */
+  readonly #lostUnnoticed = new WeakSet<GobbyLock>();
   /** The `ended` signal that was last given a listener, so that each session gets only one. */
   #ended: AbortSignal | undefined;
 
@@ -109,6 +115,21 @@ export class Locks {
       // request before it sends another.
       this.#dequeue(key, claim);
       throw error;
+    }
+  }
+
+  /** Tells the holder of a lock that someone else has released it. */
+  revoke(key: string, token: number): void {
+    const [claim] = this.#queues.get(key) ?? [];
+    if (claim === undefined) return;
+    claim.revokedToken = token;
+    claim.checkRevoked?.();
+  }
+
+  /** Throws if the release of a lock has shown that someone had taken it away just before. */
+  requireHeldUntilRelease(lock: GobbyLock): void {
+    if (this.#lostUnnoticed.has(lock)) {
+      throw new SessionError("revoked", lock.session.number, lock.key);
     }
   }
 
@@ -187,11 +208,26 @@ export class Locks {
   #hold(key: string, { token, session }: Grant, claim: Claim): GobbyLock {
     claim.session = session;
     this.#dequeueAtSessionEnd(session.ended);
-    const { signal, release } = session.hold(async () => {
+    const { signal, release, revoke } = session.hold(async () => {
       claim.isReleased = true;
-      await this.#channel.giveBack({ kind: "release", key, token }, session);
+      const result = await this.#channel.giveBack({ kind: "release", key, token }, session);
+      if (result?.kind === "refused") this.#lostUnnoticed.add(lock);
       this.#dequeue(key, claim);
     });
-    return { key, token, session, release, signal, [Symbol.asyncDispose]: release };
+    const lock: GobbyLock = {
+      key,
+      token,
+      session,
+      release,
+      signal,
+      [Symbol.asyncDispose]: release,
+    };
+    claim.checkRevoked = () => {
+      if (claim.revokedToken !== token) return;
+      revoke(key);
+      this.#dequeue(key, claim);
+    };
+    claim.checkRevoked();
+    return lock;
   }
 }

@@ -34,18 +34,23 @@ export interface SessionRecord {
   readonly end: AbortController;
 }
 
+/** The hold of one lock or permit. */
+export interface Hold {
+  /** Aborts when the hold ends or is in doubt. */
+  readonly signal: AbortSignal;
+  readonly release: () => Promise<void>;
+  /** Aborts the signal, since someone has taken this lock or key away. */
+  readonly revoke: (key: string) => void;
+}
+
 /** A session while it stays `safe`. If it recovers from `jeopardy`, it gets a new object. */
 export class SafeSession implements GobbySession {
   readonly #record: SessionRecord;
   readonly #doubt = new AbortController();
   readonly #derived = new Set<AbortController>();
-  /** The signals of locks and permits being released. Closing the session does not abort them. */
-  readonly #releasing = new WeakSet<AbortController>();
-  readonly #abortOnRelease: boolean;
 
-  constructor(record: SessionRecord, abortOnRelease: boolean) {
+  constructor(record: SessionRecord) {
     this.#record = record;
-    this.#abortOnRelease = abortOnRelease;
   }
 
   get number(): number {
@@ -73,27 +78,32 @@ export class SafeSession implements GobbySession {
   }
 
   /**
-   * Creates the signal and the `release` of one lock or permit. The signal follows the session's
-   * until `giveBack` is done. Listeners on the session's own signal would leak until it ends.
+   * Creates the signal of one lock or permit, which follows the session's until the hold ends.
+   * Listeners on the session's own signal would leak until the session ends.
    */
-  hold(giveBack: () => Promise<void>): { readonly signal: AbortSignal; release(): Promise<void> } {
+  hold(giveBack: () => Promise<void>): Hold {
     const derived = new AbortController();
     if (this.signal.aborted) derived.abort(this.signal.reason);
     else this.#derived.add(derived);
     let released: Promise<void> | undefined;
-    const release = () => {
-      if (this.#abortOnRelease) derived.abort();
-      this.#releasing.add(derived);
-      return released ??= giveBack().then(() => void this.#derived.delete(derived));
+    const abort = (reason?: SessionError) => {
+      this.#derived.delete(derived);
+      derived.abort(reason);
     };
-    return { signal: derived.signal, release };
+    const release = () => {
+      // `giveBack` reads the clock, so a session that expired during a suspend becomes the signal's
+      // reason. Its request leaves in a later microtask, after the abort.
+      released ??= giveBack();
+      abort();
+      return released;
+    };
+    const revoke = (key: string) => abort(new SessionError("revoked", this.number, key));
+    return { signal: derived.signal, release, revoke };
   }
 
   /** Aborts the signals of the session and of its locks and permits, since it is no longer safe. */
   warn(state: "jeopardy" | "lost" | "closed"): void {
     if (!this.signal.aborted) this.#doubt.abort(new SessionError(state, this.number));
-    for (const derived of this.#derived) {
-      if (state !== "closed" || !this.#releasing.has(derived)) derived.abort(this.signal.reason);
-    }
+    for (const derived of this.#derived) derived.abort(this.signal.reason);
   }
 }

@@ -1,6 +1,6 @@
 // How calls wait for a lock: in turn within one client, and for ever unless they have a limit.
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { Place } from "../tests/gobby/place.ts";
 import { TestClock, virtualTimeTest } from "../tests/rigs/clock.ts";
 import { isTaken } from "./gobby_error.ts";
@@ -92,7 +92,7 @@ Deno.test("GobbyClient.exclusive() still waits after a day", async () => {
   await clock.run(wait(), Infinity);
 });
 
-virtualTimeTest("GobbyClient keeps no listener of a released lock or permit", async (clock) => {
+virtualTimeTest("GobbyClient aborts the signal of a lock or permit once", async (clock) => {
   await using place = await new Place(clock).start();
   await using gobby = place.client();
   const told: string[] = [];
@@ -103,7 +103,7 @@ virtualTimeTest("GobbyClient keeps no listener of a released lock or permit", as
     }
   }
   await gobby.close();
-  assertEquals(told, ["held", "held"]);
+  assertEquals(told, ["released", "released", "held", "held"]);
 });
 
 virtualTimeTest("GobbyClient.close() aborts all signals before it asks a server", async (clock) => {
@@ -115,17 +115,18 @@ virtualTimeTest("GobbyClient.close() aborts all signals before it asks a server"
   assertEquals(all.map(({ signal }) => signal.reason?.state), ["closed", "closed", "closed"]);
 });
 
-virtualTimeTest("close() aborts a held lock, but not one that is being released", async (clock) => {
+virtualTimeTest("close() is not the reason of a lock that is being released", async (clock) => {
   await using place = await new Place(clock).start();
   const gobby = place.client();
   const [held, given] = [await gobby.lock("a"), await gobby.lock("b")];
   await Promise.all([given.release(), gobby.close()]);
-  assertEquals([held.signal.aborted, given.signal.aborted], [true, false]);
+  assertEquals([held.signal.reason.name, given.signal.reason.name], ["SessionError", "AbortError"]);
 });
 
-virtualTimeTest("with abortOnRelease, a release first aborts its own signal", async (clock) => {
+virtualTimeTest("a release first aborts its own signal", async (clock) => {
   await using place = await new Place(clock).start();
-  await using gobby = place.client({ abortOnRelease: true });
+  await using gobby = place.client();
+  assertThrows(() => place.client({ abortOnRelease: true } as object), TypeError, "always aborts");
   for (
     const held of [await gobby.lock("l"), await gobby.elect("e"), await gobby.semaphore("s", 1)]
   ) {

@@ -157,6 +157,8 @@ const userProtocol = {
    */
   attend: z.object({}),
   session: z.object({ state: sessionState, session: count }),
+  /** A lock that the user got in the client's session was released by someone else. The session goes on. */
+  revoked: z.object({ key: z.string(), token: count }),
 };
 
 /** What servers take and send. */

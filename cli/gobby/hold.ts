@@ -1,7 +1,7 @@
 // Runs a command while a lock is held, and no longer.
 
 import type { GobbyClient } from "../../client/gobby.ts";
-import { isTaken } from "../../client/gobby_error.ts";
+import { isTaken, SessionError } from "../../client/gobby_error.ts";
 import type { GobbyLock } from "../../client/gobby_lock.ts";
 import { messageOf } from "../../core/error.ts";
 import { unlessAborted } from "../../transport/unless_aborted.ts";
@@ -77,7 +77,7 @@ export async function runUnder(
     void lock.release();
     code = ended.code;
     if (ended.wasEnded && stopCode !== undefined) code = stopCode;
-    else if (lock.signal.aborted) {
+    else if (lock.signal.reason instanceof SessionError) {
       const why = messageOf(lock.signal.reason);
       warn(
         ended.wasEnded
@@ -123,7 +123,11 @@ async function run(
   // When the lock is first in doubt, a third of the session's time is left for the command to end.
   const overdue = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const cutGrace = () => timer = setTimeout(() => overdue.abort(), session.ttlMs / 4);
+  // A lock that was taken away leaves no time: another client may have it already.
+  const cutGrace = () => {
+    if (signal.reason?.state === "revoked") overdue.abort();
+    else timer = setTimeout(() => overdue.abort(), session.ttlMs / 4);
+  };
   if (signal.aborted) cutGrace();
   else signal.addEventListener("abort", cutGrace);
   // Once the session is over, another client may have the lock, so there is no more grace.

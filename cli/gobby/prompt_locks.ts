@@ -1,6 +1,7 @@
 // The locks that `acquire` and `release` hold at the prompt, as in the original Gobby's client.
 
 import type { GobbyClient } from "../../client/gobby.ts";
+import { SessionError } from "../../client/gobby_error.ts";
 import type { GobbyLock, LockOptions } from "../../client/gobby_lock.ts";
 import { unlessAborted } from "../../transport/unless_aborted.ts";
 import { printError } from "../shell/output.ts";
@@ -18,7 +19,11 @@ export class PromptLocks {
     const lock = await gobby.lock(key, options);
     this.#held.set(key, lock);
     lock.signal.addEventListener("abort", () => {
-      if (lock.session.state !== "closed") printError(`ovid: lock ${name} may be lost`);
+      const { reason } = lock.signal;
+      if (!(reason instanceof SessionError) || reason.state === "closed") return;
+      if (reason.state !== "revoked") return printError(`ovid: lock ${name} may be lost`);
+      this.#held.delete(key);
+      printError(`ovid: lock ${name} is lost: someone else has released it`);
     });
     return lock.token;
   }

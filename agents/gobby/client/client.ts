@@ -1,10 +1,19 @@
 // Gobby's client. It sends requests for agents and programs, finds the master, keeps a session alive, and reports at
-// once when the session is in doubt or lost.
+// once when the session is in doubt or lost, or a lock was taken away.
 
 import type { DeepReadonly } from "../../../core/data/data.ts";
+import { fieldsOf } from "../../../core/data/record.ts";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { lateWhy, queueAsk } from "./asks.ts";
+import {
+  checkHolds,
+  checkHoldsLater,
+  dropHolds,
+  leaveHold,
+  takeHoldEvents,
+  watchHolds,
+} from "./holds.ts";
 import { cancel, failOf, onDeadline, onReply, proceed, retry, transmit } from "./requests.ts";
 import {
   endSession,
@@ -123,6 +132,8 @@ export function makeGobbyClient(
       session: alone(() => {}),
       refresh: alone(refresh),
       wait: alone((step, key) => onWaitOver(step, Number(key))),
+      hold: alone(watchHolds),
+      checkHolds: alone(checkHolds),
       stale: alone((step, key) => askNextServer(step, Number(key))),
       // An old read has a timer of its own.
       deadline: alone((step, key) =>
@@ -150,6 +161,9 @@ function onAsk(step: ClientStep, message: Omit<ClientMessage<"ask">, "type">): v
   const { id, operation, session = false, maxAgeMs, deadlineMs, untilDone } = message;
   if (maxAgeMs !== undefined && !session) return askStale(step, message, maxAgeMs);
   if (session && users.size < usersMax) users.add(user);
+  const { kind, key, token } = fieldsOf(operation);
+  if (kind === "release" && typeof token === "number") leaveHold(step, user, key, token);
+  else if (kind === "closeSession" && session) dropHolds(step);
   queueAsk(step, { user, id, operation, session, deadlineMs, untilDone });
 }
 
@@ -239,6 +253,10 @@ function onNews(step: ClientStep, message: ClientMessage<"news">): void {
   const taken = takeNews(step, message);
   if (taken === undefined || taken.events.length === 0) return;
   const { watch, events } = taken;
+  if (message.watch === step.state.holdWatch) {
+    if (takeHoldEvents(step, events)) lose(step);
+    return;
+  }
   if (watch.user === null) return takeOwnEvents(step, events);
   const { user, id, next } = watch;
   step.ctx.sendTo(user, { type: "events", id, next: next ?? 0, events });
@@ -257,7 +275,10 @@ function onFollowEnded(
   // The watch may have advanced since then, at another master.
   if (end.why === "compacted" && (watch.next ?? 0) >= end.oldest) return;
   state.watches.delete(number);
-  if (watch.user === null) {
+  if (number === state.holdWatch) {
+    if (end.why === "limit") checkHoldsLater(step);
+    else checkHolds(step);
+  } else if (watch.user === null) {
     onOwnWatchEnded(step, number, { watch, limit: end.why === "limit" ? end.limit : undefined });
   } else ctx.sendTo(watch.user, { type: "watchEnded", id: watch.id, end });
 }

@@ -24,12 +24,12 @@ import {
   lateWhy,
   overWhy,
   watchDeadline,
-  withdrawFailed,
 } from "./asks.ts";
 import { gather } from "./gather.ts";
+import { onHoldChecked } from "./holds.ts";
 import { beginSession, endSession } from "./session.ts";
 import { type Ask, type Call, type ClientStep, type Request, seek, type Sent } from "./state.ts";
-import { endWait, wait } from "./waits.ts";
+import { endAcquire, endWait, wait } from "./waits.ts";
 
 /** After this many unanswered tries the client looks for the master. */
 const triesMax = 2;
@@ -297,7 +297,10 @@ function finishAsk(step: ClientStep, asked: Ask, sent: Sent | undefined, outcome
   const { asks } = step.state;
   const operation = sent?.operation;
   answerAsk(step, asked, outcome);
-  if (operation?.kind === "acquire") withdrawFailed(step, asked, operation, outcome);
+  if (operation?.kind === "acquire") endAcquire(step, asked, operation, outcome);
+  if (asked.user === null && kindOf(asked.operation) === "transaction" && !asked.untilDone) {
+    onHoldChecked(step, asked.id, outcome);
+  }
   if (asked.user !== null || kindOf(asked.operation) !== "openSession") return;
   // If no session can be opened, the first ask that needs one fails as well.
   if (outcome.kind === "done" && outcome.result.kind !== "refused") return;

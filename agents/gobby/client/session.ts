@@ -2,6 +2,7 @@
 // over before any master expires it.
 
 import { setNewest } from "../../maps.ts";
+import { dropHolds } from "./holds.ts";
 import { type ClientStep, seek, tellUsers } from "./state.ts";
 import type { ClientMessage } from "../protocol.ts";
 import { type Moment, momentOf } from "../rules.ts";
@@ -30,6 +31,7 @@ export function endSession(step: ClientStep, how: "lost" | "closed"): void {
   const { state: { session }, ctx } = step;
   const { number } = session;
   session.number = 0;
+  dropHolds(step);
   session.keepAlives.clear();
   ctx.clearTimer("keepAlive");
   ctx.clearTimer("session");

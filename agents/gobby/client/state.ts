@@ -111,6 +111,14 @@ export interface Wait {
   watch: number;
 }
 
+/** A lock that users hold in the client's session. */
+export interface Hold {
+  readonly key: string;
+  readonly users: Set<AgentId>;
+  /** The revision from which it has yet to be watched; null once a watch covers it. */
+  from: number | null;
+}
+
 /** A session, timed by the client's own clocks. */
 export interface ClientSession {
   /** 0 for none. */
@@ -125,7 +133,7 @@ export interface ClientSession {
 }
 
 export interface ClientWatch {
-  /** Null for the client's own watches, which report lock grants. */
+  /** Null for the client's own watches, which report on locks. */
   readonly user: AgentId | null;
   readonly id: number;
   readonly target: EventTarget;
@@ -160,6 +168,10 @@ export interface ClientState {
   request: Request | undefined;
   /** Waits for locks, by ticket. */
   readonly waits: Map<number, Wait>;
+  /** Held locks, by token. */
+  readonly holds: Map<number, Hold>;
+  /** The number of the latest watch of the holds; 0 for none. */
+  holdWatch: number;
   /** Reads that may be old, by request number. At most {@linkcode asksMax}. */
   readonly stale: Map<number, StaleAsk>;
   readonly session: ClientSession;
@@ -188,6 +200,8 @@ export function newClientState(): ClientState {
     window: requestOperationsMax,
     request: undefined,
     waits: new Map(),
+    holds: new Map(),
+    holdWatch: 0,
     stale: new Map(),
     session: {
       number: 0,
@@ -207,7 +221,17 @@ export function newClientState(): ClientState {
 export const clientParts = {
   attrs: clientAttrs,
   protocol: gobbyClientProtocol,
-  timers: ["retry", "keepAlive", "session", "refresh", "deadline", "wait", "stale"],
+  timers: [
+    "retry",
+    "keepAlive",
+    "session",
+    "refresh",
+    "deadline",
+    "wait",
+    "stale",
+    "hold",
+    "checkHolds",
+  ],
 } as const;
 
 export type ClientContext = ContextOf<typeof clientParts>;

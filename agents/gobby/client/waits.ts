@@ -12,6 +12,7 @@ import {
   overWhy,
   withdrawFailed,
 } from "./asks.ts";
+import { beginHold } from "./holds.ts";
 import { type Ask, type ClientStep, type ClientWatch, waitsMax } from "./state.ts";
 import { closeWatch, openWatch } from "./watches.ts";
 
@@ -103,5 +104,19 @@ export function endWait(step: ClientStep, ticket: number, outcome: AskResult): v
   const { ask: asked, acquire, watch } = waiting;
   if (![...waits.values()].some((other) => other.watch === watch)) closeWatch(step, watch);
   answerAsk(step, asked, outcome);
-  withdrawFailed(step, asked, acquire, outcome);
+  endAcquire(step, asked, acquire, outcome);
+}
+
+/** Follows the lock that an acquire has got in the client's session, or withdraws an acquire that has failed. */
+export function endAcquire(
+  step: ClientStep,
+  asked: Ask,
+  acquire: Acquire,
+  outcome: AskResult,
+): void {
+  if (outcome.kind === "failed") return withdrawFailed(step, asked, acquire, outcome);
+  const { result } = outcome;
+  const isOwn = acquire.session === step.state.session.number;
+  if (result.kind !== "acquired" || asked.user === null || !isOwn) return;
+  beginHold(step, asked.user, acquire.key, result.token);
 }

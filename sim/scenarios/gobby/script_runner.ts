@@ -32,6 +32,7 @@ export const gobbyAsker = defineAgent({
     events: (_state, message, ctx) => ctx.output("terminal", print(message)),
     watchEnded: (_state, message, ctx) => ctx.output("terminal", print(message)),
     session: (_state, message, ctx) => ctx.output("terminal", print(message)),
+    revoked: (_state, message, ctx) => ctx.output("terminal", print(message)),
   },
   onDevice: {
     terminal(_state, event, ctx) {
@@ -72,7 +73,7 @@ export type Script = Steps<void>;
 
 /** Messages that come without a request. */
 export type News = DirectMessage<
-  Pick<typeof gobbyClientProtocol, "watching" | "events" | "watchEnded" | "session">
+  Pick<typeof gobbyClientProtocol, "watching" | "events" | "watchEnded" | "session" | "revoked">
 >;
 
 export type Told =
