@@ -44,7 +44,7 @@ virtualTimeTest(
     const waiting = [one.lock("l", { signal }), one.semaphore("s", 1, { signal })]
       .map((each) => assertRejects(() => each, Error, "enough"));
     await clock.eventually("both wait", async () => {
-      const { count } = await two.range({ prefix: "s/" });
+      const { count } = await two.range({ prefix: "s/@semaphore/" });
       // The lock, a wait for it, and the turn of the first that waits for a permit.
       return count === 2 && (await two.status()).claims === 3;
     });
@@ -295,7 +295,10 @@ virtualTimeTest(
     const permit = await two.semaphore("s", 1);
     const session = await one.session({ deadlineMs: 5000 });
     const waiting = one.semaphore("s", 1);
-    await clock.eventually("it waits", async () => (await two.range({ prefix: "s/" })).count === 2);
+    await clock.eventually(
+      "it waits",
+      async () => (await two.range({ prefix: "s/@semaphore/" })).count === 2,
+    );
     transport.cut();
     await clock.eventually("the doubt", () => session.signal.aborted);
     await permit.release();
@@ -377,14 +380,14 @@ virtualTimeTest(
     const passing = others.slice(1).map(pass);
     await clock.eventually(
       "all but two wait",
-      async () => (await one.range({ prefix: "b/" })).count === 19,
+      async () => (await one.range({ prefix: "b/@barrier/" })).count === 19,
     );
     await quiet();
     const arrival = await requestsOf(async () => {
       passing.push(pass(one));
       await clock.eventually(
         "another one",
-        async () => (await one.range({ prefix: "b/" })).count === 20,
+        async () => (await one.range({ prefix: "b/@barrier/" })).count === 20,
       );
     });
     assertEquals(arrival, 0, "an arrival that does not open the barrier wakes no client");
@@ -407,7 +410,7 @@ virtualTimeTest(
     await permits[0]?.release();
     const { key } = await third;
     assertEquals(
-      (await one.range({ prefix: "s/" })).entries.map((entry) => entry.key).sort(),
+      (await one.range({ prefix: "s/@semaphore/" })).entries.map((entry) => entry.key).sort(),
       [
         ...[permits[1]?.key, key],
       ].sort(),

@@ -277,7 +277,7 @@ virtualTimeTest("GobbyClient.elect(), semaphore() and barrier() are the recipes"
 
   const places = await Promise.all([one.semaphore("s", 2), two.semaphore("s", 2)]);
   const third = three.semaphore("s", 2);
-  await eventuallyCount(one, "s/", 3);
+  await eventuallyCount(one, "s/@semaphore/", 3);
   let entered = false;
   const entering = third.then(() => entered = true);
   await one.status();
@@ -286,7 +286,7 @@ virtualTimeTest("GobbyClient.elect(), semaphore() and barrier() are the recipes"
   await entering;
 
   const passing = [one.barrier("b", 3), two.barrier("b", 3)];
-  await eventuallyCount(three, "b/", 2);
+  await eventuallyCount(three, "b/@barrier/", 2);
   assertEquals(await three.get("b"), undefined);
   await Promise.all([...passing, three.barrier("b", 3)]);
   for (const client of clients) await client.close();

@@ -12,6 +12,7 @@ import type { GobbyEvent } from "./machine/event.ts";
 import { applyFormat1, format1Lengths, format1Limits } from "./legacy/format1.ts";
 import { firstKnown, indexOf, jsonLengthAtMost } from "./machine/history.ts";
 import { type GobbyLimits, gobbyLimitsOf } from "./machine/limits.ts";
+import { indexRecipeKeys } from "./machine/recipe_keys.ts";
 import { type GobbyState, initialState } from "./machine/state.ts";
 import {
   type Execute,
@@ -42,7 +43,7 @@ export interface ServiceOptions {
   readonly rules?: GobbyRules;
 }
 
-/** Makes the machine with custom limits. It executes by the present rules under both versions. */
+/** Makes the machine with custom limits. It executes by the rules of version 2 under both of its versions. */
 export function makeGobbyService(options: ServiceOptions = {}): AnyMachine {
   return defineService({ version: 2, apply: executorOf(options) });
 }
@@ -106,15 +107,16 @@ const executors: Executors = {
 
 /**
  * The machine `gobby_service`. Version 1 is a stored log that may have either format. Version 2 has the rules
- * of format 2, as has a call from outside a group, which names no version.
+ * of format 2, as has a call from outside a group, which names no version. From version 3 on, ranges skip the keys
+ * of recipes.
  */
 export const gobbyService: AnyMachine = defineService({
-  version: 2,
+  version: 3,
   apply: (state, operation, version) =>
     version === 1 && (operation.kind === "beginTerm" || operation.kind === "batch")
       ? executeUnversioned(state, operation, executors)
       : executors[2](state, operation),
-  upgrade: settleReadings,
+  upgrade: (state, from) => from === 1 ? settleReadings(state) : indexRecipeKeys(state.gobby),
   isComparable,
 });
 

@@ -4,6 +4,7 @@
 import { z } from "zod";
 import { type KeyEntry, keyEntry } from "../../agents/gobby/machine/event.ts";
 import type { TransactionStep } from "../../agents/gobby/machine/operation.ts";
+import { wholeStore } from "../../agents/gobby/machine/recipe_keys.ts";
 import { formatVersions, validateFormatVersion } from "../../box/journal/markers.ts";
 import type { GobbyClient } from "../../client/gobby.ts";
 import type { GobbyOptions } from "../../client/gobby_options.ts";
@@ -52,7 +53,7 @@ async function readAll(
   let last: KeyEntry | undefined;
   while (true) {
     const after = last === undefined ? {} : { after: last.key };
-    const { more, revision, ...page } = await gobby.range({ prefix: "" }, { ...options, ...after });
+    const { more, revision, ...page } = await gobby.range(wholeStore, { ...options, ...after });
     for (const entry of page.entries) entries.set(entry.key, entry);
     last = page.entries.at(-1) ?? last;
     await replay(gobby, entries, { ...options, from: (known ?? revision) + 1, to: revision });
@@ -66,7 +67,7 @@ async function replay(
   entries: Map<string, KeyEntry>,
   { from, to, ...options }: GobbyOptions & { readonly from: number; readonly to: number },
 ): Promise<void> {
-  const target = { kind: "prefix", prefix: "", only: "keys" } as const;
+  const target = { kind: "all" } as const;
   while (from <= to) {
     const { events, next } = await gobby.events(target, from, options);
     for (const event of events) {

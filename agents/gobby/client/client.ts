@@ -48,6 +48,7 @@ import {
 } from "./watches.ts";
 import { nameOfTarget } from "../machine/history.ts";
 import { gobbyLimits } from "../machine/limits.ts";
+import { userEvents } from "../machine/recipe_keys.ts";
 import type { ClientMessage } from "../protocol.ts";
 import { type GobbyRules, gobbyRules } from "../rules.ts";
 
@@ -259,10 +260,15 @@ function onNews(step: ClientStep, message: ClientMessage<"news">): void {
   }
   if (watch.user === null) return takeOwnEvents(step, events);
   const { user, id, next } = watch;
-  step.ctx.sendTo(user, { type: "events", id, next: next ?? 0, events });
+  const shown = userEvents(watch.target, events);
+  if (shown.length > 0) {
+    step.ctx.sendTo(user, { type: "events", id, next: next ?? 0, events: shown });
+  } else step.ctx.sendTo(user, { type: "watching", id, from: next ?? 0 });
   if (!step.rules.endsWhenTold(watch.oneShot)) return;
-  step.ctx.sendTo(user, { type: "watchEnded", id, end: { why: "told" } });
+  if (shown.length > 0) step.ctx.sendTo(user, { type: "watchEnded", id, end: { why: "told" } });
   closeWatch(step, message.watch);
+  // The master has sent its one revision, but the user still waits for one.
+  if (shown.length === 0) openWatch(step, watch);
 }
 
 function onFollowEnded(

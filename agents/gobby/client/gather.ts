@@ -8,6 +8,7 @@ import { quickCheck } from "../../../core/schema/quick_check.ts";
 import { stepsOf, validate } from "../../../core/schema/schema.ts";
 import { isRead } from "../machine/machine.ts";
 import { type GobbyOperation, gobbyOperation, isForClients } from "../machine/operation.ts";
+import { validateUserKeys } from "../machine/recipe_keys.ts";
 import { answerAsk, askFirst, failed, kindOf } from "./asks.ts";
 import type { Ask, Call, ClientStep } from "./state.ts";
 
@@ -100,8 +101,8 @@ function validateOperation(operation: Json): string | undefined {
       return `it is no operation: ${stepsOf(issue).join(".")} ${issue.message}`;
     }
   }
-  const { kind } = operation as GobbyOperation;
-  return isForClients({ kind }) ? undefined : `${kind} is for the master alone`;
+  const valid = operation as GobbyOperation;
+  return isForClients(valid) ? validateUserKeys(valid) : `${valid.kind} is for the master alone`;
 }
 
 /** Whether a request of the client's own is no longer needed. */

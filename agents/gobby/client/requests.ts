@@ -11,6 +11,7 @@ import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { lengths, validateSize } from "../../../core/data/lengths.ts";
 import { isRead } from "../machine/machine.ts";
+import { userEvents } from "../machine/recipe_keys.ts";
 import { type ClientMessage, clientVersion as version } from "../protocol.ts";
 import { type Moment, momentOf } from "../rules.ts";
 import { type MoreResult, requestOperationsMax } from "../service_operation.ts";
@@ -207,6 +208,9 @@ function takeResult(
   }
   if (asked.user === null && operation.kind === "openSession" && result.kind === "session") {
     beginSession(step, { number: result.session, ttlMs: result.ttlMs, sentAt });
+  }
+  if (operation.kind === "events" && result.kind === "events") {
+    result = { ...result, events: userEvents(operation.target, result.events) };
   }
   const { ctx, rules } = step;
   // The answer was true at some moment since the request was sent.

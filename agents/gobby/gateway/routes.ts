@@ -14,6 +14,7 @@ import {
   gobbyOperation,
   isForClients,
 } from "../machine/operation.ts";
+import { validateUserKeys } from "../machine/recipe_keys.ts";
 import { clientNameMax } from "../service_operation.ts";
 import type { Wish } from "./answer.ts";
 
@@ -126,6 +127,8 @@ function wantOperation(fields: Fields): WantedOperation {
   if (!isForClients(operation)) {
     throw refusal(403, `${operation.kind} is for the master alone`);
   }
+  const problem = validateUserKeys(operation);
+  if (problem !== undefined) throw refusal(400, `Cannot put it: ${problem}`);
   if (operation.kind === "acquire" && operation.waitMs > httpWaitMsMax) {
     throw refusal(400, `waitMs is ${operation.waitMs}, expected at most ${httpWaitMsMax}`);
   }

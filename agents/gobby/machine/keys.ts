@@ -10,7 +10,8 @@ import { type GobbyOutcome, type Refusal, refusalByLimit } from "./result.ts";
 import { entryOverhead, type GobbyLimits } from "./limits.ts";
 import { holds, isHeld } from "./locks.ts";
 import type { Comparison, Fence, Gobby, Relation, TransactionStep } from "./operation.ts";
-import { countKeys, insertKey, keysIn, removeKey } from "./order.ts";
+import { insertKey, keysIn, removeKey } from "./order.ts";
+import { isRecipeKey, userKeysIn, wholeStore } from "./recipe_keys.ts";
 import type { GobbyState, GobbyView } from "./state.ts";
 
 /** A put or a delete, without its conditions. */
@@ -42,8 +43,11 @@ export function range(
   budget: Budget,
 ): GobbyOutcome<"entries" | "keys"> {
   const { revision } = state;
-  const { keys, total } = keysIn(state.order, range, limit, after);
-  const count = after === undefined ? total : countKeys(state.order, range);
+  const isWhole = "from" in range && range.from === wholeStore.from && range.to === wholeStore.to;
+  const pageOf = (keysMax: number, after?: string) =>
+    isWhole ? keysIn(state.order, range, keysMax, after) : userKeysIn(state, range, keysMax, after);
+  const { keys, total } = pageOf(limit, after);
+  const count = after === undefined ? total : pageOf(0).total;
   const entries = [];
   for (const key of keys) {
     const entry = state.entries.get(key);
@@ -90,7 +94,7 @@ export function deleteRange(
   const refusal = refusalByLimit(limits, "answers", operation.limit) ??
     refusalOfFence(state, operation.fence);
   if (refusal !== undefined) return refusal;
-  const { keys, total } = keysIn(state.order, operation.range, operation.limit);
+  const { keys, total } = userKeysIn(state, operation.range, operation.limit);
   const revisionOf = revisionsOf(state, limits);
   for (const key of keys) remove(state, key, "deleted", revisionOf(key));
   return {
@@ -218,8 +222,10 @@ function put(
   revision: number,
 ): GobbyOutcome<"stored"> {
   const found = state.entries.get(key);
-  if (found === undefined) insertKey(state.order, key);
-  else {
+  if (found === undefined) {
+    insertKey(state.order, key);
+    if (state.recipeKeys !== undefined && isRecipeKey(key)) insertKey(state.recipeKeys, key);
+  } else {
     state.storeLength -= costOf(found);
     disown(state, key, found.session);
   }
@@ -251,6 +257,7 @@ export function remove(state: GobbyState, key: string, how: DeletedHow, revision
   if (found === undefined) return false;
   state.entries.delete(key);
   removeKey(state.order, key);
+  if (state.recipeKeys !== undefined && isRecipeKey(key)) removeKey(state.recipeKeys, key);
   state.ages?.since.delete(key);
   state.storeLength -= costOf(found);
   disown(state, key, found.session);

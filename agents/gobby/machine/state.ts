@@ -18,6 +18,8 @@ export interface GobbyState {
   readonly entries: Map<string, KeyEntry>;
   /** The keys of `entries` in order, in blocks; see machine/order.ts. */
   readonly order: string[][];
+  /** Those keys of `order` that belong to recipes; undefined before version 3. See machine/recipe_keys.ts. */
+  recipeKeys?: string[][];
   /** The characters of all entries, overhead included. */
   storeLength: number;
   /** Undefined until a key gets a lifetime. */
