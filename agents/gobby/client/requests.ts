@@ -12,6 +12,7 @@ import type { AgentId } from "../../../core/id.ts";
 import { lengths, validateSize } from "../../../core/data/lengths.ts";
 import { isRead } from "../machine/machine.ts";
 import { userEvents } from "../machine/recipe_keys.ts";
+import type { GobbyResult } from "../machine/result.ts";
 import { type ClientMessage, clientVersion as version } from "../protocol.ts";
 import { type Moment, momentOf } from "../rules.ts";
 import { type MoreResult, requestOperationsMax } from "../service_operation.ts";
@@ -209,15 +210,17 @@ function takeResult(
   if (asked.user === null && operation.kind === "openSession" && result.kind === "session") {
     beginSession(step, { number: result.session, ttlMs: result.ttlMs, sentAt });
   }
-  if (operation.kind === "events" && result.kind === "events") {
-    result = { ...result, events: userEvents(operation.target, result.events) };
-  }
   const { ctx, rules } = step;
   // The answer was true at some moment since the request was sent.
-  const outcome = asked.saysAge
-    ? { kind: "done" as const, result, ageMs: rules.lastedMs(sentAt, ctx, ctx.attrs.clockDriftPpm) }
-    : done(result);
-  finishAsk(step, asked, sent, outcome);
+  const outcomeOf = (result: DeepReadonly<GobbyResult>): AskResult =>
+    asked.saysAge
+      ? { kind: "done", result, ageMs: rules.lastedMs(sentAt, ctx, ctx.attrs.clockDriftPpm) }
+      : done(result);
+  if (operation.kind === "events" && result.kind === "events") {
+    const events = userEvents(operation.target, result.events);
+    return finishAsk(step, asked, sent, outcomeOf({ ...result, events }));
+  }
+  finishAsk(step, asked, sent, outcomeOf(result));
   // The user gets the answer first, and then hears that the session is closed.
   if (result.kind !== "sessionEnded" || session === 0) return;
   endSession(step, "closed");

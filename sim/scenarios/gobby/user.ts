@@ -447,6 +447,7 @@ export class GobbyUser {
     const { violated, count, log, name } = this.#options;
     const watching = this.#watching;
     if (news.type === "session") return count(`session ${news.state}`);
+    if (news.type === "revoked") return count("lock revoked");
     if (watching === undefined || news.id !== watching.id) return;
     if (news.type === "watching") {
       const { next = news.from } = watching;
