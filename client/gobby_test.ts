@@ -477,3 +477,27 @@ virtualTimeTest("GobbyClient reads from the master with stale: false", async (cl
   assertEquals((await gobby.get("k", { stale: false }))?.value, "1");
   assertEquals("ageMs" in await gobby.range({ prefix: "" }, { stale: false }), false);
 });
+
+virtualTimeTest("GobbyWatch.position continues inside a revision", async (clock) => {
+  await using place = await new Place(clock).start();
+  await using gobby = place.client();
+  const keys = [..."abcdef"];
+  const start = (await gobby.status()).revision + 1;
+  for (const three of [keys.slice(0, 3), keys.slice(3)]) {
+    await gobby.transaction({ then: three.map((key) => ({ kind: "put", key, value: "" })) });
+  }
+  for (const size of [1, 2, 3]) {
+    const seen: string[] = [];
+    let from = { revision: start, yielded: 0 };
+    while (seen.length < keys.length) {
+      const watch = gobby.watch({ kind: "prefix", prefix: "" }, { from });
+      for await (const event of watch) {
+        if (event.kind === "keyStored" && seen.push(event.entry.key) % size === 0) break;
+      }
+      from = watch.position ?? from;
+      if (seen.length % 3 === 0) assertEquals(watch.revision, from.revision);
+      else assertThrows(() => watch.revision, RangeError, "watch.position");
+    }
+    assertEquals(seen, keys);
+  }
+});

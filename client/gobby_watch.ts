@@ -12,10 +12,18 @@ import { OperationError } from "../core/messages/operation_error.ts";
 /** How many events may be buffered before the watch is suspended. */
 const bufferMax = 4096;
 
+/** A place between two events. It is JSON, so a program can store it. */
+export interface WatchPosition {
+  /** The revision of the next event. */
+  readonly revision: number;
+  /** How many of the target's events of that revision were yielded already. */
+  readonly yielded: number;
+}
+
 /** The options of a watch. */
 export interface WatchOptions {
-  /** The first revision whose events are wanted; default: new events only. */
-  readonly from?: number;
+  /** The first revision whose events are wanted, or the `position` of a watch of the same target; default: new events only. */
+  readonly from?: number | WatchPosition;
   /** Ends the watch after the first revision that has events. */
   readonly oneShot?: boolean;
   /** Ends the watch; its loop throws the signal's reason. */
@@ -36,6 +44,11 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
   #id: number | undefined;
   /** The first revision not received yet; undefined until the start of the watch is known. */
   #nextRevision: number | undefined;
+  /** The position behind the last event that was yielded, by this watch or by the one that it continues. */
+  #behind: WatchPosition = { revision: 0, yielded: 0 };
+  /** The events before this position are dropped as they arrive. */
+  readonly #skipped: WatchPosition;
+  #isClosed = false;
   #over = false;
   #failure: { readonly error: unknown } | undefined;
   readonly #wakeups: (() => void)[] = [];
@@ -47,7 +60,10 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     this.#target = target;
     this.#oneShot = options.oneShot ?? false;
     this.#signal = options.signal;
-    this.#nextRevision = options.from;
+    const { from } = options;
+    if (typeof from === "object") this.#behind = { revision: from.revision, yielded: from.yielded };
+    this.#nextRevision = typeof from === "object" ? from.revision : from;
+    this.#skipped = this.#behind;
     if (options.signal?.aborted) {
       this.#abort();
       return;
@@ -56,24 +72,41 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     this.#begin();
   }
 
-  /** The revision from which a new watch would get all events that this one has not yielded. */
+  /** Where a new watch of the same target continues, without a gap or a duplicate. */
+  get position(): WatchPosition | undefined {
+    const revision = this.#buffer[0]?.revision ?? this.#nextRevision;
+    if (revision === undefined) return undefined;
+    return { revision, yielded: revision === this.#behind.revision ? this.#behind.yielded : 0 };
+  }
+
+  /**
+   * The first revision with events that this watch has not yielded.
+   *
+   * @throws {RangeError} if the watch was closed inside a revision. Continue from {@linkcode position}.
+   */
   get revision(): number | undefined {
-    return this.#buffer[0]?.revision ?? this.#nextRevision;
+    const { revision, yielded = 0 } = this.position ?? {};
+    if (!this.#isClosed || yielded === 0) return revision;
+    throw new RangeError(
+      `Cannot continue from revision ${revision}: the watch has stopped inside it, and a new one would repeat ` +
+        "its first events. Pass watch.position as the option from",
+    );
   }
 
   /** Resolves when the watch has begun, with its first revision. It misses no event from then on. */
   async started(): Promise<number> {
-    while (this.revision === undefined) {
+    while (this.position === undefined) {
       if (this.#failure !== undefined) throw this.#failure.error;
       if (this.#over) throw new OperationError(true, "The watch was closed");
       await this.#nextChange();
     }
-    return this.revision;
+    return this.position.revision;
   }
 
   /** Ends the watch and its loop. */
   close(): void {
-    this.#nextRevision = this.revision;
+    this.#nextRevision = this.position?.revision;
+    this.#isClosed = true;
     this.#buffer.length = 0;
     this.#stop(undefined);
   }
@@ -88,8 +121,14 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     try {
       while (true) {
         const event = this.#buffer.shift();
-        if (event !== undefined) yield event;
-        else if (this.#failure !== undefined) throw this.#failure.error;
+        if (event !== undefined) {
+          const { revision, yielded } = this.#behind;
+          this.#behind = {
+            revision: event.revision,
+            yielded: event.revision === revision ? yielded + 1 : 1,
+          };
+          yield event;
+        } else if (this.#failure !== undefined) throw this.#failure.error;
         else if (this.#over) return;
         // Resuming may end the watch at once, so loop again before waiting.
         else if (this.#id === undefined) this.#begin();
@@ -105,7 +144,11 @@ export class GobbyWatch implements AsyncIterable<GobbyEvent>, Disposable {
     if (message.type === "watching") this.#nextRevision = watching.parse(message).from;
     else if (message.type === "events") {
       const heard = readEvents(message);
-      this.#buffer.push(...heard.events);
+      // A revision arrives whole, and the watch's first revision comes first.
+      const { revision, yielded } = this.#skipped;
+      this.#buffer.push(
+        ...heard.events.slice(heard.events[0]?.revision === revision ? yielded : 0),
+      );
       this.#nextRevision = heard.next;
       if (this.#buffer.length > bufferMax && !this.#oneShot) this.#suspend();
     } else {

@@ -123,7 +123,8 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
       let seen = 0;
       for await (const event of watch) {
         printResult({ json }, event, `${event.revision}  ${describe(event)}`);
-        if (++seen >= count) break;
+        // Finish the revision, since --from cannot continue inside one.
+        if (++seen >= count && watch.position?.yielded === 0) break;
       }
       return exitCodes.fine;
     },
