@@ -13,6 +13,7 @@ import { gobbyLog, randomOf } from "./data_gobby_log.ts";
 /** Executes a log, which may look at the state between its operations. */
 export function execute(machine: any, version: number, logOf: (state: any) => Iterable<unknown>) {
   const state = machine.initial();
+  for (let from = 1; from < version; from++) machine.upgrade?.(state, from);
   const operations = [];
   const results = [];
   for (const operation of logOf(state)) {
@@ -27,9 +28,8 @@ export function execute(machine: any, version: number, logOf: (state: any) => It
 export async function writeMachineLogs(name: string, source: string, format: 1 | 2): Promise<void> {
   const load = (path: string) => import(toFileUrl(join(source, "agents", path)).href);
   const { builtInMachines } = await load(format === 1 ? "machine/registry.ts" : "machines.ts");
-  const { commandLog } = await load(
-    `${format === 1 ? "" : "goovid/"}paxos_chatroom/command_log.ts`,
-  );
+  const folder = format === 1 ? "" : name === "3777d019" ? "goovid/" : "course/goovid/";
+  const { commandLog } = await load(`${folder}paxos_chatroom/command_log.ts`);
   const { below, pick } = randomOf(format);
   const many = (draw: () => unknown) => () => Array.from({ length: 200 }, draw);
   const text = () => pick(["", "a", "b", "茶", "v".repeat(10_000)]);
