@@ -38,7 +38,7 @@ export interface GobbyLock extends AsyncDisposable {
   readonly session: GobbySession;
   /**
    * Aborts at once when the lock is no longer safe to rely on. The reason is a SessionError if the
-   * lock may be lost, whoever took it away, and an AbortError after `release`.
+   * lock may be lost, also if another client took it away, and an AbortError after `release`.
    */
   readonly signal: AbortSignal;
   /**

@@ -1,4 +1,4 @@
-// A holder learns that its lock, permit or leadership is gone, whoever took it away.
+// A holder learns that its lock, permit or leadership is gone, also if another client took it away.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { pick, seededRandom } from "../core/random.ts";
