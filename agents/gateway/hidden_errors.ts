@@ -1,15 +1,31 @@
 // Keeps the texts of errors that code has thrown from HTTP callers. Such a text may quote stored data, as that of
 // JSON.parse does. The log of the agent's box has it.
 
+import type { AnyMessage } from "../../core/contract/agent.ts";
+import type { AgentDefinition } from "../../core/contract/definition.ts";
+import { isWorkflow } from "../../core/contract/is_workflow.ts";
+import { thrownField, withoutTags } from "../../core/contract/tags.ts";
 import type { Fields } from "../../core/data/data.ts";
 import type { FailedEntity } from "../../core/messages/inspection.ts";
 
 /** What a caller gets in place of such a text. */
 export const hiddenText = "the details are in the log";
 
-/** An agent's answer as a caller sees it. Only a workflow puts a thrown error into an answer by itself. */
-export function shownAnswer(fields: Fields, isOfRun: boolean): Fields {
-  const isBug = isOfRun && fields.status === "stuck";
+/** The part of a definition that says which errors of its runs are bugs; undefined for an agent that is no workflow. */
+export type Runs = Pick<AgentDefinition, "recover"> | undefined;
+
+export const runsOf = (definition: AgentDefinition | undefined): Runs =>
+  isWorkflow(definition) ? definition : undefined;
+
+/** The body of an agent's answer. Only a workflow puts a thrown error into an answer by itself. */
+export function shownAnswer(answer: AnyMessage, runs: Runs): Fields {
+  // The path names the type of the answer, as it does that of the question.
+  const { type: _, ...fields } = withoutTags(answer);
+  if (runs === undefined) return fields;
+  const thrown = answer[thrownField];
+  // Without `recover`, a plain `Error` is the usual way to fail a run.
+  const isBug = answer.status === "stuck" ||
+    (thrown !== undefined && (thrown !== "Error" || runs.recover !== false));
   return isBug ? { ...fields, error: `The run has met an error; ${hiddenText}` } : fields;
 }
 

@@ -2,7 +2,6 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { roughLength } from "../../core/data/lengths.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import type { FailedEntity, Results } from "../../core/messages/inspection.ts";
 import {
   advanceCount,
@@ -16,7 +15,7 @@ import {
   type ListQuery,
 } from "../../core/messages/list_steps.ts";
 import { errorAnswer, type GatewayAnswer } from "../http/answer.ts";
-import { shownAnswer, shownFailure } from "./hidden_errors.ts";
+import { type Runs, shownAnswer, shownFailure } from "./hidden_errors.ts";
 
 /** A page ends early once it has roughly this many characters, since the gateway holds it in memory. */
 export const pageLengthMax = 2 << 20;
@@ -25,8 +24,7 @@ type Entity = Results["ovid.list"]["items"][number];
 
 interface OpenList {
   readonly type: "ovid.list";
-  /** Whether its agent is a workflow. */
-  readonly isOfRuns: boolean;
+  readonly runs: Runs;
   readonly progress: ListProgress<ListQuery, Entity>;
   /** The rough length of the page so far. */
   length: number;
@@ -47,9 +45,9 @@ export type Listing = OpenList | OpenCount;
 export function beginListing(
   type: Listing["type"],
   options: ListQuery & { readonly field?: string },
-  isOfRuns = false,
+  runs?: Runs,
 ): Listing {
-  if (type === "ovid.list") return { type, isOfRuns, progress: beginList(options), length: 0 };
+  if (type === "ovid.list") return { type, runs, progress: beginList(options), length: 0 };
   const { field, limit, ...filter } = options;
   return {
     type,
@@ -86,7 +84,7 @@ export function partialAnswer(listing: Listing | undefined): GatewayAnswer | und
 }
 
 function pageAnswer(
-  { isOfRuns, progress: { query, question, page }, lost }: OpenList,
+  { runs, progress: { query, question, page }, lost }: OpenList,
 ): GatewayAnswer {
   const { items, next } = page;
   const failed = (question && lost ? [...page.failed ?? [], ...lost] : page.failed)?.map(
@@ -97,11 +95,10 @@ function pageAnswer(
     ? undefined
     : describeIncomplete({ items, ...failed && { failed } }, option);
   if (lack !== undefined) return errorAnswer(500, lack, true, { code: "incomplete" });
-  // An answer has no `type`, as at the query's own path.
   const entities = items.map((item) =>
     item.answer === undefined
       ? item
-      : { ...item, answer: { ...shownAnswer(fieldsOf(item.answer), isOfRuns), type: undefined } }
+      : { ...item, answer: shownAnswer(item.answer as AnyMessage, runs) }
   );
   return { status: 200, body: JSON.stringify({ entities, failed, next }) };
 }

@@ -6,7 +6,6 @@
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { lengths, validateSize } from "../../core/data/lengths.ts";
 import { messageOf } from "../../core/error.ts";
@@ -23,6 +22,7 @@ import { quote } from "../../core/contract/http_guard.ts";
 import { errorAnswer, type GatewayAnswer, notFound, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";
+import { runsOf } from "./hidden_errors.ts";
 import { beginListing, nextMessageOf } from "./listing.ts";
 import { invalid, pathOf, type Target, targetOf } from "./routes.ts";
 import type { GatewayContext, Question } from "./state.ts";
@@ -182,7 +182,7 @@ function questionOfOptions(
   const problem = validateInspection({ ...options, type }) ?? validateForm(options) ??
     validateAsk(options.ask as AnyMessage | undefined, definition);
   if (problem !== undefined) return invalid(source, problem.why, problem.field);
-  const listing = beginListing(type, options, isWorkflow(definition));
+  const listing = beginListing(type, options, runsOf(definition));
   const exposed = { type, kind: "query", answer: resultType } as const;
   return { agent, exposed, fields: nextMessageOf(listing), listing };
 }

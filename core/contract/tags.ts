@@ -15,6 +15,12 @@ export const answerField = "ovid.answer";
 export const shardField = "ovid.shard";
 
 /**
+ * The field of a workflow's answer with the name of the error that has failed the run, if that is a plain `Error` or
+ * indicates a bug. A gateway keeps the text of such an error from its callers.
+ */
+export const thrownField = "ovid.thrown";
+
+/**
  * The type of the message which tells a client that its request or query has arrived, and will be answered later. Without
  * it, the client could not tell a slow answer from a box that is cut off.
  */
@@ -102,6 +108,9 @@ export function requestIdentity(sender: string, message: AnyMessage): string | u
 
 /** A message as its schema and its handler see it. */
 export function withoutTags(message: AnyMessage): AnyMessage {
+  if (message[thrownField] !== undefined) {
+    return withoutTags(without(message, thrownField, thrownField));
+  }
   if (message[answerField] !== undefined) return without(message, answerField, shardField);
   const tag = message[requestField];
   if (tag === undefined) return message;

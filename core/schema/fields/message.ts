@@ -4,7 +4,13 @@
 import { fieldsOf, ownValue } from "../../data/record.ts";
 import type { AnyMessage } from "../../contract/message.ts";
 import { anything, type Schema, stepsOf, validate } from "../schema.ts";
-import { answerField, requestField, shardField, withoutTags } from "../../contract/tags.ts";
+import {
+  answerField,
+  requestField,
+  shardField,
+  thrownField,
+  withoutTags,
+} from "../../contract/tags.ts";
 import { dropFromObject, dropUnknown, inputNodeOf, restSchemaOf } from "./unknown.ts";
 import type { ObjectNode } from "../node.ts";
 import { nodeOf } from "../node_of.ts";
@@ -108,7 +114,7 @@ export function dropFromMessage(
   let isWhole = true;
   for (const name in message) {
     const part = ownValue(known, name);
-    if (part === message[name] || spared.includes(name)) continue;
+    if (part === message[name] || spared.includes(name) || name === thrownField) continue;
     isWhole = false;
     if (part === undefined) delete kept[name];
     else kept[name] = part;

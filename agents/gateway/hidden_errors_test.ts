@@ -1,0 +1,53 @@
+import { assertEquals } from "@std/assert";
+import { z } from "zod";
+import { NonRetryableError } from "../../core/contract/activity.ts";
+import { parseGrid } from "../../core/config/parse.ts";
+import { defineWorkflow } from "../../core/workflow/define.ts";
+import { StepFailedError } from "../../core/workflow/flow.ts";
+import { SimulatedHttp } from "../../sim/world/devices/http.ts";
+import { World } from "../../sim/world/world.ts";
+import { gateway } from "./gateway.ts";
+
+/** The status of a run that throws this, and whether `status` and a list show the error's text. */
+function seenOf(error: Error, recover: boolean) {
+  const flow = defineWorkflow({
+    type: "flow",
+    input: z.null(),
+    output: z.null(),
+    recover,
+    // deno-lint-ignore require-yield
+    *run() {
+      throw error;
+    },
+  });
+  const box = "127.0.0.1:1";
+  const web = { type: "gateway", box, attrs: { port: 80, expose: ["it"], list: ["it"] } };
+  const { grid } = parseGrid(JSON.stringify({ it: { type: "flow", box }, web }), "grid.json");
+  const world = new World({ grid, definitions: [flow, gateway], seed: 1n, allowFaults: true });
+  const http = new SimulatedHttp(world);
+  world.start();
+  const post = (path: string, fields: object) => {
+    const headers = { host: "localhost", "content-type": "application/json" };
+    const body = JSON.stringify(fields);
+    const exchange = http.request("web", { method: "POST", path, headers, body });
+    world.runUntil(() => exchange.state !== "open");
+    assertEquals([exchange.answer?.status, exchange.body.includes("ovid.")], [200, false]);
+    return exchange;
+  };
+  const bodies = [
+    post("/it/start", { key: "a", input: null }),
+    post("/it/status", { key: "a" }),
+    post("/it/entities/list", { ask: { type: "status" } }),
+  ];
+  return [bodies[1].json.status, ...new Set(bodies.map(({ body }) => body.includes("Elm")))];
+}
+
+Deno.test("a gateway shows the error of a run only if the code has failed on purpose", () => {
+  assertEquals(seenOf(new SyntaxError("1 Elm St"), true), ["stuck", false]);
+  const ofActivity = (name: string) => new StepFailedError("ship", "1 Elm St", { name });
+  assertEquals(seenOf(ofActivity("TypeError"), false), ["failed", false]);
+  assertEquals(seenOf(ofActivity("Error"), true), ["failed", false]);
+  assertEquals(seenOf(ofActivity("NonRetryableError"), true), ["failed", true]);
+  assertEquals(seenOf(new NonRetryableError("1 Elm St"), true), ["failed", true]);
+  assertEquals(seenOf(new Error("1 Elm St"), false), ["failed", true]);
+});
