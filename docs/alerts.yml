@@ -201,6 +201,16 @@ groups:
         annotations:
           summary: "The box at {{ $labels.instance }} does not answer Prometheus"
           description: 'Read the end of its log, and start it with `--metrics`. See operations/production.md#start-and-stop in Ovid''s manual.'
+      - alert: OvidBoxCrashLoop
+        expr: |-
+          avg_over_time(up[30m]) < 0.5 and resets(up[30m]) >= 3
+          and on (job, namespace, instance) (up{job=~"ovid.*"} or last_over_time(ovid_ready[24h]))
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The box at {{ $labels.instance }} keeps ending, and is down most of the time"
+          description: 'Read the log of its last run, and check its limit of memory. See operations/production.md#sizing in Ovid''s manual.'
       - alert: OvidGridMissing
         expr: |-
           count by (job, namespace) (last_over_time(ovid_ready[24h]) or last_over_time(up{job=~"ovid.*"}[24h]))
@@ -220,12 +230,14 @@ groups:
           summary: "Other boxes have no link to {{ $labels.peer }}"
           description: 'Check that box, its certificate and the network. See operations/monitor.md#status in Ovid''s manual.'
       - alert: OvidBoxRestarts
-        expr: "resets(ovid_uptime_seconds[30m]) >= 5"
+        expr: |-
+          resets(ovid_uptime_seconds[2h]) >= 5
+          and resets(ovid_uptime_seconds[30m]) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.box }} restarted five times in half an hour"
+          summary: "{{ $labels.box }} restarted five times in two hours"
           description: 'Read its log, and check its limit of memory. See operations/production.md#sizing in Ovid''s manual.'
       - alert: OvidBoxNotReady
         expr: ovid_ready == 0
@@ -243,6 +255,14 @@ groups:
         annotations:
           summary: "{{ $labels.box }} needs an operator, as for lost data, its store, clock or activities"
           description: Do what `ovid status` says. See reference/errors.md in Ovid's manual.
+      - alert: OvidCertificateExpiring
+        expr: ovid_certificate_expiry_seconds - time() < 2592000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.box }} expires within 30 days"
+          description: 'Replace the certificates, and give each box its new files. See operations/secure.md#replace-certificates in Ovid''s manual.'
       - alert: OvidDiskStalled
         expr: 'ovid_disk_trouble{trouble="stalled"} == 1'
         for: 1m

@@ -104,7 +104,7 @@ export async function requireCertificate(
   const refuse = (problem: string) =>
     gridError("keys.unusable", `Cannot use certificates: ${problem}`);
   const certificatesIn = (path: string) => {
-    const texts = readPem(path).match(/-----BEGIN [^]*?-----END [^-]*-----/g) ?? [];
+    const texts = pemBlocksOf(path);
     const parsed = unlessThrown(() => texts.map((text) => new X509Certificate(text)));
     const [first, ...rest] = parsed ?? [];
     if (first === undefined) throw refuse(`${path} is not a certificate`);
@@ -179,6 +179,11 @@ export function clientHere({ file, security, boxes }: Grid): string {
 /** The private key of the authority whose certificate is at `ca`. Only `ovid keys` needs it. */
 export function authorityKeyOf(ca: string): string {
   return `${ca.replace(/\.\w+$/, "")}.key`;
+}
+
+/** The certificates or keys in a file, without the text around them. */
+export function pemBlocksOf(path: string): string[] {
+  return readPem(path).match(/-----BEGIN [^]*?-----END [^-]*-----/g) ?? [];
 }
 
 export function readPem(path: string): string {

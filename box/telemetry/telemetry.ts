@@ -46,3 +46,9 @@ export interface BoxTelemetry {
   /** A step that began at `begunAt` has ended; both in milliseconds of `performance.now()`. */
   stepped(begunAt: number, endedAt: number): void;
 }
+
+/** When the certificates of a box and of its authority expire, in milliseconds since 1970. */
+export interface CertificateExpiry {
+  readonly box: number;
+  readonly authority: number;
+}

@@ -209,7 +209,7 @@ function groupRules(durations: Durations): AlertRule[] {
   }];
 }
 
-function boxRules({ range }: Durations): AlertRule[] {
+function boxRules({ range, seconds }: Durations): AlertRule[] {
   const up = 'up{job=~"ovid.*"}';
   const day = range(24 * 60);
   return [{
@@ -223,6 +223,16 @@ function boxRules({ range }: Durations): AlertRule[] {
     summary: "The box at {instance} does not answer Prometheus",
     action: "Read the end of its log, and start it with `--metrics`",
     page: "operations/production.md#start-and-stop",
+  }, {
+    name: "OvidBoxCrashLoop",
+    severity: "critical",
+    // Each short life of a box restarts the wait of OvidBoxDown.
+    expression: `avg_over_time(up[${range(30)}]) < 0.5 and resets(up[${range(30)}]) >= 3
+      and on (${grid}, instance) (${up} or last_over_time(ovid_ready[${day}]))`,
+    minutes: 1,
+    summary: "The box at {instance} keeps ending, and is down most of the time",
+    action: "Read the log of its last run, and check its limit of memory",
+    page: "operations/production.md#sizing",
   }, {
     name: "OvidGridMissing",
     severity: "critical",
@@ -246,9 +256,11 @@ function boxRules({ range }: Durations): AlertRule[] {
   }, {
     name: "OvidBoxRestarts",
     severity: "warning",
-    expression: `resets(ovid_uptime_seconds[${range(30)}]) >= 5`,
+    // A supervisor may wait five minutes before each start, so the starts are counted over hours.
+    expression: `resets(ovid_uptime_seconds[${range(120)}]) >= 5
+      and resets(ovid_uptime_seconds[${range(30)}]) > 0`,
     minutes: 1,
-    summary: "{box} restarted five times in half an hour",
+    summary: "{box} restarted five times in two hours",
     action: "Read its log, and check its limit of memory",
     page: "operations/production.md#sizing",
   }, {
@@ -267,6 +279,14 @@ function boxRules({ range }: Durations): AlertRule[] {
     summary: "{box} needs an operator, as for lost data, its store, clock or activities",
     action: "Do what `ovid status` says",
     page: "reference/errors.md",
+  }, {
+    name: "OvidCertificateExpiring",
+    severity: "warning",
+    expression: `ovid_certificate_expiry_seconds - time() < ${seconds(30 * 24 * 60)}`,
+    minutes: 5,
+    summary: "The {certificate} certificate of {box} expires within 30 days",
+    action: "Replace the certificates, and give each box its new files",
+    page: "operations/secure.md#replace-certificates",
   }];
 }
 

@@ -6,7 +6,7 @@ import { agentOfGroup } from "../../../core/grid/parts.ts";
 import type { Findings } from "../../../core/host/findings.ts";
 import type { ReportedAgent } from "../../status_report.ts";
 import type { BoxStatus } from "../../operator/status.ts";
-import type { Sample } from "../telemetry.ts";
+import type { CertificateExpiry, Sample } from "../telemetry.ts";
 import type { Histogram } from "./histogram.ts";
 import type { Meter } from "./meter.ts";
 import { refusesData } from "../../../core/host/disk/free_space.ts";
@@ -15,6 +15,7 @@ import { refusesData } from "../../../core/host/disk/free_space.ts";
 export interface Reading {
   readonly status: BoxStatus;
   readonly meter: Meter;
+  readonly expiry?: CertificateExpiry | undefined;
 }
 
 export type Labels = Sample[0];
@@ -292,6 +293,15 @@ const boxMetrics: readonly Metric[] = [
     "s",
     "Time between the points of a continuous backup",
     ofBox(({ backup }) => seconds(backup?.everyMs)),
+  ),
+  gauge(
+    "certificate.expiry",
+    "s",
+    "When the certificate of the box or of its authority expires, as Unix time",
+    ({ expiry }) => [
+      [{ certificate: "box" }, seconds(expiry?.box)],
+      [{ certificate: "authority" }, seconds(expiry?.authority)],
+    ],
   ),
 ];
 

@@ -15,6 +15,7 @@ export class Metrics {
   readonly meter: Meter;
   readonly #status: () => BoxStatus;
   readonly #network: Network;
+  readonly #expiry: BoxOptions["certificateExpiry"];
   #port: { close(): Promise<void> } | undefined;
   #stopObserving: (() => void) | undefined;
 
@@ -23,6 +24,7 @@ export class Metrics {
     this.follow(options, options.definitions);
     this.#status = status;
     this.#network = network;
+    this.#expiry = options.certificateExpiry;
   }
 
   /** Goes by this grid and this code from now on. */
@@ -66,6 +68,6 @@ export class Metrics {
   }
 
   #read(): Reading {
-    return { status: this.#status(), meter: this.meter };
+    return { status: this.#status(), meter: this.meter, expiry: this.#expiry?.() };
   }
 }

@@ -73,7 +73,8 @@ const healthy: Step = async (grid, { prometheus }) => {
 const acceptedMetrics: Step = async (grid, { prometheus }) => {
   for (const text of await grid.scrape()) await promtool(["check", "metrics"], text);
   for (const selector of new Set(rules.match(/ovid_\w+(\{\w+="\w+"\})?/g))) {
-    await prometheus.until(selector);
+    // This grid has no certificates. tests/e2e/certificate_metric_test.ts has one that does.
+    if (selector !== "ovid_certificate_expiry_seconds") await prometheus.until(selector);
   }
 };
 
@@ -151,6 +152,8 @@ const lostReplicas: Step = async (grid, alerts) => {
   const lose = async (box: string) => {
     await grid.boxes.stop(box, "SIGKILL");
     alerts.allow("OvidBoxUnreachable", { peer: box });
+    // On a busy machine, earlier scrapes may have timed out.
+    alerts.allow("OvidBoxCrashLoop", { instance: `${grid.targets.get(box)}` });
     await alerts.expect("OvidBoxDown", { instance: `${grid.targets.get(box)}` });
   };
   alerts.allow("OvidReplicaLost");

@@ -200,6 +200,24 @@ const troubles: Record<string, Trouble> = {
     10,
     series("uptime_seconds", "70 10 ".repeat(9) + "70"),
   ],
+  "a box crashes after nine minutes, again and again": [
+    "OvidBoxRestarts",
+    61,
+    series("uptime_seconds", "30+60x8 stale _x2 ".repeat(7) + "30+60x6"),
+  ],
+  "a box lives for one scrape, and its supervisor waits five minutes": [
+    "OvidBoxCrashLoop",
+    14,
+    series("up", "1 0x4 ".repeat(15) + "1"),
+    series("ready", "1 stale _x4 ".repeat(15) + "1"),
+    series("uptime_seconds", "30 stale _x4 ".repeat(15) + "30"),
+  ],
+  "a certificate has 30 days left": [
+    "OvidCertificateExpiring",
+    16,
+    series("certificate_expiry_seconds", `${30 * 86_400 + 600}x90`, { certificate: "box" }),
+    series("certificate_expiry_seconds", `${900 * 86_400}x90`, { certificate: "authority" }),
+  ],
   "a box waits": ["OvidBoxNotReady", 15, series("ready", "0x90")],
   "a store is damaged": ["OvidBoxTrouble", 10, series("troubles", "1x90")],
   "a disk hangs": ["OvidDiskStalled", 1, series("disk_trouble", "1x90", { trouble: "stalled" })],
@@ -282,6 +300,11 @@ const harmless: Record<string, Series[]> = {
     requests("put", "overloaded", "0 50 99x88"),
   ],
   "a target that is no box is down": [series("up", "0x90", { box: "x" }), series("ready", "1x90")],
+  "a target that is no box keeps crashing": [series("up", "1 0x4 ".repeat(15) + "1")],
+  "three deploys in half an hour": [
+    series("up", "1x4 0x3 ".repeat(3) + "1x63", { job: "ovid-shop" }),
+    series("uptime_seconds", "30+60x4 stale _x3 ".repeat(3) + "30+60x63"),
+  ],
   "one large file": [series("disk_free_bytes", "1000x19 400x70")],
   "a box has missed a point": [
     series("backup_age_seconds", "100000+60x90"),
