@@ -5,11 +5,12 @@ import { assert, assertEquals } from "@std/assert";
 import { parse } from "@std/yaml";
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { ConfigMap } from "kubernetes-types/core";
+import { fileNameOf } from "../../admin/folders.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { composeFile } from "./compose.ts";
 import type { Deployment } from "./deployment.ts";
-import { kubernetesManifest } from "./kubernetes/manifest.ts";
+import { kubernetesManifest, kubernetesScript } from "./kubernetes/manifest.ts";
 import { gridFileIn, systemdUnit } from "./systemd.ts";
 import { assignVolumes, type System } from "./volumes.ts";
 import { slow } from "../../tests/rigs/slow.ts";
@@ -102,5 +103,30 @@ slow.test("kubernetesManifest() passes any name through Kubernetes and the shell
       assertEquals(passed.slice(1, 3), [`/grid/${name}`, box]);
     }),
     { numRuns: 50 },
+  );
+});
+
+slow.test("kubernetesScript() passes any name to its commands as it is", () => {
+  // Each program prints its arguments where a pipe does not take them.
+  const programs = `exec 3>&1; say() { printf '%s\\0' "$@" >&3; }
+    docker() { say "$@"; }; kubectl() { say "$@"; }\n`;
+  fc.assert(
+    fc.property(text, (name) => {
+      const project = { folder: "/srv", place: `/app${name}` };
+      const deployment = { ...deploymentOf("kubernetes", name), project };
+      const script = programs + kubernetesScript(deployment).replaceAll("exec kubectl", "kubectl");
+      const run = (...args: string[]) => {
+        const shell = new Deno.Command("sh", { args: ["-c", script, "steps", ...args] });
+        const { code, stdout, stderr } = shell.outputSync();
+        assertEquals([code, stderr.length], [0, 0], script);
+        return new TextDecoder().decode(stdout).split("\0");
+      };
+      assertEquals(run("build"), ["build", "--push", "-t", name, "/srv", ""]);
+      const keys = run("secrets").filter((word) => word.startsWith("--from-file=0.key="));
+      assertEquals(keys, [`--from-file=0.key=/srv/k/${name}${fileNameOf(box)}.key`]);
+      const [, , , , , , command, file, , last] = run("ovid", "work", name);
+      assertEquals([command, file, last], ["work", `/app${name}/${name}`, name]);
+    }),
+    { numRuns: 30 },
   );
 });

@@ -19,7 +19,7 @@ function checkouts() {
     const grid = { locks: { type: "gobby", boxes: [`127.0.0.1:${port}`] } };
     write(`${folder}/grid.json`, JSON.stringify(grid));
     const files = [path(`${folder}/grid.json`), "--out", path(`${folder}/out`)];
-    const call = parseCall(command, [system, ...files, ...flags]);
+    const call = parseCall(command, [system, ...files, "--insecure", ...flags]);
     assert(call !== undefined);
     assertEquals(await command.run(call), 0);
     return read(`${folder}/out`);

@@ -68,8 +68,8 @@ export function taggedImage(
  * is empty while a shell redirects to it.
  */
 function mayBeExport(bytes: Uint8Array): boolean {
-  const head = new TextDecoder().decode(bytes.subarray(0, 32));
-  return head === "" || head.startsWith("# Made by `ovid export");
+  const head = new TextDecoder().decode(bytes.subarray(0, 64));
+  return head === "" || /^(#!.*\n)?# Made by `ovid export/.test(head);
 }
 
 /**

@@ -10,7 +10,7 @@ import { fieldsOf, valueAt } from "../../core/data/record.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { UsageError } from "../shell/command.ts";
-import { portOf } from "./deployment.ts";
+import { portOf, sizesDefault } from "./deployment.ts";
 
 /** A system that keeps the data of boxes in volumes. */
 export type System = "compose" | "kubernetes";
@@ -22,6 +22,32 @@ export type System = "compose" | "kubernetes";
 export type Volumes = ReadonlyMap<string, BoxId>;
 
 export type Supervisor = System | "systemd";
+
+const keptByBoth = [
+  ["image", true],
+  ["publish-gobby", false],
+  ["backup-every", true],
+  ["backup-keep", true],
+] as const;
+
+/** The flags that the record keeps, and whether each has a value. */
+export const keptFlags: { readonly [system in System]: ReadonlyMap<string, boolean> } = {
+  compose: new Map(keptByBoth),
+  kubernetes: new Map([
+    ...keptByBoth,
+    ["backup-size", true],
+    ["volume-size", true],
+    ["packages-in-image", false],
+    ["small-cluster", false],
+  ]),
+};
+
+/** A flag of the deployment `name`. The value is empty if the flag takes none. */
+export interface RecordedFlag {
+  readonly name: string;
+  readonly flag: string;
+  readonly value: string;
+}
 
 /** What the exports to one supervisor have settled. */
 export interface Recorded {
@@ -35,6 +61,7 @@ export interface Recorded {
   readonly data: readonly (readonly string[])[];
   /** For systemd, the path of the grid file, beside which the data are. */
   readonly gridFile?: string | undefined;
+  readonly flags?: readonly RecordedFlag[] | undefined;
 }
 
 export type VolumeRecord = { readonly [system in Supervisor]: Recorded };
@@ -102,11 +129,14 @@ export function formatRecord(record: VolumeRecord): string {
   return [
     "# Written by `ovid export`: the service or pod, and so the volume, of each box. Keep it with the grid.",
     "# If a box gets another address, change that here, too.",
-    ...Object.entries(record).flatMap(([system, { name, volumes, data, gridFile }]) => [
+    ...Object.entries(record).flatMap(([system, { name, volumes, data, gridFile, flags = [] }]) => [
       ...name === undefined ? [] : [`name ${system} ${name}`],
       ...gridFile === undefined ? [] : [`grid ${system} ${toFileUrl(gridFile)}`],
       ...Array.from(volumes, ([name, box]) => `${system} ${name} ${box}`),
       ...data.map((names) => ["data", system, ...names].join(" ")),
+      ...flags.map(({ name, flag, value }) =>
+        `flag ${system} ${name} --${flag} ${value.replaceAll(/[%#\s]/g, encodeURIComponent)}`.trim()
+      ),
     ]),
     "",
   ].join("\n");
@@ -117,13 +147,14 @@ interface Parsed extends Recorded {
   gridFile?: string;
   readonly volumes: Map<string, BoxId>;
   readonly data: string[][];
+  readonly flags: RecordedFlag[];
 }
 
 const isSystem = (word: string): word is System => word === "compose" || word === "kubernetes";
 
 /** @throws {UsageError} for a line that cannot be read, or repeats a volume or a box. */
 export function parseRecord(text: string, file: string): VolumeRecord {
-  const empty = (): Parsed => ({ volumes: new Map(), data: [] });
+  const empty = (): Parsed => ({ volumes: new Map(), data: [], flags: [] });
   const record = { compose: empty(), kubernetes: empty(), systemd: empty() };
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     const wanted = readLine(record, line.replace(/#.*/, "").trim().split(/\s+/));
@@ -153,6 +184,16 @@ function readLine(
   } else if (kind === "data" && isSystem(second)) {
     if (!rest.every((name) => record[second].volumes.has(name))) return "volumes of earlier lines";
     record[second].data.push(rest);
+  } else if (kind === "flag" && isSystem(second)) {
+    const flag = readFlag(second, rest);
+    if (flag === undefined) {
+      const known = Array.from(keptFlags[second].keys(), (each) => `--${each}`).join(", ");
+      return `a line such as "flag ${second} shop --backup-every 10s", with one of ${known}`;
+    }
+    const { flags } = record[second];
+    const isRepeated = flags.some((each) => each.name === flag.name && each.flag === flag.flag);
+    if (isRepeated) return "each flag once";
+    flags.push(flag);
   } else {
     const { box } = readBox(value);
     if (!isSystem(kind) || !names[kind].test(second) || box === undefined) {
@@ -162,6 +203,18 @@ function readLine(
     if (volumes.has(second) || namesByBox(volumes).has(box)) return "each volume and each box once";
     volumes.set(second, box);
   }
+}
+
+function readFlag(
+  system: System,
+  [name = "", word = "", ...values]: readonly string[],
+): RecordedFlag | undefined {
+  const flag = /^--(.*)/.exec(word)?.[1] ?? "";
+  const hasValue = keptFlags[system].get(flag);
+  const value = unlessThrown(() => decodeURIComponent(values.join()));
+  if (hasValue === undefined || value === undefined) return undefined;
+  const fits = nameForms[system].pattern.test(name) && values.length === Number(hasValue);
+  return fits ? { name, flag, value } : undefined;
 }
 
 /** The name that an exported file gives to its deployment, if it gives one. */
@@ -201,23 +254,48 @@ export function runningIn(system: System, text: string): BoxId[] {
   return [...volumesIn(system, text)].flatMap(([name, box]) => runs(name, box) ? box : []);
 }
 
+const sizePath = ["spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"];
+
 /** The size of the volumes of each StatefulSet in an exported file, by its name. */
 export function sizesIn(text: string): Map<string, string> {
-  const path = ["spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"];
   return new Map(
     objectsIn(documentsIn(text)).flatMap((set) => {
-      const size = valueAt(set, path);
+      const size = valueAt(set, sizePath);
       return size === undefined ? [] : [[`${valueAt(set, ["metadata", "name"])}`, `${size}`]];
     }),
   );
 }
 
-/** Whether an exported file runs a backup. */
-export function hasBackup(text: string): boolean {
-  return objectsIn(documentsIn(text)).some((object) =>
-    valueAt(object, ["services", "backup", "command", 0]) === "backup" ||
+/** The flags of the image, the backup and the cluster that would give an exported file again. */
+export function flagsShownIn(system: System, text: string): Map<string, string> {
+  const documents = documentsIn(text);
+  const services = fieldsOf(valueAt(documents[0], ["services"]));
+  const backupSet = objectsIn(documents).find((object) =>
     valueAt(object, ["metadata", "labels", "app.kubernetes.io/name"]) === "ovid-backup"
   );
+  const [boxSet] = setsIn(documents);
+  const containersOf = (set: unknown) =>
+    [valueAt(set, ["spec", "template", "spec", "containers"]) ?? []].flat();
+  const [box] = system === "compose" ? Object.values(services) : containersOf(boxSet);
+  const backups = system === "compose" ? [services.backup] : containersOf(backupSet);
+  const flags = new Map<string, string>();
+  // The tag of a project's image is the hash of its files at that time.
+  const image = `${valueAt(box, ["image"]) ?? "ovid"}`.replace(/:[0-9a-f]{12}$/, "");
+  if (image !== "ovid") flags.set("image", image);
+  for (const word of backups.flatMap((each) => valueAt(each, ["command"]))) {
+    const [, flag, value = ""] = /^--(every|keep)=(.+)/.exec(`${word}`) ?? [];
+    if (flag !== undefined) flags.set(`backup-${flag}`, value);
+  }
+  if (system === "compose" || box === undefined) return flags;
+  const sizes = [
+    ["volume-size", valueAt(boxSet, sizePath), sizesDefault.box],
+    ["backup-size", valueAt(backupSet, sizePath), sizesDefault.backup],
+  ] as const;
+  for (const [flag, size, usual] of sizes) {
+    if ((size ?? usual) !== usual) flags.set(flag, `${size}`);
+  }
+  if (valueAt(box, ["resources", "requests"]) === undefined) flags.set("small-cluster", "");
+  return flags;
 }
 
 function documentsIn(text: string): unknown[] {

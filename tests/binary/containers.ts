@@ -17,7 +17,8 @@ Deno.test("ovid export compose: the commands of its services run the grid", asyn
   const folder = await makeFolder();
   await copyExample(folder, "examples", "kvs");
   const out = join(await makeFolder(), "compose.yaml");
-  const exported = await ovid(["export", "compose", "grid.json", "--out", out], { cwd: folder });
+  const flags = ["--insecure", "--out", out];
+  const exported = await ovid(["export", "compose", "grid.json", ...flags], { cwd: folder });
   assertEquals(exported.code, 0, exported.stderr);
   const { services } = parse(await Deno.readTextFile(out)) as Compose;
   const data = await makeFolder();
@@ -60,7 +61,8 @@ Deno.test("ovid export compose: what cannot be exported is refused", async () =>
     const [args, code, words] of [
       [["compos", grid], 2, /Did you mean compose/],
       [["compose", "nothing.json"], 3, /there is no such file/],
-      [["compose", grid, "--out", "/dev/null/c.yaml"], 2, /Cannot write/],
+      [["compose", grid], 3, /no certificates.* --insecure/],
+      [["compose", grid, "--insecure", "--out", "/dev/null/c.yaml"], 2, /Cannot write/],
     ] as const
   ) {
     const outcome = await ovid(["export", ...args]);

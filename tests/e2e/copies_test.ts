@@ -119,12 +119,19 @@ siteTest(
 );
 
 siteTest(
-  "an export to Kubernetes warns that the scheduler ignores the placement",
+  "an export to a small cluster warns that the scheduler ignores the placement",
   5,
   async (site, ...boxes) => {
-    const exported = (system, copies) =>
-      site.ovid("export", system, site.write("grid", counter(boxes, copies)));
-    assertOutcome(await exported("kubernetes", 3), 0, "a node for each box", "replicas: 5");
+    const exported = (system, copies, ...flags) =>
+      site.ovid(
+        "export",
+        system,
+        site.write("grid", counter(boxes, copies)),
+        "--insecure",
+        ...flags,
+      );
+    const small = await exported("kubernetes", 3, "--small-cluster");
+    assertOutcome(small, 0, "a node for each box", "replicas: 5");
     for (const [system, copies] of [["kubernetes", 5], ["compose", 3], ["systemd", 3]]) {
       const outcome = await exported(system, copies);
       assertOutcome(outcome, 0, ...boxes);

@@ -73,6 +73,7 @@ async function goBack(
       isSecure ? { security } : {},
     );
     if (isSecure) assertOutcome(await site.ovid("keys", grid), 0);
+    else flags.push("--insecure");
     assertOutcome(await site.ovid("export", system, grid, "--out=out.yaml", ...times, ...flags), 0);
     const exported = read(Deno.readTextFileSync(workspace.file("out.yaml")));
     await engine.update(exported);

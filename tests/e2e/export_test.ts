@@ -3,16 +3,18 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { ovid, Workspace } from "./support.ts";
 
-Deno.test("ovid export kubernetes says what it lacks without --production", async () => {
+Deno.test("ovid export kubernetes says what a small cluster risks, also if it only remembers the flag", async () => {
   using workspace = new Workspace().copy("examples", "gobby");
   const run = (...flags: string[]) =>
-    ovid(["export", "kubernetes", workspace.file("grid.json"), ...flags]);
-  const plain = await run();
-  for (const text of [plain.stdout, plain.stderr]) {
-    assertStringIncludes(text, "without --production, one node may get a majority");
+    ovid(["export", "kubernetes", workspace.file("grid.json"), "--insecure", ...flags]);
+  const risk = "with --small-cluster, one node may get a majority";
+  const [given, remembered] = [await run("--small-cluster"), await run()];
+  for (const text of [given.stdout, given.stderr, remembered.stdout, remembered.stderr]) {
+    assertStringIncludes(text, risk);
   }
+  assertStringIncludes(remembered.stderr, "using the earlier export's flags --small-cluster;");
   const { stdout, stderr } = await run("--production");
-  assert(!(stdout + stderr).includes("--production"), stderr);
+  assert(!(stdout + stderr).includes(risk), stderr);
 });
 
 Deno.test("ovid export says that the first start of a group needs --new", async () => {

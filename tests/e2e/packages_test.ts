@@ -71,7 +71,7 @@ const workspaceSays = "deep 1,sub,json,deep 2,linked,own,near,true";
 
 /** The files of a pod, as `ovid export kubernetes` describes them, in the folder `grid` of a new project. */
 async function podOf(project: Project, grid: string, ...flags: string[]): Promise<Project> {
-  const manifest = await project.fine("export", "kubernetes", grid, ...flags);
+  const manifest = await project.fine("export", "kubernetes", grid, "--insecure", ...flags);
   const [config, , , set, secret] = manifest.split("\n---\n").map(parse) as [
     ConfigMap,
     unknown,
@@ -89,7 +89,7 @@ async function podOf(project: Project, grid: string, ...flags: string[]): Promis
 
 /** What a container of `ovid export compose` has mounted, in a new project, and the path of its grid. */
 async function containerOf(project: Project, grid: string): Promise<[Project, string]> {
-  const { services } = parse(await project.fine("export", "compose", grid)) as {
+  const { services } = parse(await project.fine("export", "compose", grid, "--insecure")) as {
     services: Record<string, {
       command: string[];
       environment: Record<string, string>;
@@ -146,7 +146,7 @@ Deno.test("a plugin imports ES modules and CommonJS from a workspace", async (te
   });
   await test.step("a native addon does not fit into a ConfigMap", async () => {
     project.write({ "node_modules/old/build/fast.node": "" });
-    const { code, stderr } = await project.run("export", "kubernetes", workspaceGrid);
+    const { code, stderr } = await project.run("export", "kubernetes", workspaceGrid, "--insecure");
     assertEquals(code, 3);
     assertMatch(stderr, /native addon fast\.node; .* --packages-in-image/);
   });

@@ -125,7 +125,7 @@ Deno.test("an exported folder has the packages that are declared, though no impo
   });
   using copy = new Project();
   assertStringIncludes(
-    (await project.run("export", "kubernetes", "grid.json")).stderr,
+    (await project.run("export", "kubernetes", "grid.json", "--insecure")).stderr,
     "pods will lack theme",
   );
   await project.fine("export", "folder", "grid.json", "--out", copy.file("out"));

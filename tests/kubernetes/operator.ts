@@ -7,26 +7,22 @@ import { shellLine } from "../../cli/export/escape.ts";
 import { ovidCommand, projectPath } from "../e2e/support.ts";
 import { onHost } from "../guest/host.ts";
 
-const page = Deno.readTextFileSync(projectPath("docs/operations/kubernetes.md"));
-
-/** The code blocks of the page, by their headings. */
-const blocks = new Map(
-  page.split(/^##+ /m).map((section) => [
-    section.slice(0, section.indexOf("\n")),
-    Array.from(section.matchAll(/^```\w+\n(.*?)^```$/gms), ([, code = ""]) => code),
-  ]),
-);
+/** The code blocks of the page in a tree of sources, by their headings. */
+function blocksIn(sources: string): Map<string, string[]> {
+  const page = Deno.readTextFileSync(join(sources, "docs/operations/kubernetes.md"));
+  return new Map(
+    page.split(/^##+ /m).map((section) => [
+      section.slice(0, section.indexOf("\n")),
+      Array.from(section.matchAll(/^```\w+\n(.*?)^```$/gms), ([, code = ""]) => code),
+    ]),
+  );
+}
 
 export class Operator {
   readonly project = resolve("shop");
   /** The heading and index of each block that was asked for. Two blocks may have the same text. */
   readonly #read = new Set<string>();
-  /** The page's shell functions. `ovid apply` gets `--yes`, since it has no terminal to ask on. */
-  readonly functions = edited(
-    this.block("Prepare"),
-    'eval "$step"',
-    'eval "${step/ovid apply/ovid apply --yes}"',
-  );
+  #blocks = new Map<string, string[]>();
 
   constructor() {
     Deno.mkdirSync(join(this.project, "vendor"), { recursive: true });
@@ -41,15 +37,26 @@ export class Operator {
 
   /** The headings with a code block that no step has asked for. */
   get unreadHeadings(): string[] {
-    return [...blocks]
+    return [...this.#blocks]
       .filter(([heading, codes]) =>
         codes.some((_, index) => !this.#read.has(`${heading} ${index}`))
       )
       .map(([heading]) => heading);
   }
 
-  /** Gives the project today's program, or that of the sources in a folder. */
+  /** The page's shell functions. Only the page of 0.6.0 has any, since its export writes no script. */
+  get #functions(): string {
+    return this.#blocks.get("Prepare")?.[0] ?? "";
+  }
+
+  /** The page's way to run a command of Ovid in the cluster. */
+  get ovid(): string {
+    return this.#functions === "" ? "./shop-steps.sh ovid" : "ovid_shop";
+  }
+
+  /** Gives the project today's program and page, or those of the sources in a folder. */
   install(sources?: string): void {
+    this.#blocks = blocksIn(sources ?? projectPath("."));
     const { command, args } = ovidCommand([], sources);
     const script = `#!/bin/sh\nexec ${shellLine([command, ...args])} "$@"\n`;
     Deno.writeTextFileSync(join(this.project, "vendor/ovid"), script, { mode: 0o755 });
@@ -65,7 +72,7 @@ export class Operator {
 
   /** The code block with this index below a heading. */
   block(heading: string, index = 0): string {
-    const code = blocks.get(heading)?.[index];
+    const code = this.#blocks.get(heading)?.[index];
     assert(code !== undefined, `the page has no block ${index} below "${heading}"`);
     this.#read.add(`${heading} ${index}`);
     return code;
@@ -75,8 +82,10 @@ export class Operator {
   run(commands: string): Promise<string> {
     const log = resolve("logs/operator");
     Deno.writeTextFileSync(log, `\n${new Date().toISOString()}\n${commands}\n`, { append: true });
-    const lines = ['cd "$PROJECT"', this.functions, `{\n${commands}\n} 2>&1 | tee -a "$LOG"`];
-    return onHost(lines.join("\n"), { PROJECT: this.project, LOG: log });
+    const lines = ['cd "$PROJECT"', this.#functions, `{\n${commands}\n} 2>&1 | tee -a "$LOG"`];
+    // The page of 0.6.0 lacks --no, which bin/npx demands.
+    const script = lines.join("\n").replaceAll(/npx (?=ovid )/g, "npx --no -- ");
+    return onHost(script, { PROJECT: this.project, LOG: log });
   }
 }
 

@@ -38,7 +38,7 @@ async function play(rig: Rig, name: string, step: (rig: Rig) => Promise<void>): 
   await writer.load.goesOn(`after ${name}`);
   const stop = `longest stop ${Math.round(writer.load.longestMs)} ms`;
   await operator.run(`kubectl rollout status statefulset/shop-backup --timeout=5m
-    ovid_shop status --wait 60000`);
+    ${operator.ovid} status --wait 60000`);
   await assertSpread(rig);
   await assertConstraintsApplied(rig);
   await writer.check();

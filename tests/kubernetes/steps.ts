@@ -40,7 +40,7 @@ export async function startWithoutNew(rig: Rig): Promise<void> {
   const first = edited(operator.block("Deploy for the first time"), " --new", "");
   await operator.run(first.slice(0, first.indexOf("kubectl rollout status")));
   await eventually("ovid status reports the mistake", async () => {
-    const output = await operator.run("ovid_shop status || true");
+    const output = await operator.run(`${operator.ovid} status || true`);
     return output.includes("no replica belongs to a group");
   }, waitMsMax);
   await operator.run(operator.block(forgottenNewHeading));
@@ -61,9 +61,7 @@ export async function removeNew({ operator }: Rig): Promise<void> {
 
 /** Without --wait, `ovid status` fails on a machine that is too busy to connect within a second. */
 export async function runCommands({ operator }: Rig): Promise<void> {
-  const status = "ovid_shop status --wait 60000";
-  await operator.run(edited(operator.block("Connect", 1), "ovid_shop status", status));
-  await operator.run(edited(operator.functions, "shop-backup-0 -c backup", "shop-1") + status);
+  await operator.run(edited(operator.block("Connect", 1), " status", " status --wait 60000"));
 }
 
 export async function shipBackup({ operator }: Rig): Promise<void> {
@@ -95,7 +93,7 @@ export async function rollBackBadDeploy({ api, operator, writer }: Rig): Promise
   await writer.load.goesOn("while the rollout is stuck");
   await operator.run(operator.block("Roll back"));
   operator.write("grid.json", grid);
-  await operator.run("rm bad.ts; export_shop");
+  await operator.run(`rm bad.ts; ${rest[0]}`);
   await operator.run(operator.block("Roll back", 1));
 }
 
@@ -120,7 +118,8 @@ export async function renewCertificates({ operator }: Rig): Promise<void> {
 export async function replaceBox({ operator }: Rig): Promise<void> {
   const grid = edited(operator.read("grid.json"), '"127.0.0.1:5101", ', "");
   operator.write("grid.json", edited(grid, '5103"', '5103", "127.0.0.1:5104"'));
-  await operator.run(operator.block("Change the boxes"));
+  // There is no terminal on which `ovid apply` could ask.
+  await operator.run(edited(operator.block("Change the boxes"), ".sh change", ".sh change --yes"));
 }
 
 export async function finishChange({ operator }: Rig): Promise<void> {

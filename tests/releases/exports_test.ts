@@ -15,7 +15,7 @@ async function exportVolumes(system: System, record: string | undefined, ...flag
   try {
     Deno.writeTextFileSync(grid, JSON.stringify(exportedGrids.at(-1)));
     if (record !== undefined) Deno.copyFileSync(record, join(folder, "g.volumes"));
-    const call = parseCall(command, [system, grid, "--out", out, ...flags]);
+    const call = parseCall(command, [system, grid, "--out", out, "--insecure", ...flags]);
     assert(call !== undefined);
     assertEquals(await command.run(call), 0);
     return volumesIn(system, Deno.readTextFileSync(out));

@@ -15,7 +15,15 @@ const program = ["-A", "--no-check", "-c", join(source, "deno.json"), join(sourc
 for (const grid of exportedGrids) {
   Deno.writeTextFileSync(join(folder, "g.json"), JSON.stringify(grid));
   for (const system of ["compose", "kubernetes"]) {
-    const args = ["run", ...program, "export", system, "g.json", "--out", `${system}.yaml`];
+    const args = [
+      "run",
+      ...program,
+      "export",
+      system,
+      "g.json",
+      "--insecure",
+      `--out=${system}.yaml`,
+    ];
     const { success } = await new Deno.Command(Deno.execPath(), { args, cwd: folder }).spawn()
       .status;
     if (!success) throw new Error(`Cannot export for ${system}`);

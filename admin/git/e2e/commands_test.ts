@@ -54,7 +54,8 @@ Deno.test("an export is hidden only if it has a secret that git lacks", async ()
   using _project = project.write({ "agent.ts": teller("", '"hello"') });
   const exportAll = async (name: string): Promise<string> => {
     await project.fine("export", "folder", "grid.json", "--out", name);
-    return (await project.run("export", "kubernetes", "grid.json", "--out", `${name}.yaml`)).stderr;
+    const flags = ["--insecure", `--out=${name}.yaml`];
+    return (await project.run("export", "kubernetes", "grid.json", ...flags)).stderr;
   };
   assertStringIncludes(await exportAll("hidden"), "hidden.yaml has the grid's token");
   git(project.path, "add", "grid.json");

@@ -8,6 +8,7 @@ import type { CarriedFiles } from "./grid_files.ts";
 import { clientKeys } from "./keys.ts";
 import { environmentOf, labelsOf, securityContext, statefulSetOf } from "./objects.ts";
 import { productionFields } from "./production.ts";
+import type { Step } from "./steps_script.ts";
 
 /** What a pod needs to run a command for the grid. */
 export interface PodAccess {
@@ -23,7 +24,7 @@ export interface PodAccess {
 const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
 
 /**
- * A pod with the boxes' files and the client's certificate, and the manual step that puts the
+ * A pod with the boxes' files and the client's certificate, and the command that puts the
  * certificate into the Secret `secretName`.
  */
 function clientPodOf(
@@ -31,15 +32,27 @@ function clientPodOf(
   { files }: PodAccess,
   secretName: string,
   container: Container,
-): { spec: PodSpec; steps: string[] } {
+): { spec: PodSpec; secrets: string[] } {
   const keys = clientKeys(deployment, secretName);
   const volumeMounts = [files.mount, ...keys.mounts, ...container.volumeMounts ?? []];
   const volumes = [files.volume, ...keys.volumes];
   return {
     spec: { securityContext, containers: [{ ...container, volumeMounts }], volumes },
-    steps: keys.commands.map((command) => `And: ${command}`),
+    secrets: keys.commands,
   };
 }
+
+/** What the user does for a pod. */
+export interface Instructions {
+  /** The commands that make its Secrets. */
+  readonly secrets: readonly string[];
+  /** Lines for the top of the manifest. */
+  readonly hints: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+const secretHints = (commands: readonly string[]): string[] =>
+  commands.map((command) => `And: ${command}`);
 
 /**
  * The backup's StatefulSet, if any, and the instructions for it. A StatefulSet never runs two
@@ -49,12 +62,12 @@ export function backupSetOf(
   deployment: Deployment,
   access: PodAccess,
   size: string,
-): { sets: StatefulSet[]; steps: string[] } {
+): { sets: StatefulSet[] } & Omit<Instructions, "steps"> {
   const { backup, image } = deployment;
-  if (backup === undefined) return { sets: [], steps: [] };
+  if (backup === undefined) return { sets: [], secrets: [], hints: [] };
   const { name, files: { gridFile: file }, reach } = access;
   const own = `${name}-backup`;
-  const { spec, steps } = clientPodOf(deployment, access, `${own}-keys`, {
+  const { spec, secrets } = clientPodOf(deployment, access, `${own}-keys`, {
     name: "backup",
     image,
     ...productionFields(deployment, "backup"),
@@ -64,8 +77,9 @@ export function backupSetOf(
   const labels = labelsOf("ovid-backup", name);
   return {
     sets: [statefulSetOf({ name: own, labels }, { replicas: 1, partition: 0, size }, spec)],
-    steps: [
-      ...steps,
+    secrets,
+    hints: [
+      ...secretHints(secrets),
       `The pod ${own}-0 runs ovid backup. Its points: kubectl exec ${own}-0 -c backup -- ovid points ${backup.folder}`,
       "Copy the backup to other storage. docs/operations/kubernetes.md shows that, and a restore.",
     ],
@@ -76,7 +90,7 @@ export function backupSetOf(
 export function applyPodOf(
   deployment: Deployment,
   access: PodAccess,
-): { pods: Pod[]; steps: string[] } {
+): { pods: Pod[] } & Instructions {
   const { name, files: { gridFile: file, hash }, reach } = access;
   const { grid, image } = deployment;
   // The volumes of a pod cannot change, so each version of the files has a pod of its own.
@@ -98,13 +112,25 @@ export function applyPodOf(
   };
   // Skip the rehearsal, since a pod lacks the modules of the grid's "simulation".
   const apply = ["ovid", "apply", file, "--rehearse=0", ...reach];
-  const steps = [
-    ...client.steps,
+  const wait = `kubectl wait --for=condition=Ready --timeout=5m pod/${own}`;
+  const run = shellLine(["kubectl", "exec", "-it", own, "--", ...apply]);
+  const remove = `kubectl delete pod/${own}${grid.security ? ` secret/${secretName}` : ""}`;
+  const hints = [
+    ...secretHints(client.secrets),
     "For a change alone. Apply this file, which starts the new boxes, and change the grid:",
-    `kubectl wait --for=condition=Ready --timeout=5m pod/${own}`,
-    shellLine(["kubectl", "exec", "-it", own, "--", ...apply]),
+    wait,
+    run,
     "When that has succeeded, export without --change, apply that file, and clean up:",
-    `kubectl delete pod/${own}${grid.security ? ` secret/${secretName}` : ""}`,
+    remove,
   ];
-  return { pods: [pod], steps };
+  const steps = [
+    {
+      name: "change",
+      operands: "[FLAG...]",
+      doc: "Change the grid with ovid apply",
+      commands: [wait, `${run} "$@"`],
+    },
+    { name: "end-change", doc: "Delete the pod of ovid apply", commands: [remove] },
+  ];
+  return { pods: [pod], secrets: client.secrets, hints, steps };
 }

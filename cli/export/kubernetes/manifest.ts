@@ -31,7 +31,8 @@ import {
   podNumber,
   statefulSetOf,
 } from "./objects.ts";
-import { nodesHint, withoutProduction } from "./production.ts";
+import { nodesHint } from "./production.ts";
+import { type Step, stepsScript } from "./steps_script.ts";
 import { newHints } from "../../box/new_until.ts";
 
 /**
@@ -45,13 +46,10 @@ export function kubernetesManifest(
   deployment: Deployment,
   warn?: (warning: string) => void,
 ): string {
-  const { name, grid, newUntil, isProduction, sizes = sizesDefault } = deployment;
-  const labels = labelsOf("ovid", name);
-  const metadata = { name, labels };
-  const podOf = (box: BoxId) => podName(deployment, box);
-  const reach = reachFlags(grid, (box) => `${podOf(box)}.${name}:${boxPort}`);
-  const files = carryFiles(deployment, metadata);
-  const keys = boxKeys(deployment, name);
+  const { name, grid, newUntil, sizes = sizesDefault } = deployment;
+  const { metadata, access, keys, partition, change, backup } = partsOf(deployment);
+  const { labels } = metadata;
+  const { files, reach } = access;
   const service: Service = {
     apiVersion: "v1",
     kind: "Service",
@@ -70,17 +68,11 @@ export function kubernetesManifest(
     metadata,
     spec: { maxUnavailable: grid.boxes.length > 1 ? 1 : 0, selector: { matchLabels: labels } },
   };
-  const access = { name, files, reach };
-  const partition = partitionOf(deployment);
   const shape = { replicas: podCount(deployment), partition, size: sizes.box };
   const set = statefulSetOf(metadata, shape, boxPod(deployment, access, keys));
-  const change = partition === undefined
-    ? { pods: [], steps: [changeHint] }
-    : applyPodOf(deployment, access);
-  const backup = backupSetOf(deployment, access, sizes.backup);
   const gateways = publishGateways(deployment, metadata);
   const { does, command, operands } = usageExampleOf(grid);
-  const pod = grid.boxes.slice(0, 1).map(podOf);
+  const pod = grid.boxes.slice(0, 1).map((box) => podName(deployment, box));
   const use = ["kubectl", "exec", "-it", ...pod, "--", "ovid", command, files.gridFile, ...reach];
   const policy = networkPolicy(deployment, metadata);
   const lasting = [files.config, service, ...gateways.objects, budget, set, files.secret];
@@ -90,8 +82,9 @@ export function kubernetesManifest(
   return comments([
     "Made by `ovid export kubernetes`: each box of the grid in a pod.",
     "Its Secret has the grid file in clear, with any passwords and tokens.",
-    ...isProduction ? nodesHint(deployment) : [`Note: ${withoutProduction}.`],
-    ...preparationsOf(deployment, name),
+    ...nodesHint(deployment),
+    "An export with --out also writes a script beside this file, which runs the commands below.",
+    ...preparationsOf(deployment),
     ...grid.security === undefined
       ? [
         `It has no certificates. A pod with the label ${
@@ -101,13 +94,73 @@ export function kubernetesManifest(
       : keys.commands.map((command) => `First: ${command}`),
     ...tooLong.map((warning) => `Note: ${warning}.`),
     ...newHints(newUntil),
-    ...backup.steps,
+    ...backup.hints,
     ...newUntil !== undefined || partition !== undefined ? [] : updateSteps(deployment, access),
-    ...change.steps,
+    ...change.hints,
     ...gateways.hints,
     `${does}:`,
     `${shellLine(use)}${operands}`,
   ]) + objects.map(yaml).join("---\n");
+}
+
+/** The text of the script that goes with the manifest. */
+export function kubernetesScript(deployment: Deployment): string {
+  const { access, keys, partition, change, backup } = partsOf(deployment);
+  const envFile = shellLiteral(envFileOf(deployment.grid.file));
+  const build = buildCommand(deployment) ??
+    "echo 'The pods run the image of Ovid, so there is nothing to build.'";
+  const secrets = [
+    `if [ -e ${envFile} ]; then ${envCommand(deployment)}`,
+    `else printf 'There is no %s, so the variables stay as they are.\\n' ${envFile}; fi`,
+    ...keys.commands,
+    ...backup.secrets,
+    ...change.secrets,
+  ];
+  const prune = {
+    name: "prune",
+    doc: "Delete the files of earlier exports, which a rollback needs",
+    commands: [access.files.deleteOthers],
+  };
+  return stepsScript([
+    { name: "build", doc: "Build and push the image", commands: [build] },
+    { name: "secrets", doc: "Make or update the Secrets of .env and the keys", commands: secrets },
+    // During a change, the running boxes still mount the files of an earlier export.
+    ...partition === undefined ? [prune] : change.steps,
+    ...commandSteps(deployment, access),
+  ]);
+}
+
+/** What both the manifest and its script are made of. */
+function partsOf(deployment: Deployment) {
+  const { name, grid, sizes = sizesDefault } = deployment;
+  const metadata = { name, labels: labelsOf("ovid", name) };
+  const reach = reachFlags(grid, (box) => `${podName(deployment, box)}.${name}:${boxPort}`);
+  const access = { name, files: carryFiles(deployment, metadata), reach };
+  const partition = partitionOf(deployment);
+  const change = partition === undefined
+    ? { pods: [], secrets: [], hints: [changeHint], steps: [] }
+    : applyPodOf(deployment, access);
+  const backup = backupSetOf(deployment, access, sizes.backup);
+  return { metadata, access, keys: boxKeys(deployment, name), partition, change, backup };
+}
+
+/** The steps that run a command of Ovid in a pod. Only the backup's certificate may control. */
+function commandSteps(deployment: Deployment, { name, files, reach }: PodAccess): Step[] {
+  const run = (pod: string) =>
+    `exec kubectl exec ${pod} -- ovid "$command" ${shellLine([files.gridFile, ...reach])} "$@"`;
+  const [first] = deployment.grid.boxes.map((box) => podName(deployment, box));
+  const usual = deployment.backup === undefined ? `${first} -c box` : `${name}-backup-0 -c backup`;
+  return [{
+    name: "ovid",
+    operands: "COMMAND...",
+    doc: "Run a command of Ovid, with the grid file and the addresses",
+    commands: ["[ $# -ge 1 ] || usage", "command=$1", "shift", run(usual)],
+  }, {
+    name: "ovid-in",
+    operands: "POD COMMAND...",
+    doc: "Run it in the pod of a box",
+    commands: ["[ $# -ge 2 ] || usage", "pod=$1 command=$2", "shift 2", run('"$pod" -c box')],
+  }];
 }
 
 /**
@@ -141,14 +194,22 @@ function updateSteps({ grid }: Deployment, { name, files }: PodAccess): string[]
 }
 
 /** What to do before the manifest is applied: the image, and the Secret with the environment. */
-function preparationsOf({ grid, image, project }: Deployment, name: string): string[] {
-  const pull = `The cluster must be able to pull the image ${JSON.stringify(image)}`;
-  const source = shellLiteral(`--from-env-file=${envFileOf(grid.file)}`);
+function preparationsOf(deployment: Deployment): string[] {
+  const pull = `The cluster must be able to pull the image ${JSON.stringify(deployment.image)}`;
+  const build = buildCommand(deployment);
   return [
-    ...project === undefined ? [`${pull}, which the Dockerfile of this version of Ovid builds.`] : [
-      `${pull}. Name your registry with --image, and:`,
-      shellLine(["docker", "build", "--push", "-t", image, project.folder]),
-    ],
-    `For secrets and settings: kubectl create secret generic ${name}-env ${source} ${orUpdate}`,
+    ...build === undefined
+      ? [`${pull}, which the Dockerfile of this version of Ovid builds.`]
+      : [`${pull}. Name your registry with --image, and:`, build],
+    `For secrets and settings: ${envCommand(deployment)}`,
   ];
+}
+
+function buildCommand({ image, project }: Deployment): string | undefined {
+  return project && shellLine(["docker", "build", "--push", "-t", image, project.folder]);
+}
+
+function envCommand({ name, grid }: Deployment): string {
+  const source = shellLiteral(`--from-env-file=${envFileOf(grid.file)}`);
+  return `kubectl create secret generic ${name}-env ${source} ${orUpdate}`;
 }

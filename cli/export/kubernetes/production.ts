@@ -1,11 +1,11 @@
-// What `--production` adds to a manifest. Each part could stop a cluster that works without it: by
-// a lack of nodes or of room, or because an activity needs a privilege.
+// What a manifest has for production: dropped privileges, requests, and the rules that keep the
+// boxes apart. `--small-cluster` leaves out the parts that need nodes or room.
 
-import type { Container, PodSpec } from "kubernetes-types/core";
+import type { Affinity, Container, PodAffinityTerm, PodSpec } from "kubernetes-types/core";
 import { majorityOf } from "../../../core/grid/majority.ts";
 import type { BoxId } from "../../../core/id.ts";
 import type { Deployment, ReplicaGroup } from "../deployment.ts";
-import { podName, podNameLabel } from "./objects.ts";
+import { labelsOf, podCount, podName, podNameLabel } from "./objects.ts";
 
 /**
  * The resource requests of each kind of container. docs/reference/deployment.md has the
@@ -18,26 +18,30 @@ const requests = {
   haproxy: { cpu: "50m", memory: "32Mi" },
 };
 
-export const withoutProduction =
-  "without --production, one node may get a majority of the boxes, the pods request no memory or processor time, and " +
-  'a namespace that enforces the Pod Security Standard "restricted" refuses them';
+type LabelSelector = NonNullable<PodAffinityTerm["labelSelector"]>;
+
+const nodeLabel = "kubernetes.io/hostname";
+const zoneLabel = "topology.kubernetes.io/zone";
+
+export const smallClusterRisk =
+  "with --small-cluster, one node may get a majority of the boxes, and the pods request no memory or processor time; " +
+  "--production undoes that";
 
 /**
  * The fields by which a container meets the Pod Security Standard "restricted", and a quota of
  * requests.
  */
 export function productionFields(
-  { isProduction }: Deployment,
+  { isSmallCluster }: Deployment,
   kind: keyof typeof requests,
 ): Pick<Container, "securityContext" | "resources"> {
-  if (!isProduction) return {};
   return {
     securityContext: {
       allowPrivilegeEscalation: false,
       capabilities: { drop: ["ALL"] },
       seccompProfile: { type: "RuntimeDefault" },
     },
-    resources: { requests: requests[kind] },
+    ...!isSmallCluster && { resources: { requests: requests[kind] } },
   };
 }
 
@@ -54,9 +58,9 @@ interface StrictSpread {
  * All pods have one template, which can have only one strict constraint for nodes. So the boxes of
  * all groups are spread together, by the lowest limit of any group.
  */
-function strictSpread({ isProduction, groups = [] }: Deployment): StrictSpread | undefined {
+function strictSpread({ groups = [] }: Deployment): StrictSpread | undefined {
   const spread = groups.filter(({ boxes }) => new Set(boxes).size > 1);
-  if (!isProduction || spread.length === 0) return undefined;
+  if (spread.length === 0) return undefined;
   return {
     boxes: [...new Set(spread.flatMap(({ boxes }) => boxes))],
     perNode: Math.min(...spread.map(boxesPerNode)),
@@ -69,12 +73,15 @@ function boxesPerNode({ boxes, size }: ReplicaGroup): number {
   return Math.max(1, Math.floor((size - majorityOf(size)) / Math.max(...replicasPerBox)));
 }
 
-/** The header line that says how many nodes the manifest needs; none without a strict spread. */
+/** The header line that says how many nodes the manifest needs, or what it risks. */
 export function nodesHint(deployment: Deployment): string[] {
   const strict = strictSpread(deployment);
+  if (deployment.isSmallCluster) return [`Note: ${smallClusterRisk}.`];
   if (strict === undefined) return [];
   const nodes = Math.ceil(strict.boxes.length / strict.perNode);
-  return [`It needs ${nodes} nodes that take its pods. With fewer, a pod stays Pending.`];
+  return [
+    `It needs ${nodes} nodes that take its pods. With fewer, a pod stays Pending, unless you export with --small-cluster.`,
+  ];
 }
 
 /**
@@ -87,24 +94,26 @@ export function nodesHint(deployment: Deployment): string[] {
 export function spreadFields(
   deployment: Deployment,
 ): Pick<PodSpec, "topologySpreadConstraints" | "affinity"> {
-  const among = (boxes: readonly BoxId[]) => {
-    const values = boxes.map((box) => podName(deployment, box)).sort();
-    return {
-      topologyKey: "kubernetes.io/hostname",
-      labelSelector: { matchExpressions: [{ key: podNameLabel, operator: "In", values }] },
-    };
-  };
-  const all = among(deployment.grid.boxes);
+  const among = (boxes: readonly BoxId[]) => ({
+    topologyKey: nodeLabel,
+    labelSelector: podsOf(deployment, "In", boxes),
+  });
+  const all = deployment.grid.boxes;
   const strict = strictSpread(deployment);
-  if (strict === undefined) {
+  const affinity = affinityOf(deployment, strict?.boxes ?? all);
+  if (strict === undefined || deployment.isSmallCluster) {
     return {
-      topologySpreadConstraints: [{ ...all, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway" }],
+      affinity,
+      topologySpreadConstraints: [{
+        ...among(all),
+        maxSkew: 1,
+        whenUnsatisfiable: "ScheduleAnyway",
+      }],
     };
   }
   const { boxes, perNode } = strict;
-  const apart = { weight: 100, podAffinityTerm: all };
   return {
-    affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [apart] } },
+    affinity,
     topologySpreadConstraints: [{
       ...among(boxes),
       maxSkew: perNode,
@@ -115,4 +124,45 @@ export function spreadFields(
       minDomains: boxes.length,
     }],
   };
+}
+
+/**
+ * Prefers a zone of its own for each of `boxes`, and then a node of its own for each pod.
+ *
+ * A spread constraint for zones would not do. If it is strict, the scheduler rejects each node
+ * without a zone label. Otherwise it ranks such a node last, even below a zone that has all boxes.
+ */
+function affinityOf(deployment: Deployment, boxes: readonly BoxId[]): Affinity {
+  const term = (weight: number, topologyKey: string, labelSelector: LabelSelector) => (
+    { weight, podAffinityTerm: { topologyKey, labelSelector } }
+  );
+  const apart = [
+    term(50, zoneLabel, podsOf(deployment, "In", boxes)),
+    term(10, nodeLabel, podsOf(deployment, "In", deployment.grid.boxes)),
+  ];
+  if (podCount(deployment) === boxes.length) {
+    return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: apart } };
+  }
+  // The scheduler also counts the terms of the pods that run, and all pods have the same terms. So
+  // the other pods would push `boxes` out of their zones, and into one that has a replica already.
+  // An affinity of equal weight cancels that, and one more term keeps the others on separate nodes.
+  const others = {
+    matchLabels: labelsOf("ovid", deployment.name),
+    ...podsOf(deployment, "NotIn", boxes),
+  };
+  return {
+    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [term(50, zoneLabel, others)] },
+    podAntiAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [...apart, term(50, nodeLabel, others)],
+    },
+  };
+}
+
+function podsOf(
+  deployment: Deployment,
+  operator: "In" | "NotIn",
+  boxes: readonly BoxId[],
+): LabelSelector {
+  const values = boxes.map((box) => podName(deployment, box)).sort();
+  return { matchExpressions: [{ key: podNameLabel, operator, values }] };
 }
