@@ -44,7 +44,7 @@ export function entityParts(
   if (keyedBy === undefined || definition["~entity"] !== undefined) return {};
   if (durable === undefined || apply === undefined || record === undefined) return {};
   return {
-    "~entity": { durable, init: hasInit ? init : undefined, upgrade },
+    "~entity": { durable, init: hasInit ? init : undefined, upgrade, apply },
     init: () => ({}),
     durable: (): Entities => new Map(),
     record: entityRecordSchema(record),

@@ -60,3 +60,21 @@ Deno.test("renamesBetween() pairs a field that goes with one that comes, at any 
   const tree = z.object({ a: count, children: z.array(z.lazy(() => tree)) });
   assertEquals(renames({ tree }, { tree, b: count }), []);
 });
+
+Deno.test("another apply is suspected also with keyedBy, and a reformatted one is not", () => {
+  const meaningWith = (apply) =>
+    meaningOf(defineAgent({
+      type: "till",
+      keyedBy: "id",
+      protocol: { add: z.object({ id: z.string() }), ok: z.object({}) },
+      requests: { add: "ok" },
+      record: z.looseObject({}),
+      durable: () => ({ total: 0 }),
+      apply,
+      on: { add: (_, __, ctx) => ctx.answer({ type: "ok" }) },
+    }));
+  const stored = withMeaning(undefined, meaningWith((sum, { cents }) => (sum.total += cents)));
+  const count = (apply) => suspicionsOf(stored, meaningWith(apply)).length;
+  assertEquals(count((sum, { euros }) => (sum.total += euros)), 1);
+  assertEquals(count((sum, { cents }) => sum.total += cents), 0);
+});
