@@ -5,6 +5,7 @@
 
 import { basename, dirname, join, resolve } from "@std/path";
 import { quote } from "../core/text/wording.ts";
+import { minimalEnvironment } from "./environment.ts";
 import { FairClock } from "./fair_clock.ts";
 import type { Jail } from "./jail.ts";
 import {
@@ -62,7 +63,7 @@ export function foreignLauncher(processFile: string, jail?: Jail): Launcher {
         command,
         args,
         cwd: folder,
-        env: { ...localeOfServers(), [runVariable]: mark },
+        env: { ...environmentOfServers(), [runVariable]: mark },
         supervised: false,
       };
     },
@@ -77,13 +78,13 @@ export function foreignLauncher(processFile: string, jail?: Jail): Launcher {
 }
 
 /**
- * Gives servers a UTF-8 locale if they lack one. Commands are in UTF-8, and some languages misread
+ * A minimal environment with a UTF-8 locale. Commands are in UTF-8, and some languages misread
  * them under another locale, such as that of most containers.
  */
-function localeOfServers(): Readonly<Record<string, string>> {
+function environmentOfServers(): Readonly<Record<string, string>> {
   const names = ["LC_ALL", "LC_CTYPE", "LANG"];
   const own = names.map((name) => Deno.env.get(name)).find((value) => value);
-  return /utf-?8/i.test(own ?? "") ? {} : { LC_ALL: "C.UTF-8" };
+  return { ...minimalEnvironment(), .../utf-?8/i.test(own ?? "") ? {} : { LC_ALL: "C.UTF-8" } };
 }
 
 export async function isFile(path: string): Promise<boolean> {
@@ -221,7 +222,7 @@ async function runContractScript(
     command,
     args,
     cwd: folder,
-    env: { ...localeOfServers(), PATH: `${commands.path}:${Deno.env.get("PATH") ?? ""}` },
+    env: { ...environmentOfServers(), PATH: `${commands.path}:${Deno.env.get("PATH") ?? ""}` },
     supervised: false,
     // Capture standard output too, since compilers print errors on either stream.
   }, { onLine: () => {} });

@@ -29,6 +29,7 @@ export interface Launch extends Pick<StartCommand, "box" | "count" | "lab"> {
 export interface LaunchCommand {
   readonly command: string;
   readonly args: readonly string[];
+  /** Its whole environment. Default: that of this process. */
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   /**
@@ -117,6 +118,7 @@ export class RealProcess {
     const child = this.#child = new Deno.Command(supervised ? launch.command : "sh", {
       args: supervised ? [...launch.args] : ["-c", script, "sh", launch.command, ...launch.args],
       env: { ...launch.env },
+      clearEnv: launch.env !== undefined,
       ...launch.cwd === undefined ? {} : { cwd: launch.cwd },
       detached: !supervised,
       stdin: "piped",

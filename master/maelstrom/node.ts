@@ -1,6 +1,7 @@
 // A node as a process: messages go in and come out by its standard streams, a JSON object on each
 // line.
 
+import { minimalEnvironment } from "../environment.ts";
 import { messageOf } from "../../core/error.ts";
 import { count } from "../../core/text/wording.ts";
 import { describeEnd, Output } from "../process.ts";
@@ -46,7 +47,8 @@ export class Node {
     this.#options = options;
     this.#child = new Deno.Command(command, {
       args: [...args],
-      env: { ...env },
+      env: { ...minimalEnvironment(), ...env },
+      clearEnv: true,
       // Give the node its own process group, so that its children can be killed with it.
       detached: true,
       stdin: "piped",

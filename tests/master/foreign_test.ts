@@ -136,6 +136,25 @@ Deno.test("Master.run: says that a server listens on the other localhost", async
   assertMatch(faults.join(), /accepts no master .*; it listens on \[::1\], expected 127\.0\.0\.1$/);
 });
 
+Deno.test("gradeFolder: servers and scripts do not get the grader's secrets", async () => {
+  using folder = new Folder();
+  const scripts = ["build", "process", "stopall"];
+  for (const name of scripts) {
+    folder.writeScript(name, `echo "$TEACHER_TOKEN,$HOME" >${name}.txt; exit 1`);
+  }
+  Deno.env.set("TEACHER_TOKEN", "secret");
+  try {
+    await runBuild({ folder: folder.path, msMax: 10_000 });
+    await gradeOne(folder, `0 start 1 ${freePorts(1)}\n`, "");
+  } finally {
+    Deno.env.delete("TEACHER_TOKEN");
+  }
+  for (const name of scripts) {
+    const seen = Deno.readTextFileSync(folder.file(`${name}.txt`));
+    assertEquals(seen, `,${Deno.env.get("HOME") ?? ""}\n`, name);
+  }
+});
+
 Deno.test("gradeFolder: servers and builds use UTF-8, whatever the grader uses", async () => {
   using folder = new Folder();
   const before = Deno.env.get("LC_ALL");
