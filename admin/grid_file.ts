@@ -137,9 +137,16 @@ async function inspectText(
   const { runPlugins = true, skipped, insecure = false, nameOption = asInCode, isStored } = options;
   const { grid, draft, problems, source } = parseGrid(text, path, { services, isStored });
   const file = resolve(path);
+  // A composite chooses the plugins of its agents, so its sandbox holds for them too.
+  const confine = (entry: DraftEntry): DraftEntry =>
+    entry.owner !== undefined && draft.agents.get(entry.owner)?.sandbox
+      ? { ...entry, sandbox: true }
+      : entry;
   // The parts of an agent on several boxes are made from its own type. A file may name them, as `check --expand` does.
   const agents = new Map(
-    [...expandAgents(draft), ...draft.agents].map(([id, entry]) => [id, ownerIn(entry)] as const)
+    [...expandAgents(draft), ...draft.agents].map(([id, entry]) =>
+      [id, confine(ownerIn(entry))] as const
+    )
       .filter(([, { type = "" }]) => roleOf(type) === undefined && !services.has(type)),
   );
   const types = Array.from(agents.values(), ({ type }) => type ?? "");

@@ -1,6 +1,7 @@
 // What a box checks before a change is proposed. Once that is agreed it only goes forward, and a box that could not enter
 // a stage would hold up all others.
 
+import type { LoadedType } from "../../box/start/loader.ts";
 import { dirname, join } from "@std/path";
 import { addedBy, type Change, fingerprintOf } from "../../core/grid/change.ts";
 import { messageOf } from "../../core/error.ts";
@@ -57,9 +58,11 @@ export async function prepareFor(
     );
   }
   if (refusal !== undefined) throw new Error(`${refusal.found}. ${refusal.advice}`);
-  for (const [type, { sandboxed }] of to.types) {
+  const asksForSandbox = (each: LoadedType) => Boolean(each.sandboxed) && !each.staysSandboxed;
+  for (const [type, after] of to.types) {
     const before = from.types.get(type);
-    if (before === undefined || !before.sandboxed === !sandboxed) continue;
+    const sandboxed = asksForSandbox(after);
+    if (before === undefined || asksForSandbox(before) === sandboxed) continue;
     throw new Error(
       `all agents of type ${type} would ${sandboxed ? "enter" : "leave"} their sandboxes. ` +
         "Change the grid file, and restart the boxes one after another",

@@ -13,6 +13,7 @@ import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { LoadError } from "../plugins/load_error.ts";
 import { beginHookPollBeforeTests } from "../plugins/hook_poll.ts";
+import { ConfinedFiles } from "./confined_files.ts";
 
 // The code that reloads plugins is imported lazily, which is too late for this.
 beginHookPollBeforeTests();
@@ -31,6 +32,8 @@ export interface NamedType {
   readonly attrs?: { readonly [name: string]: Json } | undefined;
   /** Whether the grid asks for a sandbox; default false. */
   readonly sandbox?: boolean;
+  /** The module with the agent's activities, relative to the grid file. */
+  readonly activities?: string | undefined;
 }
 
 /** What names the types: a grid, or a draft of one that still has errors. */
@@ -64,7 +67,8 @@ export interface LoaderOptions extends LoadOptions {
    */
   readonly skip?: ((type: string) => void) | undefined;
   /**
-   * Types that this program runs already, and whose files are not read again.
+   * Types that this program runs already, and whose files are not read again. A file that runs in a sandbox stays in
+   * one, even if this version of the grid does not ask for it.
    *
    * @internal
    */
@@ -81,6 +85,8 @@ export interface LoadedType {
   readonly plugin?: LoadedPlugin;
   /** Present if it runs in sandboxes; the definition is then only a stand-in. */
   readonly sandboxed?: SandboxedType;
+  /** Whether it is sandboxed only because its file runs in a sandbox already. @internal */
+  readonly staysSandboxed?: boolean;
 }
 
 /** The types that a grid names: those that were found, and why the others were not. */
@@ -115,9 +121,10 @@ export async function loadTypes(grid: TypeNames, options: LoaderOptions): Promis
   }
   const names = new Set(Array.from(grid.agents.values(), (entry) => entry.type));
   const wanted = [...names].flatMap((type) => type === undefined || errors.has(type) ? [] : [type]);
+  const confined = confinedIn(grid, options);
   for (let next = 0; next < wanted.length; next += loadsAtOnce) {
     const some = wanted.slice(next, next + loadsAtOnce);
-    const found = await Promise.all(some.map((type) => loadType(type, grid, options)));
+    const found = await Promise.all(some.map((type) => loadType(type, grid, options, confined)));
     for (const [index, type] of some.entries()) {
       const each = found[index];
       if (typeof each === "string") errors.set(type, each);
@@ -127,11 +134,29 @@ export async function loadTypes(grid: TypeNames, options: LoaderOptions): Promis
   return { types, errors };
 }
 
+/** The files for which the grid asks for a sandbox, and those that run in one already. */
+interface Confined {
+  readonly asked: ConfinedFiles;
+  readonly running: ConfinedFiles;
+}
+
+function confinedIn(grid: TypeNames, options: LoaderOptions): Confined {
+  const asked = [...grid.agents.values()].flatMap(({ type, sandbox }) =>
+    sandbox && type !== undefined ? unlessThrown(() => findFile(type, grid, options)) ?? [] : []
+  );
+  const running = [...options.running?.values() ?? []]
+    .flatMap(({ file, sandboxed }) => sandboxed && file || []);
+  const confine = (files: string[]) =>
+    new ConfinedFiles(options.sandbox === "ignored" ? [] : files);
+  return { asked: confine(asked), running: confine(running) };
+}
+
 /** Loads a type. Returns the error if it cannot be used, or undefined if there is no such type. */
 async function loadType(
   type: string,
   grid: TypeNames,
   options: LoaderOptions,
+  confined: Confined,
 ): Promise<LoadedType | string | undefined> {
   const builtIn = options.builtIns.get(type);
   const given = builtIn && { definition: builtIn, file: undefined };
@@ -142,7 +167,7 @@ async function loadType(
     if (options.plugins === false) {
       return `is the plugin ${file}, and plugins are not to be run`;
     }
-    return await loadFrom(file, type, grid, options);
+    return await loadFrom(file, type, grid, options, confined);
   } catch (error) {
     return error instanceof LoadError ? error.brief : messageOf(error);
   }
@@ -156,13 +181,14 @@ export function repeatsPluginError({ errors }: Loaded, error: unknown): boolean 
 async function loadFrom(
   file: string,
   type: string,
-  { agents }: TypeNames,
+  { agents, file: gridFile }: TypeNames,
   options: LoaderOptions,
+  confined: Confined,
 ): Promise<LoadedType | undefined> {
   const { sandbox, skip } = options;
   const own = [...agents.values()].filter((each) => each.type === type);
-  // If one agent asks for a sandbox, its type runs in sandboxes for all agents.
-  const asked = own.some((each) => each.sandbox);
+  // If one agent asks for a sandbox, its file runs in sandboxes for all agents.
+  const asked = confined.asked.has(file) || confined.running.has(file);
   if (asked && sandbox === undefined) {
     throw new Error("is to run in a sandbox, but sandboxes are not available here");
   }
@@ -180,7 +206,14 @@ async function loadFrom(
     if (bundle === undefined) return void skip?.(type);
     const described = { ...sandbox, isOnlyDescribed: !asked && skip !== undefined };
     const sandboxed = await describeConfined(bundle, attrs, described, entries);
-    return { definition: sandboxed.definition, file, sandboxed };
+    const staysSandboxed = !sandbox.all && !confined.asked.has(file);
+    return { definition: sandboxed.definition, file, sandboxed, staysSandboxed };
+  }
+  const activities = own.flatMap((each) => each.activities ?? []);
+  for (const module of new Set([file, ...activities])) {
+    for (const files of [confined.asked, confined.running]) {
+      files.requireNotImportedBy(resolve(dirname(gridFile), module));
+    }
   }
   const running = options.running?.get(type);
   if (running?.file === file && running.sandboxed === undefined) return running;

@@ -41,7 +41,7 @@ export function readGridOptions(call: Call): LoadGridOptions {
 export async function requireGrid(
   path: string,
   call: Call,
-  given: Pick<ReadGridOptions, "text" | "isStored"> = {},
+  given: Pick<ReadGridOptions, "text" | "isStored" | "running"> = {},
 ): Promise<LoadedGrid> {
   const options = readGridOptions(call);
   // By a variable such as LD_PRELOAD, an untrusted folder could run code outside the sandbox.

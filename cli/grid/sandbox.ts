@@ -2,7 +2,6 @@
 
 import { type SandboxLimits, sandboxLimits } from "../../box/isolation/sandbox/limits.ts";
 import type { SandboxOptions } from "../../box/isolation/sandbox/type.ts";
-import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type Call, exitCodes, type Flags, passFlags } from "../shell/command.ts";
 import { childDebugger } from "../../box/debugger.ts";
 import { selfCommand } from "../shell/self.ts";
@@ -26,23 +25,6 @@ export function readSandbox(
 /** The flags that pass these options on to another `ovid box`. */
 export function passSandbox(call: Call): string[] {
   return passFlags(call, ["sandbox", "sandbox-ms"]);
-}
-
-/**
- * The definition in a plugin's file. With --sandbox it is a stand-in, and none of the plugin's code
- * has run here.
- */
-export async function definitionFrom(
-  file: string,
-  call: Pick<Call, "has" | "integer">,
-): Promise<AgentDefinition> {
-  const sandbox = readSandbox(call);
-  if (!sandbox.all) {
-    const { loadPlugin } = await import("../../box/plugins/load.ts");
-    return (await loadPlugin(file)).definition;
-  }
-  const { bundleConfined, describeConfined } = await import("../../box/isolation/sandbox/type.ts");
-  return (await describeConfined(await bundleConfined(file), [], sandbox)).definition;
 }
 
 export function startSandbox({ heapMegabytes }: SandboxLimits): Deno.ChildProcess {

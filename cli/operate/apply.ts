@@ -8,6 +8,7 @@ import { shellWord } from "../../core/text/wording.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { applyLoaded } from "../../sim/simulate/apply.ts";
 import { clientFlags, readOpenReach, readReach } from "../grid/addresses.ts";
+import { loadEnvFile } from "../grid/env_file.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import { repeatFlags } from "../grid/next_command.ts";
@@ -76,9 +77,13 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     // The change is rehearsed with the user's agents, whose output would clutter the terminal.
     using _muted = muteAgents();
     try {
-      // If both operands name one file, it was edited in place, and no file has the old version.
-      const from = resolve(path) === resolve(newPath) ? undefined : await requireGrid(path, call);
+      // The new grid loads first, so that its sandboxes hold for the old one. The variables of the old one come first.
+      loadEnvFile(path);
       const to = await requireGrid(newPath, call);
+      // If both operands name one file, it was edited in place, and no file has the old version.
+      const from = resolve(path) === resolve(newPath)
+        ? undefined
+        : await requireGrid(path, call, { running: to.types });
       hasKeys = to.grid.security !== undefined;
       const boxes = [...new Set([...from?.grid.boxes ?? [], ...to.grid.boxes])];
       const options: ApplyGridOptions = {

@@ -73,7 +73,7 @@ certificates, the right to control. An entity that cannot be read is named on st
     using _console = divertConsole();
     const file = await requireGrid(path, call);
     const running = data === undefined ? runningVersionOf(file.grid) : undefined;
-    const stored = running && { text: running.text, isStored: true };
+    const stored = running && { text: running.text, isStored: true, running: file.types };
     const loaded = stored ? await requireGrid(path, call, stored).catch(() => file) : file;
     const agent = findAgent(loaded, name);
     if (agent === undefined) {

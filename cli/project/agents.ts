@@ -13,7 +13,8 @@ import {
   UsageError,
 } from "../shell/command.ts";
 import { pluginsFlag } from "../grid/file.ts";
-import { definitionFrom, readSandbox, sandboxFlags } from "../grid/sandbox.ts";
+import { isFile } from "../../box/if_there.ts";
+import { readSandbox, sandboxFlags } from "../grid/sandbox.ts";
 import { join, resolve } from "@std/path";
 import { listPlugins, loadTypes, type TypeNames } from "../../box/start/loader.ts";
 import { parseGrid } from "../../core/config/parse.ts";
@@ -208,23 +209,27 @@ export async function findAgents(
   const options = { builtIns, sandbox: readSandbox(call), pluginFolders: folder ? [folder] : [] };
   const names = await namesOf(grid);
   // First the types that the grid uses, some of them by path, then those that it could use.
-  const { types, errors } = await loadTypes(names, { ...options, nameOption: asFlag });
+  const listed = [...(await listPlugins(names, options)).keys()]
+    .filter((type) =>
+      !found.has(type) && !names.agents.values().some((each) => each.type === type)
+    );
+  const agents = new Map([...names.agents.values(), ...listed.map((type) => ({ type }))].entries());
+  const { types, errors } = await loadTypes({ ...names, agents }, {
+    ...options,
+    nameOption: asFlag,
+  });
   for (const [name, { definition, file }] of types) found.set(name, { name, definition, file });
   for (const [name, why] of errors) failed.set(name, why);
-  for (const [name, file] of await listPlugins(names, options)) {
-    if (found.has(name) || failed.has(name)) continue;
-    try {
-      found.set(name, { name, definition: await definitionFrom(file, call), file });
-    } catch (error) {
-      failed.set(name, messageOf(error));
-    }
-  }
   return { found: [...found.values()], failed };
 }
 
 async function namesOf(path: string | undefined): Promise<TypeNames> {
   if (path === undefined) {
-    return { file: join(Deno.cwd(), "grid.json"), agents: new Map(), plugins: new Map() };
+    // The folder plugins/ belongs to the grid beside it, whose sandboxes hold here too.
+    const file = join(Deno.cwd(), "grid.json");
+    const beside = isFile(file) ? await namesOf(file) : undefined;
+    const hasSandbox = beside?.agents.values().some(({ sandbox }) => sandbox);
+    return beside && hasSandbox ? beside : { file, agents: new Map(), plugins: new Map() };
   }
   try {
     const text = decodeSavedJson(await Deno.readFile(path), path, { onGuess() {} });

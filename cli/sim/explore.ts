@@ -26,7 +26,7 @@ import { writeOutput } from "../shell/files.ts";
 import { Interruption } from "../shell/signals.ts";
 import { Progress } from "../shell/progress.ts";
 import { muteAgents, print } from "../shell/output.ts";
-import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
+import { loadWatched, readSimulatedGrid, runPluginsFlag } from "./grid_scenario.ts";
 
 const countMax = 1_000_000_000;
 
@@ -69,6 +69,7 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
     "--states N": "Stop after N states",
     "--diagram FILE": "Draw the way to a failure as an SVG",
     "--json": "Print the result as JSON",
+    ...runPluginsFlag,
   },
   examples: {
     "ovid explore examples/guide/03_counter/repaired.json":

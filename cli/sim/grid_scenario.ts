@@ -5,10 +5,19 @@ import type { GridSimulation } from "../../sim/grid/scenario.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { readGridOptions } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
-import type { Call } from "../shell/command.ts";
-import { printError } from "../shell/output.ts";
-import { loadSimulation, readSimulatedFile, type SimulatedFile } from "../../sim/simulate/load.ts";
+import type { Call, Flags } from "../shell/command.ts";
+import {
+  loadSimulation,
+  readSimulatedFile,
+  refuseSandboxes,
+  type SimulatedFile,
+} from "../../sim/simulate/load.ts";
 import { requireRightCode } from "../../admin/code_check.ts";
+import { inspectGrid, type ReadGridOptions } from "../../admin/grid_file.ts";
+
+export const runPluginsFlag: Flags = {
+  "--run-plugins": "Run plugins that ask for a sandbox without one, with all your permissions",
+};
 
 /**
  * Makes a seed give the same run on every machine, by guarding global functions and fixing the time
@@ -27,13 +36,17 @@ export async function readSimulatedGrid(
   rewriter?: Rewriter,
 ): Promise<SimulatedFile> {
   makeDeterministic();
-  const file = await readSimulatedFile(path, { ...readGridOptions(call), rewriter });
-  const sandboxed = [...file.draft.agents.values()].filter(({ sandbox }) => sandbox);
-  if (sandboxed.length > 0) {
-    const ids = sandboxed.map(({ id }) => id).join(", ");
-    printError(`ovid: simulated without a sandbox, with all that you may do: ${ids}`);
-  }
-  return file;
+  return await readSimulatedFile(path, { ...readOptions(call), rewriter });
+}
+
+/** Refuses a grid that asks for a sandbox, before another grid can run the same plugins. */
+export async function requireNoSandbox(path: string, call: Call): Promise<void> {
+  const options = { ...readOptions(call), runPlugins: false };
+  refuseSandboxes(path, await inspectGrid(path, { ...options, warn: undefined }), options);
+}
+
+function readOptions(call: Call): ReadGridOptions {
+  return { ...readGridOptions(call), sandbox: call.has("run-plugins") ? "ignored" : undefined };
 }
 
 /** @throws {OvidError} `grid.invalid`. */

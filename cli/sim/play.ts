@@ -13,7 +13,7 @@ import { encodeData } from "../../core/data/data.ts";
 import type { Show } from "../../web/viewer/play.ts";
 import { print } from "../shell/output.ts";
 import { loadSimulation } from "../../sim/simulate/load.ts";
-import { readSimulatedGrid } from "./grid_scenario.ts";
+import { readSimulatedGrid, runPluginsFlag } from "./grid_scenario.ts";
 import { requireRightCode } from "../../admin/code_check.ts";
 
 export const command: Command = {
@@ -23,7 +23,7 @@ export const command: Command = {
     `Prints the address of a page on this machine. The simulation runs in the page itself, in slow motion: kill boxes,
 cut links, take disks, and see what the clients are told. You can undo every step, and the page shows a command that
 repeats the run. Load the page again after you have changed an agent.
-Plugins run in your browser and in this program, and never in a sandbox.
+Plugins run in your browser and in this program. A grid that asks for a sandbox needs --run-plugins.
 
 Without SEED, the only faults are yours. With SEED, the run also has the faults of that seed, as in ovid sim.`,
   words: [...builtInScenarios.keys(), ...caseScenarios.keys()],
@@ -32,6 +32,7 @@ Without SEED, the only faults are yours. With SEED, the run also has the faults 
   flags: {
     ...pageFlag,
     "--file FILE": "Write the page to FILE, which needs no server, and end",
+    ...runPluginsFlag,
   },
   examples: {
     "ovid play vr": { doc: "Kill the primary of a replicated store", serves: "http://" },

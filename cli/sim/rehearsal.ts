@@ -11,7 +11,7 @@ import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import { BadGridError, badValue, type Call, UsageError } from "../shell/command.ts";
-import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
+import { loadWatched, readSimulatedGrid, requireNoSandbox } from "./grid_scenario.ts";
 import { printError } from "../shell/output.ts";
 import { codeOf, loadRehearsed, type SimulatedFile } from "../../sim/simulate/load.ts";
 import { oneOf } from "../../core/text/wording.ts";
@@ -34,6 +34,7 @@ export async function loadRehearsal(path: string, origin: Origin, call: Call): P
     const usage = `ovid sim NEW.json ${flag} OLD.json`;
     throw new UsageError(`Cannot ${act}, expected two grid files: ${usage}`);
   }
+  await requireNoSandbox(from, call);
   const next = await readSimulatedGrid(path, call);
   const old = await readSimulatedGrid(from, call);
   try {

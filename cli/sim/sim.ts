@@ -48,6 +48,7 @@ import {
 import { Progress } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { RunRecorder } from "./passed_run.ts";
+import { runPluginsFlag } from "./grid_scenario.ts";
 import { runComparison } from "./compare.ts";
 import { loadUntested, reportUntested } from "./untested.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
@@ -70,7 +71,7 @@ export const command: Command = {
     `\`ovid sim grid.json --runs 100\` tests your own service with generated clients, crashes and lost messages. The grid
 file may name invariants and a workload under "simulation": see docs/testing/simulation.md. The seed, an unsigned 64-bit
 number, decides everything in a run, on every machine. Without SEED, a random one is used and printed.
-Plugins run in this program, with your permissions, and never in a sandbox.
+Plugins run in this program, with your permissions. A grid that asks for a sandbox needs --run-plugins.
 
 SCENARIO is a module with \`export default defineScenario({ ... })\`, or a built-in one:
 ${scenarioList.join("\n")}
@@ -122,6 +123,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
     "--mermaid": "Print the drawing as Mermaid text, and nothing else",
     "--json": "Print the results as JSON, one line per seed",
     ...changeFlags,
+    ...runPluginsFlag,
     // Hidden: makes this process a worker, which reads one seed per line from standard input.
     "--worker": "",
     // Hidden: the worker also reports which source lines its runs reach.
@@ -213,6 +215,7 @@ function readBatch(
     jobs,
     changes,
     guide: call.has("guided") ? new Guide(scenario, { seed: first, changes }) : undefined,
+    runsPlugins: call.has("run-plugins"),
     twice: call.has("check-determinism"),
     showsParts: call.has("parts"),
     interruption,

@@ -17,6 +17,8 @@ export interface Batch extends Named, Seeds {
   readonly changes: Changes;
   /** Whether each seed runs twice, for --check-determinism. */
   readonly twice: boolean;
+  /** Whether plugins that ask for a sandbox run without one; default false. */
+  readonly runsPlugins?: boolean;
   /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
   readonly lines?: LineCoverage | undefined;
   /** Ends the batch early. */

@@ -5,7 +5,7 @@ import { originArguments } from "../../sim/report/repeat_command.ts";
 import { selfCommand } from "../shell/self.ts";
 import { isStopCode } from "../shell/signals.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";
-import type { Named } from "../../sim/report/report.ts";
+import type { Batch } from "./trial.ts";
 
 /** Begins each answer of a worker, to tell it from the lines that its agents print. */
 const answerPrefix = "ovid answers ";
@@ -27,8 +27,13 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
 
-  constructor({ name, from }: Named, flags: readonly string[], interrupted: AbortSignal) {
+  constructor(
+    { name, from, runsPlugins }: Pick<Batch, "name" | "from" | "runsPlugins">,
+    flags: readonly string[],
+    interrupted: AbortSignal,
+  ) {
     const words = ["sim", name, "--worker", ...originArguments(from), ...flags];
+    if (runsPlugins) words.push("--run-plugins");
     const { command, args } = selfCommand(words);
     const signal = this.#signal = AbortSignal.any([interrupted, this.#stop.signal]);
     this.#child = new Deno.Command(command, { args, stdin: "piped", stdout: "piped", signal })
@@ -67,6 +72,11 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
     if (this.#unanswered > 0) this.#stop.abort();
     await Promise.allSettled([this.#child.status, this.#input.close(), this.#lines.return?.()]);
   }
+}
+
+/** Whether this process may start workers. One that simulates a submission for the grader may not. */
+export function mayStartWorkers(): boolean {
+  return Deno.permissions.querySync({ name: "run" }).state === "granted";
 }
 
 /** The worker's side: answers each job on standard input, until that ends. */

@@ -22,6 +22,7 @@ export type OptionName =
   | "pluginFolders"
   | "rehearseMs"
   | "renew"
+  | "runPlugins"
   | "sandbox"
   | "timeoutMs"
   | "verbose"

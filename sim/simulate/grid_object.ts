@@ -42,6 +42,8 @@ export interface GridSource {
   readonly path: string;
   readonly text?: string;
   readonly definitions?: readonly AgentDefinition[];
+  /** See `LoaderOptions.sandbox`. */
+  readonly sandbox?: "ignored";
   /** See `ModuleOptions.given`. */
   readonly given?: ReadonlyMap<string, unknown>;
 }

@@ -7,11 +7,13 @@ import {
   type ReadGridOptions,
   refused,
 } from "../../admin/grid_file.ts";
+import { gridError } from "../../admin/error.ts";
 import { sourcesOf } from "../../admin/load.ts";
 import { definitionsOf } from "../../box/start/loader.ts";
 import { compareProblems } from "../../core/config/problem.ts";
 import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
+import { asInCode } from "../../core/text/option_name.ts";
 import type { GridSimulation } from "../grid/scenario.ts";
 import type { Rehearsed } from "../rehearsal/change/rehearsal.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";
@@ -37,15 +39,37 @@ export interface SimulatedFile extends GridFile {
   readonly path: string;
 }
 
-/** Reads a grid file with its plugins. The result may have errors. */
+/**
+ * Reads a grid file with its plugins. The result may have errors.
+ *
+ * @throws {OvidError} `grid.invalid` if an agent asks for a sandbox, unless `sandbox` is "ignored".
+ */
 export async function readSimulatedFile(
   path: string,
   options: ReadGridOptions,
 ): Promise<SimulatedFile> {
   const release = guardHandlers();
   // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-  const reading = inspectGrid(path, { ...options, insecure: true, sandbox: "ignored" });
-  return { ...await reading.finally(release), path };
+  const sandbox = options.sandbox === "ignored" ? "ignored" : undefined;
+  const file = await inspectGrid(path, { ...options, insecure: true, sandbox }).finally(release);
+  refuseSandboxes(path, file, options);
+  return { ...file, path };
+}
+
+/** @throws {OvidError} `grid.invalid` if an agent asks for a sandbox, unless `sandbox` is "ignored". */
+export function refuseSandboxes(
+  path: string,
+  { draft }: GridFile,
+  { sandbox, nameOption = asInCode }: ReadGridOptions,
+): void {
+  const entry = [...draft.agents.values()].find((each) => each.sandbox);
+  if (entry === undefined || sandbox === "ignored") return;
+  throw gridError(
+    "grid.invalid",
+    `Cannot simulate grid ${JSON.stringify(path)}: agent ${entry.id} asks for a sandbox, and the ` +
+      `simulator has none. If you trust its code, ${nameOption("runPlugins")} runs it with all ` +
+      "your permissions",
+  );
 }
 
 /**

@@ -42,6 +42,11 @@ export interface SimulateOptions {
    * Default: nothing.
    */
   readonly acceptUntested?: readonly string[] | undefined;
+  /**
+   * Runs plugins that ask for a sandbox without one, with all your permissions. Default: such a grid
+   * is refused.
+   */
+  readonly runPlugins?: boolean | undefined;
 }
 
 /** The options of `simulate`, checked and with their defaults. */
@@ -72,6 +77,7 @@ const simulateOptions: OptionTable<SimulateOptions> = {
   signal: true,
   failOnUntested: true,
   acceptUntested: true,
+  runPlugins: true,
 };
 
 /** @throws {TypeError} for an unknown option, or a value that cannot be used. */

@@ -57,7 +57,10 @@ export async function search(
 ): Promise<SimulationSummary> {
   const settings = readOptions(options);
   const { runs, first, without, signal, demand } = settings;
-  const source = sourceOf(grid);
+  const source: GridSource = {
+    ...sourceOf(grid),
+    ...options.runPlugins === true && { sandbox: "ignored" },
+  };
   using modules = openUserModules(demand.kinds.includes("lines"));
   const coverage = new LineCoverage();
   const parts = await load(source, modules, coverage);

@@ -1,0 +1,35 @@
+// Tells which files must run only in sandboxes. The rule is about files, and not about types: a grid can name one file in
+// several ways, and a module runs every file that it imports.
+
+import { unlessThrown } from "../../core/error.ts";
+import { textOf } from "../if_there.ts";
+import { followPath, ownFiles } from "../plugins/own_files.ts";
+
+const typeImport = /\b(?:import|export)\s+type\s+(?:\{[^}]*\}|\*(?:\s+as\s+\w+)?|\w+)\s*from\b/g;
+
+const targetOf = (file: string): string => unlessThrown(() => Deno.realPathSync(file)) ?? file;
+
+/** A set of plugin files, whatever links lead to them. */
+export class ConfinedFiles {
+  readonly #targets: ReadonlySet<string>;
+
+  constructor(files: readonly string[]) {
+    this.#targets = new Set(files.map(targetOf));
+  }
+
+  has(file: string): boolean {
+    return this.#targets.size > 0 && this.#targets.has(targetOf(file));
+  }
+
+  /** @throws {Error} if running `module` outside a sandbox would run one of these files. */
+  requireNotImportedBy(module: string): void {
+    if (this.#targets.size === 0) return;
+    const codeOf = (file: string) => textOf(file)?.replaceAll(typeImport, "");
+    const file = [...ownFiles(module, followPath, codeOf).keys()].find((each) => this.has(each));
+    if (file === undefined) return;
+    throw new Error(
+      `would run ${file} outside its sandbox, since ${module} imports it. ` +
+        "Use `import type`, or move what they share to a file of its own",
+    );
+  }
+}
