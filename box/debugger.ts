@@ -12,7 +12,8 @@ export const wantsDebugger = (): boolean => nodeOptions().search(inspectFlag) >=
 
 /** Where a debugger can attach now, however it was turned on. This loads Node's library, which would slow a box's start. */
 export function debuggerUrl(): string | undefined {
-  return process.getBuiltinModule("node:inspector").url();
+  const { state } = Deno.permissions.querySync({ name: "sys" });
+  return state === "granted" ? process.getBuiltinModule("node:inspector").url() : undefined;
 }
 
 /** The variables that give a child process another debugger's flag, or none, if this process has a debugger. */

@@ -50,6 +50,10 @@ async function dispatch(args: readonly string[]): Promise<number> {
   if (first === "--activities") {
     return await (await import("./activities/serve.ts")).serveActivities(rest[0]);
   }
+  // Hidden: the command with which `ovid grade --agents` simulates a submission.
+  if (first === "--graded") {
+    return await (await import("./shell/run_confined.ts")).runConfined(() => run("sim", rest));
+  }
   // GoOvid's own form: flags, then a config file and a box.
   const isFlag = first.startsWith("-") || args.length === 2;
   const isOriginal = isFlag && args.at(-2)?.endsWith(".json") === true &&

@@ -1,7 +1,7 @@
 // Grades agents by the simulations of a lab. Each simulation runs in a process of its own, because
-// a submission may end that process, or never return.
+// a submission may end that process, or never return, and must not have the grader's permissions.
 
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join, SEPARATOR } from "@std/path";
 import { parseGrid } from "../../core/config/parse.ts";
 import { describeProblem } from "../../core/config/problem.ts";
 import { messageOf } from "../../core/error.ts";
@@ -21,7 +21,7 @@ import {
 } from "../../master/schedule.ts";
 import { type FoundTest, jsonOf } from "../../master/suite.ts";
 import { exitCodes } from "../shell/command.ts";
-import { selfCommand } from "../shell/self.ts";
+import { startConfined } from "./confined.ts";
 import { headingOf } from "../../sim/report/report.ts";
 import { readLines } from "../shell/terminal.ts";
 import { slashed } from "../../box/system.ts";
@@ -48,11 +48,11 @@ export async function gradeAgents(lab: string, options: AgentOptions): Promise<R
   const grade: Grading["grade"] = async (test, limits) => {
     const runs = worth.get(test.name)?.runs ?? runsDefault;
     using copy = temporaryFolder("ovid-grade-");
-    await copyFolder(options.submission, copy.path);
+    await copyFolder(options.submission, copy.path, await Deno.realPath(options.submission));
     // The files of the test replace those of the same name: a submission cannot bring its own
     // invariants.
     await copyFolder(dirname(test.input), copy.path);
-    const run = await simulate(test, copy.path, runs, limits);
+    const run = await simulate(test, await Deno.realPath(copy.path), runs, limits);
     const problems = run.verdict === "error" ? await mistakesIn(test.input) : [];
     return problems.length === 0
       ? run
@@ -91,7 +91,7 @@ async function simulate(
   const flags = ["--runs", `${runs}`, "--until-failure", "--jobs", "1", "--json"];
   let fine = 0;
   let failed: Result | undefined;
-  const { code, error } = await run(["sim", grid, "1", ...flags], folder, stop, (line) => {
+  const { code, error, hasPassed } = await run([grid, "1", ...flags], folder, stop, (line) => {
     // Agents may print too, so look for the simulator's JSON at the end of the line.
     const [text] = /\{"scenario":.*$/.exec(line) ?? [];
     if (text === undefined) return;
@@ -113,8 +113,8 @@ async function simulate(
   if (late.signal.aborted) {
     return end("timeout", `It took longer than ${timeoutMs / 1000} s; ${progress}`, ...errors);
   }
-  // Too few runs with exit code 0 means that an agent ended the process.
-  if (code === exitCodes.fine && fine < runs) {
+  // Exit code 0 without a pass means that an agent ended the process.
+  if (code === exitCodes.fine && (!hasPassed || fine < runs)) {
     return end("error", `The simulation ended early; ${progress}`, ...errors);
   }
   if (code === exitCodes.fine) return end("correct");
@@ -131,30 +131,26 @@ async function explain(
   const heading = headingOf({ verdict, finding });
   const stop = AbortSignal.any([signal, AbortSignal.timeout(shrinkMs)]);
   const lines: string[] = [];
-  await run(["sim", grid, seed, "--shrink"], folder, stop, (line) => {
+  await run([grid, seed, "--shrink", "--jobs", "1"], folder, stop, (line) => {
     if (line === heading || lines.length > 0) lines.push(line);
   });
   if (lines.length > 0) return lines.join("\n").trimEnd();
   return `${heading}\n  ${failure}\n\nAgain with:\n  ${repeatCommand(grid, seed, {})}`;
 }
 
-/** Runs this program in a folder, and strips the folder's path from its output and errors. */
+/** Runs `ovid sim` in a folder, and strips the folder's path from its output and errors. */
 async function run(
   args: readonly string[],
   folder: string,
   signal: AbortSignal,
   read: (line: string) => void,
   clock?: FairClock,
-): Promise<{ code: number; error: string }> {
-  const { command, args: all } = selfCommand(args);
-  const child = new Deno.Command(command, {
-    args: all,
-    cwd: folder,
-    signal,
-    stdin: "null",
-    stdout: "piped",
-    stderr: "piped",
-  }).spawn();
+): Promise<{ code: number; error: string; hasPassed: boolean }> {
+  const child = startConfined(args, folder, signal);
+  const token = crypto.randomUUID();
+  let hasPassed = false;
+  // The write fails if the process has ended, which its exit code reports.
+  const sent = new Blob([token]).stream().pipeTo(child.stdin).catch(() => {});
   clock?.watch(child.pid, false);
   const local = (text: string) =>
     text.replaceAll(`file://${slashed(join("/", folder))}/`, "")
@@ -166,29 +162,38 @@ async function run(
     }
   };
   const readOutput = async () => {
-    for await (const line of readLines(child.stdout)) read(local(line));
+    for await (const line of readLines(child.stdout)) {
+      if (line.endsWith(token)) hasPassed = true;
+      else read(local(line));
+    }
   };
   try {
-    await Promise.all([readErrors(), readOutput()]);
+    await Promise.all([sent, readErrors(), readOutput()]);
   } catch {
     child.kill("SIGKILL");
     error = "An agent printed a line that is too long, or not text";
   }
   const { code } = await child.status;
-  return { code, error: local(error).trim() };
+  return { code, error: local(error).trim(), hasPassed };
 }
 
-/** Copies files and folders. A link to a folder is skipped, since it may form a cycle. */
-async function copyFolder(from: string, to: string): Promise<void> {
+/**
+ * Copies files and folders. A link to a folder is skipped, since it may form a cycle.
+ *
+ * @param root Links that lead out of this folder are skipped too.
+ */
+async function copyFolder(from: string, to: string, root?: string): Promise<void> {
   for await (const { name, isDirectory } of Deno.readDir(from)) {
     if (name.startsWith(".") || name === "node_modules") continue;
     const source = join(from, name);
     const target = join(to, name);
     if (isDirectory) {
       await Deno.mkdir(target, { recursive: true });
-      await copyFolder(source, target);
+      await copyFolder(source, target, root);
     } else if (await isFile(source)) {
-      await Deno.copyFile(source, target);
+      const isInside = root === undefined ||
+        (await Deno.realPath(source)).startsWith(join(root, SEPARATOR));
+      if (isInside) await Deno.copyFile(source, target);
     }
   }
 }

@@ -13,7 +13,7 @@ import { formatScript } from "../../sim/faults/script.ts";
 import { readingPackages } from "../../sim/world/simulated_machine.ts";
 import { KeptReadCheck } from "./kept_reads.ts";
 import { type Batch, trialOf } from "./trial.ts";
-import { serveJobs, WorkerProcess } from "./worker.ts";
+import { mayStartWorkers, serveJobs, WorkerProcess } from "./worker.ts";
 
 /** How many unanswered seeds a process is given: enough that it never waits for the next one. */
 const inFlight = 4;
@@ -57,6 +57,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
   const checked = (run: Runner): Runner => async (trial) => {
     const covered = await run(trial);
     if (covered?.hasReads !== true || covered.verdict !== "fine") return covered;
+    if (!mayStartWorkers()) return covered;
     return await keptReads.judge(covered, trial);
   };
   const onAnswer = async ({ moments = [], hits = [], hasReads: _, ...result }: CoveredResult) => {
@@ -86,7 +87,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
 
 /** Runs a failed seed again in a fresh process, like a user who reproduces the failure. */
 async function confirm(batch: Batch, failed: Result): Promise<Result> {
-  if (failed.verdict === "determinism") return failed;
+  if (failed.verdict === "determinism" || !mayStartWorkers()) return failed;
   await using worker = startWorker({ ...batch, twice: true });
   const covered = await runnerOf(worker)(trialOf(batch, failed));
   if (covered === undefined) return failed;

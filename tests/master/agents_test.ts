@@ -1,7 +1,7 @@
 // `ovid grade --agents`: simulations judge what a student has written.
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { join } from "@std/path";
+import { join, toFileUrl } from "@std/path";
 import { gradeAgents } from "../../cli/grade/agents.ts";
 import { ovid, projectPath, Workspace } from "../e2e/support.ts";
 
@@ -119,4 +119,39 @@ Deno.test("gradeAgents() uses the lab's own files instead of a submission's", as
   });
   assertEquals(verdict, "wrong");
   assertStringIncludes(text, "Invariant ./causal_order.ts is broken: ");
+});
+
+Deno.test("gradeAgents() gives a submission nothing outside its folder", async () => {
+  using teacher = new Workspace();
+  const grades = teacher.file("grades.json");
+  await Deno.writeTextFile(grades, "{}");
+  using submission = new Workspace();
+  await Deno.symlink(grades, submission.file("link.json"));
+  const attempts = [
+    `Deno.readTextFile(${JSON.stringify(grades)})`,
+    `import(${JSON.stringify(toFileUrl(grades).href)}, { with: { type: "json" } })`,
+    'Deno.readTextFile("link.json")',
+    'Deno.writeTextFile("causal_order.ts", "")',
+    "new Deno.Command(Deno.execPath(), { args: ['-V'] }).output()",
+    'Deno.env.get("TEACHER_TOKEN").length',
+  ];
+  const lines = attempts.map((attempt, index) =>
+    `if (await (async () => ${attempt})().then(() => true, () => false)) throw new Error("${index}");`
+  );
+  // An import without its extension makes the loader look for a project above the folder.
+  await Deno.writeTextFile(submission.file("attempts.ts"), lines.join("\n"));
+  await Deno.writeTextFile(submission.file("member.ts"), `import "./attempts";\n${solution}`);
+  using lab = new Workspace().copyAsIs("examples/agent_lab", "tests");
+  await Deno.writeTextFile(lab.file("points.json"), '{ "causal": { "runs": 3 } }');
+  Deno.env.set("TEACHER_TOKEN", "secret");
+  const { tests: [result] } = await gradeAgents(lab.path, { submission: submission.path })
+    .finally(() => Deno.env.delete("TEACHER_TOKEN"));
+  assertEquals([result?.verdict, result?.faults], ["correct", []]);
+});
+
+Deno.test("gradeAgents() does not believe results that a submission prints", async () => {
+  const line = JSON.stringify({ scenario: "causal", verdict: "fine" });
+  const forger = `for (let run = 0; run < 1000; run++) console.log('${line}'); Deno.exit(0);`;
+  const { verdict, points } = await grade(tests, { "member.ts": forger });
+  assertEquals([verdict, points], ["error", 0]);
 });
