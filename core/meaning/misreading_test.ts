@@ -1,7 +1,8 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
+import { defineAgent } from "../definitions/define.ts";
 import { fieldPathsOf, renamesBetween } from "./field_paths.ts";
-import { type Meaning, withMeaning } from "./meaning.ts";
+import { type Meaning, meaningOf, withMeaning } from "./meaning.ts";
 import { suspicionsOf } from "./misreading.ts";
 import { upgradeSourceOf } from "./upgrade_source.ts";
 
