@@ -169,6 +169,8 @@ export const serverProtocol = {
   lead: groupProtocol.lead,
   look: groupProtocol.look,
   looked: groupProtocol.looked,
+  leaderRead: groupProtocol.leaderRead,
+  leaderResult: groupProtocol.leaderResult,
   review: groupProtocol.review,
   standing: groupProtocol.standing,
   /** Asks the master how far it is: up to which place in the log it knows that everything is carried out. */

@@ -57,7 +57,7 @@ export const gobbyRules = {
 
   /**
    * Whether the master of `term` may answer from a state in the term `found`. It must not use a state of an earlier
-   * term. A later term would mean that it is no longer the master, which the lease makes impossible.
+   * term. A later term would mean that it is no longer the master, although its clocks say so.
    */
   isOfTerm(found: number, term: number): boolean {
     return found === term;

@@ -58,13 +58,13 @@ export function replicaAttrs(machines: Machines) {
       ),
     partLength: z.int().min(100).max(lengths.part).default(lengths.part)
       .describe("How many characters of the log or of a checkpoint one message carries"),
-    leaseMs: z.int().min(0).max(60_000).default(replicaTimes.leaseMs)
+    leaseMs: z.int().min(0).max(60_000).optional()
       .describe(
-        "How long members promise not to replace their leader, so that it can read without the log; 0 turns that off",
+        "Lets a leader read under a lease of this length, which relies on clocks; with 0, reads go through the log. Unless it is set, a round of heartbeats confirms them",
       ),
     clockDriftPpm: z.int().min(0).max(500_000).default(10_000)
       .describe(
-        "The largest error of any box's clock, in millionths; reads without the log rely on it",
+        "The largest error of any box's clock, in millionths; leases rely on it",
       ),
   });
 }

@@ -17,7 +17,7 @@ export function isIdle({ state: { still }, ctx }: Step): boolean {
  */
 export function noteRead(step: Step, operation: Json): void {
   const { state, ctx, machine } = step;
-  if (ctx.attrs.leaseMs > 0 && isIdle(step) && machine.isRead(operation)) state.readAt = ctx.now;
+  if (ctx.attrs.leaseMs && isIdle(step) && machine.isRead(operation)) state.readAt = ctx.now;
 }
 
 /**

@@ -1,6 +1,6 @@
 // Leases let a leader answer reads without contacting a quorum: section 6.3.1 of Viewstamped
-// Replication Revisited, section 4.5 of Paxos Made Moderately Complex. `leaseMs: 0` in a grid turns
-// them off.
+// Replication Revisited, section 4.5 of Paxos Made Moderately Complex. They rely on clocks, so only a
+// written `leaseMs` selects them. The default is read_rounds.ts.
 //
 // A replica that answers its leader promises to support no other leader for `leaseMs`, and echoes
 // the timestamp of the message that it answers. The leader counts the lease from that timestamp, by
@@ -30,7 +30,7 @@ interface Stamp {
 /** What the leader adds to its messages so that their answers renew its lease. */
 export function leaseStamp(step: Step): Stamp {
   const { state: { durable: { starts } }, ctx } = step;
-  const stamp = ctx.attrs.leaseMs > 0
+  const stamp = ctx.attrs.leaseMs
     ? { lease: { start: starts, sentAt: ctx.now, sentAtWall: ctx.wallNow } }
     : {};
   return step.state.asksForRelief ? { ...stamp, slowDisk: true } : stamp;
@@ -38,10 +38,11 @@ export function leaseStamp(step: Step): Stamp {
 
 /**
  * The duration of a promise that does not state one. For a plain state machine this is the local
- * `leaseMs`, so all of its replicas must have the same value.
+ * `leaseMs`, so all of its replicas must have the same value. Without one it is the default of
+ * release 0.6.0, whose promises a replica must keep when it restarts with today's code.
  */
 function usualMs({ machine, ctx }: Step): number {
-  return machine.journal === undefined ? ctx.attrs.leaseMs : replicaTimes.leaseMs;
+  return (machine.journal === undefined ? ctx.attrs.leaseMs : undefined) ?? replicaTimes.leaseMs;
 }
 
 /** A step of a protocol that can append a `lease` record, which stores the duration of promises. */
@@ -52,7 +53,7 @@ type RecordingStep = Step & { readonly ctx: { append(record: z.infer<typeof leas
  * Returns the fields to add to the answer.
  */
 export function promise(step: RecordingStep, { lease, slowDisk }: Stamp): Stamp {
-  const { state, ctx, ctx: { attrs: { leaseMs } } } = step;
+  const { state, ctx, ctx: { attrs: { leaseMs = 0 } } } = step;
   state.slowLeader = slowDisk ? ctx.from : undefined;
   const { promiseMs = usualMs(step) } = state.durable;
   // Store a longer duration at once, but a shorter one only when it covers all unexpired promises.
@@ -114,7 +115,10 @@ export function countedMs(leaseMs: number, clockDriftPpm: number): number {
   return Math.floor(leaseMs * (million - clockDriftPpm) / (million + clockDriftPpm));
 }
 
-/** Whether `operation` is a read that this leader may answer locally, under its lease. */
+/**
+ * Whether `operation` is a read that this leader may answer at once: it holds its lease, or is the
+ * only member. Then it is a quorum by itself, so `holdsLease` needs neither a grant nor a clock.
+ */
 export function mayRead(step: Step, operation: Json): boolean {
   const { state, ctx, rules, machine, consensus } = step;
   if (ctx.attrs.leaseMs === 0 || !machine.isRead(operation) || !consensus.isCurrent(step)) {

@@ -84,6 +84,16 @@ export const groupRules = {
     return others >= quorum - 1;
   },
 
+  /** The round of heartbeats that confirms a read, if round `begun` was the latest when it arrived. */
+  roundOfRead(begun: number): number {
+    return begun + 1;
+  },
+
+  /** Whether a member in view `own` echoes a round of the leader of `view`. */
+  mayEcho(view: number, own: number): boolean {
+    return view === own;
+  },
+
   /**
    * Whether the leader holds its lease, and so may answer reads locally: a quorum, itself included,
    * has promised to help elect no other leader. `grants` has the times at which the other members'

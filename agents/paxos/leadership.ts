@@ -20,6 +20,7 @@ export const paxosTimers = [
   "resend",
   "fetch",
   "store",
+  "round",
 ] as const;
 
 export type PaxosTimer = typeof paxosTimers[number];

@@ -122,7 +122,17 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
       "connected, no operation is lost, and all agree.",
     attrs: replicaAttrs(machines),
     protocol: vrProtocol,
-    timers: ["prepare", "deferred", "execute", "heartbeat", "patience", "resend", "fetch", "store"],
+    timers: [
+      "prepare",
+      "deferred",
+      "execute",
+      "heartbeat",
+      "patience",
+      "resend",
+      "fetch",
+      "store",
+      "round",
+    ],
     // PREPARE need not wait for the primary's disk: its own vote counts only in the commit-number of a later message.
     early: ["prepare"],
     // The answer to getState shows how far a replica is. It changes nothing.
@@ -140,6 +150,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
     start: (state, ctx, why) => open(onStart)(state, why, ctx),
     on: {
       ...onClient,
+      ...handlers.onMember,
       prepare: asMember(unlessOverloaded(onPrepare)),
       prepareOk: asMember(onPrepareOk),
       commit: asMember(onCommit),
@@ -164,10 +175,11 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
       resend: alone(onResend),
       fetch: alone(onFetch),
       store: handlers.onStoreTimer,
+      round: handlers.onRoundTimer,
     },
     ...followsGrid(),
     ...{
-      "~readByLease": handlers.readByLease,
+      "~readAlone": handlers.readAlone,
       "~compact"(state: Step["state"], ctx: Step["ctx"], pass: CompactionPass): void {
         dropStaged(state, ctx);
         handlers.onCompact(state, ctx, pass);

@@ -20,7 +20,15 @@ export type ReplicaContext = Context<
   ReplicaAttrs,
   VrProtocol,
   never,
-  "prepare" | "deferred" | "execute" | "heartbeat" | "patience" | "resend" | "fetch" | "store",
+  | "prepare"
+  | "deferred"
+  | "execute"
+  | "heartbeat"
+  | "patience"
+  | "resend"
+  | "fetch"
+  | "store"
+  | "round",
   VrRecord,
   never
 >;

@@ -114,7 +114,7 @@ function mayVote(step: Step): boolean {
  * the primary is broken, the primary never hears of the vote. The replica asks again, until this one may vote.
  */
 function stopPromising({ state, ctx }: Step): void {
-  state.promisesAgainAt = ctx.now + ctx.attrs.leaseMs + 2 * ctx.attrs.resendMs;
+  state.promisesAgainAt = ctx.now + (ctx.attrs.leaseMs ?? 0) + 2 * ctx.attrs.resendMs;
 }
 
 /** A replica has voted for a view. */

@@ -7,7 +7,8 @@
 // missed. config/change/ plans the stages, and agents/config_agent/ takes the boxes through them.
 
 import { digestOf } from "../data/digest.ts";
-import type { Grid } from "./grid.ts";
+import type { AgentEntry, Grid } from "./grid.ts";
+import { replicaTimes, scaledMs } from "./timing.ts";
 import type { AgentId, BoxId } from "../id.ts";
 
 /** One version of a grid. */
@@ -74,8 +75,22 @@ export const earlierMax = 1000;
 
 /** Equal for grids whose boxes do the same, however their files are laid out. It guards against accidents only. */
 export function fingerprintOf({ agents, plugins, security, links }: Grid): string {
-  const halves = [0, 1].map((half) => digestOf({ [half]: [agents, plugins, security, links] }));
+  const entries = new Map(Array.from(agents, ([id, entry]) => [id, withFormerLease(entry)]));
+  const halves = [0, 1].map((half) => digestOf({ [half]: [entries, plugins, security, links] }));
   return halves.map((half) => half.toString(16).padStart(8, "0")).join("");
+}
+
+/**
+ * Up to release 0.6.0, `electionTimeoutMs` also gave the replicas a `leaseMs`. Fingerprints are
+ * stored, and compared between releases, so they still count it.
+ */
+function withFormerLease(entry: AgentEntry): AgentEntry {
+  const { machine, viewChangeMs, leaseMs } = entry.attrs;
+  if (machine !== "journal" || typeof viewChangeMs !== "number" || leaseMs !== undefined) {
+    return entry;
+  }
+  const attrs = { ...entry.attrs, leaseMs: scaledMs(replicaTimes.leaseMs, viewChangeMs) };
+  return { ...entry, attrs };
 }
 
 /** The part of a fingerprint that people see, as the hash of a version. */

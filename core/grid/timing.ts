@@ -8,7 +8,7 @@
 export interface Timing {
   /** How long its boxes wait for a silent leader before they elect another; default 1000, or 120 once its link has closed. */
   readonly electionTimeoutMs?: number;
-  /** How long a leader may answer queries alone; 0 turns that off. Default: five sixths of the election timeout. */
+  /** How long a leader may answer queries alone, which relies on clocks. Default: a round of heartbeats confirms them. */
   readonly leaseMs?: number;
 }
 
@@ -23,6 +23,7 @@ export const replicaTimes = {
   viewChangeMs: 120,
   heartbeatMs: 25,
   resendMs: 40,
+  /** No default: the length of a lease promise that states none, and the default of release 0.6.0. */
   leaseMs: 100,
 } as const;
 
@@ -61,7 +62,7 @@ export function replicaTimesOf({ electionTimeoutMs, leaseMs }: Timing): Times {
     viewChangeMs: electionTimeoutMs,
     heartbeatMs: Math.min(renewalMs, scaledIntervalMs(replicaTimes.heartbeatMs, electionTimeoutMs)),
     resendMs: scaledIntervalMs(replicaTimes.resendMs, electionTimeoutMs),
-    leaseMs: leaseMs ?? scaledMs(replicaTimes.leaseMs, electionTimeoutMs),
+    ...leaseMs !== undefined && { leaseMs },
   };
 }
 

@@ -78,7 +78,7 @@ export class Host {
     this.#effects = new Effects(options, {
       counters: this.counters,
       instanceOf: (agent) => this.instanceOf(agent),
-      readByLease: (replica, operation) => this.#dispatcher.readByLease(replica, operation),
+      readAlone: (replica, operation) => this.#dispatcher.readAlone(replica, operation),
       deliver: (envelope) => {
         this.meter?.queued(envelope);
         this.#scheduler.enqueue({

@@ -10,6 +10,8 @@ import type { Climate, FaultAct, FaultScene, FaultStep } from "./schedule.ts";
 export interface ScenarioTraits {
   /** Whether it has replicated groups. */
   readonly hasGroups: boolean;
+  /** Whether it says which notes a new leader emits. */
+  readonly hasLeaders: boolean;
   /** Whether the replicas of its groups may have stores. */
   readonly hasStores: boolean;
   /** Whether several boxes form a quorum or a group, or run the peers of a protocol. */
@@ -37,6 +39,8 @@ export interface GridTraits {
   readonly hasStandIns: boolean;
   /** Whether any agent has a `leaseMs` other than 0. */
   readonly hasLeases: boolean;
+  /** Whether any agent is a replica that leaves reads to rounds of heartbeats. */
+  readonly hasReplicas: boolean;
 }
 
 /** When runs may have a fault. All the conditions that are given must hold. */

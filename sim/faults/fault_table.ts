@@ -16,6 +16,7 @@ import {
   drawBusyCrashes,
   drawChurnSteps,
   drawClog,
+  drawFreeze,
   drawLostDisks,
   drawWrongClock,
   onVictims,
@@ -352,10 +353,10 @@ export const faultTable: { readonly [Kind in FaultKind]: Fault<Kind> } = {
     severity: (random, { driftPpmMax = 10_000 }) => randomInteger(random, 1, driftPpmMax),
   },
   jump: {
-    does: "moves a clock forward by up to 10 s, unless an agent has `leaseMs`",
+    does: "moves a clock forward by up to 10 s, unless the grid has replicas or a `leaseMs`",
     needs: [],
-    // No lease survives a clock that jumps forward.
-    applies: { grid: ({ hasLeases }) => !hasLeases },
+    // No lease survives a clock that jumps forward. The scenarios `vr` and `paxos` try it on replicas.
+    applies: { grid: ({ hasLeases, hasReplicas }) => !hasLeases && !hasReplicas },
     share: 1 / 2,
     besideChurn: false,
     isCalm: false,
@@ -566,5 +567,21 @@ export const faultTable: { readonly [Kind in FaultKind]: Fault<Kind> } = {
     ...fromWrongFile,
     steps: onVictims((box) => ({ kind: "olderFileNoDisk", box })),
     describe: ({ box }) => `${box} restarts from an older grid file, with an empty disk`,
+  },
+  freeze: {
+    does: "suspends a leader and stops all its clocks, unless an agent has `leaseMs`",
+    needs: ["pause", "partition"],
+    applies: {
+      scenario: ({ hasLeaders, isUpgrade, isChange }) => hasLeaders && !isUpgrade && !isChange,
+      grid: ({ hasLeases }) => !hasLeases,
+      unlessGridSpares: ["jump"],
+    },
+    share: 1 / 4,
+    besideChurn: false,
+    isCalm: false,
+    steps: atRandomTimes(drawFreeze),
+    rank: 8,
+    lasts: true,
+    describe: () => "the leader is suspended, and all its clocks stop",
   },
 };

@@ -12,6 +12,7 @@ const scene = {
   victims: boxes,
   disks: { boxes, max: 1 },
   ambushes: ["sync"],
+  chase: { at: "leads", from: boxes },
   cluster: { servers: boxes, quorum: { boxes, size: 2 } },
 };
 
@@ -29,7 +30,7 @@ Deno.test("faultTable: each fault with steps or a severity changes what a seed d
 });
 
 Deno.test("withDependents(): adds the faults that need a fault, also through another", () => {
-  assertEquals(withDependents(["partition"]), ["partition", "churn", "straggler"]);
+  assertEquals(withDependents(["partition"]), ["partition", "churn", "straggler", "freeze"]);
   assertEquals(withDependents(["straggler"]), ["straggler"]);
   for (const kind of faultNames) assert(withDependents([kind]).includes(kind));
 });

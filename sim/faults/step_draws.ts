@@ -100,6 +100,11 @@ const drawAmbush: DrawAct<ActOf<"ambush">> = (random, { ambushes, boxes: all, is
   return { kind: "ambush", at, delayUs, ...boxes === undefined || isWhole ? {} : { boxes } };
 };
 
+export const drawFreeze: DrawAct<ActOf<"freeze">> = (_random, { chase, groups }) => {
+  if (chase !== undefined) return { kind: "freeze", among: chase.from, elected: [chase.at] };
+  return groups && { kind: "freeze", among: groups.boxes, elected: groups.elected };
+};
+
 export const drawClog: DrawAct<ActOf<"clog">> = (random, { boxes }) => {
   const from = pick(random, boxes);
   const to = pick(random, boxes);

@@ -267,7 +267,7 @@ Deno.test("gridScenario: faults strike where the file says", () => {
   assertEquals(failures(scenario, 20), []);
 });
 
-Deno.test("gridScenario: no clock jumps forward where there are leases", () => {
+Deno.test("gridScenario: no clock jumps forward or stops where there are leases", () => {
   const sparesWith = (more: Record<string, number>) => {
     const attrs = { replicas: ["r0"], machine: "kv", ...more };
     const agents = { r0: { type: "vr_replica", box: "b0", attrs } };
@@ -275,6 +275,7 @@ Deno.test("gridScenario: no clock jumps forward where there are leases", () => {
   };
   assertEquals(sparesWith({}), ["jump"]);
   assertEquals(sparesWith({ leaseMs: 0 }), []);
+  assertEquals(sparesWith({ leaseMs: 100 }), ["jump", "freeze"]);
 });
 
 Deno.test("gridScenario: an own workload may put agents into the grid, and bring a model", () => {

@@ -40,6 +40,8 @@ export class Clock {
    * How far the wall clock was ahead of the monotonic one at `#sinceUs`. A suspension adds to it.
    */
   #aheadUs = 0;
+  /** Whether `setWall` was called, so that the wall clock has not always measured time. */
+  isWallSet = false;
 
   /**
    * Starts the clock of a box at a moment of the world.
@@ -101,6 +103,12 @@ export class Clock {
   /** Jumps forward; a monotonic clock never goes back. */
   jump(worldUs: number, byUs: number): void {
     this.#jumpTo(worldUs, this.#showsUs(worldUs) + byUs);
+  }
+
+  /** Sets the wall clock forward, or back if `byUs` is negative. */
+  setWall(byUs: number): void {
+    this.#aheadUs += byUs;
+    this.isWallSet = true;
   }
 
   /** Advances the clock for `World.skip`, which does not advance the world's virtual time. */

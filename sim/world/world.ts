@@ -339,7 +339,9 @@ export class World {
    * The clock of a box, read-only. It converts between world time in microseconds and the box's own
    * time.
    */
-  clock(box: string): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
+  clock(
+    box: string,
+  ): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches" | "setWall" | "isWallSet"> {
     return this.#boxes.get("look at", box).clock;
   }
 

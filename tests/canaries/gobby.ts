@@ -152,6 +152,7 @@ const parts: { readonly [name: string]: GobbyParts } = {
     client: (client) => ({ ...client, onTimer: { ...client.onTimer, deadline: () => {} } }),
   },
   "two more servers that vote for the lease at once": { reseated: 2 },
+  "a lease on a machine whose clocks stop": { leaseMs: 300 },
   "a replaced disk that passes for the old one": {
     vr: { ...vrRules, firstIncarnation: () => 0 },
     paxos: { ...paxosRules, firstIncarnation: () => 0 },

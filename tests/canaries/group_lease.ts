@@ -72,5 +72,20 @@ export function leaseCanaries(
       },
     ),
   };
-  return Object.entries(broken).map(([name, replica]) => ({ name, scenario: scenarioOf(replica) }));
+  return [
+    ...Object.entries(broken).map(([name, replica]) => ({ name, scenario: scenarioOf(replica) })),
+    {
+      name: "a lease on a machine whose clocks stop",
+      scenario: withFrozenLeases(scenarioOf(replica)),
+    },
+  ];
+}
+
+/** Gives every run leases, and lets `freeze` hit them all the same. */
+function withFrozenLeases(scenario: Scenario): Scenario {
+  return {
+    ...scenario,
+    sizes: { ...scenario.sizes, lease: [1, 2] },
+    exposure: (sizes) => ({ ...scenario.exposure?.(sizes), spares: ["jump"] }),
+  };
 }

@@ -153,7 +153,8 @@ export class Reading extends Setting {
   looked(look: Fields | undefined, state: ReturnType<typeof gobbyService.initial>): this {
     const operation: Json = structuredClone(Object(look?.["operation"]));
     const result = gobbyService.apply(state, operation);
-    return this.from("replica", { type: "looked", id: look?.["id"], result }) as this;
+    const type = look?.["type"] === "look" ? "looked" : "leaderResult";
+    return this.from("replica", { type, id: look?.["id"], result }) as this;
   }
 
   /** What was told to the client c1 since the last look. */

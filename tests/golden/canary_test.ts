@@ -49,6 +49,7 @@ const untold = [
   "a promise that is counted from its arrival",
   "a promise that a restart forgets",
   "a vote in spite of a promise",
+  "a lease on a machine whose clocks stop",
 ];
 
 for (const { name, scenario } of vrCanaries) {

@@ -163,7 +163,7 @@ export const hand = (port: number, to: string, total: number, term = 4) =>
   `at/${port} hand ${JSON.stringify({ term, to, message: { type: "total", total } })}`;
 export const back = (port: number, from: string, message: Json) =>
   `at/${port} back ${JSON.stringify({ from, message, number: 0, term: 0 })}`;
-export const confirm = (id: number) => `r1 leaseRead {"id":${id},"operation":{"kind":"confirm"}}`;
+export const confirm = (id: number) => `r1 leaderRead {"id":${id},"operation":{"kind":"confirm"}}`;
 export function append(id: number, ...amounts: number[]): string {
   const records = amounts.map((amount) => JSON.stringify({ amount }));
   return `c1 ${id} ${JSON.stringify({ kind: "append", term: 4, records })}`;

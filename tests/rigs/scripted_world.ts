@@ -36,8 +36,8 @@ export class ScriptedWorld {
     this.#lines.push(text);
   }
 
-  get grid(): { boxes: string[] } {
-    return { boxes: [...this.boxes.values()] };
+  get grid(): { boxes: string[]; agents: ReadonlyMap<string, never> } {
+    return { boxes: [...this.boxes.values()], agents: new Map() };
   }
 
   isUp(): boolean {

@@ -1,4 +1,5 @@
-// Queries through a gateway, while the writes of their own or of other entities wait for disks.
+// Queries through a gateway, while the writes of their own or of other entities wait for disks,
+// and while the clocks of a leader stand still.
 
 import { assertEquals } from "@std/assert";
 import { asNew } from "../../agents/new_group.ts";
@@ -15,15 +16,18 @@ const syncMs = 60;
 function start(place: object, box: string, rules?: Partial<ExecutorRules>) {
   const web = { type: "gateway", box, attrs: { port: 8080, expose: ["register"] } };
   const timing = "boxes" in place && { electionTimeoutMs: 1000 };
-  const { grid, definitions } = registerGrid({ ...place, ...timing }, rules, { web });
+  const { grid, definitions } = registerGrid({ ...place, ...timing }, rules, {
+    web,
+    other: { ...web, box: third, attrs: { ...web.attrs, port: 8081 } },
+  });
   const grids = { grid: asNew(grid, definitions), laterGrid: grid };
   const world = new World({ ...grids, definitions, seed: 1n, disk: { tornTails: false } });
   const http = new SimulatedHttp(world);
   const headers = { host: "localhost", "content-type": "application/json" };
   /** Begins a call, and gives it much less time than a slow sync takes. */
-  function call(type: string, key: string, value?: string) {
+  function call(type: string, key: string, value?: string, gateway = "web") {
     const [path, body] = [`/register/${type}`, JSON.stringify({ key, value })];
-    const exchange = http.request("web", { method: "POST", path, body, headers });
+    const exchange = http.request(gateway, { method: "POST", path, body, headers });
     world.runFor(syncMs / 6);
     return exchange;
   }
@@ -81,7 +85,43 @@ for (const consensus of ["vr", "paxos"] as const) {
     assertEquals(readTwice({ writesBeforeRead: () => 0 }), ["new", "old"], "the canary");
   });
 
-  Deno.test(`${consensus}: without a lease, a query waits for the group`, () => {
+  Deno.test(`${consensus}: a query writes nothing, and is answered while no disk finishes a write`, () => {
+    const { world, call, finish } = start(places[consensus], first);
+    world.runFor(5000);
+    let appends = 0;
+    world.observe((event) => void (event.kind === "append" && appends++));
+    assertEquals([finish(call("get", "a")), appends], ["old", 0]);
+    for (const box of boxes) world.dataOn(box).delay.set(Infinity);
+    const write = call("put", "a", "new");
+    // Every box now has a write that it cannot sync.
+    assertEquals(appends, 3);
+    assertEquals([shown(call("get", "b")), shown(call("get", "b"))], ["old", "old"]);
+    assertEquals(write.state, "open");
+  });
+
+  Deno.test(`${consensus}: a leader whose clocks stood still answers no stale query, unless it has a lease`, () => {
+    /** What the woken leader answers while it is cut off, and what the query gives in the end. */
+    function readAfterFreeze(timing: object) {
+      const { world, call, finish } = start({ ...places[consensus], ...timing }, first);
+      finish(call("get", "a"));
+      const { nowUs } = world;
+      world.suspend(first);
+      for (const box of [second, third]) world.cut(first, box);
+      world.runFor(5000);
+      finish(call("put", "a", "new", "other"));
+      world.clock(first).setWall(nowUs - world.nowUs);
+      world.resume(first);
+      const read = call("get", "a");
+      world.runFor(500);
+      const whileCutOff = shown(read);
+      world.heal();
+      return [whileCutOff, finish(read)];
+    }
+    assertEquals(readAfterFreeze({}), ["nothing", "new"]);
+    assertEquals(readAfterFreeze({ leaseMs: 800 }), ["old", "old"], "the canary");
+  });
+
+  Deno.test(`${consensus}: with leaseMs 0, a query waits for the group`, () => {
     const { call, finish, slowDisks } = start({ ...places[consensus], leaseMs: 0 }, apart);
     slowDisks();
     call("put", "a", "new");

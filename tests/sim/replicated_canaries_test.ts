@@ -208,7 +208,7 @@ const canaries: readonly [what: string, trial: Trial, rules: Partial<Rules>, see
     "an answer that leaves before its records are committed",
     additions,
     { mayLeave: () => true },
-    16,
+    5,
   ],
   ["a read at a deposed leader", reads, {
     mayLeave: (isCommitted, appends) => isCommitted || appends === 0,
@@ -219,7 +219,7 @@ const canaries: readonly [what: string, trial: Trial, rules: Partial<Rules>, see
   ["a shard map that differs between boxes", keys, {
     shardOf: (value, into, proxy) => shardOf(`${value}${proxy}`, into),
   }],
-  ["a timer that survives its leader", alarms, { isLatest: () => true }, 18],
+  ["a timer that survives its leader", alarms, { isLatest: () => true }, 40],
 ];
 
 for (const [what, trial, rules, recorded = 1] of canaries) {

@@ -39,7 +39,7 @@ function assertLeaseIsCovered(grid: ChangingCode): void {
 
 for (const consensus of ["vr", "paxos"]) {
   for (const [roundTripMs, electionTimeoutMs] of [[20, 120], [80, 500], [160, 1000], [300, 1800]]) {
-    Deno.test(`${consensus}: shards with round trips of ${roundTripMs} ms keep their leaders and leases, and fail over`, () => {
+    Deno.test(`${consensus}: shards with round trips of ${roundTripMs} ms keep their leaders, and fail over`, () => {
       const grid = start(
         { consensus, electionTimeoutMs, shard: { by: "key", into: 2 } },
         roundTripMs,
@@ -50,8 +50,8 @@ for (const consensus of ["vr", "paxos"]) {
       for (let sales = 1; sales <= 5; sales++) {
         grid.world.runFor(1000);
         assertEquals(grid.ask("till", sell, 4 * roundTripMs).sales, sales);
-        // Only the caller's own round trip.
-        assertEquals(grid.ask("till", look, 1.5 * roundTripMs).sales, sales);
+        // The caller's own round trip, and one round of heartbeats.
+        assertEquals(grid.ask("till", look, 2.5 * roundTripMs).sales, sales);
       }
       assertEquals(electionsOf(grid), elections);
       for (const box of boxes) {
@@ -63,8 +63,8 @@ for (const consensus of ["vr", "paxos"]) {
     });
   }
 
-  Deno.test(`${consensus}: with leaseMs 0, a query asks a majority`, () => {
-    const grid = start({ consensus, electionTimeoutMs: 500, leaseMs: 0 }, 80);
+  Deno.test(`${consensus}: without a lease, a query asks a majority`, () => {
+    const grid = start({ consensus, electionTimeoutMs: 500 }, 80);
     grid.ask("till", sell);
     const { now } = grid.world;
     assertEquals(grid.ask("till", look).sales, 1);

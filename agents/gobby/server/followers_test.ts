@@ -120,7 +120,7 @@ const news = (setting: Setting) =>
 Deno.test("gobby_server reads the past for a few watches at a time, in turn", () => {
   const setting = changed(2);
   const asked: Json[][] = [];
-  setting.from("c1", keepAlive);
+  setting.from("c1", keepAlive).serve();
   for (let watch = 1; watch <= 6; watch++) setting.from("c1", follow(watch, 2));
   while (setting.asked !== undefined) {
     const calls: Fields[] = Object(setting.operation["calls"]);

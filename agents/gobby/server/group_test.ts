@@ -197,9 +197,9 @@ Deno.test("gobby_server expires no session that was kept alive while its expiry 
   // The session is due, but the group is busy.
   setting.server.advance(60);
   setting.from("c1", keepAlive);
-  assertEquals(setting.sent()[0]?.message["ended"], false);
   setting.carryOut();
-  assertEquals(setting.asked, undefined);
+  assertEquals(setting.operation, { kind: "reads", operations: [] });
+  assertEquals(setting.serve().sent().at(-1)?.message["ended"], false);
   setting.server.advance(299);
   assertEquals(setting.asked, undefined);
   setting.server.advance(1);
@@ -251,7 +251,7 @@ Deno.test("gobby_server says nothing of sessions and watches as long as it has m
   const watch = { type: "follow", client: "c", watch: 1, target: { kind: "all" }, next: null };
   setting.from("c1", keepAlive).from("c1", { ...watch, oneShot: false, again: false });
   assertEquals(setting.sent(), []);
-  setting.serve().from("c1", keepAlive);
+  setting.serve().from("c1", keepAlive).serve();
   assertEquals(setting.sent().at(-1)?.message["ended"], false);
 });
 

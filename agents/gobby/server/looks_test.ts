@@ -69,7 +69,7 @@ Deno.test("gobby_server asks its replica for no more at once than one answer can
 Deno.test("gobby_server takes an answer only from its replica, to its last look, and once", () => {
   const { setting, first } = looking();
   const result = gobbyService.apply(setting.state, { kind: "reads", operations: [get("a")] });
-  const looked = { type: "looked", id: Number(first?.["id"]), result };
+  const looked = { type: "leaderResult", id: Number(first?.["id"]), result };
   setting.from("c2", looked).from("replica", { ...looked, id: looked.id + 1 });
   assertEquals(answered(setting), []);
   setting.from("replica", looked).from("replica", looked);
@@ -94,7 +94,7 @@ Deno.test("gobby_server asks again for reads that the replica's answer had no ro
   const [second] = setting.looked(first, setting.state).looks();
   setting.sent();
   const result = gobbyService.apply(setting.state, { kind: "reads", operations: [get("b")] });
-  setting.from("replica", { type: "looked", id: second?.["id"], result });
+  setting.from("replica", { type: "leaderResult", id: second?.["id"], result });
   const [answer, third] = setting.sent().map(({ message }) => message);
   assertEquals(answer?.["client"], "client b");
   assertEquals(readsIn(third), [get("c")]);

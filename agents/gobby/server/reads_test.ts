@@ -2,12 +2,14 @@ import { assert, assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
 import {
   grantLease,
+  keepAlive,
   openSeat,
   put,
   Reading,
   request,
   Setting,
   times,
+  withSession,
 } from "../../../tests/gobby/server_rig.ts";
 import { gobbyService } from "../service.ts";
 
@@ -70,7 +72,7 @@ Deno.test("gobby_server answers no read once its lease is over, whatever the rep
   setting.server.advance(times.leaseMs);
   assertEquals(setting.types().includes("master"), true);
   const result = gobbyService.apply(setting.state, { kind: "reads", operations: [get("a")] });
-  setting.from("replica", { type: "looked", id: look?.message["id"], result });
+  setting.from("replica", { type: "leaderResult", id: look?.message["id"], result });
   assertEquals(setting.sent().filter(({ to }) => to === "c1"), []);
   setting.from("c1", request(2, get("a")));
   assertEquals(setting.types(), ["master"]);
@@ -85,6 +87,26 @@ Deno.test("gobby_server reads by the log what is asked again, since the replica 
   setting.serve().sent();
   setting.from("c1", request(2, get("a")));
   assertEquals(setting.looks().length, 1);
+});
+
+Deno.test("gobby_server answers a keep-alive only once the group has confirmed its term, and writes nothing", () => {
+  const setting = withSession();
+  const before = structuredClone(setting.state);
+  assertEquals(setting.from("c1", keepAlive).types(), []);
+  assertEquals(setting.serve().types(), ["keptAlive"]);
+  assertEquals(setting.state, before);
+  // Another master has begun while the clocks of this one stood still.
+  gobbyService.apply(setting.state, { kind: "beginTerm", master: "s2" });
+  setting.from("c1", keepAlive).carryOut();
+  assert(setting.server.notes.some(({ event }) => event === "gobby.deposed"));
+  assert(!setting.types().includes("keptAlive"));
+});
+
+Deno.test("gobby_server leaves a read to the log if its replica cannot confirm it", () => {
+  const setting = new Reading();
+  const [look] = setting.from("c1", request(1, get("a"))).looks();
+  setting.from("replica", { type: "leaderResult", id: look?.["id"] });
+  assertEquals([setting.told(), setting.operation["kind"]], [[], "batch"]);
 });
 
 const staleRead = { type: "staleRead", client: "d", number: 4, operation: get("a") };

@@ -210,10 +210,10 @@ Deno.test("gobby_server refuses what is the master's, or too long", () => {
   assertNotEquals(setting.asked, undefined);
 });
 
-Deno.test("gobby_server keeps a session alive by itself, and ends it when its time is over", () => {
+Deno.test("gobby_server keeps a session alive without the log, and ends it when its time is over", () => {
   const setting = withSession();
   setting.server.advance(200);
-  setting.from("c1", keepAlive);
+  setting.from("c1", keepAlive).serve();
   assertEquals(setting.sent()[0]?.message, {
     type: "keptAlive",
     client: "c",
@@ -228,7 +228,7 @@ Deno.test("gobby_server keeps a session alive by itself, and ends it when its ti
   setting.server.advance(1);
   const operation = { kind: "expireSession", session: 2, renewal: 0, term: 1 };
   assertEquals(setting.operation["calls"], [{ kind: "own", operation }]);
-  setting.serve().from("c1", keepAlive);
+  setting.serve().from("c1", keepAlive).serve();
   assertEquals(setting.sent()[0]?.message["ended"], true);
 });
 

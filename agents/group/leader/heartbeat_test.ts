@@ -52,7 +52,7 @@ for (const [name, { make, put, get, beat, answer, leader }] of Object.entries(pr
   });
 
   Deno.test(`${name}: a read brings the lease of an idle leader back, for the next reads`, () => {
-    const group = idleGroup();
+    const group = idleGroup({ attrs: { leaseMs: 100 } });
     for (let reads = 0; reads < 5; reads++) {
       assertEquals(group.ask(get("a")), vr.found("1"));
       assertEquals(group.notes.get(`${name}.lease_read`) ?? 0, reads);

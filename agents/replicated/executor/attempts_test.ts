@@ -61,7 +61,7 @@ function afterThrow() {
       const result = structuredClone(journal.apply(state, (message.command ?? message).operation));
       const reply = message.command
         ? { type: "result", outcome: { kind: "applied", result } }
-        : { type: message.type === "look" ? "looked" : "leaseResult", result };
+        : { type: message.type === "look" ? "looked" : "leaderResult", result };
       step(mail(to, id, { ...reply, id: message.id }));
     }
   }

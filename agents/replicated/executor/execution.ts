@@ -12,6 +12,7 @@
 //
 // A query for one entity also confirms the term, but need not wait for earlier steps: see reads.ts.
 
+import type { Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
@@ -19,6 +20,7 @@ import type { Batch, Envelope, Fault, Outgoing } from "../../../core/messages/en
 import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
+import { scaledMs } from "../../../core/grid/timing.ts";
 import { proxyOn } from "../../../core/grid/parts.ts";
 import { jsonLength, lengths, listedLength, roughLength } from "../../../core/data/lengths.ts";
 import { awaitsGroupSpace } from "../../group/leader/full_disk.ts";
@@ -39,7 +41,14 @@ import {
 } from "./executor_state.ts";
 import { stepLengthMax } from "../protocol.ts";
 import { cancelAttempts, commandAttempt, keepAttemptEnd, keepCall } from "./attempts.ts";
-import { recordCommit, takeReads, writesOfRead } from "./reads.ts";
+import {
+  type Answers,
+  recordCommit,
+  reexamine,
+  takeConfirmation,
+  takeReads,
+  writesOfRead,
+} from "./reads.ts";
 import { bundle } from "../log/bundle.ts";
 
 /**
@@ -279,6 +288,7 @@ export function holdUntilCommitted(
       load,
       writes: host.writes,
       readWrites: reads && writesOfRead(reads, batch, host.readWrites),
+      ranAfter: state.request,
       mail: isWhole ? mail : undefined,
     };
     state.uncommitted[load.cause] += load.length;
@@ -348,7 +358,8 @@ export function commitHeld(step: ExecutorStep): void {
   const { state, ctx } = step;
   if (state.gathers) ctx.clearTimer("commit");
   state.gathers = false;
-  if (state.phase.status === "acting" && state.phase.reads) releaseReads(step, state.phase.reads);
+  const reads = readsOf(state);
+  if (reads !== undefined) releaseReads(step, reads);
   if (state.committing !== undefined) return;
   if (state.phase.status === "acting" && !state.phase.host.isSettled) {
     return settleWork(step, state.phase.host);
@@ -360,6 +371,9 @@ export function commitHeld(step: ExecutorStep): void {
   }
   if (state.held.length === 0) return state.phase.status === "acting" ? undefined : resign(step);
   assert(hasOpenTerm(state), "an executor that has resigned commits nothing more");
+  // Reads alone need no commit, which would hold up the next write.
+  if (reads?.unconfirmed === state.held.length) return;
+  if (reads !== undefined) reexamine(reads);
   let length = 0;
   const end = state.held.findIndex((held) => (length += held.length) > lengths.operation / 2);
   const steps = state.held.splice(0, end === -1 ? state.held.length : Math.max(1, end));
@@ -369,15 +383,23 @@ export function commitHeld(step: ExecutorStep): void {
   const records: string[] = [];
   for (const held of steps) for (const record of held.records) records.push(record);
   const append = { kind: "append", term, records, ...versionField(step) };
-  if (records.length === 0) confirmByLease(step);
+  if (records.length === 0) askReplica(step);
   else submitToGroup(step, append);
   state.committing = { request: state.request, term, steps };
 }
 
-/** Sends the answers of the held reads that need no further commit. */
+const readsOf = ({ phase }: Executor): Reads | undefined =>
+  phase.status === "acting" ? phase.reads : undefined;
+
+/** Answers the held reads that are ready, and asks for a confirmation if the others need one. */
 function releaseReads(step: ExecutorStep, reads: Reads): void {
-  takeReads(step, reads)?.forEach((answers, boxWrites) =>
-    internalsOf(step.ctx).sendAfter(boxWrites, () => sendViaProxy(step, step.state.term, answers))
+  sendAnswers(step, takeReads(step, reads));
+  if (reads.asked === undefined && reads.wantedAfter >= reads.ended) reads.asked = askReplica(step);
+}
+
+function sendAnswers(step: ExecutorStep, answers: Answers | undefined): void {
+  answers?.forEach((sends, boxWrites) =>
+    internalsOf(step.ctx).sendAfter(boxWrites, () => sendViaProxy(step, step.state.term, sends))
   );
 }
 
@@ -392,26 +414,35 @@ function settleWork(step: ExecutorStep, host: Host): void {
   if (checkStore(step)) holdUntilCommitted(step, batch);
 }
 
-/**
- * Confirms the term by a lease read on the local replica, which most likely leads and holds the
- * lease.
- */
-function confirmByLease(step: ExecutorStep): void {
-  const { state, ctx } = step;
-  passTo(ctx, replicaOf(step), {
-    type: "leaseRead",
-    id: ++state.request,
-    operation: { kind: "confirm" },
-  });
-  // Set a timeout, since a replica that restarts never answers.
-  ctx.setTimer("confirm", retryMs, `${state.request}`);
+/** Asks the local replica, which most likely leads, to confirm the term. Returns the request's id. */
+function askReplica(step: ExecutorStep): number {
+  const { state, ctx, grid } = step;
+  const id = ++state.request;
+  const replica = replicaOf(step);
+  // A confirmation serves many requests, so it belongs to none of their traces.
+  internalsOf(ctx).tracing.enter(undefined);
+  passTo(ctx, replica, { type: "leaderRead", id, operation: { kind: "confirm" } });
+  // Set a timeout, since a replica that restarts never answers. It allows for two round trips.
+  const electionMs = grid.agents.get(replica)?.attrs.viewChangeMs;
+  ctx.setTimer(
+    "confirm",
+    typeof electionMs === "number" ? scaledMs(retryMs, electionMs) : retryMs,
+    `${id}`,
+  );
+  return id;
 }
 
 /**
- * Confirms the term through the group's client, after the lease read `id` has failed or timed out.
+ * Handles the end of the request `id` to the local replica, unless it has confirmed a commit.
+ * `result` is undefined if the request has failed or timed out. The group's client then confirms the
+ * commit in flight.
  */
-export function confirmByClient(step: ExecutorStep, id: number): void {
-  if (id === step.state.committing?.request) submitToGroup(step, { kind: "confirm" }, id);
+export function onConfirmation(step: ExecutorStep, id: number, result?: Json): void {
+  if (id === step.state.committing?.request) return submitToGroup(step, { kind: "confirm" }, id);
+  const reads = readsOf(step.state);
+  if (reads?.asked !== id) return;
+  sendAnswers(step, takeConfirmation(step, reads, id, result));
+  commitHeld(step);
 }
 
 /**
@@ -440,9 +471,8 @@ export function onCommitResult(step: ExecutorStep, latest: number | undefined): 
   const { term, steps } = state.committing;
   state.committing = undefined;
   const isCommitted = rules.isLatest(term, latest);
-  if (isCommitted && state.phase.status === "acting" && state.phase.reads) {
-    recordCommit(step, state.phase.reads, steps);
-  }
+  const reads = readsOf(state);
+  if (isCommitted && reads !== undefined) recordCommit(step, reads, steps);
   if (isCommitted) releaseSteps(step, term, steps);
   else if (rules.mayReturn(latest !== undefined)) state.held.unshift(...steps);
   if (!hasOpenTerm(state)) returnUncommitted(step);

@@ -95,7 +95,7 @@ Deno.test("the answers of a commit share a message only to the proxy on the exec
     const executor = acting();
     const echoes = [..."abc"].map((key) => ({ ...fromProxy({ type: "echo", key }), door }));
     const [{ id }] = executor(...echoes);
-    return executor.fromReplica({ type: "leaseResult", id, result: { term: 1 } })
+    return executor.fromReplica({ type: "leaderResult", id, result: { term: 1 } })
       .map((hand) => [hand, ...hand.more ?? []].map(({ message }) => message.key).join(""));
   };
   assertEquals(handedThrough(proxy), ["abc"]);
@@ -106,8 +106,8 @@ Deno.test("a read goes through the client only if the replica has no lease, or i
   const sentAfter = (answer?: object) => {
     const executor = acting();
     const [{ id, type }] = executor(fromProxy({ type: "echo", key: "a" }));
-    assertEquals(type, "leaseRead");
-    const sent = answer ? executor.fromReplica({ type: "leaseResult", id, ...answer }) : [];
+    assertEquals(type, "leaderRead");
+    const sent = answer ? executor.fromReplica({ type: "leaderResult", id, ...answer }) : [];
     return [sent, executor.after(40)].map((messages) =>
       messages.map(({ type }) => type).filter((type) => type !== "follow").join()
     );

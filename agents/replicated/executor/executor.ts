@@ -15,10 +15,10 @@ import { announceClaim, completeClaim } from "./claim.ts";
 import { beginDrain, continueDrain, onDrain } from "./drain.ts";
 import {
   checkStore,
-  confirmByClient,
   holdUntilCommitted,
   onAttemptEvent,
   onCommitResult,
+  onConfirmation,
   onGatheringEnd,
   onUnsettled,
   resign,
@@ -82,7 +82,7 @@ export function executorOf(
     on: {
       leading: (state, message, ctx) => onLeading(stepOf(state, ctx), message),
       result: (state, message, ctx) => onResult(stepOf(state, ctx), message),
-      leaseResult: (state, message, ctx) => onLeaseResult(stepOf(state, ctx), message),
+      leaderResult: (state, message, ctx) => onLeaderResult(stepOf(state, ctx), message),
       looked: (state, message, ctx) => onRead(stepOf(state, ctx), message),
       "ovid.oldPart": (state, part, ctx) => onOldPart(stepOf(state, ctx), part),
       "ovid.oldRows": (state, _, ctx) => onOldRows(stepOf(state, ctx)),
@@ -122,7 +122,7 @@ export function executorOf(
         (state.phase.status === "arriving" ? commitPieces : resumeMail)(stepOf(state, ctx)),
       deferred: (state: Executor, ctx) => resumeDeferred(stepOf(state, ctx)),
       commit: (state: Executor, ctx) => onGatheringEnd(stepOf(state, ctx)),
-      confirm: (state: Executor, ctx, id) => confirmByClient(stepOf(state, ctx), Number(id)),
+      confirm: (state: Executor, ctx, id) => onConfirmation(stepOf(state, ctx), Number(id)),
       prepare: ({ phase }: Executor, ctx) => prepareMore("supply" in phase ? phase : {}, ctx),
       pull: (state: Executor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
     },
@@ -158,15 +158,15 @@ function onResult(step: ExecutorStep, { id, outcome }: GroupMessage<"result">): 
   // A closed journal has rejected the records, so treat the result as if a later term had begun.
   const isRefused = !rules.mayWrite(result?.closed ?? false);
   if (id === state.committing?.request) onCommitResult(step, isRefused ? Infinity : term);
-  else if (id === state.request) onTakeoverResult(step, term);
+  // After a timeout, both the replica and the group's client may answer the same request.
+  else if (id === state.request && state.phase.status !== "acting") onTakeoverResult(step, term);
 }
 
-function onLeaseResult(step: ExecutorStep, { id, result }: GroupMessage<"leaseResult">): void {
+function onLeaderResult(step: ExecutorStep, { id, result }: GroupMessage<"leaderResult">): void {
   step.ctx.clearTimer("confirm", `${id}`);
-  if (result === undefined) confirmByClient(step, id);
-  else if (id === step.state.committing?.request) {
+  if (result !== undefined && id === step.state.committing?.request) {
     onResult(step, { type: "result", id, outcome: { kind: "applied", result } });
-  }
+  } else onConfirmation(step, id, result);
 }
 
 /** Answers a proxy that has queued messages and asks which executor runs the agent. */

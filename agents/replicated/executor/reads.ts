@@ -1,4 +1,4 @@
-// Lease reads, which need not wait for the commit in flight. A read is a step that has only
+// Reads, which need not wait for the commit in flight. A read is a step that has only
 // answered a query, a list or a count. core/host/handlers/queries.ts says which writes the answer
 // depends on. The answer is sent on three conditions:
 //
@@ -6,14 +6,17 @@
 //    replicas' entities equal (core/host/store/group_version.ts).
 // 2. This box has fsynced its own vote for those writes. A leader counts its vote before the fsync,
 //    so until then only a minority may have the entry, and a crash of the leader can lose it.
-// 3. After the query has run, the local replica holds its lease (../../group/lease.ts), and its
-//    journal is open and has this executor's term. So no other executor has acknowledged a write,
+// 3. After the query has run, the local replica has confirmed that it leads, by a round of
+//    heartbeats (../../group/read_rounds.ts) or by its lease (../../group/lease.ts), and that its
+//    journal is open and has this executor's term.
+//    So no other executor has acknowledged a write,
 //    and neither has the target of a handover, which starts only once this journal is closed.
 //
-// Otherwise the read stays among the held steps. If the lease is lost, it is therefore confirmed
-// with the next commit, or returned to its proxy, like any other step.
+// Until then the read keeps its place among the other steps. So a commit may confirm it first, or it
+// returns to its proxy in order.
 
 import { internalsOf } from "../../../core/host/handlers/context.ts";
+import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { assert } from "../../../core/error.ts";
 import type { Batch, Outgoing } from "../../../core/messages/envelope.ts";
@@ -31,7 +34,16 @@ const commitsMax = 8;
  */
 export function beginReads({ ctx }: ExecutorStep): Reads {
   const commits = [{ writes: 0, boxWrites: internalsOf(ctx).instance.writes }];
-  return { commits, settlingWrites: 0, examined: 0 };
+  return {
+    commits,
+    settlingWrites: 0,
+    examined: 0,
+    unconfirmed: 0,
+    wantedAfter: -1,
+    asked: undefined,
+    ended: 0,
+    confirmed: 0,
+  };
 }
 
 /**
@@ -53,9 +65,11 @@ export function writesOfRead(
  */
 export function recordCommit(
   { ctx, rules }: ExecutorStep,
-  { commits }: Reads,
+  reads: Reads,
   steps: readonly Held[],
 ): void {
+  const { commits } = reads;
+  reexamine(reads);
   const writes = steps.findLast((held) => held.writes !== undefined)?.writes;
   const latest = commits.at(-1)?.writes;
   assert(latest !== undefined, "the latest commit is always kept");
@@ -65,38 +79,81 @@ export function recordCommit(
   if (commits.length > commitsMax) commits.shift();
 }
 
+/** Makes the next `takeReads` look at all held steps, since they or their conditions have changed. */
+export function reexamine(reads: Reads): void {
+  reads.examined = 0;
+  reads.unconfirmed = 0;
+}
+
+/** The answers of reads, keyed by how many writes this box must fsync first. */
+export type Answers = Map<number, Outgoing[]>;
+
+/** The commit that has the writes on which a step depends, if it is a read and there is one. */
+function commitOf({ commits }: Reads, { readWrites }: Held): Reads["commits"][number] | undefined {
+  return readWrites === undefined ? undefined : commits.find(({ writes }) => writes >= readWrites);
+}
+
 /**
- * Removes the reads that may be answered now from the held steps. Returns their answers, keyed by
- * how many writes this box must fsync first; undefined if no read is ready.
+ * Removes the reads that may be answered now from the held steps. Returns their answers; undefined
+ * if no read is ready.
  */
-export function takeReads(step: ExecutorStep, reads: Reads): Map<number, Outgoing[]> | undefined {
-  const { held, uncommitted, committing } = step.state;
-  let answers: Map<number, Outgoing[]> | undefined;
+export function takeReads(step: ExecutorStep, reads: Reads): Answers | undefined {
+  const { held, uncommitted } = step.state;
+  let answers: Answers | undefined;
   let isLeased: boolean | undefined;
-  for (const each of held.splice(committing === undefined ? 0 : reads.examined)) {
-    const { readWrites, load, sends } = each;
-    const commit = readWrites === undefined
-      ? undefined
-      : reads.commits.find(({ writes }) => writes >= readWrites);
-    if (commit !== undefined && (isLeased ??= step.rules.mayRead(holdsLease(step)))) {
+  for (const each of held.splice(reads.examined)) {
+    const { ranAfter = Infinity, load, sends } = each;
+    const commit = commitOf(reads, each);
+    if (commit === undefined) held.push(each);
+    else if (ranAfter < reads.confirmed || (isLeased ??= step.rules.mayRead(holdsLease(step)))) {
       (answers ??= new Map()).getOrInsert(commit.boxWrites, []).push(...sends);
       if (load) uncommitted[load.cause] -= load.length;
-    } else held.push(each);
+    } else {
+      held.push(each);
+      // A read whose confirmation has failed is left to the next commit.
+      if (ranAfter < reads.ended) continue;
+      reads.unconfirmed++;
+      reads.wantedAfter = Math.max(reads.wantedAfter, ranAfter);
+    }
   }
   assert(uncommitted.mail >= 0 && uncommitted.timers >= 0, "a read's load is subtracted once");
-  // Without a commit in flight, the next commit is about to remove steps from the front of `held`,
-  // which would invalidate the index.
-  reads.examined = committing === undefined ? 0 : held.length;
+  reads.examined = held.length;
   return answers;
 }
 
 /**
- * Whether the local replica holds its lease, and its journal is open and in this executor's term
- * (condition 3 at the top of this file).
+ * Takes the replica's answer to the request `id` for a confirmation. Removes the reads that it
+ * confirms from the commit in flight, and returns their answers.
  */
+export function takeConfirmation(
+  step: ExecutorStep,
+  reads: Reads,
+  id: number,
+  result: Json | undefined,
+): Answers {
+  const { committing } = step.state;
+  const answers: Answers = new Map();
+  reads.asked = undefined;
+  reads.ended = id;
+  reexamine(reads);
+  if (!isOwnTerm(step, result)) return answers;
+  reads.confirmed = id;
+  if (committing === undefined) return answers;
+  committing.steps = committing.steps.filter((each) => {
+    const commit = (each.ranAfter ?? Infinity) < id ? commitOf(reads, each) : undefined;
+    if (commit !== undefined) answers.getOrInsert(commit.boxWrites, []).push(...each.sends);
+    return commit === undefined;
+  });
+  return answers;
+}
+
+/** Whether the local replica confirms this executor's term at once, without a round of heartbeats. */
 function holdsLease(step: ExecutorStep): boolean {
-  const { state, ctx, rules } = step;
-  const result = internalsOf(ctx).readByLease(replicaOf(step), { kind: "confirm" });
+  return isOwnTerm(step, internalsOf(step.ctx).readAlone(replicaOf(step), { kind: "confirm" }));
+}
+
+/** Whether the result of `confirm` shows an open journal in this executor's term. */
+function isOwnTerm({ state, rules }: ExecutorStep, result: Json | undefined): boolean {
   const { term, closed } = fieldsOf(result);
   return term === state.term && rules.mayWrite(closed === true);
 }

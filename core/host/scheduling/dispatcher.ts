@@ -123,10 +123,10 @@ export class Dispatcher {
     this.#run(context, context.self, handler, context, predecessor);
   }
 
-  /** Calls a running replica's `~readByLease`. Its context is closed, so it can have no effects. */
-  readByLease(replica: AgentId, operation: Json): Json | undefined {
+  /** Calls a running replica's `~readAlone`. Its context is closed, so it can have no effects. */
+  readAlone(replica: AgentId, operation: Json): Json | undefined {
     const context = this.#running(replica);
-    const read = context?.instance.definition["~readByLease"];
+    const read = context?.instance.definition["~readAlone"];
     return context && read?.(context.instance.state, context, operation);
   }
 

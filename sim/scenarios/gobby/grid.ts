@@ -111,6 +111,8 @@ export interface GobbyParts {
   readonly client?: (client: AgentDefinition) => AgentDefinition;
   /** How many voters for the lease one change of the grid adds or removes; default 1. */
   readonly reseated?: number;
+  /** The `leaseMs` of the replicas; default: rounds of heartbeats confirm reads. */
+  readonly leaseMs?: number;
 }
 
 /** The definitions of the agents in a `gobbyGrid`. */

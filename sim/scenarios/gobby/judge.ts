@@ -86,7 +86,7 @@ export class GobbyJudge {
     }));
     // Half of the servers may suffice for a lease, since some may be configured with one server
     // fewer.
-    this.#leases = new LeaseWatch(options, {
+    this.#leases = new LeaseWatch({ ...options, violated: options.mistimed }, {
       nodes: servers,
       maxLeaseMs: options.maxLeaseMs,
       clockDriftPpm: options.driftPpm,
@@ -319,18 +319,18 @@ export class GobbyJudge {
    * lease.
    */
   #requireLease(server: string, note: string, atUs: number): void {
-    const { world, servers, violated } = this.#options;
+    const { world, servers, mistimed } = this.#options;
     if (!servers.includes(server)) return;
     const state = world.stateOf(server) as ServerState | undefined;
     if (state === undefined) return;
     const untilUs = this.#leases.endOf(server);
     const latestUs = Math.max(untilUs, this.#leasedUntil.get(server) ?? 0);
     this.#leasedUntil.set(server, latestUs);
-    if (state.phase !== "none" && untilUs < atUs) violated(`${server} is master without the lease`);
+    if (state.phase !== "none" && untilUs < atUs) mistimed(`${server} is master without the lease`);
     // Use the latest end ever seen: the server may have released the lease after the read, in the
     // same step.
     if (note === "gobby.lease_read" && latestUs < atUs) {
-      violated(`${server} answers a read alone, ${atUs - latestUs} us after the end of its lease`);
+      mistimed(`${server} answers a read alone, ${atUs - latestUs} us after the end of its lease`);
     }
   }
 
@@ -377,12 +377,12 @@ export class GobbyJudge {
     const before = watched.answers;
     watched.answers = state?.answers ?? 0;
     if (state === undefined || watched.answers <= before) return;
-    const { violated } = this.#options;
+    const { violated, mistimed } = this.#options;
     const { server } = watched;
     const { term } = state;
     const [latest = 0, master] = [...this.#masters].at(-1) ?? [];
     if (term < latest) {
-      violated(
+      mistimed(
         `${server} speaks as the master of term ${term} after ${master} did in term ${latest}`,
       );
     }

@@ -199,14 +199,14 @@ export class GobbyReads {
    * all that the master knew by then.
    */
   #judgeEvidence(server: string, { evidence }: ServerState): void {
-    const { world, violated } = this.#options;
+    const { world, mistimed } = this.#options;
     const latest = evidence.at(-1);
     if (latest === undefined || latest === this.#evidence.get(server)) return;
     this.#evidence.set(server, latest);
     const atUs = this.#momentOf(server, latest);
     const known = this.#places.findLast((each) => each.atUs < atUs)?.place ?? 0;
     if (known <= latest.place) return;
-    violated(
+    mistimed(
       `${server} believes that place ${latest.place} of the log was the latest, ${
         world.nowUs - atUs
       } us ago, when the master knew of place ${known}`,
@@ -218,7 +218,7 @@ export class GobbyReads {
    * allowed.
    */
   #judgeClock(server: string, ageMs: number, atUs: number): void {
-    const { world, driftPpm, violated } = this.#options;
+    const { world, driftPpm, mistimed } = this.#options;
     const state = world.stateOf(server) as ServerState | undefined;
     // The server answered by this evidence or by an earlier one, so this check is never too strict.
     const at = state?.evidence[0]?.at;
@@ -228,7 +228,7 @@ export class GobbyReads {
     const mostMs = 1e6 * passedMs / (1e6 - driftPpm);
     // Allow 0.01 ms for the rounding of a drifting clock.
     if (mostMs > ageMs + 0.01) {
-      violated(`${server} says ${ageMs} ms of what may be ${mostMs} ms old`);
+      mistimed(`${server} says ${ageMs} ms of what may be ${mostMs} ms old`);
     }
   }
 
@@ -243,7 +243,7 @@ export class GobbyReads {
   }
 
   #judgeAge(who: string, revision: number, ageMs: number): void {
-    const { world, log, count, violated } = this.#options;
+    const { world, log, count, mistimed } = this.#options;
     if (revision < log.revision) count("old read of the past");
     // The state has been old since a user was told of a later revision.
     const later = this.#told.find((told) => told.revision > revision);
@@ -251,7 +251,7 @@ export class GobbyReads {
     count("old read of what was told to be past");
     const trueMs = (world.nowUs - later.atUs) / 1000;
     if (trueMs <= ageMs) return;
-    violated(
+    mistimed(
       `${who} says that revision ${revision} is ${ageMs} ms old at most, and revision ` +
         `${later.revision} was told ${trueMs} ms ago`,
     );

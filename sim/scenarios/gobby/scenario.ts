@@ -128,7 +128,7 @@ function deadlineMsOf({ patience, deadline }: GobbySizes): number {
   return patience > 0 ? deadline : Math.ceil(deadline / 6);
 }
 
-function grid(sizes: GobbySizes, isFirst: boolean, reseated = 1) {
+function grid(sizes: GobbySizes, isFirst: boolean, { reseated = 1, leaseMs }: GobbyParts) {
   const clockDriftPpm = driftsPpm[sizes.drift] ?? 0;
   return gobbyGrid({
     servers: serversOf(sizes).length,
@@ -143,6 +143,7 @@ function grid(sizes: GobbySizes, isFirst: boolean, reseated = 1) {
       checkpointOperations: sizes.checkpoint,
       keepOperations: sizes.checkpoint,
       idleMs: Math.floor(sizes.lease / 4),
+      ...leaseMs !== undefined && { leaseMs },
       clockDriftPpm,
     },
     group: { retryMs: sizes.retry, deadlineMs: 300 },
@@ -361,8 +362,8 @@ export function gobbyScenarioOf(parts: GobbyParts): Scenario {
     name: "gobby",
     doc: "Gobby's locks, keys, sessions and watches: one master, fenced writes, nothing missed.",
     sizes,
-    grid: (sizes) => grid(sizes, true, parts.reseated),
-    laterGrid: (sizes) => grid(sizes, false, parts.reseated),
+    grid: (sizes) => grid(sizes, true, parts),
+    laterGrid: (sizes) => grid(sizes, false, parts),
     definitions: gobbyAgents(parts, limits),
     definitionsFor({ line, clients, remembered }) {
       const own = remembered === 0 ? limits : { ...limits, clients: clients + remembered };
@@ -389,6 +390,7 @@ export function gobbyScenarioOf(parts: GobbyParts): Scenario {
       "old read of what was told to be past",
       "user suspended",
       "fault.pause.suspended",
+      { mark: "fault.freeze", share: 1 / 16 },
       "note.gobby.lease_read",
       "note.gobby.replica_behind",
       { mark: "note.gobby.deposed", share: 1 / 150 },

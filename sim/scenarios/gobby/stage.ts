@@ -16,6 +16,11 @@ export interface GobbyStage extends Stage<never> {
   readonly clients: ReadonlyMap<string, string>;
   /** By how much any clock may be too fast or too slow, in millionths. */
   readonly driftPpm: number;
+  /**
+   * Fails the run for a promise that rests on the servers' clocks, such as a single master or the age
+   * of a stale read, unless the fault `freeze` has stopped them. All other promises must still hold.
+   */
+  readonly mistimed: (what: string) => void;
   /** The client on a box; undefined while it is down. */
   readonly clientOn: (box: string) => ClientState | undefined;
 }
@@ -26,8 +31,13 @@ export function gobbyStage(
 ): GobbyStage {
   const users = namesOf("c", clients);
   const probes = new Map(users.map((user) => [boxOf(user), stage.world.probe(`${user}_client`)]));
+  let hasFrozen = false;
+  stage.world.observe((event) => {
+    if (event.kind === "clock") hasFrozen ||= stage.world.clock(event.box).isWallSet;
+  });
   return {
     ...stage,
+    mistimed: (what) => hasFrozen ? undefined : stage.violated(what),
     servers: namesOf("s", servers),
     replicas: namesOf("r", servers),
     users,

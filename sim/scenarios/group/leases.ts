@@ -6,6 +6,7 @@
 import { promisedMs } from "../../../agents/group/lease.ts";
 import { groupRules } from "../../../agents/group/rules.ts";
 import type { Grant, GroupState } from "../../../agents/group/step.ts";
+import { agentId } from "../../../core/id.ts";
 import type { Configuration } from "../../workload/replicated.ts";
 import type { World } from "../../world/world.ts";
 
@@ -130,6 +131,10 @@ export class LeaseWatch<S extends GroupState> {
    */
   #judgePromise(agent: string, state: S, nowUs: number): void {
     const { follows, leads, hasLeft, epochOf } = this.#leadership;
+    // Without `leaseMs`, clocks may jump. A replica then only waits out, after its start, a promise
+    // that an earlier release may have made.
+    const entry = this.#world.grid.agents.get(agentId(agent));
+    if (entry !== undefined && entry.attrs.leaseMs === undefined) return;
     const to = follows(state);
     let promise = this.#promises.get(agent);
     // Ignore a promise from an earlier epoch: a leader relies only on those of the epoch that it

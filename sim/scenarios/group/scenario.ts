@@ -32,8 +32,8 @@ export const groupSizes = {
   /** 0 for the key-value machine, 1 for the counter. */
   machine: [0, 1],
   /**
-   * 0: reads go through the log. 1: they are answered under a short lease. 2: under a lease that
-   * outlasts the election timeout.
+   * 0: rounds of heartbeats confirm reads. 1: they are answered under a short lease. 2: under a lease
+   * that outlasts the election timeout.
    */
   lease: [0, 2],
   /** How often a random replica is told to take the lead, as Gobby's master tells its own. */
@@ -97,7 +97,7 @@ export function groupGrid(sizes: GroupSizes, isFirst: boolean, engine: Engine) {
       checkpointOperations: sizes.checkpoint,
       keepOperations: sizes.keep,
       partLength: sizes.part,
-      leaseMs: leasesMs[sizes.lease] ?? 0,
+      ...sizes.lease > 0 && { leaseMs: leasesMs[sizes.lease] ?? 0 },
       ...engine.attrs,
     };
     agents[id] = { type: engine.type, box: boxOf(id), attrs };
@@ -147,8 +147,8 @@ export function groupExposure(
     ],
     chase: { at: ledAt, from: boxes },
     groups: { replicas: [replicasOf(sizes).all], boxes, elected: [ledAt] },
-    // Leases assume that clocks do not jump. They do survive the suspension of a machine.
-    spares: sizes.lease > 0 ? ["jump"] : [],
+    // Leases assume that clocks do not jump. They survive a suspension if the wall clock goes on.
+    spares: sizes.lease > 0 ? ["jump", "freeze"] : [],
     suspends: sizes.aimed === 1,
   };
 }
@@ -436,5 +436,6 @@ export const groupMarks = [
     "jump",
   ),
   "fault.coldStart",
+  { mark: "fault.freeze", share: 1 / 50 },
   { mark: "fault.straggler", share: 1 / 16 },
 ] as const;

@@ -73,7 +73,7 @@ export class LeaseWatch {
   readonly #drift: number;
   readonly #world: World;
   readonly #count: Stage<never>["count"];
-  readonly #violated: Stage<never>["violated"];
+  readonly #violated: (what: string) => void;
   readonly #least: number;
   /** The nodes by their boxes. */
   readonly agents: ReadonlyMap<string, string>;
@@ -97,7 +97,9 @@ export class LeaseWatch {
   renewed = 0;
 
   constructor(
-    { world, count, violated }: Stage<never>,
+    { world, count, violated }: Pick<Stage<never>, "world" | "count"> & {
+      readonly violated: (what: string) => void;
+    },
     { nodes, maxLeaseMs, clockDriftPpm, least, bootstrap }: LeaseWatchOptions,
   ) {
     this.#maxLeaseMs = bootstrap ? 0 : maxLeaseMs;

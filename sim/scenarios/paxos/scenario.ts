@@ -122,6 +122,7 @@ export function paxosScenarioOf(
       "note.paxos.replaced",
       "note.paxos.window_full",
       "note.paxos.lease_read",
+      { mark: "note.paxos.confirmed_read", share: 1 / 16 },
       "caught up without a later decision",
       "crash.leader",
     ],

@@ -85,6 +85,7 @@ export function vrScenarioOf(
       "note.vr.reconfigured",
       "note.vr.replaced",
       "note.vr.lease_read",
+      { mark: "note.vr.confirmed_read", share: 1 / 16 },
       "crash.primary",
       { mark: "crash.elected primary in a view change", share: 1 / 16 },
       "executions judged",

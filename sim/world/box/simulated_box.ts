@@ -171,7 +171,10 @@ export class SimulatedBox {
   }
 
   /** The clock that the box's agents see. Checkers compare it with the true time. */
-  get clock(): Pick<Clock, "now" | "wallNow" | "reaches" | "wallReaches"> {
+  get clock(): Pick<
+    Clock,
+    "now" | "wallNow" | "reaches" | "wallReaches" | "setWall" | "isWallSet"
+  > {
     return this.#clock;
   }
 

@@ -158,6 +158,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       resend: afterTimer(roles.onTimer.resend),
       fetch: afterTimer(roles.onTimer.fetch),
       store: afterTimer(roles.onTimer.store),
+      round: afterTimer(roles.onTimer.round),
     },
     onDevice: {
       file(_state, { path, reason }, ctx) {
