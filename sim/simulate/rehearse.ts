@@ -105,7 +105,7 @@ export async function rehearseChange(
     ? { ...failed, ...trial, isShrunk: false }
     : await stretches.shrink(failed.named.scenario, trial, limits);
   signal?.throwIfAborted();
-  if (modules.needsNpx) notices.push("In your project, put npx --no -- before ovid.");
+  if (modules.commandNote !== undefined) notices.push(modules.commandNote);
   const story = formatFailure(failed.named, result, changes, { isShrunk });
   const first = options.isUnfiled && failed.named.from !== undefined
     ? `\nBefore that, write the running grid to a file: ovid grid ${shellWord(to)} > ${

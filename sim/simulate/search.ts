@@ -189,9 +189,7 @@ async function explain(
     result = isSame ? again : confirmFailure(failed, again);
   }
   let isShrunk = false;
-  const notes = modules.needsNpx && call === undefined
-    ? ["In your project, put npx --no -- before ovid."]
-    : [];
+  const notes = modules.commandNote && call === undefined ? [modules.commandNote] : [];
   if (settings.shrink && (result.verdict === "safety" || result.verdict === "liveness")) {
     const limits = { msMax: shrinkMsMax, signal };
     ({ result, changes, isShrunk } = await stretches.shrink(scenario, { seed, changes }, limits));

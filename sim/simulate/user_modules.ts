@@ -10,8 +10,8 @@ import type { ModuleCopies } from "./lines/module_copies.ts";
 export interface UserModules extends Disposable {
   /** Imports one of the modules. */
   readonly importModule: LoadOptions["importModule"];
-  /** Whether Ovid is a package of the user's project, whose command is not on the path. */
-  readonly needsNpx?: boolean;
+  /** What to add to a printed command, if `ovid` is not on the path. */
+  readonly commandNote?: string;
   /** Rewrites the code locations in `text` to point into the user's source files. */
   inOwnFiles(text: string): string;
 }

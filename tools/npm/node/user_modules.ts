@@ -27,7 +27,7 @@ export function openUserModules(_needsLines?: boolean): UserModules {
 }
 
 class CompiledModules implements UserModules {
-  readonly needsNpx = true;
+  readonly commandNote = "In your project, put npx --no -- before ovid.";
   readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), "ovid-modules-")));
   /** The user's files. The module of each is named after its index. */
   readonly #files: string[] = [];
