@@ -34,7 +34,8 @@ const canaries = [
 
 for (const [what, unchecked, failure, recorded, sizes] of canaries) {
   Deno.test(`canary: ${what} is noticed within 200 seeds`, () => {
-    const scenario = tillScenario(homes.vr, sizes);
+    // Few seeds show these harms, and the recorded ones were found with this lease.
+    const scenario = tillScenario({ ...homes.vr, leaseMs: 100 }, sizes);
     const isCompared = ({ how, table }: RowDamage) => !unchecked.test(`${how} ${table}`);
     const broken = { ...scenario, storeRules: { isCompared } };
     const caught = firstFailure(broken, canarySeeds(recorded, 200));
