@@ -1,4 +1,4 @@
-// Warns of the backups that would be in a project's image, since its .dockerignore lacks the rules
+// Finds the backups that would be in a project's image, since its .dockerignore lacks the rules
 // for them.
 
 import { join, relative, resolve } from "@std/path";
@@ -26,11 +26,9 @@ export function checkNewBackup(backup: string): string[] {
   );
 }
 
-/** The warnings about the backups that the project in `folder` already has. */
-export function checkBackupsIn(folder: string): string[] {
-  const byBackup = new Map(buildContext(folder).map((file) => [backupOf(file), file]));
-  byBackup.delete(undefined);
-  return warningsOf(folder, [...byBackup.values()]);
+/** The backups that the project in `folder` already has, and that its image would get. */
+export function backupsInImage(folder: string): string[] {
+  return [...new Set(buildContext(folder).flatMap((file) => backupOf(file) ?? []))];
 }
 
 /** A warning for each backup that has one of `files` in the image. */

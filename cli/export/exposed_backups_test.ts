@@ -3,7 +3,7 @@ import { Project } from "../../tests/e2e/packages_support.ts";
 import { backupRules } from "./backup_files.ts";
 import { buildContext } from "./build_context.ts";
 import { dockerFiles, textOf } from "./dockerfile.ts";
-import { checkBackupsIn, checkNewBackup } from "./exposed_backups.ts";
+import { backupsInImage, checkNewBackup } from "./exposed_backups.ts";
 import { taggedImage } from "./project_image.ts";
 
 const present = Object.fromEntries(dockerFiles("grid.json"));
@@ -41,16 +41,14 @@ Deno.test("dockerFiles(): no kind of backup gets into the image, or changes its 
   const before = image();
   assertEquals(checkNewBackup(project.file("monday")), []);
   project.write(backups);
-  assertEquals([checkBackupsIn(project.path), leaked(project), image()], [[], [], before]);
+  assertEquals([backupsInImage(project.path), leaked(project), image()], [[], [], before]);
 });
 
-Deno.test("checkBackupsIn() warns of each backup in the image, and changes no file", () => {
+Deno.test("backupsInImage() finds each backup in the image, and changes no file", () => {
   using project = new Project().write(withoutRules);
-  assertEquals(checkBackupsIn(project.path), []);
+  assertEquals(backupsInImage(project.path), []);
   assert(leaked(project.write(backups)).length > 0);
-  const named = checkBackupsIn(project.path).map((line) =>
-    /the backup "(.*)" would/.exec(line)?.[1]
-  );
+  const named = backupsInImage(project.path);
   assertEquals(named.sort(), ["a/.b/[old] one", "all", "half-3f2a", "monday"]);
   assertEquals(textOf(project.file(".dockerignore")), withoutRules[".dockerignore"]);
 });

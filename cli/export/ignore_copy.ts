@@ -8,7 +8,7 @@ import { natsServers } from "../../core/grid/nats_servers.ts";
 import { addIgnoreRules, isInRepository, ruleFor } from "../../admin/git/ignore_rules.ts";
 
 /** Whether a token, or the password of a NATS server, is written out in the grid file. */
-function hasSecret({ agents, links }: Grid): boolean {
+export function hasSecret({ agents, links }: Grid): boolean {
   return agents.values().some(({ attrs }) => typeof attrs.token === "string") ||
     natsServers(links?.nats ?? "").some((url) => url.includes("@"));
 }

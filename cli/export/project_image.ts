@@ -2,14 +2,22 @@
 // export of new code restarts the containers, and never finds an old image under the same name.
 
 import { createHash } from "node:crypto";
-import { join, relative } from "@std/path";
+import { join, relative, SEPARATOR } from "@std/path";
 import { exists, foldersAbove } from "../../box/if_there.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { BadGridError } from "../shell/command.ts";
 import { isBackupMarker } from "./backup_files.ts";
-import { buildContext } from "./build_context.ts";
+import { buildContext, isInContext } from "./build_context.ts";
 import type { ImageProject } from "./deployment.ts";
 import { projectLabel, textOf } from "./dockerfile.ts";
+import { backupsInImage } from "./exposed_backups.ts";
+import { hasSecret } from "./ignore_copy.ts";
+
+const inImageAdvice = "would be in the image; add it to .dockerignore";
+
+function refusal(folder: string, path: string, why: string): BadGridError {
+  return new BadGridError(`Cannot use the Dockerfile in ${folder}: ${JSON.stringify(path)} ${why}`);
+}
 
 /** The project around a grid whose Dockerfile has Ovid's label, if any. */
 export function findImageProject(gridFile: string): ImageProject | undefined {
@@ -37,19 +45,18 @@ export function taggedImage(
   },
 ): string {
   const files = new Set(buildContext(folder));
-  const refuse = (path: string, why: string) =>
-    new BadGridError(`Cannot use the Dockerfile in ${folder}: ${JSON.stringify(path)} ${why}`);
   const inImage = (path: string) =>
     files.has(relative(Deno.realPathSync(folder), Deno.realPathSync(path)));
   const missing = modules.find((module) => !inImage(module));
   if (missing !== undefined) {
-    throw refuse(
+    throw refusal(
+      folder,
       missing,
       "would not be in the image; move it there, or take it out of .dockerignore",
     );
   }
   const secret = secrets.filter(exists).find(inImage);
-  if (secret !== undefined) throw refuse(secret, "would be in the image; add it to .dockerignore");
+  if (secret !== undefined) throw refusal(folder, secret, inImageAdvice);
   if (/[:@][^/]*$/.test(name)) return name;
   const hash = createHash("sha256").update(textOf(join(folder, "Dockerfile")));
   for (const file of files) {
@@ -73,16 +80,22 @@ function mayBeExport(bytes: Uint8Array): boolean {
 }
 
 /**
- * A warning if the grid has a token written out, and the image would have the grid or its `copies`.
+ * Refuses a project whose image would have a backup, or a token or password that is written out in
+ * the grid file.
+ *
+ * @param copies The files that will get the text of the grid file.
+ * @throws {BadGridError}
  */
-export function tokenWarning(
-  { file, agents }: Grid,
+export function requireNoLeak(
+  grid: Grid,
   { folder }: ImageProject,
   copies: readonly string[],
-): string | undefined {
-  if (!agents.values().some(({ attrs }) => typeof attrs.token === "string")) return undefined;
-  const files = buildContext(folder);
-  const exposed = [file, ...copies].find((path) => files.includes(relative(folder, path)));
-  return exposed &&
-    `${exposed} has a token, and would be in the image; add it to .dockerignore, and export again`;
+): void {
+  const [backup] = backupsInImage(folder);
+  if (backup !== undefined) throw refusal(folder, backup, `is a backup, and ${inImageAdvice}`);
+  if (!hasSecret(grid)) return;
+  const exposed = [grid.file, ...copies].map((path) => relative(folder, path))
+    .find((path) => !path.startsWith(`..${SEPARATOR}`) && isInContext(folder, path));
+  if (exposed === undefined) return;
+  throw refusal(folder, exposed, `has the grid's token or password, and ${inImageAdvice}`);
 }

@@ -3,7 +3,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { Project } from "../../tests/e2e/packages_support.ts";
 import { buildContext } from "./build_context.ts";
 import { dockerFiles, lockWarning, writeDockerFiles } from "./dockerfile.ts";
-import { findImageProject, taggedImage, tokenWarning } from "./project_image.ts";
+import { findImageProject, requireNoLeak, taggedImage } from "./project_image.ts";
 
 const lock = (resolved: string) => ({
   "package-lock.json": { packages: { "node_modules/ovid": { version: "0.1.0", resolved } } },
@@ -84,17 +84,19 @@ Deno.test("writeDockerFiles() moves a new service to the package manager of its 
   }
 });
 
-Deno.test("tokenWarning() names a grid or a manifest that takes a token into the image", () => {
+Deno.test("requireNoLeak() refuses an image with a token or a backup", () => {
   using project = new Project().write(Object.fromEntries(dockerFiles("grid.json")));
-  const warning = (name: string, manifest: string, token: unknown = "0123456789abcdef") => {
+  const check = (name: string, manifest: string, token: unknown = "0123456789abcdef") => {
     const text = JSON.stringify({ web: { type: "gateway", box: "127.0.0.1:1", attrs: { token } } });
-    project.write({ [name]: text, [manifest]: text });
     const { grid } = parseGrid(text, project.file(name));
     assert(grid !== undefined);
-    return tokenWarning(grid, { folder: project.path, place: "/app" }, [project.file(manifest)]);
+    requireNoLeak(grid, { folder: project.path, place: "/app" }, [project.file(manifest)]);
   };
-  assertEquals(warning("grid.json", "shop.yaml"), undefined);
-  assertEquals(warning("prod.json", "deploy/shop.yaml", { env: "TOKEN" }), undefined);
-  assertMatch(`${warning("prod.json", "shop.yaml")}`, /prod.json has a token/);
-  assertMatch(`${warning("grid.json", "deploy/shop.yaml")}`, /shop.yaml has a token/);
+  check("grid.json", "shop.yaml");
+  check("grid.json", "../shop.yaml");
+  check("prod.json", "deploy/shop.yaml", { env: "TOKEN" });
+  assertThrows(() => check("prod.json", "shop.yaml"), Error, `"prod.json" has the grid's token`);
+  assertThrows(() => check("grid.json", "a/shop.yaml"), Error, `"a/shop.yaml" has the grid's`);
+  project.write({ ".dockerignore": "grid.json", "monday/127.0.0.1_1/journal/journal-1": "data" });
+  assertThrows(() => check("grid.json", "../shop.yaml"), Error, '"monday" is a backup');
 });
