@@ -11,7 +11,7 @@ import type { HttpRequest } from "../../core/contract/devices.ts";
 import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
-import { exposedBy, findExposed } from "../../core/grid/gateway.ts";
+import { exposedBy, findExposed, isUnnamedCancel } from "../../core/grid/gateway.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateWrittenKey } from "../../core/json_input.ts";
@@ -86,7 +86,11 @@ export function questionOf(request: HttpRequest, target: Target): Question | Gat
   const { agent, definition, name: type } = target;
   const exposed = findExposed(definition, type);
   if (exposed === undefined) {
-    return notFound(request.path, pathsOf(agent, definition));
+    if (!isUnnamedCancel(definition, type)) {
+      return notFound(request.path, pathsOf(agent, definition));
+    }
+    const error = `Cannot cancel a run of ${agent}: name "cancel" in the workflow's fromClients`;
+    return errorAnswer(403, error, true, { code: "forbidden" });
   }
   if (request.method !== "POST") return wrongMethod(request.method, "POST");
   const body = request.body === "" ? { fields: {} } : readBody(request, { code: "invalid" });

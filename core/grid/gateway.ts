@@ -36,7 +36,10 @@ export function isAnyGatewayEntry({ type, attrs }: AgentEntry): boolean {
 }
 
 /** The parts of a definition that say what a gateway serves of it. */
-type Exposable = Pick<AgentDefinition, "requests" | "queries" | "fromClients">;
+type Exposable = Pick<
+  AgentDefinition,
+  "requests" | "queries" | "fromClients" | "~hasDefaultClients"
+>;
 
 /** A request or a query that a gateway serves. */
 export interface Exposed {
@@ -54,11 +57,20 @@ export function exposedBy(definition: Exposable): Exposed[] {
 
 /** One of those; undefined if a gateway does not serve this type of message. */
 export function findExposed(
-  { requests = {}, queries = {}, fromClients }: Exposable,
+  definition: Exposable,
   type: string,
 ): Exposed | undefined {
+  const { requests = {}, queries = {}, fromClients } = definition;
   const kind = Object.hasOwn(requests, type) ? "request" : "query";
   const answer = ownValue(kind === "request" ? requests : queries, type);
   if (answer === undefined || fromClients?.includes(type) === false) return undefined;
-  return { type, kind, answer };
+  return isUnnamedCancel(definition, type) ? undefined : { type, kind, answer };
+}
+
+/**
+ * Whether this is the `cancel` of a workflow without `fromClients`. Its author has not written that request, so a
+ * gateway keeps it from HTTP callers, who could end the runs of others.
+ */
+export function isUnnamedCancel(definition: Exposable, type: string): boolean {
+  return definition["~hasDefaultClients"] === true && type === "cancel";
 }

@@ -31,6 +31,7 @@ const trip = `import { defineWorkflow } from "ovid";
 import { z } from "zod";
 export default defineWorkflow({
   type: "trip", unknownFields: "drop", input: z.object({ json: z.string() }), output: z.int(),
+  fromClients: ["start", "cancel"],
   *run(flow, { json }) {
     yield* flow.sleep(1);
     return JSON.parse(json).length;
