@@ -6,6 +6,7 @@ import { decodeSavedText } from "../../core/config/saved_text.ts";
 import { printable } from "../../core/text/escape.ts";
 import { decodeUtf8 } from "../../core/contract/text.ts";
 import { describeFileError } from "../../admin/files.ts";
+import { BadGridError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { type ParsedEnv, parseEnv } from "./env_syntax.ts";
 import { listAsSecrets } from "../../transport/redaction.ts";
@@ -30,17 +31,21 @@ export function envFileOf(gridFile: string): string {
 }
 
 /**
- * Sets the variables of that file which are not set yet. Its problems are only warnings: a
+ * Sets the variables of that file which are not set yet. Its other problems are only warnings: a
  * supervisor may have read it.
+ *
+ * @throws {BadGridError} if a variable would get a damaged value, such as half a password.
  */
 export function loadEnvFile(gridFile: string): void {
   const { file, assignments = [], problems = [] } = readEnvFile(gridFile) ?? {};
+  // The last assignment to a name wins.
+  const latest = new Map(assignments.map((each) => [each.name, each]));
+  const unset = [...latest.values()].filter(({ name }) => !Deno.env.has(name));
+  const [flaw] = unset.flatMap(({ flaw }) => flaw ?? []);
+  if (flaw !== undefined) throw new BadGridError(`Cannot use ${JSON.stringify(file)}: ${flaw}`);
   for (const problem of problems) printError(printable(`ovid: warning: ${file}: ${problem}`));
   listAsSecrets(assignments.map(({ name }) => name));
-  // The last assignment to a name wins.
-  for (const { name, value } of assignments.toReversed()) {
-    if (!Deno.env.has(name)) Deno.env.set(name, value);
-  }
+  for (const { name, value } of unset) Deno.env.set(name, value);
 }
 
 /** Reads and parses a grid's `.env`; undefined if there is no such file. */

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import { Project } from "../../tests/e2e/packages_support.ts";
-import { envFileOf, readEnvFile } from "./env_file.ts";
+import { envFileOf, loadEnvFile, readEnvFile } from "./env_file.ts";
 
 function read(saved: string, encoding: "utf8" | "utf16le" | "latin1" = "utf8") {
   using project = new Project();
@@ -49,4 +49,22 @@ Deno.test("readEnvFile() names the lines with mistakes, and quotes none", () => 
 Deno.test("envFileOf() passes over a folder named .env", () => {
   using project = new Project().write({ "package.json": {}, ".env": "", "a/.env/python": "" });
   assertEquals(envFileOf(project.file("a/grid.json")), project.file(".env"));
+});
+
+Deno.test("loadEnvFile() refuses a damaged value that a variable would get", () => {
+  const name = "ENV_FILE_TEST";
+  const load = (...values: string[]) => {
+    const text = values.map((value) => `${name}=${value}\n`).join("");
+    using project = new Project().write({ ".env": text });
+    loadEnvFile(project.file("grid.json"));
+    return Deno.env.get(name);
+  };
+  try {
+    assertThrows(() => load("a", "se#cret"), Error, "line 2 is cut off at #");
+    assertThrows(() => load('"secret'), Error, "line 1 has no closing quote");
+    assertEquals(load("se#cret", '"se#cret"'), "se#cret");
+    assertEquals(load("ot#her"), "se#cret");
+  } finally {
+    Deno.env.delete(name);
+  }
 });

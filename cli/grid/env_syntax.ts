@@ -10,6 +10,8 @@ export interface Assignment {
   readonly line: number;
   /** The text as it was written, without indentation. */
   readonly text: string;
+  /** Set if the value is hardly the one that was meant. It says why, and names the line. */
+  readonly flaw?: string;
 }
 
 export interface ParsedEnv {
@@ -43,13 +45,17 @@ export function parseEnv(source: string): ParsedEnv {
       continue;
     }
     const [, quote, inner = written.trim()] = /^(["'`])(.*)\1$/s.exec(written.trim()) ?? [];
-    if (quote === undefined && /^["'`]/.test(inner)) {
-      problems.push(`line ${line} has no closing quote at the end of its value`);
-    } else if (quote === undefined && comment !== undefined && /^[^#]*[^\s#]#/.test(text)) {
-      problems.push(`line ${line} is cut off at #; put quotes around a value with #`);
-    }
+    const why = quote === undefined ? flawOfUnquoted(inner, text, comment) : undefined;
+    const flaw = why && `line ${line} ${why}`;
+    if (flaw) problems.push(flaw);
     const value = quote === '"' ? inner.replaceAll("\\n", "\n").replaceAll("\\r", "\r") : inner;
-    assignments.push({ name, value, line, text });
+    assignments.push({ name, value, line, text, ...flaw && { flaw } });
   }
   return { assignments, ignored, problems };
+}
+
+function flawOfUnquoted(value: string, text: string, comment?: string): string | undefined {
+  if (/^["'`]/.test(value)) return "has no closing quote at the end of its value";
+  const isCut = comment !== undefined && /^[^#]*[^\s#]#/.test(text);
+  return isCut ? "is cut off at #; put quotes around a value with #" : undefined;
 }
