@@ -9,7 +9,6 @@ import { exists } from "../../box/if_there.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
 import { parseSeed } from "../../core/random.ts";
 import { printable } from "../../core/text/escape.ts";
-import { printError } from "./output.ts";
 
 export { drawSeed } from "../../admin/seed.ts";
 
@@ -191,9 +190,14 @@ export function parseCall(command: Usage, args: readonly string[]): Call | undef
   const aliases: Readonly<Record<string, string>> = { h: "help", ...command.aliases };
   const unknown: string[] = [];
   const spelled = goStyle(args, flags);
-  // Web pages and word processors turn -- into a typographic dash.
-  for (const arg of flagsOf(args).filter((arg) => /^-?[\u2010-\u2015\u2212\uff0d]/.test(arg))) {
-    printError(`ovid: warning: ${quote(arg)} begins with a typographic dash: a flag needs --`);
+  // Web pages and word processors turn -- into a typographic dash. Such a flag would pass for an operand.
+  const pasted = flagsOf(args).find((arg) => /^-?[\u2010-\u2015\u2212\uff0d]+-?[a-z]/.test(arg));
+  if (pasted !== undefined) {
+    throw new UsageError(
+      `Cannot use ${
+        quote(pasted)
+      }, which begins with a typographic dash. Write a flag with --, or put -- before an operand`,
+    );
   }
   // Refuse two forms before parsing: --_, since the parser stores operands under "_", and clusters
   // of one-letter flags, which Ovid lacks and which can take the parser seconds.

@@ -39,18 +39,6 @@ Deno.test("parseCall: refuses to write an SVG under the name of a PNG, or to the
   assertThrows(() => parseCall(draws, ["b.json", "--out=a.png"]), UsageError, "Pictures are SVG");
 });
 
-function warningsOf(act: () => void): string[] {
-  const { error } = console;
-  const lines: string[] = [];
-  console.error = (line: string) => lines.push(line);
-  try {
-    act();
-  } finally {
-    console.error = error;
-  }
-  return lines;
-}
-
 Deno.test("parseCall: refuses what would break its parser, or take it very long", () => {
   for (const arg of ["-_", "-h_", "--_", "--_=1", "-hx", "-5", `-${"1e9".repeat(7000)}x`]) {
     assertThrows(() => parseCall(command, [arg]), UsageError, "Unknown flag -");
@@ -60,19 +48,18 @@ Deno.test("parseCall: refuses what would break its parser, or take it very long"
   assertEquals(parseCall(command, ["--", "-5"])?.operands, ["-5"]);
 });
 
-Deno.test("parseCall: warns of a typographic dash, unless it comes after --", () => {
-  for (const word of ["\u2013runs", "\u2014debug", "\u2212runs"]) {
-    assertEquals(warningsOf(() => parseCall(command, [word])), [
-      `ovid: warning: "${word}" begins with a typographic dash: a flag needs --`,
-    ]);
-    assertEquals(warningsOf(() => parseCall(command, ["--", word])), []);
+Deno.test("parseCall: refuses a flag with a typographic dash, unless it comes after --", () => {
+  for (const word of ["\u2013runs", "\u2014debug", "\u2212\u2212runs=5", "-\u2013debug"]) {
+    assertThrows(() => parseCall(command, [word]), UsageError, "begins with a typographic dash");
+    assertEquals(parseCall(command, ["--", word])?.operands, [word]);
   }
+  assertEquals(parseCall(command, ["\u2014 a quote"])?.operands, ["\u2014 a quote"]);
 });
 
 Deno.test("parseCall: joins the values of a repeatable flag", () => {
   const repeating = { ...command, repeatable: ["runs"], aliases: { r: "runs" } };
   const runs = (...args: string[]) => parseCall(repeating, args)?.value("runs");
-  assertEquals(warningsOf(() => assertEquals(runs("-r", "1", "--runs=2"), "1,2")), []);
+  assertEquals(runs("-r", "1", "--runs=2"), "1,2");
   assertEquals([runs("--runs", "1"), runs()], ["1", undefined]);
 });
 
