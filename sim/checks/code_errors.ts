@@ -23,3 +23,16 @@ export function isCodeError(error: unknown): boolean {
   if (name === "ReferenceError" || name === "DataCloneError") return true;
   return /^(Type|Range|Syntax)Error$/.test(String(name)) && engineMessages.test(String(message));
 }
+
+/**
+ * Says why a function of an invariant must not return `answer`; undefined if it may. An `always` or
+ * `atEnd` that returns its failure, and does not throw it, would let every run pass.
+ */
+export function validateAnswer(answer: unknown, part?: string): string | undefined {
+  if (answer instanceof Promise) return "it returned a promise; it must finish at once";
+  if (part !== "always" && part !== "atEnd") return undefined;
+  const isText = typeof answer === "string" && answer !== "";
+  if (answer !== false && !isText && !(answer instanceof Error)) return undefined;
+  const found = isText ? JSON.stringify(answer) : String(answer);
+  return `${part}() returned ${found}; throw an Error to fail the run, and otherwise return nothing`;
+}

@@ -9,8 +9,7 @@ import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
 import { groupOf, roleOf } from "../../core/grid/parts.ts";
-import { isCodeError, ViewError } from "./code_errors.ts";
-import { ignoredMark, looksLikeFailure } from "./ignored_results.ts";
+import { isCodeError, validateAnswer, ViewError } from "./code_errors.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { ReadOnly } from "./read_only.ts";
 import { statesToShow } from "./shown_states.ts";
@@ -83,8 +82,8 @@ export interface Invariant<M = unknown> {
   memory?(): M;
   /**
    * Checks the grid after every handler, and after every event that may have changed what the last
-   * check read. Throws an error if it finds something that must never happen. Its return value
-   * never fails a run.
+   * check read. Throws an error if it finds something that must never happen. To return
+   * false, a text or an error is a mistake, which fails the run.
    */
   always?(view: View, memory: M): Done;
   /**
@@ -211,12 +210,6 @@ export class InvariantWatch {
    * @internal
    */
   sinceOf: (entry: AgentEntry) => number = () => 0;
-  /**
-   * Counts the marks of ignored_results.ts.
-   *
-   * @internal
-   */
-  count: (mark: string) => void = () => {};
   /** The invariant that was broken, or not true yet, at the last check. */
   broken: Finding | undefined;
   readonly #world: Watched;
@@ -373,12 +366,7 @@ export class InvariantWatch {
     let scene: Scene | undefined;
     for (const tracked of this.#tracked) {
       if (tracked.invariant[when] === undefined || this.#knownAnswer(tracked, when)) continue;
-      const result = this.#check(
-        tracked,
-        when,
-        scene ??= this.#capture(when, stepping, actingAgent),
-      );
-      if (looksLikeFailure(result)) this.count(ignoredMark(tracked.name, when));
+      this.#check(tracked, when, scene ??= this.#capture(when, stepping, actingAgent));
       // The check may have changed the memory, which outdates the cached `eventually`. A result
       // from the middle of a step saw nothing as synced, so it is not cached if it depends on
       // syncs.
@@ -405,6 +393,7 @@ export class InvariantWatch {
         when === "eventually"
           ? this.#callEventually(tracked, scene)
           : this.#call(tracked, when, this.#view(scene)),
+      when,
     );
     const read = this.#read;
     const changes = this.#changes;
@@ -476,15 +465,16 @@ export class InvariantWatch {
     return true;
   }
 
-  #run({ name, invariant }: NamedInvariant, look: () => unknown): unknown {
+  #run({ name, invariant }: NamedInvariant, look: () => unknown, when?: When): unknown {
     let broken: string;
     let place: string | undefined;
     let isBug = true;
     try {
       const answer = this.#readOnly.withCloning(look);
-      if (!(answer instanceof Promise)) return answer;
-      answer.catch(() => {});
-      broken = "it returned a promise; it must finish at once";
+      const misuse = validateAnswer(answer, when);
+      if (misuse === undefined) return answer;
+      if (answer instanceof Promise) answer.catch(() => {});
+      broken = misuse;
     } catch (error) {
       isBug = isCodeError(error);
       // `isCodeError` does not know every message of the runtime.

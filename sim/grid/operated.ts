@@ -179,11 +179,11 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
 }
 
 function watchInvariants(stage: Stage<string>, options: OperatedOptions, runners: () => Runner[]) {
-  const { world, count } = stage;
+  const { world } = stage;
   const { invariants, grid, shown, sinceOf } = options;
   const patient = world.staging ? invariants : beforeOverdue(invariants, world, runners);
   const watch = new InvariantWatch(world, withReads(patient, stage), failRun, grid);
-  return Object.assign(watch, { count, ...shown && { shown }, ...sinceOf && { sinceOf } });
+  return Object.assign(watch, { ...shown && { shown }, ...sinceOf && { sinceOf } });
 }
 
 /**

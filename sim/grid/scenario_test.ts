@@ -379,17 +379,16 @@ for (const [name, replica] of [["vr", makeVrReplica()], ["paxos", makePaxosMembe
   });
 }
 
-Deno.test("gridScenario: a check that returns its failure passes with a warning", () => {
+Deno.test("gridScenario: a check that returns its failure fails the run", () => {
   const workload = { type: "terminal", agents: ["p1"], lines: ["x"] };
   const failures: unknown[] = ["too many", false, new Error("too many")];
   for (const part of ["always", "atEnd"]) {
     for (const result of [...failures, undefined, true, 0, ""]) {
       const invariants = [{ name: "./it.ts", invariant: { doc: "Holds.", [part]: () => result } }];
       const scenario = scenarioOf(parrots, parrot, { workload }, { invariants });
-      const { verdict, counters } = runScenario(scenario, 1n);
-      const advice = scenario.advice?.((mark) => mark in counters).join("\n");
-      assertEquals(verdict, "fine");
-      assertEquals(advice?.includes(`./it.ts may be broken: ${part}()`), failures.includes(result));
+      const { verdict, failure = "" } = runScenario(scenario, 1n);
+      assertEquals(verdict !== "fine", failures.includes(result));
+      assertEquals(failure.includes(`own code: ${part}() returned`), failures.includes(result));
     }
   }
 });

@@ -21,7 +21,6 @@ import { type GridObject, type GridSource, sourceOfObject } from "./grid_object.
 import { LineCoverage } from "./lines/line_coverage.ts";
 import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
 import { Stretches } from "./stretches.ts";
-import { ignoredResults } from "../checks/ignored_results.ts";
 import { Untested } from "./untested.ts";
 import { openUserModules, type UserModules } from "./user_modules.ts";
 import { loadSimulation, readSimulatedFile } from "./load.ts";
@@ -93,9 +92,6 @@ export async function search(
   const { events, virtualMs, hash, tallies } = summary;
   const unsent = scenario.unsent?.(summary.isReached) ?? [];
   const advice = [...wrappedList("Requests that were never sent:", unsent), ...summary.advice];
-  // Print these warnings here, since few tests print the advice.
-  const warnings = ignoredResults(parts.invariants, summary.isReached);
-  if (warnings.length > 0) console.warn(warnings.join("\n"));
   const objection = untested.objection(demand, summary.isReached, '"acceptUntested"');
   if (objection !== undefined) {
     throw new OvidError("sim.untested", `${plural(runs, "seed")} of ${source.path} ${objection}`);

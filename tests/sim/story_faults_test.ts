@@ -22,7 +22,7 @@ Deno.test("a story with all faults has cuts, pauses, slow boxes and the shard th
   const scenario = scenarioOf({
     agents: [plain],
     place: { boxes, shard: { by: "key", into: 2 } },
-    invariant: { name: "never", atEnd: () => false },
+    invariant: { doc: "Nothing.", atEnd() {} },
   });
   const script = [
     ...parseScript(`cut@50+5=${a}~${b},pause@60+5=${c},cut@70+5=${a}~${b},stop@100+500=${a}`),
