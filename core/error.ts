@@ -1,11 +1,16 @@
 // Errors that callers act on, and assertions that are always on.
 
+const brandOf = (name: string): symbol => Symbol.for(`ovid.${name}`);
+
+/** The brand of `NonRetryableError`, by which code fails on purpose. */
+export const nonRetryableBrand = "nonRetryable";
+
 /**
  * Makes `instanceof` accept the instances of every copy of an error class. A bundler may put several
  * copies of Ovid into one process, as Next.js does. `name` is given since minifiers rename classes.
  */
 export function brandError(errorClass: { readonly prototype: Error }, name: string): void {
-  const brand = Symbol.for(`ovid.${name}`);
+  const brand = brandOf(name);
   Object.defineProperty(errorClass.prototype, brand, { value: true });
   Object.defineProperty(errorClass, Symbol.hasInstance, {
     value(this: unknown, value: unknown): boolean {
@@ -68,7 +73,13 @@ export type Cause = {
   readonly name?: string;
   readonly code?: string | number;
   readonly field?: string;
+  /** Set for a `NonRetryableError` with another name, which would look like the error of a library. */
+  readonly isNonRetryable?: true;
 };
+
+/** Whether a stored error was a `NonRetryableError`. */
+export const wasNonRetryable = ({ name, isNonRetryable }: Cause): boolean =>
+  name === "NonRetryableError" || isNonRetryable === true;
 
 /** How many characters of a name or a code are stored, and how many nested errors are searched for a code. */
 const causeLimits = { length: 100, depth: 8 };
@@ -90,7 +101,11 @@ export function causeOf(
     return (isKept ? text : redacted).slice(0, causeLimits.length);
   };
   const name = readField(thrown, "name");
-  const named = typeof name === "string" ? { name: stored(name) } : undefined;
+  let named: Cause | undefined = typeof name === "string" ? { name: stored(name) } : undefined;
+  // The `cause` of a failed step is no instance, and has the fields of the stored error.
+  const isNonRetryable = readField(thrown, brandOf(nonRetryableBrand)) === true ||
+    readField(thrown, "isNonRetryable") === true;
+  if (isNonRetryable && !wasNonRetryable(named ?? {})) named = { ...named, isNonRetryable };
   let error = thrown;
   for (let depth = 0; depth < causeLimits.depth; depth++) {
     const code = readField(error, "code");

@@ -1,16 +1,25 @@
 import { assertEquals } from "@std/assert";
 import { z } from "zod";
+import { outcomeOfThrow } from "../../core/activities/attempt_outcome.ts";
 import { NonRetryableError } from "../../core/contract/activity.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { StepFailedError } from "../../core/workflow/flow.ts";
+import { rig } from "../../sim/rig/rig.ts";
 import { SimulatedHttp } from "../../sim/world/devices/http.ts";
 import { World } from "../../sim/world/world.ts";
 import { gateway } from "./gateway.ts";
 
-/** The status of a run that throws this, and whether `status` and a list show the error's text. */
-function seenOf(error: Error, recover: boolean) {
-  const flow = defineWorkflow({
+class PostgresError extends Error {
+  override name = "PostgresError";
+}
+
+class Declined extends NonRetryableError {
+  override name = "Declined";
+}
+
+const throwing = (error: Error, recover: boolean) =>
+  defineWorkflow({
     type: "flow",
     input: z.null(),
     output: z.null(),
@@ -20,6 +29,12 @@ function seenOf(error: Error, recover: boolean) {
       throw error;
     },
   });
+
+const shipping = throwing(new PostgresError("1 Elm St"), false);
+
+/** The status of a run that throws this, and whether `status` and a list show the error's text. */
+function seenOf(error: Error, recover: boolean) {
+  const flow = throwing(error, recover);
   const box = "127.0.0.1:1";
   const web = { type: "gateway", box, attrs: { port: 80, expose: ["it"], list: ["it"] } };
   const { grid } = parseGrid(JSON.stringify({ it: { type: "flow", box }, web }), "grid.json");
@@ -50,4 +65,25 @@ Deno.test("a gateway shows the error of a run only if the code has failed on pur
   assertEquals(seenOf(ofActivity("NonRetryableError"), true), ["failed", true]);
   assertEquals(seenOf(new NonRetryableError("1 Elm St"), true), ["failed", true]);
   assertEquals(seenOf(new Error("1 Elm St"), false), ["failed", true]);
+  assertEquals(seenOf(new PostgresError("1 Elm St"), false), ["failed", false]);
+  assertEquals(seenOf(new Declined("1 Elm St"), true), ["failed", true]);
+});
+
+Deno.test("a gateway shows the error of an activity only if that is a NonRetryableError", () => {
+  const isShown = (thrown: unknown) => {
+    const { error, cause } = outcomeOfThrow(thrown, shipping);
+    return seenOf(new StepFailedError("ship", error, cause), true)[1];
+  };
+  const forbidden = Object.assign(new Error("1 Elm St"), { code: "forbidden" });
+  const accidents = [new PostgresError("1 Elm St"), forbidden, "1 Elm St", { row: "1 Elm St" }];
+  assertEquals(accidents.map(isShown), [false, false, false, false]);
+  assertEquals(isShown(new Declined("1 Elm St")), true);
+});
+
+Deno.test("a program's list has a failed run's answer without the tag for gateways", () => {
+  const it = rig(shipping);
+  it.request("client", { type: "start", key: "a", input: null });
+  assertEquals(it.list({ ask: { type: "status" } }).entities.map(({ answer }) => answer), [
+    { type: "run", status: "failed", error: "1 Elm St" },
+  ]);
 });

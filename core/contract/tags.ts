@@ -15,8 +15,8 @@ export const answerField = "ovid.answer";
 export const shardField = "ovid.shard";
 
 /**
- * The field of a workflow's answer with the name of the error that has failed the run, if that is a plain `Error` or
- * indicates a bug. A gateway keeps the text of such an error from its callers.
+ * The field of a workflow's answer with the name of the error that has failed the run, unless the code has failed on
+ * purpose. A gateway keeps the text of such an error from its callers.
  */
 export const thrownField = "ovid.thrown";
 

@@ -35,10 +35,6 @@ const bugNames = [
   "TraversalError",
 ];
 
-/** The same for an error of which only the name is stored. */
-export const isBugName = (name: string): boolean =>
-  bugNames.includes(name) || bugClasses.some((kind) => kind.name === name);
-
 export const isBug = (thrown: unknown): boolean =>
   bugClasses.some((kind) => thrown instanceof kind) ||
   (thrown instanceof Error && bugNames.includes(thrown.name));
