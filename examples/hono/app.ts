@@ -30,8 +30,12 @@ export function createApp(client: AgentClient<typeof stock>): Hono {
 
   app.onError((error, c) => {
     if (!(error instanceof OperationError)) throw error;
+    const status = statusOf(error);
+    // The error of a handler may quote stored data, so only the log gets it.
+    if (status >= 500) console.error(error.message);
+    const text = status >= 500 ? "The call has failed" : error.message;
     // Unless `certain` is true the change may have happened, and the caller must repeat it with the same key.
-    return c.json({ error: error.message, certain: error.certain }, statusOf(error));
+    return c.json({ error: text, certain: error.certain }, status);
   });
 
   return app;

@@ -83,5 +83,8 @@ Deno.test("examples/hono: passes on keys, and has a status for each failure", as
   box.kill("SIGTERM");
   await box.end();
   // An earlier call with this key may have taken effect.
-  assertMatch(await patch(50, '{"by":1}', "d"), /^503 .*"certain":false/);
+  assertEquals(
+    await patch(50, '{"by":1}', "d"),
+    '503 {"error":"The call has failed","certain":false}',
+  );
 });
