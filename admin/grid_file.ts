@@ -157,7 +157,7 @@ async function inspectText(
   const names = { file, agents, plugins: draft.plugins };
   const listed = await listPlugins(names, loader);
   const plain: Loaded = runPlugins
-    ? await loadTypes(names, loader)
+    ? await loadTypes(names, { ...loader, stopsAtComposite: true })
     : { types: new Map(), errors: new Map() };
   const found = compositesIn(plain, file);
   if (found.size > 0) {

@@ -2,13 +2,14 @@
 // in a plugin folder, or a path relative to the grid file.
 
 import { dirname, isAbsolute, join, relative, resolve } from "@std/path";
+import { isComposite } from "../../core/config/composite.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { Json } from "../../core/data/data.ts";
 import { isGateway, isReserved } from "../../core/grid/gateway.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { LoadedPlugin, LoadOptions } from "../plugins/load.ts";
-import { ifThere, ignoreMissing } from "../if_there.ts";
+import { ifThere, ignoreMissing, textOf } from "../if_there.ts";
 import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { LoadError } from "../plugins/load_error.ts";
@@ -73,6 +74,13 @@ export interface LoaderOptions extends LoadOptions {
    * @internal
    */
   readonly running?: ReadonlyMap<string, LoadedType> | undefined;
+  /**
+   * Leaves other plugins out once a composite is found, since its agents may ask for a sandbox for their files. The
+   * caller expands it, and loads again.
+   *
+   * @internal
+   */
+  readonly stopsAtComposite?: boolean;
 }
 
 /** An agent type that was found. */
@@ -122,16 +130,41 @@ export async function loadTypes(grid: TypeNames, options: LoaderOptions): Promis
   const names = new Set(Array.from(grid.agents.values(), (entry) => entry.type));
   const wanted = [...names].flatMap((type) => type === undefined || errors.has(type) ? [] : [type]);
   const confined = confinedIn(grid, options);
-  for (let next = 0; next < wanted.length; next += loadsAtOnce) {
-    const some = wanted.slice(next, next + loadsAtOnce);
-    const found = await Promise.all(some.map((type) => loadType(type, grid, options, confined)));
-    for (const [index, type] of some.entries()) {
-      const each = found[index];
-      if (typeof each === "string") errors.set(type, each);
-      else if (each !== undefined) types.set(type, each);
+  const found = new Map<string, LoadedType | string | undefined>();
+  const rounds = options.stopsAtComposite ? roundsOf(wanted, grid, options, confined) : [wanted];
+  for (const round of rounds) {
+    for (let next = 0; next < round.length; next += loadsAtOnce) {
+      const load = async (type: string) =>
+        found.set(type, await loadType(type, grid, options, confined));
+      await Promise.all(round.slice(next, next + loadsAtOnce).map(load));
+    }
+    if (found.values().some((each) => typeof each === "object" && isComposite(each.definition))) {
+      break;
     }
   }
+  for (const type of wanted) {
+    const each = found.get(type);
+    if (typeof each === "string") errors.set(type, each);
+    else if (each !== undefined) types.set(type, each);
+  }
   return { types, errors };
+}
+
+/** The order of loading: the types in sandboxes, those whose text defines a composite, and then all others. */
+function roundsOf(
+  types: readonly string[],
+  grid: TypeNames,
+  options: LoaderOptions,
+  { asked, running }: Confined,
+): string[][] {
+  const rounds = Object.groupBy(types, (type) => {
+    const file = unlessThrown(() => findFile(type, grid, options));
+    if (file === undefined) return "others";
+    if (asked.has(file) || running.has(file)) return "confined";
+    const text = unlessThrown(() => textOf(file)) ?? "";
+    return /\bdefineService\s*[<(]/.test(text) ? "composites" : "others";
+  });
+  return [rounds.confined ?? [], rounds.composites ?? [], rounds.others ?? []];
 }
 
 /** The files for which the grid asks for a sandbox, and those that run in one already. */

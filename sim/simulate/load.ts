@@ -49,11 +49,18 @@ export async function readSimulatedFile(
   options: ReadGridOptions,
 ): Promise<SimulatedFile> {
   const release = guardHandlers();
-  // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
-  const sandbox = options.sandbox === "ignored" ? "ignored" : undefined;
-  const file = await inspectGrid(path, { ...options, insecure: true, sandbox }).finally(release);
-  refuseSandboxes(path, file, options);
-  return { ...file, path };
+  try {
+    // A sandboxed composite cannot be expanded here, so another entry could run the plugins of its agents.
+    const { text, content } = options;
+    refuseSandboxes(path, await inspectGrid(path, { text, content, runPlugins: false }), options);
+    // Simulated boxes do not listen on real addresses, and their steps cannot wait for a sandbox.
+    const sandbox = options.sandbox === "ignored" ? "ignored" : undefined;
+    const file = await inspectGrid(path, { ...options, insecure: true, sandbox });
+    refuseSandboxes(path, file, options);
+    return { ...file, path };
+  } finally {
+    release();
+  }
 }
 
 /** @throws {OvidError} `grid.invalid` if an agent asks for a sandbox, unless `sandbox` is "ignored". */

@@ -1,14 +1,17 @@
 // `"sandbox": true` holds wherever a grid is loaded: the plugin stays confined, or the grid is refused.
 
-import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertExists, assertRejects, assertStringIncludes } from "@std/assert";
+import { AgentClient } from "ovid/client";
+import { applyGrid, startBox } from "ovid/grid";
 import { loadGrid, loadGridWith } from "../../admin/load.ts";
 import { sandboxLimits } from "../../box/isolation/sandbox/limits.ts";
 import { exists } from "../../box/if_there.ts";
+import { silent } from "../../box/telemetry/logger.ts";
 import { commands } from "../../cli/commands.ts";
 import { startSandbox } from "../../cli/grid/sandbox.ts";
 import { simulate } from "../../sim/simulate/simulate.ts";
 import { eventually } from "../eventually.ts";
-import { RealBoxes } from "./real_boxes.ts";
+import { freeBoxes, RealBoxes } from "./real_boxes.ts";
 import { ovid, Running } from "./support.ts";
 
 const sandbox = { all: false, start: startSandbox, limits: sandboxLimits };
@@ -139,4 +142,62 @@ Deno.test("a plugin outside a sandbox may import only the types of a sandboxed o
   );
   await load("b.ts", 'import type own from "./plugins/own.ts";');
   assertEquals(site.isReached, false);
+});
+
+Deno.test("the sandbox of a composite's agent holds for a plain entry with the same file", async () => {
+  await using site = new Site();
+  const write = (name: string, ofAgent: boolean, ofEntry: boolean) => {
+    site.writeFile(
+      `${name}.ts`,
+      `import { defineService } from "ovid/grid";
+export default defineService({
+  type: "pool",
+  doc: "One worker.",
+  expand: ({ boxes }) => ({ worker: { type: "${site.own.type}", box: boxes[0], sandbox: ${ofAgent} } }),
+});`,
+    );
+    const pool = { type: `./${name}.ts`, box: site.box, sandbox: ofEntry };
+    return site.writeAgents(`${name}.json`, { own: site.own, pool });
+  };
+  for (const path of [write("agent", true, false), write("entry", false, true)]) {
+    const { types } = await loadGrid(path, { sandbox });
+    assertExists(types.get(site.own.type)?.sandboxed, path);
+    await assertRejects(() => simulate(path), Error, "asks for a sandbox");
+    assertEquals(site.isReached, false, path);
+  }
+});
+
+Deno.test("a box does not start with a kept version that lacks the sandbox of its file", async () => {
+  await using site = new Site();
+  const [box, other] = [site.box, ...freeBoxes(1)];
+  const start = async (agents: object) =>
+    startBox(await loadGrid(site.writeAgents("grid.json", agents), { sandbox }), box, {
+      log: silent,
+    });
+  const idle = { type: "dummy", box };
+  {
+    await using _first = await start({ own: site.own, idle });
+    await using client = new AgentClient({ agent: "own", boxes: [box] });
+    await client.ask({ type: "add" });
+  }
+  const moved = { ...site.own, box: other, sandbox: true };
+  await assertRejects(() => start({ own: moved, idle }), Error, "gives own a sandbox");
+});
+
+Deno.test("a change of a grid with a sandbox is not rehearsed", async () => {
+  await using site = new Site();
+  const own = { ...site.own, sandbox: true };
+  const load = (name: string, agents: object) =>
+    loadGrid(site.writeAgents(name, agents, { simulation: {} }), { sandbox });
+  const from = await load("old.json", { own });
+  await using _box = await startBox(from, site.box, { log: silent });
+  const to = await load("next.json", { own, idle: { type: "dummy", box: site.box } });
+  const texts: string[] = [];
+  const { outcome } = await applyGrid(from, to, {
+    onProgress: ({ type, text }) => void (type.startsWith("rehears") && texts.push(text)),
+  });
+  assertEquals(texts, [
+    "Nothing was rehearsed: a plugin needs a sandbox, and the simulator has none.",
+  ]);
+  assertEquals([outcome, site.isReached], ["applied", false]);
 });
