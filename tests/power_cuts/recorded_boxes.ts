@@ -5,7 +5,8 @@ import { assert } from "@std/assert";
 import { fromFileUrl } from "@std/path";
 import { AgentClient } from "ovid/client";
 import { compactBoxes } from "../../admin/compact.ts";
-import { parseBox } from "../../core/config/address.ts";
+import { withGridSecret } from "../../admin/keys/secret.ts";
+import { checkGridFile } from "../../admin/load.ts";
 import { nativeTcp } from "../../transport/native_tcp.ts";
 import { pause } from "../../transport/pause.ts";
 import { RealBoxes } from "../e2e/real_boxes.ts";
@@ -110,9 +111,10 @@ export class RecordedBoxes extends RealBoxes {
 
   /** Does what `ovid compact` does, until it has succeeded on each box. */
   async compact(): Promise<void> {
-    const boxes = this.addresses.map((box) => parseBox(box));
+    const { grid } = await checkGridFile("compact", this.grid);
+    const transport = withGridSecret(nativeTcp, grid);
     await eventually("a compaction succeeds", async () => {
-      const done = await compactBoxes(boxes, { transport: nativeTcp, addressOf: (box) => box });
+      const done = await compactBoxes(grid.boxes, { transport, addressOf: (box) => box });
       if (done.boxes.every(({ missed }) => missed.size === 0)) return true;
       await pause(compactAgainMs);
     }, 120_000);
