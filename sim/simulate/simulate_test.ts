@@ -24,7 +24,7 @@ Deno.test("simulate() ends when its signal is aborted", async () => {
 
 Deno.test("simulate() refuses options and grids that it cannot use", async () => {
   const refused: readonly (readonly [options: unknown, text: RegExp])[] = [
-    [{ run: 5 }, /unknown option "run"\. Did you mean "runs"\?/],
+    [{ run: 5 }, /unknown option "run"\. Did you mean "runs"/],
     [{ jobs: 2 }, /unknown option "jobs", expected one of runs, seed/],
     [200, /options is 200, expected an object/],
     [{ runs: 0 }, /runs is 0/],

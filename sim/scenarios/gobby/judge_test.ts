@@ -6,7 +6,9 @@ Deno.test("GobbyJudge judges a master's answer when it is given, not when it lea
   const states = { s1: { term: 1, answers: 0 }, s2: { term: 2, answers: 0 } };
   const world = new ScriptedWorld(states);
   const servers = ["s1", "s2"];
-  new GobbyJudge({ world, servers, clients: new Map(), maxLeaseMs: 1, driftPpm: 0, violated });
+  const clients = new Map();
+  const verdicts = { violated, mistimed: violated };
+  new GobbyJudge({ world, servers, clients, maxLeaseMs: 1, driftPpm: 0, ...verdicts });
   const answer = (server: keyof typeof states) => {
     states[server].answers++;
     world.report("c", "wake");
