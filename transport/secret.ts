@@ -109,7 +109,7 @@ async function answerBox(opening: Opening, address: string, prove: Prove): Promi
   const ours = drawSecret();
   await opening.say(ours, await prove("listens", address, theirs, ours));
   const [proof] = await opening.words() ?? [];
-  return proof === await prove("dials", address, theirs, ours);
+  return proof !== undefined && proof === await prove("dials", address, theirs, ours);
 }
 
 /** The lines that begin a connection. */

@@ -68,7 +68,7 @@ const canaries: [what: string, home: object, broken: Break, noticed: RegExp, see
       rules: { mayLeave: () => true },
     },
     /not committed/,
-    3,
+    8,
   ],
   [
     "a feed that outlives another leader's term",
