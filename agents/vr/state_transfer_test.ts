@@ -81,7 +81,7 @@ function groupUnderLoad(options: Partial<GroupOptions> = {}): SimulatedGroup {
   const group = groupOf({
     network: { latency: { minUs: 5000, maxUs: 5000 } },
     attrs: { checkpointOperations: 5, keepOperations: 5 },
-    clients: 8,
+    clients: 16,
     operations: 100_000,
     thinkMs: 0,
     reads: [0],
