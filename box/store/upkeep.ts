@@ -24,7 +24,6 @@ import { pause } from "../../transport/pause.ts";
 import { inTurns } from "../turns.ts";
 import type { StoreFolder } from "./folder.ts";
 import type { ScrubCursor } from "./scrub.ts";
-import { describeStoreTrouble, type Words } from "../status_report.ts";
 
 /** The delay before the first scrub, and the minimum between two scrubs. */
 const scrubMs = { first: 1000, between: 10_000 };
@@ -86,9 +85,8 @@ export class StoreUpkeep {
   }
 
   /** The known problems of the running agents' stores, for the box's status. */
-  get objections(): Words[] {
-    return [...this.#troubles].filter(([agent]) => this.#options.host.instanceOf(agent))
-      .map(([agent, why]) => describeStoreTrouble(agent, why));
+  get troubles(): [agent: AgentId, why: string][] {
+    return [...this.#troubles].filter(([agent]) => this.#options.host.instanceOf(agent));
   }
 
   /** The damage or the lost rows that the store of an agent or a replica is known to have. */

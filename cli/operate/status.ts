@@ -112,11 +112,15 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
     const box = one === undefined ? undefined : requireBox(known, one);
     const access = await accessAs("client", call, known);
     const waitMs = call.integer("wait", 0, 3_600_000) ?? 0;
-    if (isProbe) return await probe(call, access, box, waitMs);
+    // Another user cannot read the secret, and still gets a status. Certificates need no secret.
+    const withSecret = known.security === undefined
+      ? await accessAs("operator", call, known).then(({ transport }) => transport, () => undefined)
+      : undefined;
+    if (isProbe) return await probe(call, { ...access, withSecret }, box, waitMs);
     for (const warning of await warnOfExpiry(grid, source)) {
       printError(`ovid: ${describeProblem(warning)}`);
     }
-    const look = () => lookAt(access, box);
+    const look = () => lookAt(access, box, withSecret);
     const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
     const show = (seen: Look) =>
       call.has("json") ? asJson(seen, lineOf) : asText(seen, lineOf, call.has("parts"));
@@ -146,7 +150,7 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
 
 async function probe(
   call: Call,
-  { grid, transport, addressOf }: GridAccess,
+  { grid, transport, addressOf, withSecret }: GridAccess & Pick<AskStatusOptions, "withSecret">,
   box: BoxId | undefined,
   waitMs: number,
 ): Promise<number> {
@@ -158,7 +162,12 @@ async function probe(
   const ask = (id: BoxId, options?: AskStatusOptions) =>
     askStatus(transport, id, addressOf(id), options);
   const look = () => call.has("ready") ? askReadiness(box, grid.boxes, ask) : ask(box);
-  const answer = await lookUntil(isFine, waitMs, look);
+  let answer = await lookUntil(isFine, waitMs, look);
+  // Only a probe that fails prints errors. One that passes must not wait for a second answer.
+  if (!isFine(answer) && "status" in answer && answer.status.hasHidden) {
+    const whole = await ask(box, { withSecret });
+    if ("status" in whole && !isFine(whole)) answer = whole;
+  }
   const disk = "fault" in answer ? undefined : answer.status.disk;
   const caveat = disk === undefined ? "" : `, but its disk is ${disk}`;
   const condition = `${box} is ${call.has("ready") ? "ready" : "live"}${caveat}`;
@@ -234,6 +243,9 @@ export function asText(look: Look, lineOf: LineOf, showsParts: boolean): string 
     ...backup && !backup.overdue ? [[describeBackup(backup)]] : [],
     ...boxes.flatMap((status) => upgradesAt(status, grid)),
   ].map((words) => whole.textOf(words)).concat(
+    boxes.some(({ hasHidden }) => hasHidden)
+      ? ["keys and errors are hidden: they need the grid's secret, or the right to control"]
+      : [],
     pointToFailedRuns(reportsByAgent(answers, grid), lineOf),
     warningsOf(answers, grid, lineOf).map(({ text }) => `warning: ${text}`),
     troublesOf(answers, shownGrid).map(({ text }) => `! ${text}`),
