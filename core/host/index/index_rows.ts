@@ -39,7 +39,7 @@ export interface Unindexed {
   readonly words: readonly string[];
 }
 
-interface FieldsRow {
+export interface FieldsRow {
   readonly sortable: readonly string[];
   readonly fields: IndexedFields;
   readonly unindexed?: Unindexed | undefined;

@@ -30,7 +30,11 @@ const claim = (agent, key, name) => agent.act(key, `note:${name}`, "note:blue")[
 /** The keys that a page has, and those that it names as failed. */
 function keysOf(agent, query) {
   const { items, lost = [] } = agent.inspect("list", query);
-  return [items, lost].map((each) => each.map(({ key }) => key).join());
+  const { shown = [], failed = [] } = Object.groupBy(
+    items,
+    ({ error }) => error ? "failed" : "shown",
+  );
+  return [shown, [...failed, ...lost]].map((each) => each.map(({ key }) => key).join());
 }
 
 for (const [name, broken] of Object.entries(deploys)) {
@@ -53,7 +57,8 @@ for (const [name, broken] of Object.entries(deploys)) {
         );
         assertEquals(claim(agent, "e", "bob"), "taken");
         const red = keysOf(agent, { where: { team: "red" } });
-        assertEquals(red, place === "store" ? ["a,b", ""] : ["b", "a"]);
+        const areAllKnown = place === "store" && name === "upgrade throws";
+        assertEquals(red, areAllKnown ? ["a,b", ""] : ["b", "a"]);
         const { items } = agent.inspect("entities", { failing: true });
         assertMatch(items.map(({ key, problem }) => key + problem).join("\n"), /^a.*(bug|1500).*$/);
         agent.checkpoint();
@@ -97,6 +102,41 @@ Deno.test("a former value decides nothing once the expression of its field has c
   agent.restart(codeOf(({ notes }) => ({ name: phoneOf(notes) })));
   agent.advance(1000);
   assertEquals([claim(agent, "e", "49170"), claim(agent, "e", "49171")], ["taken", "ok"]);
+});
+
+Deno.test("a page names an entity as failed, and neither shows nor matches its former value", () => {
+  const agent = new Accounts(codeOf(({ notes }) => ({ name: notes[0], team: notes[1] })));
+  agent.act("a", "note:ann", "note:red", "note:bad");
+  agent.act("b", "note:bob", "note:red");
+  agent.checkpoint();
+  agent.restart(codeOf(({ notes }) => (
+    { name: unlessBad(notes, notes[0]?.toUpperCase()), team: notes[1] }
+  )));
+  agent.advance(1000);
+  for (const query of [{}, { where: { team: "red" } }]) {
+    assertEquals(keysOf(agent, query), ["b", "a"]);
+    assertEquals(keysOf(agent, { ...query, onlyKeys: true }), ["a,b", ""]);
+  }
+  for (const name of ["ann", "ANN"]) {
+    for (const onlyKeys of [false, true]) {
+      assertEquals(keysOf(agent, { where: { name }, onlyKeys }), ["", "a"]);
+    }
+  }
+  assertEquals(agent.inspect("entities", {}).items[0].index, { name: "ann", team: "red" });
+});
+
+Deno.test("a page has no former value of an entity that the rebuild has not reached yet", () => {
+  const agent = new Accounts(codeOf(({ notes }) => ({ name: notes[0], team: notes[1] })));
+  for (let at = 0; at < 1000; at++) agent.act(`k${at}`, `note:${at}`, "note:blue");
+  agent.act("z", "note:zoe", "note:red", "note:bad");
+  agent.checkpoint();
+  agent.restart(codeOf(({ notes }) => (
+    { name: unlessBad(notes, notes[0]?.toUpperCase()), team: notes[1] }
+  )));
+  assert(agent.status.indexed < 1000);
+  for (const ask of [undefined, { type: "get" }]) {
+    assertEquals(keysOf(agent, { where: { team: "red" }, ask }), ["", "z"]);
+  }
 });
 
 Deno.test("a refusal names the first five unknown entities", () => {

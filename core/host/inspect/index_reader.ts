@@ -6,7 +6,13 @@ import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.t
 import { copyJson } from "../../data/data.ts";
 import { textOfRowKey } from "../../store.ts";
 import { dataOf, type Step } from "../step.ts";
-import { endOf, fieldPrefix, fieldsPrefix, parseFields } from "../index/index_rows.ts";
+import {
+  endOf,
+  fieldPrefix,
+  fieldsPrefix,
+  type FieldsRow,
+  parseFields,
+} from "../index/index_rows.ts";
 import { compareEntity, prepareIndex, sampleIndex } from "../store/index_sweep.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
@@ -86,18 +92,23 @@ export class IndexReader {
    * row.
    */
   fieldsOf(rowKey: string, durable?: unknown): IndexedFields | undefined {
-    const { index } = this.#base;
+    return this.rowOf(rowKey, durable)?.fields;
+  }
+
+  /** Like {@linkcode fieldsOf}, and also says which of the fields are unknown. */
+  rowOf(rowKey: string, durable?: unknown): Pick<FieldsRow, "fields" | "unindexed"> | undefined {
+    const { index, entities } = this.#base;
     const text = this.#recent.textOf(rowKey);
-    if (text !== undefined) return text === null ? undefined : parseFields(text).fields;
+    if (text !== undefined) return text === null ? undefined : parseFields(text);
     const isCompared = index.from === undefined || rowKey < index.from;
     if (durable === undefined && (isCompared || !index.isBuilding)) {
-      return parseFields(index.textOf(rowKey)).fields;
+      return parseFields(index.textOf(rowKey));
     }
     const fields = isCompared
       ? presentFields({ peek: () => durable }, this.#step.instance.definition, textOfRowKey(rowKey))
       : compareEntity(this.#base, rowKey, durable);
-    if (fields instanceof Error) return parseFields(index.textOf(rowKey)).fields;
-    return fields && copyJson(fields);
+    if (fields instanceof Error) return parseFields(entities.unindexedRowOf(textOfRowKey(rowKey)));
+    return fields && { fields: copyJson(fields) };
   }
 
   /** Whether there may be an entity that the code could not load or index. */

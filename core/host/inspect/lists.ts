@@ -35,6 +35,9 @@ type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "o
 /** The bytes reserved in a message for sort positions, the cursor and tags. */
 const marginBytes = 32_768;
 
+/** The failure of a listed entity whose former fields may be wrong by now. */
+const unindexed = { code: "threw", why: "the code cannot index it, so its fields are unknown" };
+
 /**
  * Finds this shard's entities for one page of a list, and merges them with `earlier`.
  *
@@ -59,9 +62,12 @@ export function listEntities(
     : conditions.flatMap(({ field }) => index.validateField("where", field) ?? []);
   const hasIndex = step.instance.definition.index !== undefined;
   const workOf = showsWork ? failingOf(step) : undefined;
+  const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);
   const summaryOf = (rowKey: string): EntitySummary => {
     const key = textOfRowKey(rowKey);
-    if (question.onlyKeys) return { key };
+    if (question.onlyKeys) {
+      return index.isUnknown(rowKey, fields) ? { key, error: unindexed } : { key };
+    }
     const work = workOf?.(key, 1)[0];
     const problem = failing ? problemOf(step, key) : undefined;
     const asked = ask?.(key);
@@ -69,7 +75,12 @@ export function listEntities(
     // An entity with failing work need not exist. It has then answered from its initial state,
     // which must not be used for its index fields.
     const durable = failing ? undefined : asked?.durable;
-    if (hasIndex) summary.index = index.fieldsOf(rowKey, durable) ?? {};
+    const row = hasIndex ? index.rowOf(rowKey, durable) : undefined;
+    // An operator's list shows the former fields, so that the entity can be found and repaired.
+    if (!showsWork && row?.unindexed?.unknown.length) {
+      return { key, error: asked?.error ?? unindexed };
+    }
+    if (hasIndex) summary.index = row?.fields ?? {};
     if (asked?.answer !== undefined) summary.answer = asked.answer;
     if (asked?.error !== undefined) summary.error = asked.error;
     if (work !== undefined) summary.failing = work;
@@ -80,7 +91,6 @@ export function listEntities(
   const { found, texts } = mergeFound(earlier, { ...own, problems }, question, summaryOf, shorten);
   // Check again: reading an entity may have revealed that a field's index must be rebuilt.
   if (needsIndex) index.require(conditions, order);
-  const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
   if (unplaced.length > 0) return { found: { ...found, unplaced }, texts };
   const hasFailed = problems.length > 0 || found.items.some(([, { error }]) => error !== undefined);

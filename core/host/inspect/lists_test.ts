@@ -328,11 +328,14 @@ Deno.test("an asked entity never contradicts the filter, though a function that 
   assertEquals(listAll(agent, list).length, 99);
 });
 
-Deno.test("a step fails if no index can hold its entity, and an older such entity is still listed", () => {
+Deno.test("a step fails if no index can hold its entity, and a list names an older such entity as failed", () => {
   const agent = filled(2, undefined);
   agent.restart(accountOf({ index: ({ notes }) => ({ last: notes[0] === "0" ? { notes } : "" }) }));
   assertMatch(agent.act("a", "note:0")[0].why, /index\(\): last is of type object/);
-  assertEquals(listAll(agent).map(({ index }) => index), [{}, { last: "" }]);
+  assertEquals(agent.inspect("list", {}).items.map(({ index, error }) => error?.code ?? index), [
+    "threw",
+    { last: "" },
+  ]);
   assert(agent.notes.includes("entity.unindexed"));
 });
 

@@ -112,7 +112,8 @@ export function sampleIndex(data: KeyedData): void {
 
 /**
  * Computes the index fields of an entity whose row is up to date, and marks those that differ from
- * the index as stale. Returns the computed fields, or the stored ones if computing fails.
+ * the index as stale. Returns the computed fields, the error of `index`, or the stored fields
+ * if a row is lost.
  *
  * @param durable Its state or projection, if the caller has that, which saves loading it.
  */
@@ -120,13 +121,13 @@ export function compareEntity(
   { index, entities }: KeyedData,
   rowKey: string,
   durable?: unknown,
-): IndexedFields | undefined {
+): IndexedFields | Error | undefined {
   const key = textOfRowKey(rowKey);
   const { fields: indexed, unindexed } = parseFields(entities.fieldsRowOf(key));
   try {
     const source = durable === undefined ? entities : { peek: () => durable };
     const fields = presentFields(source, entities.code.definition, key);
-    if (fields instanceof Error) return indexed;
+    if (fields instanceof Error) return fields;
     if (!unindexed) index.markStale(differingFields(indexed, fields ?? {}));
     return fields;
   } catch (error) {
