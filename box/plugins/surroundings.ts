@@ -1,10 +1,15 @@
-// Finds what an agent's `index` may depend on besides its own source: the files of its module, their
-// packages, the environment variables that they name, and the time zone and locale.
+// Finds what an agent's `index` or `queue.by` may depend on besides its own source: the files of its
+// module, their packages, the environment variables that they name, and the time zone and locale.
 
 import { fromFileUrl, join } from "@std/path";
+import { declarationOf } from "../../core/contract/activity.ts";
 import type { AgentDefinition, Surroundings } from "../../core/contract/definition.ts";
 import { digestOf } from "../../core/data/digest.ts";
-import { usesLocale, usesOuterNames } from "../../core/definitions/index_code.ts";
+import {
+  dependsOnSurroundings,
+  usesLocale,
+  usesOuterNames,
+} from "../../core/definitions/index_code.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { tokensOf, withoutFormatting } from "../../core/text/tokens.ts";
 import { foldersAbove, isFile, textOf } from "../if_there.ts";
@@ -20,16 +25,28 @@ const lockFiles = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock
 /** The files of this program. It keeps running the code that it had at its start. */
 let program: Promise<Sources | undefined> | undefined;
 
-/** Adds its surroundings to a definition whose `index` may depend on them. */
+/** Adds its surroundings to a definition whose `index` or `queue.by` may depend on them. */
 export async function withSurroundings(
   definition: AgentDefinition,
   read: () => Sources | Promise<Sources | undefined>,
 ): Promise<AgentDefinition> {
-  if (!usesOuterNames(definition) && !usesLocale(definition)) return definition;
+  const isForIndex = usesOuterNames(definition) || usesLocale(definition);
+  const queued = Object.keys(definition.activities ?? {}).filter((name) => {
+    const queue = declarationOf(definition, name)?.queue;
+    return queue !== undefined && dependsOnSurroundings(String(queue.by));
+  });
+  if (!isForIndex && queued.length === 0) return definition;
   const sources = await read();
   if (sources === undefined) return definition;
   const surroundings = surroundingsOf(sources, unlessThrown(() => Deno.env.toObject()) ?? {});
-  return Object.freeze({ ...definition, "~surroundings": surroundings });
+  const digests = new Map(
+    queued.map((name) => [name, digestOf([surroundings.essence(), surroundings.locale])]),
+  );
+  return Object.freeze({
+    ...definition,
+    ...isForIndex && { "~surroundings": surroundings },
+    "~queueSurroundings": digests,
+  });
 }
 
 /** The main module and its imports; undefined if the program has none, or may not read them. */

@@ -83,6 +83,12 @@ export function usesLocale(definition: AgentDefinition): boolean {
   return !isWorkflow(definition) && hasLocalName(tokensOf(String(definition.index)));
 }
 
+/** Whether the result of a function may depend on more than its source and its arguments. */
+export function dependsOnSurroundings(source: string): boolean {
+  const tokens = tokensOf(source);
+  return hasFreeNames(tokens, []) || hasLocalName(tokens);
+}
+
 const hasLocalName = (tokens: Tokens): boolean => tokens.some((token) => localName.test(token));
 
 /** All fields that the source of an `index` can return; undefined unless it returns one object literal that names them all. */
