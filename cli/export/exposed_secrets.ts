@@ -34,16 +34,24 @@ function projectFolders(gridFile: string): string[] {
   );
 }
 
+/** A path without links in its folders. It need not exist. */
+function real(path: string): string {
+  const above = dirname(path);
+  return above === path
+    ? path
+    : join(exists(above) ? realOf(above) : real(above), relative(above, path));
+}
+
+/** The folders of a grid's project in which images are built. */
+export function buildFolders(gridFile: string): string[] {
+  return projectFolders(real(resolve(gridFile))).filter((folder) =>
+    unlessThrown(() => namesIn(folder))?.some((name) => buildFile.test(name))
+  );
+}
+
 /** What each build in the project of a grid must exclude, to keep out `secrets`. */
 export function missingRules(gridFile: string, secrets: readonly Secret[]): MissingRules[] {
-  const real = (path: string): string => {
-    const above = dirname(path);
-    return above === path
-      ? path
-      : join(exists(above) ? realOf(above) : real(above), relative(above, path));
-  };
-  return projectFolders(real(resolve(gridFile))).flatMap((context) => {
-    if (!unlessThrown(() => namesIn(context))?.some((name) => buildFile.test(name))) return [];
+  return buildFolders(gridFile).flatMap((context) => {
     const within = (path: string) => slashed(relative(context, real(resolve(path))));
     const rules = secrets
       .filter(({ file }) => !within(file).startsWith("../") && isInContext(context, within(file)))

@@ -26,6 +26,21 @@ Deno.test("checkSecrets() fails until .dockerignore has the data, the keys and .
   assertEquals(await problemsOf(project), "");
 });
 
+Deno.test("checkSecrets() fails while an image could copy a backup", async () => {
+  using project = new Project().write({
+    "package.json": {},
+    "a/grid.json": { agents },
+    "a/.ovid/grid/127.0.0.1_1/journal/journal-1": "",
+    "monday/127.0.0.1_1/journal/journal-1": "",
+    "all/chain-20270105T143000.000Z/00000001.gz": "",
+  });
+  assertEquals(await problemsOf(project), "");
+  project.write({ Dockerfile: "COPY . .", ".dockerignore": "a/.ovid\n" });
+  assertMatch(await problemsOf(project), /backup "all", which an image.*backup "monday"/s);
+  project.write({ ".dockerignore": "a/.ovid\nmonday\nall\n" });
+  assertEquals(await problemsOf(project), "");
+});
+
 Deno.test("checkSecrets() fails while git would add .env", async () => {
   using project = new Project().write({ "a/grid.json": { agents }, "a/.env": "" });
   git(project.path, "init");
