@@ -22,6 +22,7 @@ export default defineAgent({
     paid: keyed.extend({ total: z.int() }),
   },
   requests: { pay: "paid", wait: "paid" },
+  strict: false, // "wait" is never answered.
   record: z.int(),
   durable: () => ({ total: 0 }),
   apply: (durable, cents) => void (durable.total += cents),
