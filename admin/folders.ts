@@ -70,17 +70,10 @@ export function linkFolder(link: string, target: string): void {
  * a change may take the first file's folder for an old one. `folder.exists` if a release has data beside those of `current`.
  */
 export function settleFolder(gridFile: string): void {
+  requireLinkedFolder(gridFile);
   const named = namedAfter(gridFile);
   const shared = acrossReleases(gridFile);
-  const link = [named, shared].find((each) => each !== undefined && isLink(each));
   const folder = gridFolder(gridFile);
-  if (link !== undefined && link !== folder && !isFolder(folder) && folder !== named) {
-    throw gridError(
-      "folder.missing",
-      `Cannot find the data of ${basename(gridFile)}: ${link} is a link to ${folder}, which is ` +
-        "gone. Put that folder back, or delete the link to start without its data",
-    );
-  }
   if (shared === undefined) return;
   if ([named, shared].every(isFolder) && realOf(named) !== realOf(shared)) {
     throw gridError(
@@ -93,6 +86,19 @@ export function settleFolder(gridFile: string): void {
   unlessThrown(() => makeFolderDurably(folder));
   if (!isFolder(folder)) return makeFolderDurably(named);
   for (const each of [named, shared]) unlessThrown(() => exists(each) || linkFolder(each, folder));
+}
+
+/** @throws {OvidError} `folder.missing` if the folder of a grid file is a link to one that is gone. */
+export function requireLinkedFolder(gridFile: string): void {
+  const named = namedAfter(gridFile);
+  const link = [named, acrossReleases(gridFile)].find((each) => each !== undefined && isLink(each));
+  const folder = gridFolder(gridFile);
+  if (link === undefined || link === folder || isFolder(folder) || folder === named) return;
+  throw gridError(
+    "folder.missing",
+    `Cannot find the data of ${basename(gridFile)}: ${link} is a link to ${folder}, which is ` +
+      "gone. Put that folder back, or delete the link to start without its data",
+  );
 }
 
 /** Ovid's folder for what belongs to the user, and to no project. */
