@@ -145,6 +145,8 @@ Deno.test("a plugin imports ES modules and CommonJS from a workspace", async (te
     );
   });
   await test.step("a native addon does not fit into a ConfigMap", async () => {
+    // The record of the last export has --packages-in-image.
+    Deno.removeSync(project.file("apps/a/grid.volumes"));
     project.write({ "node_modules/old/build/fast.node": "" });
     const { code, stderr } = await project.run("export", "kubernetes", workspaceGrid, "--insecure");
     assertEquals(code, 3);

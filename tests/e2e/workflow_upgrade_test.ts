@@ -71,6 +71,7 @@ Deno.test("ovid check --data names the open runs that swapped steps would stop, 
     await using running = start();
     await running.up();
     await client.ask({ type: "start", key: "open", input: null });
+    await client.ask({ type: "start", key: "over", input: null });
     await client.ask({ type: "confirm", key: "over" });
     await client.ask({ type: "start", key: "over", input: null, wait: true });
     const offered = await (await fetch(`http://127.0.0.1:${http}/openapi.json`)).text();
