@@ -11,6 +11,7 @@ import {
 import { join } from "@std/path";
 import { dataFolder } from "../../admin/folders.ts";
 import { exists } from "../../box/if_there.ts";
+import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { applyGrid } from "../../box/mod.ts";
 import { AgentClient } from "../../client/agent_client.ts";
 import { eventually } from "../eventually.ts";
@@ -211,6 +212,10 @@ siteTest(
     await restart(site, [a, b, c]);
     await whole(site);
     assertEquals([await add([b]), await add([b])], [1, 2]);
+    // A box writes down a report a moment after it has got it.
+    const journal = join(dataFolder(fileOn(site, c), c), "journal");
+    const recorded = () => readGridRecord(journal)?.disks?.[b]?.agents.includes("till");
+    await eventually(`${c} has recorded the data of ${b}`, recorded);
     await site.kill(c);
     pull(site, [a], agents(a));
     await applyGrid(site.workspace.file("grid.json"));
