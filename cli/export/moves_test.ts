@@ -129,7 +129,7 @@ Deno.test("ovid export systemd follows the data to another folder only once they
 
 Deno.test("ovid export writes nothing if the boxes would get other values from .env", async () => {
   using project = checkouts();
-  project.write("shop/.env", "PASSWORD=a#b\n");
+  project.write("shop/.env", "PASSWORD=a$b #c\n");
   for (const system of ["compose", "kubernetes", "systemd"]) {
     await assertRejects(() => project.run(system, "shop", 1), Error, "may misread line 1");
   }

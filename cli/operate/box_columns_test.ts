@@ -11,7 +11,7 @@ const [headings] = tableOfBoxes([status]);
 
 /** The fields of a box's status that appear below the table, or only in the JSON. */
 const withoutColumn = `type awaits lacks statuses syncAgeMs room requests unstored replicas backup
-  heard founders objections remarks clock grid report restoredAgents`.split(/\s+/);
+  heard founders objections remarks clock grid report restoredAgents hasHidden`.split(/\s+/);
 
 Deno.test("each field of a box's status has a column, or is known to have none", () => {
   const unshown = Object.keys(makeStatusSchema().shape).filter((field) => !read.has(field));

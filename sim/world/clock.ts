@@ -41,7 +41,7 @@ export class Clock {
    */
   #aheadUs = 0;
   /** Whether `setWall` was called, so that the wall clock has not always measured time. */
-  isWallSet = false;
+  isWallSet: boolean = false;
 
   /**
    * Starts the clock of a box at a moment of the world.

@@ -18,7 +18,7 @@ export interface GobbyState {
   readonly entries: Map<string, KeyEntry>;
   /** The keys of `entries` in order, in blocks; see machine/order.ts. */
   readonly order: string[][];
-  /** Those keys of `order` that belong to recipes; undefined before version 3. See machine/recipe_keys.ts. */
+  /** The keys of `order` that belong to recipes; undefined before version 3. See machine/recipe_keys.ts. */
   recipeKeys?: string[][];
   /** The characters of all entries, overhead included. */
   storeLength: number;
