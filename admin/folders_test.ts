@@ -1,6 +1,6 @@
 import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { dirname, join } from "@std/path";
-import { Workspace } from "../tests/e2e/support.ts";
+import { Workspace } from "../tests/e2e/shared/support.ts";
 import { writeGridRecord } from "../box/journal/grid_record.ts";
 import { dataFolder, gridFolder, settleFolder } from "./folders.ts";
 import { shareFolder } from "./shared_folder.ts";

@@ -1,7 +1,7 @@
 // The syncs whose absence the power cuts of tests/guest cannot show, since ext4 commits all names together.
 
 import { assert } from "@std/assert";
-import { Workspace } from "../tests/e2e/support.ts";
+import { Workspace } from "../tests/e2e/shared/support.ts";
 import { linuxTest } from "../tests/rigs/linux.ts";
 import { claimFolder } from "./backup/chain_folder.ts";
 import { linkFolder } from "./folders.ts";

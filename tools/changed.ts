@@ -17,12 +17,12 @@ const REPLICATION = ["agents/group/", "agents/machine", "agents/paxos/", "agents
 export const AREAS: readonly Area[] = [
   {
     name: "Gobby",
-    tests: /^cli\/gobby\/|^tests\/(gobby\/|e2e\/(gobby|lease)_)/,
+    tests: /^cli\/gobby\/|^tests\/(gobby\/|e2e\/protocols\/(gobby|lease)_)/,
     sources: ["agents/gobby/", "agents/lease/", "client/", "examples/gobby/", ...REPLICATION],
   },
   {
     name: "the course",
-    tests: /^tests\/(master\/|conformance\/|e2e\/(conformance|guide|\w+_chatroom)_)/,
+    tests: /^tests\/(master\/|conformance\/|e2e\/course\/(conformance|guide|\w+_chatroom)_)/,
     sources: ["agents/course/", "cli/grade/", "docs/teaching/", "examples/", "master/", "sim/"],
   },
   {
@@ -32,12 +32,12 @@ export const AREAS: readonly Area[] = [
   },
   {
     name: "the benchmarks",
-    tests: /^tests\/(bench\/|e2e\/bench_)/,
+    tests: /^tests\/(bench\/|e2e\/commands\/bench_)/,
     sources: ["agents/load/", "cli/bench.ts", "master/bench/"],
   },
   {
     name: "the pages",
-    tests: /^cli\/graph\/|^tests\/e2e\/(play|report|timeline|watch_page)_/,
+    tests: /^cli\/graph\/|^tests\/e2e\/web\/(play|report|timeline|watch_page)_/,
     sources: ["cli/operate/watch", "sim/report/", "tools/site.ts", "web/"],
   },
   {

@@ -4,8 +4,8 @@ import { projectFiles, ROOT } from "./files.ts";
 import { selectTests } from "./tiers.ts";
 
 const tests = [
-  "tests/e2e/box_test.ts",
-  "tests/e2e/gobby_test.ts",
+  "tests/e2e/boxes/box_test.ts",
+  "tests/e2e/protocols/gobby_test.ts",
   "tests/binary/npm_test.ts",
   "tests/releases/e2e/data_test.ts",
 ];
@@ -15,14 +15,14 @@ Deno.test("unaffectedTests() leaves out the areas without a change, and never th
   assertEquals([...unaffectedTests(tests, ["README.md"]).values()].flat(), tests.slice(1));
   assertEquals(leftOut("agents/lease/proposer.ts"), ["the packages", "the old releases"]);
   assertEquals(leftOut("box/journal/files.ts", "tools/npm/pack.ts"), ["Gobby"]);
-  assertEquals(leftOut("tests/e2e/gobby_test.ts"), ["the packages", "the old releases"]);
+  assertEquals(leftOut("tests/e2e/protocols/gobby_test.ts"), ["the packages", "the old releases"]);
 });
 
 Deno.test("unaffectedTests() leaves nothing out after a change to a file that all share", () => {
-  for (const path of ["deno.lock", "sim/mod.ts", "tests/e2e/support.ts"]) {
+  for (const path of ["deno.lock", "sim/mod.ts", "tests/e2e/shared/support.ts"]) {
     assertEquals(leftOut(path), [], path);
   }
-  assertEquals(leftOut("tests/e2e/box_test.ts").length, 3);
+  assertEquals(leftOut("tests/e2e/boxes/box_test.ts").length, 3);
 });
 
 Deno.test("each area has tests, and each of its paths exists", async () => {

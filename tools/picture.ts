@@ -3,8 +3,8 @@
 
 import { join, SEPARATOR, toFileUrl } from "@std/path";
 import type { Page } from "playwright-core";
-import { hasBrowser, withPage } from "../tests/e2e/browser.ts";
-import { ovid } from "../tests/e2e/support.ts";
+import { hasBrowser, withPage } from "../tests/e2e/shared/browser.ts";
+import { ovid } from "../tests/e2e/shared/support.ts";
 import { readArguments, runTool } from "./arguments.ts";
 import { ROOT } from "./files.ts";
 import { inScratch } from "./scratch.ts";

@@ -43,10 +43,10 @@ const SYNOPSIS = "[--tier NAME] [--nightly] [--filter TEXT] [--seed N] [--jobs N
 /** Tests that need the machine to themselves. */
 const ALONE = [
   // Their servers must keep up with the original master's pauses.
-  "tests/e2e/conformance_test.ts",
+  "tests/e2e/course/conformance_test.ts",
   "tests/master/pace_test.ts",
   // GoOvid's controller sends `req` once, so it is lost if the client is starved for a second.
-  "tests/e2e/paxos_chatroom_test.ts",
+  "tests/e2e/course/paxos_chatroom_test.ts",
   // Its boxes collect all garbage every 75 ms, which leaves them no time on a busy machine.
   "tests/nightly/soak_test.ts",
   // Its emulator needs a whole processor.
@@ -132,7 +132,7 @@ function deferredTests(task: Options["task"], files: readonly string[]): Deferre
 async function buildProgram(tier: Tier, folder: string): Promise<Record<string, string>> {
   if (tier !== "test:journeys") {
     // The same modules as in the executable, which takes longer to build. The sources load too slowly.
-    const args = ["run", "-A", "tests/e2e/program.ts", join(folder, "program")];
+    const args = ["run", "-A", "tests/e2e/shared/program.ts", join(folder, "program")];
     return { OVID_PROGRAM: (await runDeno(args)).trim() };
   }
   console.log("Building the executable");

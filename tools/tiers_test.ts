@@ -9,7 +9,7 @@ const tiers = {
   "tests/sim/seeds_test.ts": "test:sim",
   "tests/a_new_folder/a_test.ts": "test",
   "tests/a_new_folder/e2e/a_test.ts": "test:e2e",
-  "tests/e2e/box_test.ts": "test:e2e",
+  "tests/e2e/boxes/box_test.ts": "test:e2e",
   "tests/binary/binary_test.ts": "test:e2e",
   "tests/long/types_test.ts": "test:e2e",
   "tests/nightly/search_test.ts": "test:nightly",
@@ -46,7 +46,7 @@ Deno.test("no file has a name that Deno takes for a test, but the tiers do not",
 Deno.test("selectTests() keeps to its tier below a path, unless the path has only other tests", () => {
   const select = (...paths: string[]) => selectTests("test", tests, paths);
   assertEquals(select("tests/a_new_folder"), ["tests/a_new_folder/a_test.ts"]);
-  assertEquals(select("tests/e2e"), ["tests/e2e/box_test.ts"]);
+  assertEquals(select("tests/e2e"), ["tests/e2e/boxes/box_test.ts"]);
   assertEquals(select("core", "core/id_test.ts"), ["core/id_test.ts"]);
   assertEquals(select(""), select());
   assertThrows(() => select("core", "cor"), RangeError, 'There are no tests at "cor"');

@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { seededRandom } from "../../core/random.ts";
 import { rowsIn } from "../../core/store.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import { lineOf } from "../../box/store/row_lines.ts";
 import { claimFolder, recoverChains, requireClaimed } from "./chain_folder.ts";

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { namesIn } from "../../box/if_there.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { FolderTarget } from "./folder_target.ts";
 
 Deno.test("FolderTarget keeps no bytes, files or boxes of an abandoned copy", async () => {

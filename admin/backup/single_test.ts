@@ -1,6 +1,6 @@
 import { assertRejects } from "@std/assert";
 import { OvidError } from "../../core/error.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { requireWhole } from "./checksums.ts";
 import { Unavailable } from "./box_link.ts";
 import { copyGrid } from "./single.ts";

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { git, takenByGit } from "../../tests/rigs/git.ts";
 import { claimFolder } from "../backup/chain_folder.ts";
 import { writeKeys } from "../keys/keys.ts";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { journalsIn } from "./journals.ts";
 import { readBoxes } from "./stored_boxes.ts";
 

@@ -1,4 +1,4 @@
-// One small move. tests/e2e/restore_stages_test.ts restores every kind of change.
+// One small move. tests/e2e/changes/restore_stages_test.ts restores every kind of change.
 
 import { assertEquals } from "@std/assert";
 import { a, b } from "../../tests/rigs/change.ts";

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { generateGrid } from "../../agents/course/goovid/paxos_chatroom/grid.ts";
 import { Founders } from "../../box/journal/founders.ts";
 import { addHeard } from "../../box/journal/heard.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { loadGrid } from "../load.ts";
 import { beginReplicas } from "./first_start.ts";

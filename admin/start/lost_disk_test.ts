@@ -1,5 +1,5 @@
 import { assertEquals, assertRejects } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { Rig, withRig } from "../../tests/rigs/mesh_rig.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { nothingHeard } from "../change/first_contact.ts";

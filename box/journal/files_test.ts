@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { exists } from "../if_there.ts";
 import { realFiles } from "./files.ts";
 

@@ -14,7 +14,7 @@ import {
 } from "../../core/host/journal/journal_format.ts";
 import { agentId } from "../../core/id.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
 import { type JournalFiles, realFiles } from "./files.ts";
 import { openJournal } from "./journal.ts";

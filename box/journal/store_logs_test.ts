@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { Buffer } from "node:buffer";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { WatchedDisk } from "../../tests/rigs/watched_disk.ts";
 import { realFiles } from "./files.ts";
 import { secureStoreLog } from "./store_logs.ts";

@@ -1,5 +1,5 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { namesIn } from "../if_there.ts";
 import { StoreCopy } from "./copy.ts";
 import { SqliteReader } from "./sqlite.ts";

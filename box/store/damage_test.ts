@@ -6,7 +6,7 @@ import { newLedger } from "../../core/host/records/ledger.ts";
 import { blankMeta, metaKey, readMeta } from "../../core/host/store/meta.ts";
 import { agentId } from "../../core/id.ts";
 import { tables } from "../../core/store.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { StoreFolder } from "./folder.ts";
 import { loadModules } from "./sqlite.ts";
 

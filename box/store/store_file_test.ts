@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { encodeData } from "../../core/data/data.ts";
 import { blankMeta, metaKey } from "../../core/host/store/meta.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { exists, isLink, namesIn } from "../if_there.ts";
 import { FileStore, StoreFolder, viewStore } from "./folder.ts";
 import { commitTo, loadModules } from "./sqlite.ts";

@@ -1,5 +1,5 @@
 import { assertMatch } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { eventually } from "../../tests/eventually.ts";
 import { watchGridFile } from "./grid_file_watch.ts";
 

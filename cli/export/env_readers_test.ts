@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { messageOf } from "../../core/error.ts";
 import { requireSameEnv } from "./env_readers.ts";
 

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { backupRules } from "./backup_files.ts";
 import { buildContext } from "./build_context.ts";
 import { dockerFiles, textOf } from "./dockerfile.ts";

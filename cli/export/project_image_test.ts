@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch, assertNotEquals, assertThrows } from "@std/assert";
 import { parseGrid } from "../../core/config/parse.ts";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { buildContext } from "./build_context.ts";
 import { dockerFiles, lockWarning, writeDockerFiles } from "./dockerfile.ts";
 import { findImageProject, requireNoLeak, taggedImage } from "./project_image.ts";

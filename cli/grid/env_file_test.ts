@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { assertEquals, assertThrows } from "@std/assert";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { envFileOf, loadEnvFile, readEnvFile } from "./env_file.ts";
 
 function read(saved: string, encoding: "utf8" | "utf16le" | "latin1" = "utf8") {

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { UsageError } from "../shell/command.ts";
 import { addedFiles, remainingSteps } from "./added_service.ts";
 import { readHostProject } from "./host_project.ts";

@@ -5,7 +5,7 @@ import { fileNameOf } from "../../admin/folders.ts";
 import { writeImages } from "../../admin/offline/write_images.ts";
 import { openJournal } from "../../box/journal/journal.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { Stepper } from "../../tests/rigs/stepper.ts";
 import { checkData } from "./check_data.ts";
 

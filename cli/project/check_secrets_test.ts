@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { inspectGrid } from "../../admin/grid_file.ts";
 import { describeProblem } from "../../core/config/problem.ts";
-import { Project } from "../../tests/e2e/packages_support.ts";
+import { Project } from "../../tests/e2e/shared/packages_support.ts";
 import { git } from "../../tests/rigs/git.ts";
 import { checkSecrets } from "./check_secrets.ts";
 

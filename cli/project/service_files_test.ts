@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { projectPath, Workspace } from "../../tests/e2e/support.ts";
+import { projectPath, Workspace } from "../../tests/e2e/shared/support.ts";
 import { serviceFiles } from "./service_files.ts";
 
 Deno.test("the scripts of a new service replace their shell, and pass arguments on", async () => {

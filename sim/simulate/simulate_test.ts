@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { OvidError } from "../../core/error.ts";
-import { projectPath, Workspace } from "../../tests/e2e/support.ts";
+import { projectPath, Workspace } from "../../tests/e2e/shared/support.ts";
 import { simulate, type SimulateOptions } from "../mod.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 

@@ -7,7 +7,7 @@ import {
 } from "@std/assert";
 import { toFileUrl } from "@std/path";
 import { OvidError } from "../../core/error.ts";
-import { projectPath } from "../../tests/e2e/support.ts";
+import { projectPath } from "../../tests/e2e/shared/support.ts";
 import { shelves, unrunOfShelves } from "../../tests/rigs/shelves.ts";
 import { slow, verySlow } from "../../tests/rigs/slow.ts";
 import { simulate, type SimulateOptions, SimulationError } from "../mod.ts";

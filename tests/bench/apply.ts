@@ -3,13 +3,13 @@
 //
 //   deno run -A tests/bench/apply.ts [MEGABYTES [RUNS [PART OF A NAME]]]     default: 10 MB, 3 runs, all changes
 
-import { connectToGobby } from "../e2e/apply_gobby.ts";
+import { connectToGobby } from "../e2e/changes/apply_gobby.ts";
 import {
   type Agents,
   counterType as type,
   runTrial,
   type TrialOptions,
-} from "../e2e/apply_support.ts";
+} from "../e2e/shared/apply_support.ts";
 
 /** The entry goes from the boxes with the first indexes to those with the second. */
 function regrouping(entry: Agents[string], from: number[], to: number[], lost: number[] = []) {

@@ -12,7 +12,7 @@ import { isContinuous } from "../../admin/backup/points.ts";
 import { gridFolder } from "../../admin/folders.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { seededRandom } from "../../core/random.ts";
-import { ovidCommand } from "../e2e/support.ts";
+import { ovidCommand } from "../e2e/shared/support.ts";
 import { megabytesOf, repeat, startPeople } from "./people.ts";
 import { round } from "./support.ts";
 

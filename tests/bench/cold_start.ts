@@ -20,10 +20,10 @@ import type { AgentId } from "../../core/id.ts";
 import { type Consensus, replicaPartOf } from "../../core/grid/parts.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { pause } from "../../transport/pause.ts";
-import { Workspace } from "../e2e/support.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 import { startBusyProcesses } from "../../tools/busy.ts";
 import { eventually } from "../eventually.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const shards = 4;
 const recordsPerKey = 12;

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { seededRandom } from "../../core/random.ts";
-import { ovidCommand } from "../e2e/support.ts";
+import { ovidCommand } from "../e2e/shared/support.ts";
 import { megabytesOf, repeat, startPeople } from "./people.ts";
 import { round } from "./support.ts";
 

@@ -5,7 +5,7 @@
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const boxCounts = (Deno.args[0] ?? "1,3").split(",").map(Number);
 const keys = Array.from({ length: 100 }, (_, at) => `k${at}`);

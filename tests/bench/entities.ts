@@ -11,7 +11,7 @@ import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
 import { AgentClient } from "../../client/agent_client.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { freePorts, Running } from "../e2e/support.ts";
+import { freePorts, Running } from "../e2e/shared/support.ts";
 
 const source = `
 import { defineAgent } from "ovid";

@@ -4,7 +4,7 @@
 //   deno run -A tests/bench/growth.ts [--entities N]     default: 200,000 of 1,000 characters
 
 import { readArguments } from "../../tools/arguments.ts";
-import { counterType as type, runTrial } from "../e2e/apply_support.ts";
+import { counterType as type, runTrial } from "../e2e/shared/apply_support.ts";
 
 const entities = readArguments("[--entities N]").integer("entities", 1, 10_000_000) ?? 200_000;
 

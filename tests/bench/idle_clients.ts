@@ -7,7 +7,7 @@
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join, resolve, toFileUrl } from "@std/path";
 import { pause } from "../../transport/pause.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../e2e/shared/support.ts";
 import { countProcessorTime } from "./peers/usage.ts";
 
 const count = 1000;

@@ -14,9 +14,9 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { valueBytesMax } from "../../core/data/lengths.ts";
 import { messageOf } from "../../core/error.ts";
 import { parseArgs } from "node:util";
-import { textsAgent, textsOf } from "../e2e/large_texts.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
-import { freePorts } from "../e2e/support.ts";
+import { textsAgent, textsOf } from "../e2e/shared/large_texts.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
+import { freePorts } from "../e2e/shared/support.ts";
 import { type Pass, Proxy } from "../rigs/proxy.ts";
 import { median, round } from "./support.ts";
 

@@ -10,7 +10,7 @@ import { parseArgs } from "node:util";
 import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
 import { median, round } from "./support.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const { values: flags } = parseArgs({
   args: Deno.args,

@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
 import { cpuMicros } from "./support.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const workflow = `
 import { defineWorkflow } from "ovid";

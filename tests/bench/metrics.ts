@@ -6,7 +6,7 @@
 import { z } from "zod";
 import { startBox } from "../../admin/start/start.ts";
 import { AgentClient } from "../../client/agent_client.ts";
-import { freePorts, Workspace } from "../e2e/support.ts";
+import { freePorts, Workspace } from "../e2e/shared/support.ts";
 import { median, quantile, round } from "./support.ts";
 
 const code = `

@@ -6,7 +6,7 @@ import { toFileUrl } from "@std/path";
 import { builtInScenarios } from "../../sim/scenarios/registry.ts";
 import { reportPage } from "../../web/viewer/page.ts";
 import { traceRun } from "../../web/viewer/trace.ts";
-import { withPage } from "../e2e/browser.ts";
+import { withPage } from "../e2e/shared/browser.ts";
 import { repeat } from "../rigs/long_trace.ts";
 import { median } from "./support.ts";
 

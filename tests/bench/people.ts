@@ -1,7 +1,7 @@
 // A large service on real boxes, for the benchmarks of operators' commands. Linux only.
 
 import { AgentClient } from "../../client/agent_client.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const code = `
 import { defineAgent } from "ovid";

@@ -4,7 +4,7 @@
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
-import { freeBoxes, RealBoxes } from "../e2e/real_boxes.ts";
+import { freeBoxes, RealBoxes } from "../e2e/shared/real_boxes.ts";
 import { cpuMicros } from "./support.ts";
 
 const [sizes = "2000,20000", shards = "1", kind = "ask"] = Deno.args;

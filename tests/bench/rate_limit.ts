@@ -5,7 +5,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { assert, assertEquals } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 import { LimitedProvider } from "../rigs/limited_provider.ts";
 
 const count = Number(Deno.args[0] ?? 2000);

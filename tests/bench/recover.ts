@@ -5,7 +5,7 @@
 import { DatabaseSync } from "node:sqlite";
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../client/agent_client.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 import { cpuMicros } from "./support.ts";
 
 const [[runs = 0] = [], boxCounts = []] = ["5000", "1,3"]

@@ -20,7 +20,7 @@ import {
   round,
   type Slice,
 } from "./support.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const clients = 64;
 const warmUpMs = 3000;

@@ -4,7 +4,7 @@
 
 import { AgentClient } from "../../client/agent_client.ts";
 import { type Contender, measure, median, round, type Slice } from "./support.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const [rounds = [], boxCounts = [], callCounts = []] = ["9", "1,3", "1,64,1024"]
   .map((usual, index) => (Deno.args[index] ?? usual).split(",").map(Number));

@@ -7,7 +7,7 @@
 import { fromFileUrl, resolve } from "@std/path";
 import { parseArgs } from "node:util";
 import { AgentClient } from "../../client/agent_client.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 import { median, quantile } from "./support.ts";
 
 const { values: flags } = parseArgs({

@@ -9,8 +9,8 @@ import { inColumns } from "../../core/text/wording.ts";
 import { engineFlags } from "../../core/engine_flags.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { readArguments } from "../../tools/arguments.ts";
-import { hasCommit, unpackCommit } from "../e2e/older.ts";
-import { projectPath } from "../e2e/support.ts";
+import { hasCommit, unpackCommit } from "../e2e/shared/older.ts";
+import { projectPath } from "../e2e/shared/support.ts";
 import { latestRelease as release } from "../releases/releases.ts";
 import { median } from "./support.ts";
 

@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
 import { pause } from "../../transport/pause.ts";
-import { freePorts, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 import { countProcessorTime, memoryOf } from "./peers/usage.ts";
 

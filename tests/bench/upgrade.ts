@@ -3,9 +3,9 @@
 //
 //   deno run -A tests/bench/upgrade.ts [MEGABYTES ...]     default: 1, 10 and 100
 
-import { ovid } from "../e2e/support.ts";
+import { ovid } from "../e2e/shared/support.ts";
 import { Client, Service } from "../soak/kills.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 /** A counter with a Map beside it. A negative amount adds a megabyte, in entries of 200 characters. */
 const sourceOf = (version: number) => `

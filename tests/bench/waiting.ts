@@ -3,7 +3,7 @@
 
 import { AgentClient } from "../../client/agent_client.ts";
 import { cpuMicros } from "./support.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const [[questions = 0] = [], boxCounts = []] = ["100000", "1,3"]
   .map((usual, index) => (Deno.args[index] ?? usual).split(",").map(Number));

@@ -1,7 +1,7 @@
 // A guest in QEMU, with software emulation and no network card. Files reach it on disks, and scripts on a serial line.
 
 import { assert } from "@std/assert";
-import { Running } from "../e2e/support.ts";
+import { Running } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 import type { Image } from "./image.ts";
 

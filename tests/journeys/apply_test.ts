@@ -1,6 +1,6 @@
 // `ovid apply` changes a running grid while clients count: no answer is lost, and none counts twice.
 
-import { counterType as type, runTrial } from "../e2e/apply_support.ts";
+import { counterType as type, runTrial } from "../e2e/shared/apply_support.ts";
 
 Deno.test("an agent grows from one box to three, and to shards, and leaves a box", async () => {
   const shard = { by: "key", into: 2 };

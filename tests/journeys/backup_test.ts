@@ -4,7 +4,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { GobbyClient } from "../../client/gobby.ts";
 import { Client } from "../soak/kills.ts";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, ovid, Running, Workspace } from "../e2e/shared/support.ts";
 
 const counters = ["single", "counter"];
 

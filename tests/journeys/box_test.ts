@@ -1,7 +1,7 @@
 // The key-value example answers, and remembers what it was told.
 
 import { assertEquals } from "@std/assert";
-import { ovid, Workspace } from "../e2e/support.ts";
+import { ovid, Workspace } from "../e2e/shared/support.ts";
 
 Deno.test("ovid box runs the key-value grid, answers piped lines in order, and keeps its data", async () => {
   using workspace = new Workspace().copy("examples", "kvs");

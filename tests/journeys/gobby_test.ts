@@ -1,7 +1,7 @@
 // Gobby on three boxes, through its library and through its command.
 
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { GobbyBoxes } from "../e2e/gobby_support.ts";
+import { GobbyBoxes } from "../e2e/shared/gobby_support.ts";
 
 Deno.test("GobbyClient puts, swaps and watches on real boxes, over a kill -9 of the master", async () => {
   await using boxes = new GobbyBoxes().startAll();

@@ -1,7 +1,7 @@
-// `ovid grade` on real boxes, with one script of the original. tests/e2e/conformance_test.ts grades its whole suites.
+// `ovid grade` on real boxes, with one script of the original. tests/e2e/course/conformance_test.ts grades its whole suites.
 
 import { assertEquals } from "@std/assert";
-import { ovid, projectPath, Workspace } from "../e2e/support.ts";
+import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 import { freeOffset } from "../ports.ts";
 
 const script = projectPath("tests", "conformance", "goovid", "chatroom", "restart");

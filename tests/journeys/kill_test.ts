@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import { Running, Workspace } from "../e2e/support.ts";
+import { Running, Workspace } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 import { surviveKills } from "../soak/kills.ts";
 

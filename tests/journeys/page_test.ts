@@ -1,9 +1,9 @@
 // `ovid watch`: the page of a running grid, in a real browser.
 
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { browserTest as test, withPage } from "../e2e/browser.ts";
-import { assertReadable } from "../e2e/overlaps.ts";
-import { ovid, Running, Workspace } from "../e2e/support.ts";
+import { browserTest as test, withPage } from "../e2e/shared/browser.ts";
+import { assertReadable } from "../e2e/web/overlaps.ts";
+import { ovid, Running, Workspace } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 
 test("ovid watch: a counter on three boxes has its value on the first screen, and is calm while idle", async () => {

@@ -6,8 +6,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { dirname, join } from "@std/path";
 import { projectFiles } from "../../tools/files.ts";
 import { eventually } from "../eventually.ts";
-import { assertShown } from "../e2e/shown_output.ts";
-import { onFreePorts, projectPath, Running, Workspace } from "../e2e/support.ts";
+import { assertShown } from "../e2e/shared/shown_output.ts";
+import { onFreePorts, projectPath, Running, Workspace } from "../e2e/shared/support.ts";
 
 const readme = Deno.readTextFileSync(projectPath("README.md"));
 const startPage = Deno.readTextFileSync(projectPath("docs", "start.md"));

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { surviveShopping } from "../soak/shop.ts";
 import { eventually } from "../eventually.ts";
-import { freePorts, ovid, projectPath, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, ovid, projectPath, Running, Workspace } from "../e2e/shared/support.ts";
 
 Deno.test("the books of examples/shop agree after the loss of one box, and of all", async () => {
   const { sold, paid, charged } = await surviveShopping({ kills: 2, customers: 4 });
@@ -26,7 +26,7 @@ Deno.test("an order in four shards is placed, charged by its activity, and paid"
   const grid = workspace.file("grid.json");
   Deno.writeTextFileSync(grid, `{ "agents": { ${entry.replace('["…"]', boxes)} } }`);
   Deno.writeTextFileSync(workspace.file("activities.ts"), activities);
-  Deno.copyFileSync(projectPath("tests", "e2e", "plain_order.ts"), workspace.file("order.ts"));
+  Deno.copyFileSync(projectPath("tests/journeys/plain_order.ts"), workspace.file("order.ts"));
   await using running = new Running(["box", grid, "--new"]);
   await running.up();
   const send = async (message: object) =>

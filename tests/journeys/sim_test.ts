@@ -2,8 +2,8 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { toFileUrl } from "@std/path";
-import { browserTest, withPage } from "../e2e/browser.ts";
-import { ovid } from "../e2e/support.ts";
+import { browserTest, withPage } from "../e2e/shared/browser.ts";
+import { ovid } from "../e2e/shared/support.ts";
 import { shelves, unrunOfShelves } from "../rigs/shelves.ts";
 
 Deno.test("ovid sim counts the lines of a service that has no package.json", async () => {

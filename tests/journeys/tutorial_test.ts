@@ -1,7 +1,7 @@
 // Runs docs/tutorial.md. Only the ports differ.
 
-import { followPage } from "../e2e/page_shell.ts";
-import { freePorts, projectPath, Workspace } from "../e2e/support.ts";
+import { followPage } from "../e2e/shared/page_shell.ts";
+import { freePorts, projectPath, Workspace } from "../e2e/shared/support.ts";
 import { linuxTest } from "../rigs/linux.ts";
 
 linuxTest("docs/tutorial.md: a service is built, fixed, replicated and repaired", async () => {

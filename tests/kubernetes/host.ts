@@ -3,7 +3,7 @@
 import { homedir } from "node:os";
 import { dirname, join } from "@std/path";
 import { exists } from "../../box/if_there.ts";
-import { Running } from "../e2e/support.ts";
+import { Running } from "../e2e/shared/support.ts";
 import { onHost } from "../guest/host.ts";
 import { findProgram } from "../rigs/programs.ts";
 

@@ -4,8 +4,8 @@
 import { join, resolve } from "@std/path";
 import { unknownWord, UsageError } from "../../cli/shell/command.ts";
 import { readArguments, runTool } from "../../tools/arguments.ts";
-import { programCommand, projectPath } from "../e2e/support.ts";
-import { sourcesOf } from "../e2e/older.ts";
+import { programCommand, projectPath } from "../e2e/shared/support.ts";
+import { sourcesOf } from "../e2e/shared/older.ts";
 import { latestRelease } from "../releases/releases.ts";
 import { installTools, missingOnHost, toolsFolder } from "./host.ts";
 import { parts } from "./parts.ts";

@@ -4,7 +4,7 @@ import { assert, assertStringIncludes } from "@std/assert";
 import { join, resolve } from "@std/path";
 import { dockerFiles } from "../../cli/export/dockerfile.ts";
 import { shellLine } from "../../cli/export/escape.ts";
-import { ovidCommand, projectPath } from "../e2e/support.ts";
+import { ovidCommand, projectPath } from "../e2e/shared/support.ts";
 import { onHost } from "../guest/host.ts";
 
 /** The code blocks of the page in a tree of sources, by their headings. */

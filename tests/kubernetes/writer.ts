@@ -4,7 +4,7 @@ import { assert } from "@std/assert";
 import { join } from "@std/path";
 import { AgentClient } from "../../client/agent_client.ts";
 import { tls } from "../../transport/tls.ts";
-import { Load } from "../e2e/load.ts";
+import { Load } from "../e2e/shared/load.ts";
 import type ledger from "./site/ledger.ts";
 
 const thinkMs = 50;

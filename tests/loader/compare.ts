@@ -2,9 +2,9 @@
 // the start and after a reload. One box runs a batch of projects.
 
 import { messageOf } from "../../core/error.ts";
-import { Project, teller } from "../e2e/packages_support.ts";
-import { freePorts } from "../e2e/support.ts";
-import { flow, npmInstall } from "../e2e/typescript_support.ts";
+import { Project, teller } from "../e2e/shared/packages_support.ts";
+import { freePorts } from "../e2e/shared/support.ts";
+import { flow, npmInstall } from "../e2e/plugins/typescript_support.ts";
 import { drawProject } from "./draw.ts";
 import { filesOf, finisher, packageMark, recorder } from "./files.ts";
 

@@ -2,7 +2,7 @@
 // `deno run -A tests/loader/search.ts [--from SEED] [--seeds N]`; `--write SEED` only writes that project.
 
 import { parseArgs } from "@std/cli/parse-args";
-import { Project } from "../e2e/packages_support.ts";
+import { Project } from "../e2e/shared/packages_support.ts";
 import { batchesOf, compare, installTsx, writeProject } from "./compare.ts";
 
 const { from = 1, seeds = 100, write } = parseArgs(Deno.args);

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
 import { parseHistory } from "../../sim/checker/history.ts";
-import { ovid, ovidCommand } from "../e2e/support.ts";
+import { ovid, ovidCommand } from "../e2e/shared/support.ts";
 import { searchSize } from "../rigs/search_size.ts";
 
 const root = fromFileUrl(new URL("../..", import.meta.url));

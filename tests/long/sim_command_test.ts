@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { parseHistory } from "../../sim/checker/history.ts";
-import { ovid } from "../e2e/support.ts";
+import { ovid } from "../e2e/shared/support.ts";
 
 interface Run {
   readonly code: number;

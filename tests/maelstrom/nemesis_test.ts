@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
 import { Cluster } from "../../master/maelstrom/cluster.ts";
-import { ovid, Workspace } from "../e2e/support.ts";
+import { ovid, Workspace } from "../e2e/shared/support.ts";
 import { nodeFile, runNodes } from "./support.ts";
 
 Deno.test("--nemesis kill: what is only in memory is lost, what is in a service is not", async () => {

@@ -5,7 +5,7 @@ import { join } from "@std/path";
 import { seededRandom } from "../../core/random.ts";
 import { Cluster, NodeError } from "../../master/maelstrom/cluster.ts";
 import { History } from "../../sim/checker/history.ts";
-import { ovid, ovidCommand, Workspace } from "../e2e/support.ts";
+import { ovid, ovidCommand, Workspace } from "../e2e/shared/support.ts";
 import { nodeFile, runNodes } from "./support.ts";
 
 /** What a run says of a node that does this when it is asked for anything, and the node's last log lines. */

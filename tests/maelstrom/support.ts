@@ -4,7 +4,7 @@ import { seededRandom } from "../../core/random.ts";
 import { type Report, run, type RunOptions } from "../../master/maelstrom/run.ts";
 import { arrange } from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
-import { projectPath } from "../e2e/support.ts";
+import { projectPath } from "../e2e/shared/support.ts";
 
 /** The nodes of all workloads in JavaScript. */
 export const nodeFile: string = projectPath("tests/maelstrom/node.js");

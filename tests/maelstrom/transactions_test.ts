@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { txnDefaults } from "../../master/maelstrom/workload.ts";
-import { projectPath } from "../e2e/support.ts";
+import { projectPath } from "../e2e/shared/support.ts";
 import { runNodes } from "./support.ts";
 
 async function verdict(mistake: string, model: string): Promise<string> {

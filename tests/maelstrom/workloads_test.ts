@@ -4,7 +4,7 @@
 import { assertEquals, assertNotEquals } from "@std/assert";
 import { txnDefaults } from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
-import { projectPath } from "../e2e/support.ts";
+import { projectPath } from "../e2e/shared/support.ts";
 import { nodeFile, runNodes } from "./support.ts";
 
 const languages = new Map([

@@ -3,7 +3,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { join, toFileUrl } from "@std/path";
 import { gradeAgents } from "../../cli/grade/agents.ts";
-import { ovid, projectPath, Workspace } from "../e2e/support.ts";
+import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 
 const tests = projectPath("examples/agent_lab/tests");
 const solution = Deno.readTextFileSync(projectPath("examples/agent_lab/solution/member.ts"));

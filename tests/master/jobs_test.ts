@@ -1,7 +1,7 @@
 // `ovid grade --jobs`: scripts that name the same ports run side by side, and get the verdicts that they get alone.
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { ovid, projectPath, Running } from "../e2e/support.ts";
+import { ovid, projectPath, Running } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 import { pluginText } from "../rigs/boxes.ts";
 import { Folder, freePorts } from "./support.ts";

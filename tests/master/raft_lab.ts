@@ -2,7 +2,7 @@
 
 import { assert } from "@std/assert";
 import type { Report } from "../../master/report.ts";
-import { ovid, projectPath, Workspace } from "../e2e/support.ts";
+import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 
 export const readLab = (path: string) =>
   Deno.readTextFileSync(projectPath("examples/raft_lab", path));

@@ -5,7 +5,7 @@ import { OperationError } from "ovid/client";
 import { seededRandom } from "../../core/random.ts";
 import { searchSize } from "../rigs/search_size.ts";
 import { testSeed } from "../rigs/seed.ts";
-import { Bank, damage, names, soundRows } from "../e2e/damaged_bank.ts";
+import { Bank, damage, names, soundRows } from "../e2e/storage/damaged_bank.ts";
 
 const forEach = (some: string[], act: (name: string) => Promise<void>) =>
   Promise.all(some.map(act));

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { protocolPaths, runtimePaths } from "../../tools/mutants/places.ts";
-import { projectPath, Workspace } from "../e2e/support.ts";
+import { projectPath, Workspace } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
 import { assertNoticed } from "../rigs/mutants.ts";
 import { searchSize } from "../rigs/search_size.ts";

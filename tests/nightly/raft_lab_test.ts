@@ -5,7 +5,7 @@ import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { loadSimulation, readSimulatedFile } from "../../sim/simulate/load.ts";
 import { editedSolution, labBugs, labVariants } from "../canaries/own/raft_lab.ts";
-import { Workspace } from "../e2e/support.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 import { gradeRaft, readLab, stages } from "../master/raft_lab.ts";
 import { searchSize } from "../rigs/search_size.ts";
 

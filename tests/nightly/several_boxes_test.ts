@@ -8,7 +8,7 @@ import { dirname, toFileUrl } from "@std/path";
 import { consensusNames } from "../../core/config/form.ts";
 import type { Consensus } from "../../core/grid/parts.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { ovid, projectPath, Workspace } from "../e2e/support.ts";
+import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 
 /** How many seeds each grid must pass with each protocol. */
 const runs = Deno.env.get("BOXES_RUNS") ?? "20";

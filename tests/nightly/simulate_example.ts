@@ -1,7 +1,7 @@
 // Runs `ovid sim` on a copy of an example, into which a test can put a mistake.
 
 import { assert } from "@std/assert";
-import { ovid, projectPath, Workspace } from "../e2e/support.ts";
+import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 
 type Change = readonly [file: string, from: string, to: string];
 

@@ -1,7 +1,7 @@
 // Short runs of the soaks in tests/soak/, which are otherwise run by hand; and canaries, which must fail.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { projectPath } from "../e2e/support.ts";
+import { projectPath } from "../e2e/shared/support.ts";
 
 const soak = (...args: readonly string[]) => run("soak.ts", ...args);
 

@@ -6,7 +6,7 @@ import { AgentClient } from "ovid/client";
 import { type LoadedGrid, loadGrid, restoreGrid, startBox } from "ovid/grid";
 import type { Box } from "../../box/box.ts";
 import { messageOf } from "../../core/error.ts";
-import { Workspace } from "../e2e/support.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 import { type Image, writeImage } from "./disk.ts";
 import type note from "./note.ts";
 import { backupFolder, projectFiles, type Write, writeProject } from "./recorded_boxes.ts";

@@ -8,7 +8,7 @@ import { assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { messageOf } from "../../core/error.ts";
 import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
-import { freeBoxes } from "../e2e/real_boxes.ts";
+import { freeBoxes } from "../e2e/shared/real_boxes.ts";
 import { eventually } from "../eventually.ts";
 import { testSeed } from "../rigs/seed.ts";
 import { allCuts, type Cut, imagesOf, likelyCuts } from "./cuts.ts";

@@ -4,8 +4,8 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { requireRightCode } from "../../admin/code_check.ts";
 import { loadGrid } from "../../box/mod.ts";
-import { hasCommit } from "../e2e/older.ts";
-import { Workspace } from "../e2e/support.ts";
+import { hasCommit } from "../e2e/shared/older.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 import { skip } from "../rigs/programs.ts";
 import { slow } from "../rigs/slow.ts";
 import type { Edit } from "./breaks.ts";

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Workspace } from "../e2e/support.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 import { readFiles, writeFiles } from "./data_archive.ts";
 
 Deno.test("an archive keeps only the length of a reserve, and the content of other files", () => {

@@ -2,8 +2,8 @@
 
 import { join } from "@std/path";
 import { builtOnce } from "../built_once.ts";
-import { unpackCommit } from "../e2e/older.ts";
-import { Workspace } from "../e2e/support.ts";
+import { unpackCommit } from "../e2e/shared/older.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 import type { Edit } from "./breaks.ts";
 import { type Files, readFiles, writeFiles } from "./data_archive.ts";
 import { allEdits, edited } from "./edits.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { fromFileUrl } from "@std/path";
-import { freePorts, ovid, ovidCommand, Running, Workspace } from "../e2e/support.ts";
+import { freePorts, ovid, ovidCommand, Running, Workspace } from "../e2e/shared/support.ts";
 import { readFiles, writeFiles } from "./data_archive.ts";
 
 export class MixedGrid implements AsyncDisposable {

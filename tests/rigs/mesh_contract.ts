@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { Transport } from "../../transport/transport.ts";
 import { lineBytesMax, valueBytesMax } from "../../core/data/lengths.ts";
-import { textsOf } from "../e2e/large_texts.ts";
+import { textsOf } from "../e2e/shared/large_texts.ts";
 import { Rig, textMail, typedMail, withRig } from "./mesh_rig.ts";
 
 /** Registers the tests for the transport that `open` makes. */

@@ -1,7 +1,7 @@
 // A search of the simulator for a failure, through the seeds that belong to this run of the tests.
 
 import { assertEquals } from "@std/assert";
-import { ovid } from "../e2e/support.ts";
+import { ovid } from "../e2e/shared/support.ts";
 import { testSeed } from "./seed.ts";
 
 /** Runs `ovid sim` on a scenario, which must find nothing. `flags` say for how long. */

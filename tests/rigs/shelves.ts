@@ -1,6 +1,6 @@
 // A small service with lines that no request reaches, and a request that never changes anything.
 
-import { Workspace } from "../e2e/support.ts";
+import { Workspace } from "../e2e/shared/support.ts";
 
 const agent = `import { defineAgent } from "ovid";
 import { z } from "zod";

@@ -7,7 +7,7 @@ import { gridScenario } from "../../sim/grid/scenario.ts";
 import { formatFailure } from "../../sim/report/report.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { loadSimulation, readSimulatedFile } from "../../sim/simulate/load.ts";
-import { projectPath } from "../e2e/support.ts";
+import { projectPath } from "../e2e/shared/support.ts";
 
 const file = await readSimulatedFile(projectPath("examples", "own_agent", "raft.json"), {});
 const parts = await loadSimulation(file);

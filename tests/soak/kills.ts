@@ -17,8 +17,8 @@ import { ClientLink } from "../../client/link.ts";
 import { counterModel } from "../../sim/checker/model.ts";
 import { tcp } from "../../transport/tcp.ts";
 import { eventually } from "../eventually.ts";
-import { Load } from "../e2e/load.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { Load } from "../e2e/shared/load.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const waitMs = 120_000;
 

@@ -7,8 +7,8 @@ import { assertEquals } from "@std/assert";
 import { parseArgs } from "@std/cli/parse-args";
 import { AgentClient } from "../../client/agent_client.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { freePorts } from "../e2e/support.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { freePorts } from "../e2e/shared/support.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const { boxes: only, count = 300, bytes = 200_000, consensus = "vr" } = parseArgs(Deno.args);
 const text = "x".repeat(Number(bytes));

@@ -9,7 +9,7 @@ import { assert, assertEquals } from "@std/assert";
 import { parseArgs } from "@std/cli/parse-args";
 import { AgentClient } from "../../client/agent_client.ts";
 import { pause } from "../../transport/pause.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const { runs = 50_000, callers = 400, seconds = 60 } = parseArgs(Deno.args);
 

@@ -27,9 +27,9 @@ import { AgentClient } from "../../client/agent_client.ts";
 import { messageOf } from "../../core/error.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { pause } from "../../transport/pause.ts";
-import { Workspace } from "../e2e/support.ts";
-import { forEach } from "../e2e/tabs.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { Workspace } from "../e2e/shared/support.ts";
+import { forEach } from "../e2e/storage/tabs.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const agentSource = `
 import { defineAgent } from "ovid";

@@ -11,7 +11,7 @@ import { AgentClient } from "../../client/agent_client.ts";
 import { seededRandom } from "../../core/random.ts";
 import { bookedParts, type Bookings, serve } from "../../examples/workflows/saga/agency.ts";
 import type trip from "../../examples/workflows/saga/trip.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 /** It fails before or after it has acted. */
 function serveAgency(bookings: Bookings) {

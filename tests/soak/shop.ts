@@ -13,9 +13,9 @@ import type { Charges } from "../../examples/shop/bank.ts";
 import { serveBank } from "../../examples/shop/mock_bank.ts";
 import { centsPerUnit, type default as order } from "../../examples/shop/order.ts";
 import type stock from "../../examples/shop/stock.ts";
-import type { Workspace } from "../e2e/support.ts";
+import type { Workspace } from "../e2e/shared/support.ts";
 import { eventually } from "../eventually.ts";
-import { RealBoxes } from "../e2e/real_boxes.ts";
+import { RealBoxes } from "../e2e/shared/real_boxes.ts";
 
 const deadlineMs = 300_000;
 const items = ["tea", "jam", "oats"];

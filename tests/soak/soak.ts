@@ -11,7 +11,7 @@ import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
 import { requireDeno } from "../../cli/shell/require_deno.ts";
 import { seededRandom } from "../../core/random.ts";
-import { freePorts } from "../e2e/support.ts";
+import { freePorts } from "../e2e/shared/support.ts";
 import { Asker } from "./asker.ts";
 import { judge, type Observed, reportLines } from "./judge.ts";
 import { Proxy } from "../rigs/proxy.ts";

@@ -10,9 +10,9 @@ import { parseArgs } from "@std/cli/parse-args";
 import { join } from "@std/path";
 import { gridFolder } from "../../admin/folders.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { clientClassOf, hasCommit, sourcesOf } from "../e2e/older.ts";
-import { Running } from "../e2e/support.ts";
-import { Tabs } from "../e2e/tabs.ts";
+import { clientClassOf, hasCommit, sourcesOf } from "../e2e/shared/older.ts";
+import { Running } from "../e2e/shared/support.ts";
+import { Tabs } from "../e2e/storage/tabs.ts";
 import { eventually } from "../eventually.ts";
 import { pause } from "../../transport/pause.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { execFileSync } from "node:child_process";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { changedPaths } from "../changed.ts";
 
 Deno.test("changedPaths() lists edited, renamed and new files, and refuses an unknown commit", () => {

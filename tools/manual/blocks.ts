@@ -6,7 +6,7 @@ import { join, toFileUrl } from "@std/path";
 import { ROOT } from "../files.ts";
 import { contexts, hole, readerFiles } from "./contexts.ts";
 
-/** tests/e2e/guide_test.ts compares the blocks of the guide with its programs. */
+/** tests/e2e/course/guide_test.ts compares the blocks of the guide with its programs. */
 const isManual = (path: string): boolean => /^docs\/(?!teaching\/guide\/).*\.md$/.test(path);
 
 const withoutSpace = (text: string): string => text.replaceAll(/\s/g, "");

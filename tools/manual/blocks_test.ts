@@ -1,5 +1,5 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { verySlow } from "../../tests/rigs/slow.ts";
 import { runDeno } from "../files.ts";
 import { modulesOf, writeModules } from "./blocks.ts";

@@ -1,5 +1,5 @@
 // Checks that the manual shows real output, and no patterns. The tests that play the pages mask
-// what varies, in tests/e2e/shown_output.ts.
+// what varies, in tests/e2e/shared/shown_output.ts.
 
 /** The pages that users read. The reference of commands is generated from their help. */
 const PAGE = /^(README|(docs|examples)\/(?!reference\/commands\.md).*)\.md$/;
@@ -16,7 +16,7 @@ export function findAbridgedOutput(path: string, lines: readonly string[]): stri
     language = /^```(\w*)/.exec(text)?.[1] ?? language;
     const isOutput = language === "text" || language === "console" && !/^[$&>] /.test(text);
     if (!isOutput || text === "..." || !text.replace(PRINTED_DOTS, "").includes("...")) return [];
-    const advice = "show the real line, and mask what varies in tests/e2e/shown_output.ts";
+    const advice = "show the real line, and mask what varies in tests/e2e/shared/shown_output.ts";
     return [`${path}:${index + 1}: has "..." inside a line of output: ${advice}`];
   });
 }

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { join } from "@std/path";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { manifest, ROOT } from "../files.ts";
 
 const text = Deno.readTextFileSync(join(ROOT, manifest.bin.ovid));

@@ -1,5 +1,5 @@
 import { assertEquals, assertNotEquals } from "@std/assert";
-import { Workspace } from "../../tests/e2e/support.ts";
+import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { hashSources } from "./prepare.ts";
 
 Deno.test("hashSources() changes with a source, and not with what an install writes", async () => {

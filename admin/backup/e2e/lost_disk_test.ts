@@ -4,7 +4,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { AgentClient } from "ovid/client";
 import { backupGrid, loadGrid, restoreGrid, startBox } from "ovid/grid";
 import members from "../../../examples/embedded/members.ts";
-import { ovid, projectPath } from "../../../tests/e2e/support.ts";
+import { ovid, projectPath } from "../../../tests/e2e/shared/support.ts";
 import { eventually } from "../../../tests/eventually.ts";
 import { freePorts } from "../../../tests/ports.ts";
 import { assertCode, temporary } from "../../../tests/rigs/embedded.ts";

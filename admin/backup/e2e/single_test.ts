@@ -8,7 +8,7 @@ import { defineAgent } from "../../../core/definitions/define.ts";
 import { agentId, type BoxId } from "../../../core/id.ts";
 import { Grounds } from "../../../tests/rigs/boxes.ts";
 import { boxA, boxB } from "../../../tests/rigs/hosts.ts";
-import { freePorts } from "../../../tests/e2e/support.ts";
+import { freePorts } from "../../../tests/e2e/shared/support.ts";
 import { pause } from "../../../transport/pause.ts";
 import { tcp } from "../../../transport/tcp.ts";
 import type { Transport } from "../../../transport/transport.ts";

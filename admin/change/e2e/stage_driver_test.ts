@@ -1,4 +1,4 @@
-// Boxes in this process that go through changes. tests/e2e/changing_box_test.ts has those that are killed.
+// Boxes in this process that go through changes. tests/e2e/changes/changing_box_test.ts has those that are killed.
 
 import {
   assert,

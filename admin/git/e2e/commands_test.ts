@@ -1,8 +1,8 @@
 // After each command that writes data or secrets, git takes only the user's own files.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { Project, teller } from "../../../tests/e2e/packages_support.ts";
-import { freePorts } from "../../../tests/e2e/support.ts";
+import { Project, teller } from "../../../tests/e2e/shared/packages_support.ts";
+import { freePorts } from "../../../tests/e2e/shared/support.ts";
 import { git, takenByGit } from "../../../tests/rigs/git.ts";
 
 const security = { ca: "keys/ca.crt", cert: "keys/{name}.crt", key: "keys/{name}.key" };

@@ -6,7 +6,7 @@ import {
   unavailableError,
   unlessDamaged,
 } from "../../../core/store.ts";
-import { Workspace } from "../../../tests/e2e/support.ts";
+import { Workspace } from "../../../tests/e2e/shared/support.ts";
 import { FileStore } from "../../store/folder.ts";
 import { isMarkedLost, parseLine } from "../../store/row_lines.ts";
 import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";

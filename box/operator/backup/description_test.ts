@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Workspace } from "../../../tests/e2e/support.ts";
+import { Workspace } from "../../../tests/e2e/shared/support.ts";
 import { TestClock } from "../../../tests/rigs/clock.ts";
 import { bootPuppets, boxA, boxB, makeGrid } from "../../../tests/rigs/hosts.ts";
 import { describeBox } from "./description.ts";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { tables } from "../../../core/store.ts";
-import { Running, Workspace } from "../../../tests/e2e/support.ts";
+import { Running, Workspace } from "../../../tests/e2e/shared/support.ts";
 import { eventually } from "../../../tests/eventually.ts";
 import { realFiles } from "../../journal/files.ts";
 import { secureStoreLog } from "../../journal/store_logs.ts";

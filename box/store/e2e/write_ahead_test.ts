@@ -1,7 +1,7 @@
 // The hints to the kernel, in a process that has only the permissions that the manual names.
 
 import { assertEquals } from "@std/assert";
-import { projectPath, Workspace } from "../../../tests/e2e/support.ts";
+import { projectPath, Workspace } from "../../../tests/e2e/shared/support.ts";
 
 const script = `
   import { writeAhead } from ${JSON.stringify(import.meta.resolve("../pacing.ts"))};

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { ovid, Workspace } from "../../../tests/e2e/support.ts";
+import { ovid, Workspace } from "../../../tests/e2e/shared/support.ts";
 
 const cart = `import { defineAgent } from "ovid"; import { z } from "zod";
 export default defineAgent({

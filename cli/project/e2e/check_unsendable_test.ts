@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { ovid, Workspace } from "../../../tests/e2e/support.ts";
+import { ovid, Workspace } from "../../../tests/e2e/shared/support.ts";
 
 Deno.test("ovid check names a field that cannot be sent, and fails unless it is optional", async () => {
   using workspace = new Workspace();

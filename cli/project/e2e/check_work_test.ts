@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { freePorts, ovid, Running, Workspace } from "../../../tests/e2e/support.ts";
+import { freePorts, ovid, Running, Workspace } from "../../../tests/e2e/shared/support.ts";
 
 const trial = `
 import { defineAgent } from "ovid";

@@ -1,6 +1,6 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { namesIn } from "../../../box/if_there.ts";
-import { Project } from "../../../tests/e2e/packages_support.ts";
+import { Project } from "../../../tests/e2e/shared/packages_support.ts";
 
 Deno.test("ovid new service --add changes no file, and refuses before it writes any", async () => {
   const own = {

@@ -1,7 +1,7 @@
 // simulate() beside the program `ovid sim`. Shrinking has a limit in real time.
 
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { ovid, projectPath } from "../../../tests/e2e/support.ts";
+import { ovid, projectPath } from "../../../tests/e2e/shared/support.ts";
 import { simulate, SimulationError } from "../../mod.ts";
 
 const counter = (file: string) => projectPath("examples", "guide", "03_counter", file);

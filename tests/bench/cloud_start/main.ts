@@ -13,7 +13,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, rmSync } from "node:fs";
 import { AgentClient } from "../../../client/agent_client.ts";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
-import { RealBoxes } from "../../e2e/real_boxes.ts";
+import { RealBoxes } from "../../e2e/shared/real_boxes.ts";
 import { eventually } from "../../eventually.ts";
 
 const source = `

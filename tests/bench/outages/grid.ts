@@ -2,8 +2,8 @@
 
 import { assert } from "@std/assert";
 import { AgentClient, type AgentClientOptions } from "../../../client/mod.ts";
-import { RealBoxes } from "../../e2e/real_boxes.ts";
-import type { Running } from "../../e2e/support.ts";
+import { RealBoxes } from "../../e2e/shared/real_boxes.ts";
+import type { Running } from "../../e2e/shared/support.ts";
 import { Disk } from "./disk.ts";
 import { clients, groupOf, healNetwork, partition, resetFirewall } from "./firewall.ts";
 import type list from "./list.ts";

@@ -8,7 +8,7 @@ import { OperationError } from "../../../client/mod.ts";
 import { nodeTcp } from "../../../transport/node_tcp.ts";
 import { messageOf } from "../../../core/error.ts";
 import { pick, type Random } from "../../../core/random.ts";
-import { Load } from "../../e2e/load.ts";
+import { Load } from "../../e2e/shared/load.ts";
 import { checkKey, type Read, type Violation, type Write } from "./check.ts";
 import type { Grid, ListClient } from "./grid.ts";
 

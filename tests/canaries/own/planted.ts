@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { gridScenario } from "../../../sim/grid/scenario.ts";
 import { loadSimulation, readSimulatedFile } from "../../../sim/simulate/load.ts";
-import { Workspace } from "../../e2e/support.ts";
+import { Workspace } from "../../e2e/shared/support.ts";
 import { raftInvariant } from "./raft_invariant.ts";
 
 /** Texts that occur once in a source, each with its replacement. */

@@ -1,7 +1,7 @@
 // Submissions to examples/raft_lab, as edits of its solution: wrong ones, and other right ones.
 
 import { assertEquals } from "@std/assert";
-import { projectPath } from "../../e2e/support.ts";
+import { projectPath } from "../../e2e/shared/support.ts";
 import type { Edits } from "./planted.ts";
 
 export function editedSolution(edits: Edits): string {

@@ -3,7 +3,7 @@
 import { join, resolve } from "@std/path";
 import type { Container, Pod } from "kubernetes-types/core";
 import { exists, ifThere } from "../../../box/if_there.ts";
-import { projectPath } from "../../e2e/support.ts";
+import { projectPath } from "../../e2e/shared/support.ts";
 import { startLogged } from "../host.ts";
 import type { Sandbox } from "./network.ts";
 import { probeSecondsMax, probeUntilStop } from "./probes.ts";

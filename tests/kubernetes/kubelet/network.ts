@@ -1,7 +1,7 @@
 // The network of the pods. Each pod has a network namespace and a new address on one bridge, and a hosts file stands in
 // for the cluster's DNS. So the commands of the manifest run unchanged, and a pod that is gone answers nothing.
 
-import { Running } from "../../e2e/support.ts";
+import { Running } from "../../e2e/shared/support.ts";
 import { onHost } from "../../guest/host.ts";
 
 /** The size of each hosts file. It is overwritten in place, so that a reader never finds it empty. */

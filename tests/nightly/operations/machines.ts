@@ -3,7 +3,7 @@
 import { appendFileSync, mkdirSync, rmSync } from "node:fs";
 import { assert } from "@std/assert";
 import { join } from "@std/path";
-import { ovidCommand, type ProcessResult, Running } from "../../e2e/support.ts";
+import { ovidCommand, type ProcessResult, Running } from "../../e2e/shared/support.ts";
 import { eventually } from "../../eventually.ts";
 import { boxesOf, type Grid } from "./grid.ts";
 import type { Release } from "./service/release.ts";

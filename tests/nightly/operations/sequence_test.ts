@@ -1,5 +1,5 @@
 import { assertRejects } from "@std/assert";
-import { Workspace } from "../../e2e/support.ts";
+import { Workspace } from "../../e2e/shared/support.ts";
 import { searchSize } from "../../rigs/search_size.ts";
 import { testSeed } from "../../rigs/seed.ts";
 import { checkFragileUsers } from "./checks.ts";

@@ -7,7 +7,7 @@
 
 import { fromFileUrl, join, resolve, toFileUrl } from "@std/path";
 import type { AgentClient } from "../../../client/mod.ts";
-import { sourcesOf } from "../../e2e/older.ts";
+import { sourcesOf } from "../../e2e/shared/older.ts";
 import { freePorts } from "../../ports.ts";
 import { readFiles, writeArchive, writeFiles } from "../data_archive.ts";
 import type { SiteArchive } from "../service/archive.ts";

@@ -3,8 +3,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { globSync } from "node:fs";
 import { AgentClient } from "../../../client/mod.ts";
-import { hasCommit, sourcesOf } from "../../e2e/older.ts";
-import { ovidCommand, Running } from "../../e2e/support.ts";
+import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
+import { ovidCommand, Running } from "../../e2e/shared/support.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 

@@ -2,9 +2,9 @@
 
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { dirname } from "@std/path";
-import { hasCommit, sourcesOf } from "../../e2e/older.ts";
-import { followSession } from "../../e2e/session.ts";
-import { onFreePorts, ovidCommand, Running } from "../../e2e/support.ts";
+import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
+import { followSession } from "../../e2e/manual/session.ts";
+import { onFreePorts, ovidCommand, Running } from "../../e2e/shared/support.ts";
 import { eventually } from "../../eventually.ts";
 import { isGrid, releasedExamples, unpackExamples } from "../examples.ts";
 import type { MixedGrid } from "../mixed_grid.ts";

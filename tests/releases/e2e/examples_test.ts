@@ -3,8 +3,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { basename } from "@std/path";
-import { hasCommit } from "../../e2e/older.ts";
-import { ovid, projectPath, Running, type Workspace } from "../../e2e/support.ts";
+import { hasCommit } from "../../e2e/shared/older.ts";
+import { ovid, projectPath, Running, type Workspace } from "../../e2e/shared/support.ts";
 import { allEdits, describeEdit, editsWithout, pathsChangedBy } from "../edits.ts";
 import { isGrid, releasedExamples, unpackExamples } from "../examples.ts";
 import { latestRelease } from "../releases.ts";

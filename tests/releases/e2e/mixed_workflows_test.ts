@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "../../../client/mod.ts";
-import { hasCommit, sourcesOf } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 import { storedRuns } from "../workflows/stored_runs.ts";

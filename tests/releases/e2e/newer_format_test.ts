@@ -5,9 +5,9 @@ import { assert, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
 import { builtOnce } from "../../built_once.ts";
-import { hasCommit, unpackCommit } from "../../e2e/older.ts";
-import { RealBoxes } from "../../e2e/real_boxes.ts";
-import { ovidCommand } from "../../e2e/support.ts";
+import { hasCommit, unpackCommit } from "../../e2e/shared/older.ts";
+import { RealBoxes } from "../../e2e/shared/real_boxes.ts";
+import { ovidCommand } from "../../e2e/shared/support.ts";
 import { latestRelease } from "../releases.ts";
 
 const laterFormat = newestFormat + 1;

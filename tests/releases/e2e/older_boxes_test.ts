@@ -2,9 +2,9 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { previousRelease, upgradeAdvice } from "../../../transport/wire_version.ts";
-import { hasCommit, sourcesOf } from "../../e2e/older.ts";
-import { RealBoxes } from "../../e2e/real_boxes.ts";
-import { ovidCommand, type Running } from "../../e2e/support.ts";
+import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
+import { RealBoxes } from "../../e2e/shared/real_boxes.ts";
+import { ovidCommand, type Running } from "../../e2e/shared/support.ts";
 import { eventually } from "../../eventually.ts";
 import { releases } from "../releases.ts";
 

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import { dirname } from "@std/path";
 import { globSync } from "node:fs";
 import { AgentClient } from "../../../client/mod.ts";
-import { hasCommit, sourcesOf } from "../../e2e/older.ts";
+import { hasCommit, sourcesOf } from "../../e2e/shared/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 

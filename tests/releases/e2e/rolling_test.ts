@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import * as today from "../../../client/mod.ts";
-import { hasCommit } from "../../e2e/older.ts";
-import { ovid } from "../../e2e/support.ts";
+import { hasCommit } from "../../e2e/shared/older.ts";
+import { ovid } from "../../e2e/shared/support.ts";
 import type { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 import { newGrid, releasedLibrary } from "../rolling/grid.ts";

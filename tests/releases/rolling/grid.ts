@@ -2,7 +2,7 @@
 
 import { join, toFileUrl } from "@std/path";
 import type * as today from "../../../client/mod.ts";
-import { sourcesOf } from "../../e2e/older.ts";
+import { sourcesOf } from "../../e2e/shared/older.ts";
 import { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 

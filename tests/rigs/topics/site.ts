@@ -1,7 +1,7 @@
 // The agent of topic.ts on real boxes behind a gateway, and thousands of readers of its events.
 
 import { connect, type Socket } from "node:net";
-import { freePorts, Running, Workspace } from "../../e2e/support.ts";
+import { freePorts, Running, Workspace } from "../../e2e/shared/support.ts";
 import { eventually } from "../../eventually.ts";
 
 /** A stream of events, on a socket of its own. */

@@ -11,7 +11,7 @@ import { GobbyClient } from "../../../client/gobby.ts";
 import { parseBox } from "../../../core/config/address.ts";
 import { checkLinearizable } from "../../../sim/checker/linearizable.ts";
 import { counterModel } from "../../../sim/checker/model.ts";
-import { freePorts, ovid, ovidCommand, Running, Workspace } from "../../e2e/support.ts";
+import { freePorts, ovid, ovidCommand, Running, Workspace } from "../../e2e/shared/support.ts";
 import { Client, requireEqualJournals, Service } from "../kills.ts";
 
 export interface RollingOptions {

@@ -2,7 +2,7 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import { join } from "@std/path";
 import { AgentClient } from "../../../../client/agent_client.ts";
 import { GobbyClient } from "../../../../client/gobby.ts";
-import { freePorts, ovid, Running, Workspace } from "../../../../tests/e2e/support.ts";
+import { freePorts, ovid, Running, Workspace } from "../../../../tests/e2e/shared/support.ts";
 import { pause } from "../../../../transport/pause.ts";
 import { eventually } from "../../../../tests/eventually.ts";
 import { exists, isLink, namesIn } from "../../../if_there.ts";

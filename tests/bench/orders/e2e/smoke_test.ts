@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { join } from "@std/path";
-import { ovidCommand, programCommand, projectPath } from "../../../e2e/support.ts";
+import { ovidCommand, programCommand, projectPath } from "../../../e2e/shared/support.ts";
 import { findProgram } from "../../../rigs/programs.ts";
 
 const quoted = (word: string) => `'${word.replaceAll("'", "'\\''")}'`;

@@ -1,0 +1,71 @@
+// The recipes that need a real box: logins, the search index and erasing. The others have their tests beside them.
+
+import { assertEquals } from "@std/assert";
+import { AgentClient } from "ovid/client";
+import { eraseUsers } from "../../../examples/recipes/erase.ts";
+import { createApp } from "../../../examples/recipes/logins.ts";
+import { eventually } from "../../eventually.ts";
+import { ovid, Running, Workspace } from "../shared/support.ts";
+
+/** A search server with external versions. It loses the answer to each change, so every attempt is repeated. */
+function serveSearch(texts) {
+  const versions = new Map();
+  return Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    const { pathname, searchParams } = new URL(request.url);
+    const [version, body] = [Number(searchParams.get("version")), await request.text()];
+    if (version <= versions.get(pathname)) return new Response("", { status: 409 });
+    versions.set(pathname, version);
+    if (request.method === "DELETE") texts.delete(pathname);
+    else texts.set(pathname, JSON.parse(body).text);
+    return new Response("", { status: 502 });
+  });
+}
+
+Deno.test("examples/recipes: a user logs in, writes notes, and is erased from the disk and the index", async () => {
+  using workspace = new Workspace().copy("examples", "recipes");
+  const grid = workspace.file("grid.json");
+  const texts = new Map();
+  await using search = serveSearch(texts);
+  const env = { SEARCH_URL: `http://127.0.0.1:${search.addr.port}` };
+  const { box } = JSON.parse(Deno.readTextFileSync(grid)).agents.users;
+  await using _box = new Running(["box", grid, box], { env });
+  await using users = new AgentClient({ agent: "users", boxes: [box], deadlineMs: 120_000 });
+  await using notes = new AgentClient({ agent: "notes", boxes: [box], deadlineMs: 120_000 });
+  const app = createApp(users);
+  const headers = { origin: "http://localhost", cookie: "" };
+  async function post(path, password = "open sesame") {
+    const body = new URLSearchParams({ user: "ann", password });
+    const response = await app.request(path, { method: "POST", headers, body });
+    headers.cookie = response.headers.get("set-cookie")?.split(";")[0] ?? headers.cookie;
+    return response.status;
+  }
+  const name = async () => await (await app.request("/me/name", { headers })).text();
+  const isOnDisk = (text) =>
+    new Deno.Command("grep", { args: ["-rq", text, workspace.file(".ovid")] }).outputSync().success;
+
+  assertEquals([await post("/register", "short"), await post("/login")], [400, 401]);
+  assertEquals([await post("/register"), await post("/register", "another one")], [201, 409]);
+  assertEquals([await post("/login", "another one"), await name()], [401, "Log in first"]);
+  assertEquals([await post("/login"), await name()], [200, "ann"]);
+  assertEquals([await post("/me/logout"), await name()], [200, "Log in first"]);
+
+  await users.ask({ type: "register", user: "bob", password: { salt: "", hash: "" } });
+  await Promise.all(
+    ["bob", ...Array(120).fill("ann")].map((owner, at) =>
+      notes.ask({ type: "save", note: `n${at}`, contents: { owner, text: `diary of ${owner}` } })
+    ),
+  );
+  await eventually("all notes are in the index", () => texts.size === 121);
+  assertEquals(["diary of ann", "open sesame"].map(isOnDisk), [true, false]);
+
+  assertEquals([await post("/login"), await post("/me/close")], [200, 200]);
+  assertEquals([await name(), await post("/login"), await post("/register")], [
+    "Log in first",
+    401,
+    409,
+  ]);
+  await eraseUsers(users, notes, Date.now() + 1000);
+  await eventually("the index has only the other user's note", () => texts.size === 1);
+  assertEquals([(await ovid(["compact", grid])).code, await users.count()], [0, 1]);
+  assertEquals(["diary of ann", "diary of bob"].map(isOnDisk), [false, true]);
+});

@@ -1,0 +1,17 @@
+// Real boxes on disks that fill: see full_disk_trial.ts.
+
+import { assert } from "@std/assert";
+import { canMount } from "../../rigs/linux.ts";
+import { programCommand, projectPath, Running, Workspace } from "../shared/support.ts";
+
+for (const [boxes, bytes] of [["1", "1000"], ["3", "100000"]]) {
+  const name =
+    `a full disk refuses new data, and recovers (boxes: ${boxes}, entities of ${bytes} bytes)`;
+  Deno.test(name, { ignore: !canMount() }, async () => {
+    using workspace = new Workspace();
+    const file = projectPath("tests/e2e/storage/full_disk_trial.ts");
+    const { command, args } = programCommand(file, [workspace.path, boxes, bytes]);
+    await using trial = new Running([], { command: "unshare", line: ["-rm", command, ...args] });
+    assert((await trial.end()).success, trial.stdout + trial.stderr);
+  });
+}

@@ -1,0 +1,121 @@
+// Orders, ranges, asks and counts as an operator uses them: in `ovid entities`, and on the page of `ovid watch`.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { AgentClient } from "ovid/client";
+import { eventually } from "../../eventually.ts";
+import { browserTest, withPage } from "../shared/browser.ts";
+import { freePorts, Running, Workspace } from "../shared/support.ts";
+
+const article = `import { defineAgent } from "ovid"; import { z } from "zod";
+const keyed = z.object({ slug: z.string() });
+export default defineAgent({
+  type: "article",
+  keyedBy: "slug",
+  protocol: { put: keyed.extend({ at: z.int(), tags: z.array(z.string()) }), get: keyed, view: z.object({ title: z.string() }) },
+  requests: { put: "view" },
+  queries: { get: "view" },
+  durable: z.object({ at: z.int().default(0), tags: z.array(z.string()).default([]) }),
+  index: ({ at, tags }) => ({ at, tags }),
+  sortable: ["at"],
+  on: {
+    put(_, { at, tags }, ctx) {
+      ctx.update({ at, tags });
+      ctx.answer({ type: "view", title: "" });
+    },
+    get({ durable: { at } }, _, ctx) {
+      if (at === 7) throw new Error("no title");
+      ctx.answer({ type: "view", title: "Part " + at });
+    },
+  },
+});`;
+
+const markup = "<img src=x>";
+
+/** Runs a grid with the articles a0 to a119 in two shards. */
+async function withArticles(use: (grid: string) => Promise<void>): Promise<void> {
+  using workspace = new Workspace();
+  const boxes = [`127.0.0.1:${freePorts(1)[0]}`];
+  const grid = workspace.file("grid.json");
+  const articles = { type: "./article.ts", boxes, shard: { by: "slug", into: 2 } };
+  Deno.writeTextFileSync(grid, JSON.stringify({ articles }));
+  Deno.writeTextFileSync(workspace.file("article.ts"), article);
+  await using _running = new Running(["box", grid, "--new"]);
+  await using client = new AgentClient({ agent: "articles", boxes, deadlineMs: 60_000 });
+  await Promise.all(
+    Array.from(
+      { length: 120 },
+      (_, at) => client.ask({ type: "put", slug: `a${at}`, at, tags: [markup, `t${at % 3}`] }),
+    ),
+  );
+  await use(grid);
+}
+
+Deno.test("ovid entities filters, orders, asks and counts", () =>
+  withArticles(async (grid) => {
+    const run = async (flags: string, code = 0) => {
+      await using running = new Running(["entities", grid, "articles", ...flags.split(" ")]);
+      assertEquals((await running.end()).code, code, running.stderr);
+      return running.stdout + running.stderr;
+    };
+    const first = await run(
+      "--where at<11 --where tags=t0 --where tags=t1 --order-by at:desc --offset 1 --limit 2 --ask get --partial",
+    );
+    assertMatch(
+      first,
+      /ANSWER\na9 +9 +\['<img src=x>', t0\] .*"Part 9"}\n\nKEY +NO ANSWER\na7 +threw: no title/,
+    );
+    assertMatch(
+      await run("--ask get --where at<11", 1),
+      /would lack the entity "a7" \(no title\).*--partial/,
+    );
+    const more = /To list more: .* articles (.*)/.exec(first)?.[1]?.replaceAll("'", "");
+    assertMatch(await run(`${more} --json`), /^{"entities":\[{"key":"a6".*"a4".*"Part 4"/);
+    assertEquals(await run("--where at>=100 --count"), "20\n");
+    assertMatch(
+      await run("--count-by tags --limit 2"),
+      /x>' +120\nt0 +40\n\nShowing 2 of 4 values/,
+    );
+    assertMatch(await run("--where tags^=t", 2), /"tags" is not sortable/);
+    assertMatch(await run("--where at", 2), /a comparison in quotes/);
+    assertMatch(await run("--count --failing", 2), /Cannot use --count with --failing/);
+  }));
+
+browserTest("ovid watch filters, orders, asks and counts", () =>
+  withArticles(async (grid) => {
+    await using watch = new Running(["watch", grid]);
+    const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
+    await withPage(`${url}#view=entities&agent=articles`, async (page) => {
+      const see = (where: string, hasText: string | RegExp) =>
+        page.locator(where, { hasText }).first().waitFor();
+      const field = (label: string) => page.getByLabel(label, { exact: true });
+      const add = async (name: string, operator: string, value: string) => {
+        await field("Field").selectOption(name);
+        await field("Comparison").selectOption(operator);
+        await field("Value").fill(value);
+        await field("Value").press("Enter");
+      };
+      const first = "tbody tr:first-child th";
+      await field("Order").selectOption("at, descending");
+      await field("Skip").fill("1");
+      await see(first, "a118");
+      await page.getByRole("button", { name: "Next page" }).click();
+      await see(first, "a68");
+      await add("at", "is below", "11");
+      await add("tags", "is one of", "t0");
+      await add("tags", "is one of", "t1");
+      await field("Count").selectOption("by tags");
+      await field("Ask each").fill("get");
+      await page.reload();
+      await see(".counts", `8 entities match.${markup} 8t0 4t1 4`);
+      await see("tbody", /^a9.*Part 9"}a6/);
+      await see('[aria-label="Unanswered"]', "a7threw: no title");
+      await page.setViewportSize({ width: 360, height: 800 });
+      assertEquals(await page.evaluate("document.documentElement.scrollWidth"), 360);
+      await page.getByRole("button", { name: "at is below 11" }).click();
+      await see(".counts", "80 entities");
+      await page.getByRole("link", { name: "t1" }).click();
+      await see(".counts", "40 entities");
+      await field("Ask each").fill("put");
+      await see('[role="alert"]', "expected one of get");
+    });
+  }));

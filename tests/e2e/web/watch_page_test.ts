@@ -1,0 +1,66 @@
+// The controls of `ovid watch`, in a real browser.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { eventually } from "../../eventually.ts";
+import { browserTest as test, withPage } from "../shared/browser.ts";
+import { Running, Workspace } from "../shared/support.ts";
+
+const waitMs = 60_000;
+
+test("ovid watch --control: shows messages and states, and kills, pauses and starts boxes", async () => {
+  using workspace = new Workspace().copy("examples", "kvs");
+  const grid = workspace.file("grid.json");
+  const store: string = JSON.parse(await Deno.readTextFile(grid))["300"].box;
+  await using box = new Running(["box", grid]);
+  await using watch = new Running(["watch", grid, "--control"]);
+  const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0], waitMs);
+  const { origin, pathname } = new URL(url);
+  for (const path of ["/", "/events", `/${"0".repeat(36)}/act/kill/${encodeURIComponent(store)}`]) {
+    const refused = await fetch(`${origin}${path}`, { method: "POST" });
+    assertEquals([refused.status, await refused.text()], [403, "The address is incomplete"], path);
+  }
+  assertMatch(pathname, /^\/[\da-f-]{36}\/$/);
+  await withPage(url, async (page) => {
+    const boxes = (words: string) =>
+      page.waitForSelector(`header:has-text("${words} boxes are up")`);
+    const act = (name: string) =>
+      page.locator(".acts").getByRole("button", { name, exact: true }).click();
+    await boxes("2 of 2");
+    await page.locator('[aria-label="Events"] li:has-text("is up")').nth(1).waitFor();
+    await box.type("put colour blue\n");
+    await page.waitForSelector('[aria-label="Events"] li:has-text("200 -> 300")');
+    await page.selectOption("select", "300");
+    await page.waitForSelector('[aria-label="State"]:has-text("blue")');
+    // What has happened stands still, while the grid goes on.
+    await page.keyboard.press("Home");
+    assertMatch(await page.textContent("output") ?? "", /^1 of/);
+    await page.keyboard.press(" ");
+
+    // Another page comes and goes.
+    const { body } = await fetch(`${url}events`);
+    for await (const events of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      if (events.includes(store)) break;
+    }
+
+    await act("Pause");
+    await page.waitForSelector(".box.paused");
+    // It is linked again when its state changes, however long it stood still.
+    await box.type("put colour green\n");
+    await act("Let it go on");
+    await page.waitForSelector('[aria-label="State"]:has-text("green")');
+    await act("Kill");
+    await boxes("1 of 2");
+    await page.waitForSelector('[aria-label="State"]:has-text("It is not running")');
+    // Each process learns of the end by itself, in any order.
+    const saysEnd = () => box.stderr.includes("was ended by SIGKILL");
+    await eventually("ovid box says that its box has ended", saysEnd, waitMs);
+    await act("Restart");
+    await boxes("2 of 2");
+  });
+  await watch.up();
+  watch.kill("SIGTERM");
+  assertEquals((await watch.end()).code, 143);
+  const port = Number(store.split(":")[1]);
+  const isFree = () => Deno.connect({ port }).then((link) => link.close(), () => true);
+  await eventually("the box that it started has ended", isFree, waitMs);
+});
