@@ -51,7 +51,6 @@ export const AREAS: readonly Area[] = [
       "examples/service/",
       "package.json",
       "tools/binary/",
-      "tools/jsr.ts",
       "tools/npm/",
     ],
   },

@@ -30,11 +30,9 @@ export async function openProgram(
   });
 }
 
-/** Names the neighbours of a module by what was made of them: `./id.ts` becomes `./id.js` or `./id.d.ts`. */
-export function renameImports(text: string, ending: string): string {
-  return text
-    .replaceAll(/(\b(?:from|import)[ (]*"\.[^"\n]*)\.ts"/g, `$1${ending}"`)
-    .replaceAll(/(new URL\("[^"\n]*)\.ts", import\.meta\.url\)/g, `$1${ending}", import.meta.url)`);
+/** Names the neighbours of a module by what was made of them: `./id.ts` becomes `./id.js`. */
+function renameImports(text: string): string {
+  return text.replaceAll(/(\b(?:from|import)[ (]*"\.[^"\n]*)\.ts"/g, '$1.js"');
 }
 
 /** A program for {@linkcode declarationFiles}. */
@@ -58,7 +56,7 @@ export function declarationFiles(
     const source = program.getSourceFile(join(ROOT, path.replace(/\.d\.ts$/, ".ts")));
     if (source === undefined || needed.has(path)) return;
     let text = "";
-    program.emit(source, (_, emitted) => text = renameImports(emitted, ".js"));
+    program.emit(source, (_, emitted) => text = renameImports(emitted));
     if (text === "") throw new Error(`Cannot write the types of ${source.fileName}`);
     // A project for Node does not have the types of Deno. These then count as `any`.
     needed.set(path, text.replaceAll(/^(?!\s*\/?\*).*\bDeno\.[A-Z]/gm, "// @ts-ignore\n$&"));
