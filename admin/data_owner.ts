@@ -6,7 +6,7 @@ import type { Grid } from "../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../core/id.ts";
 import {
   checkedBody,
-  type Content,
+  type CheckedContent,
   readContent,
   writeChecked,
 } from "../box/journal/checked_file.ts";
@@ -19,7 +19,7 @@ const fileName = "owner";
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readOwner(folder: string): Content<string> | undefined {
+export function readOwner(folder: string): CheckedContent<string> | undefined {
   return readContent(join(folder, fileName), {
     format: "owner",
     advice: "Replace all of its text with the address of the box whose data these are",

@@ -17,7 +17,7 @@ import { ownerOnly } from "../box/owner_only.ts";
 import { systemHas } from "../box/system.ts";
 
 /** Two grid files, and the boxes of the change from one to the other. */
-export interface Sharing {
+export interface SharedFolderChange {
   readonly from: string;
   readonly to: string;
   /** The boxes of the running grid. */
@@ -43,7 +43,7 @@ export function hasOnly(gridFile: string, boxes: readonly string[]): boolean {
 }
 
 /** The folders of boxes in `other` that belong to another grid than those in `home`. */
-function foreignIn(other: string, home: string, { added }: Sharing): string[] {
+function foreignIn(other: string, home: string, { added }: SharedFolderChange): string[] {
   const own = recordsIn(home);
   return boxesIn(other).filter((name) => {
     if (namesOf(added).includes(name) && isInUse(other, name)) return false;
@@ -55,7 +55,7 @@ function foreignIn(other: string, home: string, { added }: Sharing): string[] {
 }
 
 /** The folder that stays, the one that becomes a link, and the folders of boxes that are in the way. */
-function planSharing(sharing: Sharing) {
+function planSharing(sharing: SharedFolderChange) {
   const { from, to, boxes, added, own } = sharing;
   const first = gridFolder(from);
   const second = gridFolder(to);
@@ -101,7 +101,7 @@ function planSharing(sharing: Sharing) {
 }
 
 /** @throws {OvidError} `folder.exists` if the second file has the data of another grid, or of a box that is down. */
-export function requireShareable(sharing: Sharing): void {
+export function requireShareable(sharing: SharedFolderChange): void {
   planSharing(sharing);
 }
 
@@ -111,7 +111,7 @@ export function requireShareable(sharing: Sharing): void {
  *
  * @throws {OvidError} as {@linkcode requireShareable} does.
  */
-export function shareFolder(sharing: Sharing): string[] {
+export function shareFolder(sharing: SharedFolderChange): string[] {
   const folders = [gridFolder(sharing.from), gridFolder(sharing.to)];
   const used = folders.find(isFolder);
   if (used === undefined || folders[0] === folders[1]) return [];

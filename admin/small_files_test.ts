@@ -6,7 +6,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { basename, join } from "@std/path";
-import type { GridVersion, Progress } from "../core/grid/change.ts";
+import type { ChangeProgress, GridVersion } from "../core/grid/change.ts";
 import { OvidError } from "../core/error.ts";
 import { agentId } from "../core/id.ts";
 import { boxA, boxB, makeGrid, puppet } from "../tests/rigs/hosts.ts";
@@ -27,7 +27,7 @@ import { slow } from "../tests/rigs/slow.ts";
 const [a, b] = [agentId("a"), agentId("b")];
 const version: GridVersion = { text: "{}", fingerprint: "f", file: "grid.json", boxes: [boxA] };
 const change = { number: 1, id: "c", from: version, to: version, earlier: [], stages: [] };
-const progress = { change, stage: 0, done: [] } as unknown as Progress;
+const progress = { change, stage: 0, done: [] } as unknown as ChangeProgress;
 const entered = { box: boxA, progress, founded: [a] };
 const manifest = { a: { type: "puppet", version: 1 } };
 

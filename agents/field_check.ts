@@ -4,13 +4,13 @@
 import { fieldsOf } from "../core/data/record.ts";
 import type { AgentDefinition } from "../core/definitions/define.ts";
 import { assert, messageOf } from "../core/error.ts";
-import { compareState, type Finding } from "../core/schema/field_check/compare.ts";
+import { compareState, type FieldFinding } from "../core/schema/field_check/compare.ts";
 import { type FieldReport, FieldTally } from "../core/schema/field_check/tally.ts";
 import { storedStateOf, unconverted } from "../core/schema/field_check/unconverted.ts";
 import type { AgentEntry, Grid } from "../core/grid/grid.ts";
 import type { Storage } from "../core/host/store/storage.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core/grid/parts.ts";
-import { loadOffline, openStates, type States, type StoredData } from "./stored_states.ts";
+import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";
 import { MapStore } from "../core/host/rows/map_store.ts";
@@ -83,7 +83,7 @@ export class FieldCheck {
   }
 
   /** Gives the states as the agent's own code loads them. If it refuses the data, it throws for each key. */
-  #applied(entry: AgentEntry, data: StoredData): Pick<States, "get"> {
+  #applied(entry: AgentEntry, data: StoredData): Pick<StoredStates, "get"> {
     try {
       return loadStates(entry, this.#definitions, data);
     } catch (error) {
@@ -115,10 +115,10 @@ export class FieldCheck {
 function findingsOf(
   agent: AgentDefinition,
   key: string | null,
-  stored: States,
-  applied: Pick<States, "get"> | undefined,
-): Finding[] {
-  let found: Finding[] = [];
+  stored: StoredStates,
+  applied: Pick<StoredStates, "get"> | undefined,
+): FieldFinding[] {
+  let found: FieldFinding[] = [];
   try {
     found = compareState(agent, storedStateOf(agent, fieldsOf(stored.get(key))));
     const updates = agent["~updates"];
@@ -133,7 +133,11 @@ function findingsOf(
   }
 }
 
-export function loadStates(entry: AgentEntry, definitions: Definitions, data: StoredData): States {
+export function loadStates(
+  entry: AgentEntry,
+  definitions: Definitions,
+  data: StoredData,
+): StoredStates {
   const own = definitions.get(entry.type);
   const agent = definitions.get(wholeType(entry.type));
   assert(own !== undefined && agent !== undefined, "an agent and its parts have definitions");

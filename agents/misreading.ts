@@ -9,7 +9,7 @@ import type { DurableImage } from "../core/messages/envelope.ts";
 import type { StoreView } from "../core/store.ts";
 import { readOnlyStorage } from "./field_check.ts";
 import { journalIn } from "./replicated/restore/refounded.ts";
-import { confirmed, type Reader } from "./stored_contents.ts";
+import { confirmed, type ReadingCode } from "./stored_contents.ts";
 import { survivorOf } from "./stored_replica.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
@@ -18,7 +18,7 @@ type Definitions = ReadonlyMap<string, AgentDefinition>;
 export function confirmedInImage(
   suspicions: readonly Suspicion[],
   entry: AgentEntry,
-  reader: Reader,
+  reader: ReadingCode,
   image: DurableImage,
 ): string | undefined {
   using open = new DisposableStack();

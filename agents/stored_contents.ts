@@ -21,10 +21,10 @@ import { lacksUpgrade, likelyRenames } from "../core/schema/updates/upgrade_erro
 import type { Run } from "../core/workflow/run.ts";
 import { loadStates } from "./field_check.ts";
 import { withParts } from "./replicated/definitions.ts";
-import { loadOffline, openStates, type States, type StoredData } from "./stored_states.ts";
+import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
 
 /** The code that would read the data. */
-export interface Reader {
+export interface ReadingCode {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
 }
@@ -36,7 +36,7 @@ const sampleMax = 1000;
 export function confirmed(
   suspicions: readonly Suspicion[],
   entry: AgentEntry,
-  reader: Reader,
+  reader: ReadingCode,
   data: StoredData,
 ): string | undefined {
   if (suspicions.length === 0) return undefined;
@@ -45,7 +45,7 @@ export function confirmed(
 }
 
 /** Only the sandbox of an agent can load its data. Code that fails to load them has some to misread. */
-function contentsOf(entry: AgentEntry, reader: Reader, data: StoredData): Contents {
+function contentsOf(entry: AgentEntry, reader: ReadingCode, data: StoredData): Contents {
   const unread: Contents = {
     hasState: true,
     hasOlder: () => false,
@@ -63,7 +63,7 @@ function contentsOf(entry: AgentEntry, reader: Reader, data: StoredData): Conten
   }
 }
 
-function loadContents(entry: AgentEntry, reader: Reader, data: StoredData): Contents {
+function loadContents(entry: AgentEntry, reader: ReadingCode, data: StoredData): Contents {
   const own = reader.definitions.get(entry.type);
   const agent = ownerOf(entry, reader.definitions);
   assert(own !== undefined && agent !== undefined, "an agent and its parts have definitions");
@@ -113,7 +113,7 @@ const hasField = (value: unknown, path: string): boolean =>
   valuesAt(value, parsePath(path)).length > 0;
 
 /** The states without their implied defaults. One that fails to load is left out, since no handler gets it. */
-function* recordedStates(agent: AgentDefinition, states: States): Generator<unknown> {
+function* recordedStates(agent: AgentDefinition, states: StoredStates): Generator<unknown> {
   for (const key of states.keys()) {
     const state = unlessThrown(() => states.get(key));
     const recorded = agent["~updates"]?.recorded(state) ?? state;
@@ -137,7 +137,7 @@ function isOpenWith(workflow: AgentDefinition, run: unknown, path: string): bool
 function* unconvertedStates(
   entry: AgentEntry,
   agent: AgentDefinition,
-  { grid }: Reader,
+  { grid }: ReadingCode,
   data: StoredData,
 ): Generator<StoredState> {
   const standIns = withParts(new Map([[wholeType(entry.type), unconverted(agent)]]), grid);
@@ -149,7 +149,7 @@ function* unconvertedStates(
  * An update stores all defaults. So a state that lacks the old field, or has the new one, shows that the change is from
  * an earlier deploy. The author's `apply` stores only what it changes, so its states show nothing.
  */
-function findRename(agent: AgentDefinition, states: States): Rename | undefined {
+function findRename(agent: AgentDefinition, states: StoredStates): Rename | undefined {
   if (agent["~updates"]?.hasRecord !== false) return undefined;
   const candidates = new Map<string, Rename>();
   let count = 0;

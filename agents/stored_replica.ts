@@ -15,8 +15,8 @@ import type { Stores } from "../core/store.ts";
 import { logOnly } from "./group/offline.ts";
 import type { Member } from "./group/protocol.ts";
 import { isBlank } from "./group/replica.ts";
-import { type Durable as PaxosDurable, logEnd } from "./paxos/state.ts";
-import { type Durable as VrDurable, opNumber } from "./vr/state.ts";
+import { logEnd, type PaxosDurable } from "./paxos/state.ts";
+import { opNumber, type VrDurable } from "./vr/state.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 type Images = ReadonlyMap<AgentId, DurableImage>;

@@ -12,10 +12,10 @@ import type { GroupApplication } from "./group/step.ts";
 import * as paxos from "./paxos/state.ts";
 import {
   attrsHolder,
-  type Journal,
   journalOf,
   layoutOf,
   positionOf,
+  type ReplicatedJournal,
 } from "./replicated/log/journal.ts";
 import { journalResult } from "./replicated/protocol.ts";
 import { executeWholeLog } from "./stored_replica.ts";
@@ -26,7 +26,8 @@ import type { AgentEntry } from "../core/grid/grid.ts";
 import { fieldsOf } from "../core/data/record.ts";
 import * as vr from "./vr/state.ts";
 
-const journalIn = ({ state }: GroupApplication): Journal => state as unknown as Journal;
+const journalIn = ({ state }: GroupApplication): ReplicatedJournal =>
+  state as unknown as ReplicatedJournal;
 
 /** The data of an agent or a replica, with a storage that writes to no file. */
 export interface StoredData {
@@ -35,16 +36,16 @@ export interface StoredData {
 }
 
 /** The stored states of an agent, by their keys. A Map is one. The key is null for an agent without `keyedBy`. */
-export interface States<Key = string | null> {
+export interface StoredStates<Key = string | null> {
   readonly size: number;
   keys(): Iterable<Key>;
   get(key: Key): unknown;
 }
 
-export type Entities = Pick<EntityCache, "size" | "keys" | "peek">;
+export type CachedEntities = Pick<EntityCache, "size" | "keys" | "peek">;
 
 /** Decodes one entity at a time, and keeps none. */
-export function statesIn(entities: Entities): States<string> {
+export function statesIn(entities: CachedEntities): StoredStates<string> {
   const { size } = entities;
   return { size, keys: () => entityKeysIn(entities), get: (key) => entities.peek(key) };
 }
@@ -71,7 +72,7 @@ export function loadOffline(
 export function openStates(
   instance: AgentInstance,
   agent: AgentDefinition,
-): { readonly states: States; readonly ledger: Ledger | undefined } {
+): { readonly states: StoredStates; readonly ledger: Ledger | undefined } {
   const application = replayLog(instance);
   // The replica of a machine is its own agent.
   const log = agent === instance.definition ? undefined : application;
@@ -89,7 +90,7 @@ export function openStates(
 function replayLog(instance: AgentInstance): GroupApplication | undefined {
   const { record } = instance.definition;
   if (record !== vr.recordSchema && record !== paxos.recordSchema) return undefined;
-  const { durable } = instance.state as { readonly durable: vr.Durable | paxos.Durable };
+  const { durable } = instance.state as { readonly durable: vr.VrDurable | paxos.PaxosDurable };
   executeWholeLog(durable, (each) => instance.durable.apply(each, ""));
   const { application } = durable.checkpoint;
   // A store that lacks records which the log no longer has counts as damaged.

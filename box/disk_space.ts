@@ -20,7 +20,7 @@ import type { KeyedData } from "../core/host/store/keyed_data.ts";
 import { storeLimits } from "../core/host/store/rules.ts";
 import { OvidError } from "../core/error.ts";
 import type { Append } from "../core/messages/envelope.ts";
-import { type Change, fullCause } from "../core/store.ts";
+import { fullCause, type RowChange } from "../core/store.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { OpenedJournal } from "./journal/contract.ts";
 import { freeBytesOf } from "./journal/reserve.ts";
@@ -120,7 +120,7 @@ export class DiskSpace {
    *
    * @throws {OvidError} `store.refused` then.
    */
-  async flush(changes: readonly Change[], write: () => Promise<void>): Promise<void> {
+  async flush(changes: readonly RowChange[], write: () => Promise<void>): Promise<void> {
     let bytes = 0;
     for (const [, key, value] of changes) bytes += key.length + (value?.length ?? 0);
     if (this.freeBytes - bytes < exhaustedBytes) {

@@ -3,10 +3,16 @@
 
 import { tmpdir } from "node:os";
 import type { Contest, ContestResult } from "../master/bench/contest.ts";
-import { type Call, type Command, exitCodes, unknownWord, UsageError } from "./shell/command.ts";
+import {
+  type Command,
+  exitCodes,
+  type ParsedArguments,
+  unknownWord,
+  UsageError,
+} from "./shell/command.ts";
 import { withDraft, writeOutput } from "./shell/files.ts";
 import { selfCommand } from "./shell/self.ts";
-import { Progress } from "./shell/progress.ts";
+import { ProgressLine } from "./shell/progress.ts";
 import { print } from "./shell/output.ts";
 import { isLinux } from "../box/system.ts";
 
@@ -88,11 +94,15 @@ async function choose(name: string | undefined): Promise<Contest[]> {
   return isLinux ? all : portable;
 }
 
-async function compare(chosen: readonly Contest[], wanted: number, call: Call): Promise<number> {
+async function compare(
+  chosen: readonly Contest[],
+  wanted: number,
+  call: ParsedArguments,
+): Promise<number> {
   const { runContest } = await import("../master/bench/contest.ts");
   let isFine = true;
   for (const contest of chosen) {
-    const progress = new Progress();
+    const progress = new ProgressLine();
     const rounds = Math.min(wanted, contest.roundsMax ?? Infinity);
     const show = (done: number) =>
       progress.show(() => `${contest.name}: round ${done} of ${rounds}`);
@@ -104,9 +114,9 @@ async function compare(chosen: readonly Contest[], wanted: number, call: Call): 
   return isFine ? exitCodes.fine : exitCodes.failure;
 }
 
-async function scale(call: Call, rounds: number): Promise<number> {
+async function scale(call: ParsedArguments, rounds: number): Promise<number> {
   const { chartSvg, formatScale, runScale } = await import("../master/bench/scale.ts");
-  const progress = new Progress();
+  const progress = new ProgressLine();
   const series = await runScale(selfCommand, rounds, (what) => progress.show(() => what));
   progress.end();
   print(call.has("json") ? JSON.stringify(series) : formatScale(series));

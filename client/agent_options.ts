@@ -1,6 +1,6 @@
 // The options of an `AgentClient`, and of its calls.
 
-import type { Operator } from "../core/messages/operator.ts";
+import type { OperatorIdentity } from "../core/messages/operator.ts";
 import type { Clock } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { OptionTable } from "../core/text/option_table.ts";
@@ -35,7 +35,7 @@ export interface AgentClientOptions {
    *
    * @internal
    */
-  readonly operator?: Operator;
+  readonly operator?: OperatorIdentity;
 }
 
 export const agentClientOptions: OptionTable<AgentClientOptions> = {

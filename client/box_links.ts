@@ -9,10 +9,10 @@ import type { Json } from "../core/data/data.ts";
 import type { Envelope } from "../core/messages/envelope.ts";
 import type { AgentId } from "../core/id.ts";
 import {
+  type AgentLocation,
   compareMoves,
   movedType,
   type Moves,
-  type Place,
   readMoves,
 } from "../core/messages/moves.ts";
 import type { Clock } from "../transport/clock.ts";
@@ -228,7 +228,7 @@ export class BoxLinks {
   }
 
   /** Opens a link to an agent's box, unless there is one. */
-  reach({ box, address: told }: Place): void {
+  reach({ box, address: told }: AgentLocation): void {
     const address = this.#options.known?.get(box) ?? told;
     if (this.to(box) !== undefined) return;
     const given = this.#all.find((each) =>
@@ -238,7 +238,7 @@ export class BoxLinks {
     else given.box = box;
   }
 
-  #endDormancy({ box }: Place): void {
+  #endDormancy({ box }: AgentLocation): void {
     const own = this.#all.find((each) => each.isDormant && each.box === box);
     if (own === undefined) return;
     own.isDormant = false;

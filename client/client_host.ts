@@ -14,7 +14,7 @@ import { describeJsonMismatch } from "../core/schema/quick_check.ts";
 import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { type BoxLink, BoxLinks } from "./box_links.ts";
-import { Deadline } from "../transport/deadline.ts";
+import { DeadlineTimer } from "../transport/deadline.ts";
 
 export interface ClientHostOptions {
   /** The human-readable prefix of the agent's id; default `client`. */
@@ -73,13 +73,13 @@ export class ClientHost {
   #silentSince: number | undefined;
   #silence: ClockTimer | undefined;
   /** The timer for the client agent's next wake-up. It is set anew after each step. */
-  readonly #due: Deadline;
+  readonly #due: DeadlineTimer;
   #closed = false;
 
   constructor(options: ClientHostOptions) {
     const { name = "client", definition, peers, transport, clock } = this.#options = options;
     this.#clock = clock;
-    this.#due = new Deadline(() => this.#step(), clock);
+    this.#due = new DeadlineTimer(() => this.#step(), clock);
     this.id = agentId(`${name}-${crypto.randomUUID()}`);
     const seed = crypto.getRandomValues(new BigUint64Array(1))[0] ?? 0n;
     this.#host = new Host({

@@ -29,7 +29,7 @@ export interface ChannelOptions {
   readonly revoked: (key: string, token: number) => void;
 }
 
-export interface AskOptions {
+export interface ChannelAskOptions {
   /** Stops waiting. The operation may have happened, or may still happen. */
   readonly signal?: AbortSignal | undefined;
   /** How long the operation may take; default: the client's deadline for operations. */
@@ -58,7 +58,10 @@ export type WatchMessage =
   & AnyMessage;
 
 /** An operation in the agent's format, without the session's number. */
-export type Operation = { readonly kind: string; readonly [field: string]: Json | undefined };
+export type ChannelOperation = {
+  readonly kind: string;
+  readonly [field: string]: Json | undefined;
+};
 
 type Done = Extract<AskOutcome, { kind: "done" }>;
 
@@ -128,9 +131,9 @@ export class GobbyChannel {
 
   /** Requests an operation, and expects a result of one of these kinds. */
   async ask<Kind extends GobbyResult["kind"]>(
-    operation: Operation,
+    operation: ChannelOperation,
     kinds: readonly Kind[],
-    options: AskOptions = {},
+    options: ChannelAskOptions = {},
   ): Promise<GobbyOutcome<Kind>> {
     const { deadlineMs, signal } = options;
     const { result } = await this.#makeRequest(operation, false, { deadlineMs, signal });
@@ -139,9 +142,9 @@ export class GobbyChannel {
 
   /** Requests a stale read. */
   async askStale<Kind extends GobbyResult["kind"]>(
-    operation: Operation,
+    operation: ChannelOperation,
     kinds: readonly Kind[],
-    options: AskOptions,
+    options: ChannelAskOptions,
   ): Promise<GobbyOutcome<Kind> & { readonly ageMs: number }> {
     const maxAgeMs = Math.min(anyAgeMs, Math.floor(options.maxAgeMs ?? anyAgeMs));
     const wanted = { ...options, maxAgeMs };
@@ -152,9 +155,9 @@ export class GobbyChannel {
 
   /** Requests an operation of the session. Opens a session first if the client has no session. */
   async askWithSession<Kind extends GobbyResult["kind"]>(
-    operation: Operation,
+    operation: ChannelOperation,
     kinds: readonly Kind[],
-    options: AskOptions = {},
+    options: ChannelAskOptions = {},
   ): Promise<GobbyOutcome<Kind>> {
     return expect((await this.#makeRequest(operation, true, options)).result, kinds);
   }
@@ -163,7 +166,10 @@ export class GobbyChannel {
    * Releases a lock or a key by an idempotent operation. Resolves with its result, or without one
    * when the session that holds it is over. Never rejects, and the client agent keeps retrying.
    */
-  async giveBack(operation: Operation, session?: GobbySession): Promise<GobbyResult | undefined> {
+  async giveBack(
+    operation: ChannelOperation,
+    session?: GobbySession,
+  ): Promise<GobbyResult | undefined> {
     // Update the abort signals now, since a program may check its lock's signal right after it has
     // begun the release.
     this.lookAtClock();
@@ -238,7 +244,11 @@ export class GobbyChannel {
     await this.#host.close();
   }
 
-  #makeRequest(operation: Operation, session: boolean, options: AskOptions): Promise<Done> {
+  #makeRequest(
+    operation: ChannelOperation,
+    session: boolean,
+    options: ChannelAskOptions,
+  ): Promise<Done> {
     if (this.#endReason !== undefined) {
       return Promise.reject(new OperationError(true, this.#endReason));
     }

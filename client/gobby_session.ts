@@ -35,7 +35,7 @@ export interface SessionRecord {
 }
 
 /** The hold of one lock or permit. */
-export interface Hold {
+export interface LockHold {
   /** Aborts when the hold ends or is in doubt. */
   readonly signal: AbortSignal;
   readonly release: () => Promise<void>;
@@ -81,7 +81,7 @@ export class SafeSession implements GobbySession {
    * Creates the signal of one lock or permit, which follows the session's until the hold ends.
    * Listeners on the session's own signal would leak until the session ends.
    */
-  hold(giveBack: () => Promise<void>): Hold {
+  hold(giveBack: () => Promise<void>): LockHold {
     const derived = new AbortController();
     if (this.signal.aborted) derived.abort(this.signal.reason);
     else this.#derived.add(derived);

@@ -35,7 +35,7 @@ const ignoreLocationMs = 2000;
 const queuedGraceMs = 750;
 
 /** What a lane needs to know of a question. */
-export interface Asked {
+export interface LaneQuestion {
   /** Ids increase in the order in which questions are asked. */
   readonly id: number;
   /** The message as JSON. A large one waits for the send window, and blocks later questions. */
@@ -65,7 +65,7 @@ export interface Links<Q> {
 }
 
 /** Sends and retries the questions for one agent or shard, by the rules at the top of the file. */
-export class Lane<Q extends Asked> {
+export class Lane<Q extends LaneQuestion> {
   readonly #links: Links<Q>;
   /** The index of the link that questions go through; undefined while no link is usable. */
   #place: number | undefined;

@@ -1,14 +1,14 @@
 import { assertEquals } from "@std/assert";
-import { type Asked, Lane, probesMin } from "./lane.ts";
+import { Lane, type LaneQuestion, probesMin } from "./lane.ts";
 
 /** A lane with links to three boxes, in virtual time. */
 function setUp(retryMs = 250) {
   const linked = new Set([0, 1, 2]);
-  const questions = new Map<number, Asked>();
+  const questions = new Map<number, LaneQuestion>();
   const clock = { now: 0, wakeAt: Infinity };
   const queue = { room: Infinity, isTransferring: false, isBusy: false };
   const sent: string[] = [];
-  const lane = new Lane<Asked>({
+  const lane = new Lane<LaneQuestion>({
     backoff: () => ({ retryMs }),
     linkedFrom: (first) => [0, 1, 2].map((step) => (first + step) % 3).find((at) => linked.has(at)),
     send: (place, { id }) => queue.room-- > 0 && sent.push(`${id}>${place}`) > 0,

@@ -11,12 +11,12 @@ import { type OpenReport, withReport } from "../core/messages/open_report.ts";
 import type { Served } from "../core/contract/definition.ts";
 import { requestField } from "../core/contract/tags.ts";
 import type { ErrorOf } from "../core/messages/list_calls.ts";
-import type { Asked } from "./lane.ts";
+import type { LaneQuestion } from "./lane.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
 import { inspections, isInspection } from "../core/messages/inspection.ts";
 
 /** A question without an answer so far. */
-export interface Question extends Asked {
+export interface PendingQuestion extends LaneQuestion {
   readonly type: string;
   /** The caller's message, as JSON. */
   readonly json: string;
@@ -48,19 +48,22 @@ export interface Question extends Asked {
 }
 
 /** Whether a message type is a request, a query or plain, according to a box's hello. */
-export function kindOf(type: string, { requests, queries }: Served): NonNullable<Question["kind"]> {
+export function kindOf(
+  type: string,
+  { requests, queries }: Served,
+): NonNullable<PendingQuestion["kind"]> {
   if (isInspection(type)) return inspections[type];
   return requests.includes(type) ? "request" : queries.includes(type) ? "query" : "plain";
 }
 
 /** The message of a question that is neither a request nor a query. */
-export function formatPlain({ json, id, hasId }: Question): string {
+export function formatPlain({ json, id, hasId }: PendingQuestion): string {
   return hasId ? JSON.stringify({ ...JSON.parse(json), id }) : `${json.slice(0, -1)},"id":${id}}`;
 }
 
 /** The message of a request or a query. The client has finished with all questions up to `acked`. */
 export function formatTagged(
-  question: Question,
+  question: PendingQuestion,
   { numbered }: Served,
   acked: number,
   leftMs: number,
@@ -76,7 +79,7 @@ export function formatTagged(
 
 /** A copy of a request with a report of the client's open requests; undefined if too large. */
 export function formatReport(
-  question: Question,
+  question: PendingQuestion,
   served: Served,
   report: OpenReport,
 ): string | undefined {
@@ -87,8 +90,8 @@ export function formatReport(
 
 /** What has become of a question so far. */
 type Progress =
-  & Pick<Question, "type" | "kind" | "sent" | "refused">
-  & Partial<Pick<Question, "idempotencyKey" | "isTaken">>;
+  & Pick<PendingQuestion, "type" | "kind" | "sent" | "refused">
+  & Partial<Pick<PendingQuestion, "idempotencyKey" | "isTaken">>;
 
 /**
  * Whether no handler can have seen the question. False with an idempotency key, since an earlier
@@ -136,7 +139,7 @@ export const listError: ErrorOf = (why, code, field) => new OperationError(true,
 /** The error for the failure (core/messages/failure.ts) of a question to `agent`. */
 export function errorOfFailure(
   agent: string,
-  question: Pick<Question, "type" | "kind" | "sent"> & Partial<Question>,
+  question: Pick<PendingQuestion, "type" | "kind" | "sent"> & Partial<PendingQuestion>,
   failure: AnyMessage,
 ): OperationError {
   const { certain, why, code, field } = readFailure(agent, question, failure);
@@ -155,7 +158,7 @@ export function errorOfFailure(
 export function refuseKeyed(
   agent: string,
   served: ReadonlyMap<number, Served>,
-  { type, idempotencyKey }: Pick<Question, "type" | "idempotencyKey">,
+  { type, idempotencyKey }: Pick<PendingQuestion, "type" | "idempotencyKey">,
 ): OperationError | undefined {
   // The host takes a correction for any agent, so no hello lists it.
   if (idempotencyKey === undefined || type === "ovid.correct") return undefined;

@@ -4,7 +4,7 @@
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { wholeMs } from "../core/messages/deadline.ts";
 import { releaseType, reserveType } from "../core/messages/reservations.ts";
-import type { Asked } from "./lane.ts";
+import type { LaneQuestion } from "./lane.ts";
 
 export class ReservedRoom {
   readonly #send: (place: number, message: AnyMessage) => void;
@@ -16,7 +16,7 @@ export class ReservedRoom {
   }
 
   /** Requests a reservation, once, through link `place`. Returns whether it has been granted. */
-  reserve({ id, json }: Asked, place: number, leftMs: number): boolean {
+  reserve({ id, json }: LaneQuestion, place: number, leftMs: number): boolean {
     const known = this.#reservations.get(id);
     if (known?.place === place) return known.isGranted;
     this.release(id);

@@ -46,7 +46,7 @@ export interface Subscription<E = AnyMessage> extends AsyncIterableIterator<E | 
 }
 
 /** A subscription's buffer, with the methods through which the client fills it. */
-export class Inbox implements Subscription {
+export class SubscriptionBuffer implements Subscription {
   readonly #events = new Queue<AnyMessage>();
   readonly #bufferMax: number;
   readonly #onEnd: () => void;

@@ -20,7 +20,7 @@ import type { Clock, ClockTimer } from "../transport/clock.ts";
 import type { BoxLinks } from "./box_links.ts";
 import { possibleMs } from "./durations.ts";
 import { OperationError } from "../core/messages/operation_error.ts";
-import { Inbox, type SubscribeOptions } from "./subscription.ts";
+import { type SubscribeOptions, SubscriptionBuffer } from "./subscription.ts";
 
 /** What subscriptions need of their client. */
 export interface SubscriptionsOptions {
@@ -36,7 +36,7 @@ export interface SubscriptionsOptions {
 interface Readers {
   hasStarted: boolean;
   /** Each subscription's inbox, with the timer for its start deadline. */
-  readonly inboxes: Map<Inbox, ClockTimer | undefined>;
+  readonly inboxes: Map<SubscriptionBuffer, ClockTimer | undefined>;
 }
 
 export class Subscriptions {
@@ -66,7 +66,7 @@ export class Subscriptions {
   }
 
   /** @throws {TypeError | RangeError} if an option is invalid. */
-  open(options: SubscribeOptions & { readonly deadlineMs: number }): Inbox {
+  open(options: SubscribeOptions & { readonly deadlineMs: number }): SubscriptionBuffer {
     const { key, signal, deadlineMs, bufferMax = 10_000 } = options;
     const topic = key === undefined ? null : entityKeyOf(key);
     if (topic === undefined) {
@@ -79,7 +79,7 @@ export class Subscriptions {
       throw new RangeError(`Cannot subscribe with bufferMax ${bufferMax}, expected at least 1`);
     }
     const abort = () => inbox.close();
-    const inbox: Inbox = new Inbox(bufferMax, () => {
+    const inbox: SubscriptionBuffer = new SubscriptionBuffer(bufferMax, () => {
       signal?.removeEventListener("abort", abort);
       this.#leave(topic, readers, inbox);
     });
@@ -161,7 +161,7 @@ export class Subscriptions {
     }
   }
 
-  #leave(topic: Topic, { inboxes }: Readers, inbox: Inbox): void {
+  #leave(topic: Topic, { inboxes }: Readers, inbox: SubscriptionBuffer): void {
     inboxes.get(inbox)?.stop();
     inboxes.delete(inbox);
     if (inboxes.size > 0) return;

@@ -69,7 +69,7 @@ export function messageOf(error: unknown): string {
 export const errorLengthMax = 1000;
 
 /** What is stored of an error beside its message. */
-export type Cause = {
+export type StoredCause = {
   readonly name?: string;
   readonly code?: string | number;
   readonly field?: string;
@@ -78,7 +78,7 @@ export type Cause = {
 };
 
 /** Whether a stored error was a `NonRetryableError`. */
-export const wasNonRetryable = ({ name, isNonRetryable }: Cause): boolean =>
+export const wasNonRetryable = ({ name, isNonRetryable }: StoredCause): boolean =>
   name === "NonRetryableError" || isNonRetryable === true;
 
 /** How many characters of a name or a code are stored, and how many nested errors are searched for a code. */
@@ -94,14 +94,16 @@ const wordsOnly = /^(?=.{1,40}$)([A-Z_]+|[a-z_]+|([A-Z][a-z]+)+)$/;
 export function causeOf(
   thrown: unknown,
   redact = (text: string): string => text,
-): Cause | undefined {
+): StoredCause | undefined {
   const stored = (text: string) => {
     const redacted = redact(text);
     const isKept = wordsOnly.test(text) && !/^\[[^\]]*\]$/.test(redacted);
     return (isKept ? text : redacted).slice(0, causeLimits.length);
   };
   const name = readField(thrown, "name");
-  let named: Cause | undefined = typeof name === "string" ? { name: stored(name) } : undefined;
+  let named: StoredCause | undefined = typeof name === "string"
+    ? { name: stored(name) }
+    : undefined;
   // The `cause` of a failed step is no instance, and has the fields of the stored error.
   const isNonRetryable = readField(thrown, brandOf(nonRetryableBrand)) === true ||
     readField(thrown, "isNonRetryable") === true;

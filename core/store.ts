@@ -16,14 +16,14 @@ export type Table = typeof tables[number];
  *
  * @internal
  */
-export type Change = readonly [table: Table, key: string, value: string | null];
+export type RowChange = readonly [table: Table, key: string, value: string | null];
 
 /**
  * How many characters the values of some changes have.
  *
  * @internal
  */
-export function lengthOfValues(changes: readonly Change[]): number {
+export function lengthOfValues(changes: readonly RowChange[]): number {
   let length = 0;
   for (const [, , value] of changes) length += value?.length ?? 0;
   return length;
@@ -38,7 +38,7 @@ export interface StoreReader {
   /** The value of a row; undefined if the table lacks it. */
   get(table: Table, key: string): string | undefined;
   /** The first keys that are not below `from`, ascending unless `range` says otherwise. */
-  keys(table: Table, from: string, limit: number, range?: KeyRange): string[];
+  keys(table: Table, from: string, limit: number, range?: ScanBound): string[];
 }
 
 /**
@@ -46,7 +46,7 @@ export interface StoreReader {
  *
  * @internal
  */
-export type KeyRange = { readonly below: string; readonly isDescending?: boolean };
+export type ScanBound = { readonly below: string; readonly isDescending?: boolean };
 
 /** @internal */
 export interface Store extends StoreReader {
@@ -55,7 +55,7 @@ export interface Store extends StoreReader {
   /** Whether it has failed, and its agent will restart once it is salvaged or reopened. Undefined if it cannot be salvaged. */
   readonly awaitsSalvage?: boolean;
   /** Makes all changes durable, or none. This blocks, so only a start uses it; later a driver writes. */
-  commit(changes: readonly Change[]): void;
+  commit(changes: readonly RowChange[]): void;
 }
 
 /**
@@ -171,7 +171,7 @@ export function* keysIn(
 }
 
 /** All rows of a store that does not change meanwhile. */
-export function* rowsIn(view: StoreReader): Generator<Change, void> {
+export function* rowsIn(view: StoreReader): Generator<RowChange, void> {
   for (const table of tables) {
     for (const key of keysIn(view, table)) yield [table, key, view.get(table, key) ?? null];
   }

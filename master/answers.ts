@@ -10,7 +10,7 @@ const lengthBegun = /^[ \t\n\v\f\r]*\d{0,9}$/;
 const headMax = 100;
 
 /** Splits a stream of bytes into answers, without their lengths and line feeds. */
-export class Answers {
+export class AnswerDecoder {
   readonly #text: RawLines;
   /**
    * The first characters of an answer while they may be a length prefix, and then that prefix until

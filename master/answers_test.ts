@@ -1,11 +1,11 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { fc } from "../tests/rigs/fast_check.ts";
-import { Answers } from "./answers.ts";
+import { AnswerDecoder } from "./answers.ts";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 
 function answersIn(text: string): string[] {
-  return new Answers().push(bytesOf(text));
+  return new AnswerDecoder().push(bytesOf(text));
 }
 
 Deno.test("Answers.push: ends an answer with its line, or after the length in front of it", () => {
@@ -34,7 +34,7 @@ Deno.test("Answers.push: gives the same answers wherever the packets end", () =>
   const answer = fc.constantFrom("alive 0\n", "7-alive 0", "11-messages é", "2026-1 x\n", "9\n");
   fc.assert(fc.property(fc.array(answer), fc.array(fc.nat(5)), (all, cuts) => {
     const bytes = bytesOf(all.join(""));
-    const answers = new Answers();
+    const answers = new AnswerDecoder();
     const got: string[] = [];
     let at = 0;
     for (const cut of cuts) got.push(...answers.push(bytes.slice(at, at += cut)));
@@ -46,7 +46,7 @@ Deno.test("Answers.push: gives the same answers wherever the packets end", () =>
 
 Deno.test("Answers.rest: gives what is not complete, its length included, and forgets it", () => {
   for (const text of ["alive 0", "8-alive 0", "12", " "]) {
-    const answers = new Answers();
+    const answers = new AnswerDecoder();
     assertEquals(answers.push(bytesOf(text)), []);
     assertEquals([answers.rest(), answers.rest()], [text, ""]);
     assertEquals(answers.push(bytesOf("7-alive 0")), ["alive 0"]);
@@ -55,7 +55,7 @@ Deno.test("Answers.rest: gives what is not complete, its length included, and fo
 
 Deno.test("Answers.push: has a limit for lines and for answers with a length", () => {
   for (const text of ["abcd", "9-abcd"]) {
-    assertEquals(new Answers(4).push(bytesOf(text)), []);
-    assertThrows(() => new Answers(3).push(bytesOf(text)), RangeError);
+    assertEquals(new AnswerDecoder(4).push(bytesOf(text)), []);
+    assertThrows(() => new AnswerDecoder(3).push(bytesOf(text)), RangeError);
   }
 });

@@ -6,7 +6,7 @@ import { quote } from "../core/text/wording.ts";
 import { type Clock, systemClock } from "../transport/clock.ts";
 import { tcp } from "../transport/tcp.ts";
 import type { Connection } from "../transport/transport.ts";
-import { Answers } from "./answers.ts";
+import { AnswerDecoder } from "./answers.ts";
 import { wordsOf } from "./script.ts";
 import { within } from "./wait.ts";
 
@@ -68,7 +68,7 @@ export class Conversation {
   readonly #events: ConversationEvents;
   readonly #clock: Clock;
   readonly #finished: Promise<void>;
-  readonly #answers = new Answers();
+  readonly #answers = new AnswerDecoder();
   #writing: Promise<void> = Promise.resolve();
   /** The unanswered commands, in order. At most one of them is a readiness check. */
   #owed: Request[] = [];

@@ -6,15 +6,15 @@ import { quote } from "../core/text/wording.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import { compareOutputs, conditionFlaw, type DiffLine, diffLines } from "./diff.ts";
 import type { Lab } from "./labs.ts";
-import { type Flaw, isComment, unknownServer } from "./saved_script.ts";
+import { isComment, type ScriptFlaw, unknownServer } from "./saved_script.ts";
 import { strip, wordsOf } from "./script.ts";
 
-export interface Expected {
+export interface ExpectedOutput {
   /** The file as written, normalized by {@linkcode comparable}. */
   readonly written: string;
   /** The expected output without comments, blank lines and stray blanks. */
   readonly meant: string;
-  readonly flaws: readonly Flaw[];
+  readonly flaws: readonly ScriptFlaw[];
 }
 
 /**
@@ -36,10 +36,10 @@ export function readExpected(
   lab: Lab | undefined,
   script: string,
   nameOption: OptionNamer = asInCode,
-): Expected {
+): ExpectedOutput {
   const scriptWords = new Set(lab === undefined ? [] : wordsOf(script));
   const sent = lab === undefined ? messagesOf(script) : undefined;
-  const flaws: Flaw[] = [];
+  const flaws: ScriptFlaw[] = [];
   const meant = text.split("\n").flatMap((written, index) => {
     const line = strip(written);
     const [first = ""] = line.split(/[\s,]/, 1);
@@ -72,7 +72,10 @@ function messagesOf(script: string): ReadonlySet<string> | undefined {
 
 // Finds an expected message that the script never broadcasts. Two texts may look the same and still
 // differ, in a no-break space or in how an accent is encoded.
-function unsentFlaw(answer: string, sent: ReadonlySet<string>): Omit<Flaw, "line"> | undefined {
+function unsentFlaw(
+  answer: string,
+  sent: ReadonlySet<string>,
+): Omit<ScriptFlaw, "line"> | undefined {
   const [, texts = ""] = /^messages (.*)$/s.exec(answer) ?? [];
   const unsent = texts.split(",").map(strip).find((text) => !sent.has(text));
   if (unsent === undefined) return undefined;
@@ -100,7 +103,7 @@ function chatroomAnswer(line: string): string | undefined {
  * @throws {Error} if a condition cannot be read.
  */
 export function compare(
-  { written, meant }: Expected,
+  { written, meant }: ExpectedOutput,
   actual: string,
   lab: Lab | undefined,
 ): DiffLine[] {

@@ -6,12 +6,12 @@ import { oneOf, quote } from "../core/text/wording.ts";
 import { messageOf } from "../core/error.ts";
 import { accepts } from "./conversation.ts";
 import type { Launch, LaunchCommand, Launcher, ServerProcess } from "./process.ts";
-import type { RunOptions, ScriptRun } from "./script_run.ts";
-import { crashMsMax, Server, startMsMax } from "./server.ts";
-import type { Dialect, StartCommand } from "./script.ts";
+import type { ScriptRun, ScriptRunOptions } from "./script_run.ts";
+import { crashMsMax, ServerUnderTest, startMsMax } from "./server.ts";
+import type { ScriptDialect, StartCommand } from "./script.ts";
 
-export interface FleetOptions extends RunOptions {
-  readonly dialect: Dialect;
+export interface FleetOptions extends ScriptRunOptions {
+  readonly dialect: ScriptDialect;
   readonly launcher: Launcher;
   /** The grid file, and the canonical names of its boxes; only in the box dialect. */
   readonly gridFile?: string | undefined;
@@ -35,9 +35,9 @@ export class Fleet {
   readonly #run: ScriptRun;
   readonly #onLine: LineListener;
   // Keyed by the names as the script spells them, as in the original master.
-  readonly #servers = new Map<string, Server>();
+  readonly #servers = new Map<string, ServerUnderTest>();
   /** Every server in the order of the starts, including those that a restart has replaced. */
-  readonly #started: Server[] = [];
+  readonly #started: ServerUnderTest[] = [];
   readonly #noted = new Set<string>();
 
   constructor(options: FleetOptions, run: ScriptRun, onLine: LineListener) {
@@ -46,14 +46,14 @@ export class Fleet {
     this.#onLine = onLine;
   }
 
-  get(name: string): Server | undefined {
+  get(name: string): ServerUnderTest | undefined {
     return this.#servers.get(name);
   }
 
   /**
    * All servers that were started, in the order of their first start; a restarted one counts once.
    */
-  get all(): Server[] {
+  get all(): ServerUnderTest[] {
     return [...this.#servers.values()];
   }
 
@@ -74,11 +74,11 @@ export class Fleet {
    * Starts the process of a server, which may take some time to listen. If it cannot start, the run
    * gets a fault.
    */
-  async start(command: StartCommand): Promise<Server | undefined> {
+  async start(command: StartCommand): Promise<ServerUnderTest | undefined> {
     return await this.#start(command).catch((error) => void this.#run.fault(messageOf(error)));
   }
 
-  async #start(command: StartCommand): Promise<Server> {
+  async #start(command: StartCommand): Promise<ServerUnderTest> {
     const { box: name } = command;
     const { debug, note } = this.#options;
     const title = this.title(name);
@@ -105,7 +105,7 @@ export class Fleet {
       await this.#run.pause(before.crashedAt + crashMsMax - this.#run.clock.now());
     }
     const process = this.#spawn(launch, debug ? (line) => note(`${name} | ${line}`) : undefined);
-    const server = new Server({
+    const server = new ServerUnderTest({
       name,
       title,
       canonical,
@@ -137,7 +137,7 @@ export class Fleet {
   }
 
   /** Waits until no running server lists `gone` as alive. */
-  async untilUnlinked(gone: Server, deadline: number): Promise<void> {
+  async untilUnlinked(gone: ServerUnderTest, deadline: number): Promise<void> {
     const lapse = `still called ${gone.name} alive ${crashMsMax / 1000} s after its crash`;
     await this.#untilListed((alive) => !alive.has(gone.canonical), deadline, lapse);
   }
@@ -186,11 +186,11 @@ export class Fleet {
     this.#options.note(text);
   }
 
-  #uncrashed(): Server[] {
+  #uncrashed(): ServerUnderTest[] {
     return this.all.filter(({ crashedAt }) => crashedAt === undefined);
   }
 
-  #running(): Server[] {
+  #running(): ServerUnderTest[] {
     return this.all.filter(({ conversation }) => conversation !== undefined);
   }
 

@@ -14,12 +14,12 @@ import { FairClock } from "./fair_clock.ts";
 import { LabMaster } from "./lab_master.ts";
 import type { Lab } from "./labs.ts";
 import { Master } from "./master.ts";
-import { fairMachine, type Platform, thisMachine } from "./platform.ts";
+import { fairMachine, type ServerPlatform, thisMachine } from "./platform.ts";
 import type { Worth } from "./points.ts";
 import { PortBlock } from "./port_block.ts";
 import { type Launcher, temporaryFolder } from "./process.ts";
-import { type Attempt, retryUnderLoad } from "./retry.ts";
-import type { Question, ScriptResult } from "./script_run.ts";
+import { retryUnderLoad, type TestAttempt } from "./retry.ts";
+import type { ScriptQuestion, ScriptResult } from "./script_run.ts";
 import {
   findTests,
   type FoundTest,
@@ -28,18 +28,24 @@ import {
   readGridOf,
   readPoints,
 } from "./suite.ts";
-import { type ComparedLine, plainRun, type Report, type TestRun, type Verdict } from "./report.ts";
-import { type Job, Schedule, type ScheduleOptions, withPoints } from "./schedule.ts";
-import type { Dialect } from "./script.ts";
-import { type ReadOptions, type ReadTest, readTestFiles } from "./test_files.ts";
+import {
+  type ComparedLine,
+  type GradingReport,
+  plainRun,
+  type TestRun,
+  type TestVerdict,
+} from "./report.ts";
+import { Schedule, type ScheduleOptions, type TestWorker, withPoints } from "./schedule.ts";
+import type { ScriptDialect } from "./script.ts";
+import { type ReadTest, readTestFiles, type TestFileOptions } from "./test_files.ts";
 import { either } from "./wait.ts";
 
-export interface GradeOptions extends ScheduleOptions, ReadOptions {
+export interface GradeOptions extends ScheduleOptions, TestFileOptions {
   readonly launcher: Launcher;
   /** Identifies the submission. Scripts with a secret seed depend on it. */
   readonly submission?: string;
   /** Creates the platform on which a test runs. Default: this machine. */
-  readonly platform?: (dialect: Dialect, lab?: Lab) => Platform;
+  readonly platform?: (dialect: ScriptDialect, lab?: Lab) => ServerPlatform;
   /**
    * The time limit for each answer. The default is 10 s for foreign servers, 30 s for those of
    * labs, and none for Ovid's own.
@@ -90,7 +96,7 @@ const bindFailure =
  *
  * @throws {Error} if the folder cannot be read.
  */
-export async function gradeFolder(folder: string, options: GradeOptions): Promise<Report> {
+export async function gradeFolder(folder: string, options: GradeOptions): Promise<GradingReport> {
   const found = await readTests(folder, options.submission);
   const { scripts, simulations, worth } = found;
   const { nameOption = asInCode } = options;
@@ -115,7 +121,7 @@ export async function gradeFolder(folder: string, options: GradeOptions): Promis
     ports: options.launcher.needsPauses === true ? closingPorts() : [],
     portsFreeAt: performance.now() + timeWaitMs,
   };
-  const openJob = (): Job | undefined => {
+  const openJob = (): TestWorker | undefined => {
     const block = options.launcher.linkPorts && PortBlock.claim();
     return block && {
       grade: (test, limits) =>
@@ -181,7 +187,7 @@ export async function readTests(
 }
 
 /** The report on servers that cannot be built: no test is correct, and each says why. */
-export async function reportFailedBuild(folder: string, why: string): Promise<Report> {
+export async function reportFailedBuild(folder: string, why: string): Promise<GradingReport> {
   const { scripts, worth } = await readTests(folder);
   const tests = scripts.map(({ name }) => withPoints(plainRun(name, "error", 0, why), worth));
   return { folder, tests, ms: 0, interrupted: false };
@@ -235,7 +241,7 @@ function isFinal({ verdict, actual }: TestRun, signal: AbortSignal | undefined):
 }
 
 /** Runs a test while no other one runs, and measures the contention from other programs. */
-async function runAlone(test: Test, options: GradeOptions, mode: Mode): Promise<Attempt> {
+async function runAlone(test: Test, options: GradeOptions, mode: Mode): Promise<TestAttempt> {
   using clock = new FairClock();
   const { platform = () => fairMachine(clock) } = options;
   const signal = either(clock.signal, options.signal);
@@ -302,7 +308,7 @@ async function runTest(test: Test, options: GradeOptions, mode: Mode): Promise<T
   const start = performance.now();
   const ms = () => performance.now() - start;
   const notes: string[] = [];
-  const failure = (verdict: Verdict, ...why: string[]) => ({
+  const failure = (verdict: TestVerdict, ...why: string[]) => ({
     ...plainRun(test.name, verdict, ms(), ...why),
     notes: [...notes, ...why],
   });
@@ -353,7 +359,7 @@ function verdictOf(
   { ended, hindered, faults }: ScriptResult,
   same: boolean,
   isConclusive: boolean,
-): Verdict {
+): TestVerdict {
   if (hindered) return "ungraded";
   if (same && isConclusive && ended !== "signal") return "correct";
   if (ended !== "script") return "timeout";
@@ -366,12 +372,12 @@ class ScriptOutput {
   readonly lines: string[] = [];
   /** Aborts when the output exceeds the limit. */
   readonly flood = new AbortController();
-  readonly #questions: (Question | undefined)[] = [];
+  readonly #questions: (ScriptQuestion | undefined)[] = [];
   #length = 0;
 
   constructor(readonly lengthMax: number) {}
 
-  readonly add = (line: string, question?: Question): void => {
+  readonly add = (line: string, question?: ScriptQuestion): void => {
     this.#length += line.length + 1;
     if (this.#length > this.lengthMax) return this.flood.abort();
     this.lines.push(line);

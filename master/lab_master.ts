@@ -7,7 +7,12 @@ import { Fleet, type FleetOptions } from "./fleet.ts";
 import type { Lab, LabCommand, SentCommand } from "./labs.ts";
 import { unknownServer } from "./saved_script.ts";
 import { strip, wordsOf } from "./script.ts";
-import { type Question, type ScriptResult, ScriptRun, timeoutMsDefault } from "./script_run.ts";
+import {
+  type ScriptQuestion,
+  type ScriptResult,
+  ScriptRun,
+  timeoutMsDefault,
+} from "./script_run.ts";
 import { until } from "./wait.ts";
 
 /** How long to wait before resending a message that has not been acknowledged. */
@@ -49,7 +54,7 @@ export class LabMaster {
   #crashPending: string[] = [];
   #coordinator: string | undefined;
   /** The last command that was sent, and whether its answer is awaited. */
-  #question: Question | undefined;
+  #question: ScriptQuestion | undefined;
   #isAwaiting = false;
   /** The text of each numbered message. */
   readonly #messages = new Map<string, string>();
@@ -103,7 +108,7 @@ export class LabMaster {
     await this.#run.pause(lateOutputMs);
   }
 
-  async #execute(where: Omit<Question, "server">): Promise<void> {
+  async #execute(where: Omit<ScriptQuestion, "server">): Promise<void> {
     const { lab } = this.#options;
     const all = wordsOf(where.command);
     const [id = "", verb = "", ...words] = lab.isAddressed
@@ -179,7 +184,7 @@ export class LabMaster {
     { does, isChange, to, beforeMs = 0 }: SentCommand,
     verb: string,
     words: readonly string[],
-    question: Question,
+    question: ScriptQuestion,
   ): Promise<void> {
     const { command, server: named } = question;
     await this.#untilAcknowledged();

@@ -6,7 +6,7 @@ import { quote } from "../core/text/wording.ts";
 import { strip } from "./script.ts";
 
 /** The shortest and the longest pause that a lab's masters have used over the years. */
-export type Pace = readonly [quickMs: number, slowMs: number];
+export type PauseRange = readonly [quickMs: number, slowMs: number];
 
 export interface Lab {
   /** The name for `ovid lab`. */
@@ -37,11 +37,11 @@ export interface Lab {
   readonly answerWordsMin: number;
   readonly pauses: {
     /** The pause between starting a server and connecting to it. */
-    readonly start: Pace;
+    readonly start: PauseRange;
     /** The pause before a server is restarted. */
     readonly restartMs?: number;
     /** The pause after each line of the script. */
-    readonly line: Pace;
+    readonly line: PauseRange;
   };
 }
 

@@ -4,13 +4,18 @@
 
 import { Fleet, type FleetOptions } from "./fleet.ts";
 import { unknownServer } from "./saved_script.ts";
-import { type Question, type ScriptResult, ScriptRun, timeoutMsDefault } from "./script_run.ts";
-import { crashMsMax, type Server, startMsMax } from "./server.ts";
+import {
+  type ScriptQuestion,
+  type ScriptResult,
+  ScriptRun,
+  timeoutMsDefault,
+} from "./script_run.ts";
+import { crashMsMax, type ServerUnderTest, startMsMax } from "./server.ts";
 import {
   type AskCommand,
-  type Command,
   type Malformed,
   parseLine,
+  type ScriptCommand,
   sleepMsMax,
   type StartCommand,
 } from "./script.ts";
@@ -51,8 +56,8 @@ export interface MasterOptions extends FleetOptions {
 }
 
 interface Pending {
-  readonly server: Server;
-  readonly question: Question;
+  readonly server: ServerUnderTest;
+  readonly question: ScriptQuestion;
   /** The command, for error messages. */
   readonly what: string;
   readonly since: number;
@@ -75,7 +80,7 @@ export class Master {
   readonly #run: ScriptRun;
   readonly #fleet: Fleet;
   #pending: Pending | undefined;
-  readonly #shownOutput = new WeakMap<Server, string>();
+  readonly #shownOutput = new WeakMap<ServerUnderTest, string>();
   /** Whether the run ended because one answer took too long. */
   #unanswered = false;
 
@@ -92,7 +97,7 @@ export class Master {
   }
 
   /** The servers that have been started, in the order of their first start. */
-  get servers(): readonly Server[] {
+  get servers(): readonly ServerUnderTest[] {
     return this.#fleet.all;
   }
 
@@ -152,7 +157,7 @@ export class Master {
     }
   }
 
-  async #execute(command: Command | Malformed, line: number): Promise<boolean> {
+  async #execute(command: ScriptCommand | Malformed, line: number): Promise<boolean> {
     switch (command.kind) {
       case "malformed":
         return this.#refuse(command);
@@ -214,7 +219,11 @@ export class Master {
     await this.#fleet.untilLinked();
   }
 
-  async #askServer(server: Server, { verb, text }: AskCommand, line: number): Promise<void> {
+  async #askServer(
+    server: ServerUnderTest,
+    { verb, text }: AskCommand,
+    line: number,
+  ): Promise<void> {
     const { title } = server;
     const what = this.#options.interactive ? verb : `${verb} in line ${line}`;
     const conversation = await server.reach();
@@ -243,7 +252,7 @@ export class Master {
     this.#pending = pending;
   }
 
-  async #broadcast(server: Server, text: string): Promise<void> {
+  async #broadcast(server: ServerUnderTest, text: string): Promise<void> {
     const { title } = server;
     if (text === "broadcast") {
       return this.#run.fault(`${title} was given nothing to broadcast, expected broadcast TEXT`);
@@ -258,7 +267,7 @@ export class Master {
     if (this.#options.pauses) await this.#run.pause(commandPauseMs);
   }
 
-  async #crash(server: Server): Promise<void> {
+  async #crash(server: ServerUnderTest): Promise<void> {
     const { title } = server;
     if (server.crashedAt !== undefined) return this.#run.mistake(`${title} has crashed before`);
     const deadline = this.#run.clock.now() + crashMsMax;
@@ -296,7 +305,7 @@ export class Master {
   }
 
   /** Clues to why a server did not answer: an incomplete answer, and its last output. */
-  async #hints(server: Server): Promise<string> {
+  async #hints(server: ServerUnderTest): Promise<string> {
     const sent = server.takeIncomplete();
     const output = await server.lastOutput();
     // Show the same output only once.

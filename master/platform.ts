@@ -11,7 +11,7 @@ import {
 } from "./process.ts";
 
 /** A machine with a clock, ports and processes. */
-export interface Platform {
+export interface ServerPlatform {
   readonly clock: Clock;
   /** @throws {Error} if the command cannot be run. */
   start(command: LaunchCommand, options: ProcessOptions): ServerProcess;
@@ -20,7 +20,7 @@ export interface Platform {
   freePort(): number;
 }
 
-export const thisMachine: Platform = {
+export const thisMachine: ServerPlatform = {
   clock: systemClock,
   start: (command, options) => new RealProcess(command, options),
   dial: dialMaster,
@@ -33,7 +33,7 @@ export const thisMachine: Platform = {
 };
 
 /** This machine, with a clock that watches its servers. */
-export function fairMachine(clock: FairClock): Platform {
+export function fairMachine(clock: FairClock): ServerPlatform {
   return {
     ...thisMachine,
     clock,

@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { diffLines } from "./diff.ts";
 import { earned, findTests, gridsBeside, readPoints } from "./suite.ts";
 import { worthDefault } from "./points.ts";
-import type { TestRun, Verdict } from "./report.ts";
+import type { TestRun, TestVerdict } from "./report.ts";
 
 async function read(text: string | undefined, tests = ["a", "b/c"]) {
   const folder = await Deno.makeTempDir();
@@ -59,7 +59,7 @@ Deno.test("findTests() skips what editors and archives of a Mac leave beside the
 
 Deno.test("earned() gives part of the points for lines that are right, and never all for a wrong output", () => {
   const worth = { ...worthDefault, points: 10, partial: true };
-  const run = (verdict: Verdict, expected: string, actual: string): TestRun => ({
+  const run = (verdict: TestVerdict, expected: string, actual: string): TestRun => ({
     ...{ name: "a", verdict, runs: 1, ms: 1, faults: [], notes: [] },
     ...expected === actual ? {} : { diff: diffLines(expected, actual) },
   });

@@ -4,7 +4,7 @@
 
 import { unlessThrown } from "../core/error.ts";
 import { isTaken } from "./busy_ports.ts";
-import { type Platform, thisMachine } from "./platform.ts";
+import { type ServerPlatform, thisMachine } from "./platform.ts";
 import type { Launch, Launcher } from "./process.ts";
 
 // The blocks lie above Linux's ephemeral ports, which end at 60999, so that no outgoing connection
@@ -41,8 +41,8 @@ export class PortBlock implements Disposable {
   }
 
   /** Relocates the servers of one script run to this block's ports. */
-  move(launcher: Launcher, machine: Platform = thisMachine): Move {
-    return new Move(launcher, this.#claim.addr.port, machine);
+  move(launcher: Launcher, machine: ServerPlatform = thisMachine): PortRelocation {
+    return new PortRelocation(launcher, this.#claim.addr.port, machine);
   }
 
   [Symbol.dispose](): void {
@@ -51,9 +51,9 @@ export class PortBlock implements Disposable {
 }
 
 /** The launcher and the platform for one run in a block. */
-export class Move {
+export class PortRelocation {
   readonly launcher: Launcher;
-  readonly platform: Platform;
+  readonly platform: ServerPlatform;
   readonly #first: number;
   readonly #refusal = new AbortController();
   /** Maps each master port of the script to its port in the block. */
@@ -61,7 +61,7 @@ export class Move {
   /** The ports of links, as they would be without the move. */
   readonly #links = new Set<number>();
 
-  constructor(launcher: Launcher, first: number, machine: Platform) {
+  constructor(launcher: Launcher, first: number, machine: ServerPlatform) {
     this.#first = first;
     this.launcher = {
       launch: (launch) => launcher.launch(this.#moved(launch, launcher.linkPorts?.(launch))),

@@ -8,11 +8,11 @@ import { unlessThrown } from "../core/error.ts";
 import type { Clock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
 import { RawLines } from "./answers.ts";
-import type { Dialect, StartCommand } from "./script.ts";
+import type { ScriptDialect, StartCommand } from "./script.ts";
 import { within } from "./wait.ts";
 
 export interface Launch extends Pick<StartCommand, "box" | "count" | "lab"> {
-  readonly dialect: Dialect;
+  readonly dialect: ScriptDialect;
   /** The port on which the server must take commands. */
   readonly masterPort: number;
   /** The difference between this run's ports and those in the script and the grid. */
@@ -103,9 +103,9 @@ export class RealProcess {
   /** How the command itself ended; it may have left a server in the background. */
   readonly returned: Promise<Exit>;
   readonly #child: Deno.ChildProcess;
-  readonly #errors: Output;
-  readonly #outputs: Output[];
-  readonly #codes: Output | undefined;
+  readonly #errors: OutputStream;
+  readonly #outputs: OutputStream[];
+  readonly #codes: OutputStream | undefined;
   /** The process or group to kill. Undefined once it is gone, since the system may reuse its id. */
   #target: number | undefined;
 
@@ -126,7 +126,7 @@ export class RealProcess {
       stderr: "piped",
     }).spawn();
     this.#target = supervised ? child.pid : -child.pid;
-    this.#errors = new Output(child.stderr, options);
+    this.#errors = new OutputStream(child.stderr, options);
     this.#outputs = [this.#errors];
     const { promise, resolve } = Promise.withResolvers<Exit>();
     this.returned = promise;
@@ -137,13 +137,13 @@ export class RealProcess {
     });
     if (!supervised) {
       const onCode = (code: string) => resolve({ code: Number(code), signal: null });
-      this.#codes = new Output(child.stdout, { onLine: onCode });
+      this.#codes = new OutputStream(child.stdout, { onLine: onCode });
       this.#codes.finished.then(async () => {
         const exit = await this.returned;
         if (exit.code === 0) this.vanished = true;
         else this.ending ??= describeEnd(exit);
       });
-    } else if (onLine !== undefined) this.#outputs.push(new Output(child.stdout, options));
+    } else if (onLine !== undefined) this.#outputs.push(new OutputStream(child.stdout, options));
   }
 
   get pid(): number {
@@ -177,7 +177,7 @@ interface OutputOptions extends ProcessOptions {
 }
 
 /** One output stream of a process. It keeps the last bytes, and passes on each line. */
-export class Output {
+export class OutputStream {
   readonly lines = new RawLines();
   /** Resolves when no process can write to the stream any more. */
   readonly finished: Promise<void>;

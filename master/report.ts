@@ -5,16 +5,16 @@ import { green, red } from "@std/fmt/colors";
 import { printable, printableEntry, printableLines } from "../core/text/escape.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
 import type { DiffLine } from "./diff.ts";
-import type { Question } from "./script_run.ts";
+import type { ScriptQuestion } from "./script_run.ts";
 
 /**
  * The verdict on a test. `ungraded` means that it could not be judged, through no fault of the
  * server.
  */
-export type Verdict = "correct" | "wrong" | "timeout" | "error" | "ungraded";
+export type TestVerdict = "correct" | "wrong" | "timeout" | "error" | "ungraded";
 
 /** A line of a comparison, and the command that it answers where that is known. */
-export type ComparedLine = DiffLine & Partial<Question>;
+export type ComparedLine = DiffLine & Partial<ScriptQuestion>;
 
 /** Gradescope's values for when students can see a test's result. */
 export const visibilities = ["visible", "after_due_date", "after_published", "hidden"] as const;
@@ -25,7 +25,7 @@ export type Visibility = typeof visibilities[number];
 export interface TestRun {
   /** The script's path below the folder, without `.input`. */
   readonly name: string;
-  readonly verdict: Verdict;
+  readonly verdict: TestVerdict;
   /** How many times the script was run; the last run counts. */
   readonly runs: number;
   readonly ms: number;
@@ -59,7 +59,7 @@ export interface TestResult extends TestRun {
 }
 
 /** The results of a folder of tests. */
-export interface Report {
+export interface GradingReport {
   readonly folder: string;
   /** The folder of the servers; undefined for Ovid's own. */
   readonly submission?: string;
@@ -83,12 +83,17 @@ const diffLinesMax = 40;
 const lineLengthMax = 500;
 
 /** A run with nothing to show but its verdict and its faults. */
-export function plainRun(name: string, verdict: Verdict, ms: number, ...faults: string[]): TestRun {
+export function plainRun(
+  name: string,
+  verdict: TestVerdict,
+  ms: number,
+  ...faults: string[]
+): TestRun {
   return { name, verdict, runs: 1, ms, faults, notes: faults };
 }
 
 /** Whether there are any tests, and all of them pass. */
-export function allPass(report: Report): boolean {
+export function allPass(report: GradingReport): boolean {
   return !report.interrupted && report.tests.length > 0 &&
     report.tests.every(({ verdict }) => verdict === "correct");
 }
@@ -130,7 +135,7 @@ function formatFirstRun({ firstRun, ...second }: TestRun, style: ReportStyle): s
 }
 
 /** The end of a report: the files that were skipped, and a line with the sum. */
-export function formatSummary(report: Report, style: ReportStyle): string {
+export function formatSummary(report: GradingReport, style: ReportStyle): string {
   const skipped = report.skipped?.map(formatSkipped) ?? [];
   return [...skipped, formatSum(report, style)].join("\n");
 }
@@ -139,7 +144,7 @@ export function formatSkipped({ file, why }: Skipped): string {
   return printable(`Skipped ${JSON.stringify(file)}: ${why}`);
 }
 
-function formatSum(report: Report, style: ReportStyle): string {
+function formatSum(report: GradingReport, style: ReportStyle): string {
   const { folder, tests, ms } = report;
   if (tests.length === 0 && !report.interrupted) {
     const { nameOption = asInCode } = style;
@@ -159,9 +164,9 @@ function formatSum(report: Report, style: ReportStyle): string {
 }
 
 /** A report for programs, ready for `JSON.stringify`. */
-export function jsonReport(report: Report) {
+export function jsonReport(report: GradingReport) {
   const { tests, ms, ...rest } = report;
-  const count = (wanted: Verdict) => tests.filter(({ verdict }) => verdict === wanted).length;
+  const count = (wanted: TestVerdict) => tests.filter(({ verdict }) => verdict === wanted).length;
   const passed = count("correct");
   const ungraded = count("ungraded");
   return {

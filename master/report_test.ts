@@ -1,7 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { formatReport } from "../tests/rigs/grade_report.ts";
 import { diffLines } from "./diff.ts";
-import { allPass, formatResult, jsonReport, type Report } from "./report.ts";
+import { allPass, formatResult, type GradingReport, jsonReport } from "./report.ts";
 import { slow } from "../tests/rigs/slow.ts";
 
 const plain = { colour: false, verbose: false };
@@ -37,11 +37,11 @@ const wrong = {
   ],
 } as const;
 
-function compared(expected: string, actual: string): Report["tests"][number] {
+function compared(expected: string, actual: string): GradingReport["tests"][number] {
   return { ...wrong, expected, actual, diff: diffLines(expected, actual) };
 }
 
-function report(tests: Report["tests"], interrupted = false): Report {
+function report(tests: GradingReport["tests"], interrupted = false): GradingReport {
   return { folder: "tests", tests, ms: 3000, interrupted };
 }
 
@@ -69,7 +69,7 @@ Deno.test("formatReport: shows what a terminal would hide or obey, such as the e
 });
 
 Deno.test("formatReport: has the points unless they are the number of correct tests", () => {
-  const lastLine = (tests: Report["tests"]) =>
+  const lastLine = (tests: GradingReport["tests"]) =>
     formatReport(report(tests), plain).split("\n").at(-1);
   assertEquals(
     lastLine([{ ...right, points: 2, pointsMax: 2 }, { ...wrong, pointsMax: 0 }]),

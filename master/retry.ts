@@ -4,14 +4,14 @@ import type { Contention } from "./fair_clock.ts";
 import type { TestRun } from "./report.ts";
 
 /** One run of a test, and how much other programs hindered it. */
-export interface Attempt {
+export interface TestAttempt {
   readonly run: TestRun;
   readonly contention: Contention;
 }
 
 export interface RetryOptions {
   /** An earlier failure that does not count by itself, but can confirm a later one. */
-  readonly earlier?: Attempt;
+  readonly earlier?: TestAttempt;
   readonly signal?: AbortSignal | undefined;
   readonly onWait?: ((why: string) => void) | undefined;
 }
@@ -27,7 +27,7 @@ const attemptsMax = 3;
  * test is ungraded.
  */
 export async function retryUnderLoad(
-  attempt: () => Promise<Attempt>,
+  attempt: () => Promise<TestAttempt>,
   { earlier, signal, onWait }: RetryOptions,
 ): Promise<TestRun> {
   const failures = earlier === undefined ? [] : [earlier];
@@ -49,7 +49,7 @@ export async function retryUnderLoad(
   }
 }
 
-function counts({ run, contention }: Attempt, failures: readonly Attempt[]): boolean {
+function counts({ run, contention }: TestAttempt, failures: readonly TestAttempt[]): boolean {
   if (run.verdict === "correct" || run.verdict === "ungraded" || contention === "none") return true;
   // A repeated failure counts if the servers were only slowed: they still had all their time, and
   // bad luck seldom gives the same output twice.

@@ -4,10 +4,10 @@
 
 import { oneOf, quote } from "../core/text/wording.ts";
 import type { Lab } from "./labs.ts";
-import { type Dialect, parseLine, strip, wordsOf } from "./script.ts";
+import { parseLine, type ScriptDialect, strip, wordsOf } from "./script.ts";
 
 /** Something that is wrong with a line of a test's file. */
-export interface Flaw {
+export interface ScriptFlaw {
   /** The line's number, from 1. */
   readonly line: number;
   readonly why: string;
@@ -20,10 +20,10 @@ export interface Flaw {
   readonly weight: "fatal" | "doubtful" | "unmeetable" | "harmless";
 }
 
-export interface Script {
+export interface SavedScript {
   /** The cleaned script that a master runs. */
   readonly text: string;
-  readonly flaws: readonly Flaw[];
+  readonly flaws: readonly ScriptFlaw[];
 }
 
 /** What the masters print for a command to a server that was never started. */
@@ -85,13 +85,13 @@ function formOf(lab: Lab, verb: string): string[] {
  * @param expected The script's expected output. A test may expect what the master prints for an
  * invalid line.
  */
-export function readScript(text: string, dialect: Dialect, expected: string): Script {
+export function readScript(text: string, dialect: ScriptDialect, expected: string): SavedScript {
   const awaited = new Set(expected.split("\n").map(strip));
   const isRunning = new Map<string, boolean>();
-  const flaws: Flaw[] = [];
+  const flaws: ScriptFlaw[] = [];
   const lines = text.split("\n");
   for (const [index, written] of lines.entries()) {
-    const flaw = (weight: Flaw["weight"], why: string) =>
+    const flaw = (weight: ScriptFlaw["weight"], why: string) =>
       flaws.push({ line: index + 1, why, weight });
     const original = parseLine(written, dialect);
     if (original?.kind === "malformed" && original.said && awaited.has(original.said)) {
@@ -130,10 +130,10 @@ export function readScript(text: string, dialect: Dialect, expected: string): Sc
  * Reads a script of a later lab. The original masters skipped unknown commands, so no flaw is
  * fatal.
  */
-export function readLabScript(text: string, lab: Lab, expected: string): Script {
+export function readLabScript(text: string, lab: Lab, expected: string): SavedScript {
   const lines = text.split("\n").map((line) => cleanLabLine(line, lab));
   const started = new Set<string>();
-  const flaws: Flaw[] = [];
+  const flaws: ScriptFlaw[] = [];
   for (const [index, line] of lines.entries()) {
     if (line === "") continue;
     if (line === "exit") {
@@ -176,7 +176,7 @@ function expectedForm(
   return fits ? undefined : [...before, verb, ...form].join(" ").replaceAll("'", "");
 }
 
-function afterExit(lines: readonly string[], exit: number): Flaw[] {
+function afterExit(lines: readonly string[], exit: number): ScriptFlaw[] {
   const index = lines.findIndex((line, at) => at > exit && !/^(exit)?$/.test(cleanLine(line)));
   const why = `The script ends with exit in line ${exit + 1}, so the rest is not run`;
   return index < 0 ? [] : [{ line: index + 1, why, weight: "harmless" }];

@@ -4,13 +4,19 @@
 // alone, one after the other.
 
 import { type Worth, worthDefault } from "./points.ts";
-import { plainRun, type Report, type Skipped, type TestResult, type TestRun } from "./report.ts";
+import {
+  type GradingReport,
+  plainRun,
+  type Skipped,
+  type TestResult,
+  type TestRun,
+} from "./report.ts";
 import { timeoutMsDefault } from "./script_run.ts";
 import { earned, type FoundTest } from "./suite.ts";
 import { either, until } from "./wait.ts";
 
 /** What has happened to the test at `index`. */
-export type Step =
+export type TestEvent =
   | { readonly kind: "begun"; readonly name: string }
   /**
    * The test has run in parallel and must run again alone. It did not pass, or it has no `run`
@@ -22,7 +28,7 @@ export type Step =
   /** The test's result. These steps come in the order of the tests. */
   | { readonly kind: "ended"; readonly result: TestResult };
 
-export type Progress = Step & {
+export type GradingProgress = TestEvent & {
   readonly index: number;
   readonly total: number;
   /** How many tests have their result. */
@@ -40,11 +46,11 @@ export interface ScheduleOptions {
   readonly jobs?: number | undefined;
   /** Returns the share of the jobs that may begin a test now, which is above 0. Default: all. */
   readonly capacity?: (() => number) | undefined;
-  readonly onProgress?: (progress: Progress) => void;
+  readonly onProgress?: (progress: GradingProgress) => void;
   /**
    * Called after each test with a report on all tests. Those that have not ended yet are ungraded.
    */
-  readonly onReport?: (report: Report) => void;
+  readonly onReport?: (report: GradingReport) => void;
   /** Stops the grading at once; the report has the tests that had ended. */
   readonly signal?: AbortSignal;
 }
@@ -58,7 +64,7 @@ export interface Limits {
 type Grade<T> = (test: FoundTest, limits: Limits) => Promise<T>;
 
 /** A worker that runs tests one at a time, in parallel with other workers. */
-export interface Job extends Disposable {
+export interface TestWorker extends Disposable {
   /** Grades a test; resolves to undefined if the test can only run alone. */
   readonly grade: Grade<TestRun | undefined>;
 }
@@ -75,7 +81,7 @@ export interface Grading extends ScheduleOptions {
    */
   readonly isConclusive?: (run: TestRun) => boolean;
   /** Creates a worker; undefined if there is no room for another. */
-  readonly openJob: () => Job | undefined;
+  readonly openJob: () => TestWorker | undefined;
 }
 
 const capacityPoll = { firstMs: 10, factor: 4, mostMs: 2000 };
@@ -114,7 +120,7 @@ export class Schedule {
   }
 
   /** Grades the tests. None of them runs any more when this returns or throws. */
-  async run(): Promise<Report> {
+  async run(): Promise<GradingReport> {
     await this.#runSideBySide();
     await this.#runAlone();
     // After an interruption, results may still wait for tests that will never end.
@@ -139,7 +145,7 @@ export class Schedule {
   }
 
   /** Runs tests of the queue, whenever the capacity is above `threshold`. */
-  async #work(job: Job, threshold: number, queue: [number, FoundTest][]): Promise<void> {
+  async #work(job: TestWorker, threshold: number, queue: [number, FoundTest][]): Promise<void> {
     using _ = job;
     const { capacity = () => 1 } = this.#grading;
     const mayGoOn = () => queue.length === 0 || capacity() > threshold;
@@ -207,7 +213,7 @@ export class Schedule {
     if (result !== undefined) this.#reportProgress(index, { kind: "ended", result });
   }
 
-  #reportProgress(index: number, step: Step): void {
+  #reportProgress(index: number, step: TestEvent): void {
     this.#grading.onProgress?.({
       ...step,
       index,
@@ -217,7 +223,7 @@ export class Schedule {
     });
   }
 
-  #report(tests: readonly TestResult[], interrupted: boolean): Report {
+  #report(tests: readonly TestResult[], interrupted: boolean): GradingReport {
     const { skipped = [] } = this.#grading;
     return {
       folder: this.#folder,

@@ -7,9 +7,9 @@ import { quote } from "../core/text/wording.ts";
  * How a script names its servers: by numbers (`0 start 3 10000`), or by the addresses of boxes
  * (`127.0.0.1:5000 start 10000`, or without the port, which lets the master pick a free one).
  */
-export type Dialect = "numeric" | "box";
+export type ScriptDialect = "numeric" | "box";
 
-export type Command =
+export type ScriptCommand =
   | { readonly kind: "exit" }
   | { readonly kind: "sleep"; readonly ms: number }
   | StartCommand
@@ -60,7 +60,7 @@ export interface Malformed {
 }
 
 /** The result of {@linkcode parseLine}; undefined for a blank line. */
-export type ParsedLine = Command | Malformed | undefined;
+export type ParsedLine = ScriptCommand | Malformed | undefined;
 
 // White space as in Python 2's byte strings: a no-break space counts as text.
 const blanks = /[ \t\n\v\f\r]+/;
@@ -91,7 +91,7 @@ export function wordsOf(text: string): string[] {
  * parseLine("hello", "box"); // { kind: "malformed", said: "Invalid command: hello", ... }
  * ```
  */
-export function parseLine(text: string, dialect: Dialect): ParsedLine {
+export function parseLine(text: string, dialect: ScriptDialect): ParsedLine {
   const line = strip(text);
   if (line === "") return undefined;
   if (line === "exit") return { kind: "exit" };
@@ -132,7 +132,7 @@ export function parseLine(text: string, dialect: Dialect): ParsedLine {
  * The dialect of a whole script; undefined if no line reveals it. Lines that start servers are the
  * best evidence: in a script with a mistake, other lines may name invalid servers.
  */
-export function recogniseDialect(text: string): Dialect | undefined {
+export function recogniseDialect(text: string): ScriptDialect | undefined {
   const lines = text.split("\n").map(wordsOf).filter(([first = "", verb = ""]) =>
     first !== "sleep" && verbs.includes(verb)
   );
@@ -144,7 +144,7 @@ export function recogniseDialect(text: string): Dialect | undefined {
   return starts.length > 0 ? "box" : undefined;
 }
 
-function parseSleep(rest: string): Command | Malformed {
+function parseSleep(rest: string): ScriptCommand | Malformed {
   const ms = Number(rest);
   if (!floatForm.test(rest) || !(ms >= 0 && ms <= sleepMsMax)) {
     return failed(`Cannot sleep for ${quote(rest)}, expected milliseconds from 0 to ${sleepMsMax}`);
@@ -195,7 +195,7 @@ function parsePort(text: string): number | Malformed {
 
 function invalidCommand(
   line: string,
-  dialect: Dialect,
+  dialect: ScriptDialect,
   original: Malformed["original"],
 ): Malformed {
   const [name, start] = dialect === "numeric"

@@ -3,20 +3,20 @@
 
 import type { Clock } from "../transport/clock.ts";
 import { pause } from "../transport/pause.ts";
-import { type Platform, thisMachine } from "./platform.ts";
+import { type ServerPlatform, thisMachine } from "./platform.ts";
 import { either } from "./wait.ts";
 
 /** The original master's time limit for a script. */
 export const timeoutMsDefault = 120_000;
 
-export interface RunOptions {
+export interface ScriptRunOptions {
   /** Default: this machine. */
-  readonly platform?: Platform | undefined;
+  readonly platform?: ServerPlatform | undefined;
   /**
    * Writes a line of standard output, which matches the original master's byte for byte. `question`
    * is the command that the line answers.
    */
-  readonly out: (line: string, question?: Question) => void;
+  readonly out: (line: string, question?: ScriptQuestion) => void;
   /** Writes a line to standard error. */
   readonly note: (line: string) => void;
   /** The time limit for the whole script; two minutes by default. */
@@ -27,7 +27,7 @@ export interface RunOptions {
 }
 
 /** A command of a script that a server must answer. */
-export interface Question {
+export interface ScriptQuestion {
   /** The command's line number, from 1. */
   readonly line: number;
   readonly command: string;
@@ -54,19 +54,19 @@ export interface ScriptResult {
 }
 
 export class ScriptRun {
-  readonly platform: Platform;
+  readonly platform: ServerPlatform;
   readonly clock: Clock;
   /** Aborts when the run is over. */
   readonly signal: AbortSignal;
   hindered = false;
-  readonly #options: RunOptions;
+  readonly #options: ScriptRunOptions;
   readonly #over = new AbortController();
   readonly #faults: string[] = [];
   readonly #errorOutputs = new Set<string>();
   #ended: ScriptResult["ended"] = "script";
   #isFlawed = false;
 
-  constructor(options: RunOptions) {
+  constructor(options: ScriptRunOptions) {
     this.#options = options;
     this.platform = options.platform ?? thisMachine;
     this.clock = this.platform.clock;

@@ -1,15 +1,15 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { fc } from "../tests/rigs/fast_check.ts";
 import {
-  type Dialect,
   type Malformed,
   parseLine,
   recogniseDialect,
+  type ScriptDialect,
   sleepMsMax,
   strip,
 } from "./script.ts";
 
-function malformed(line: string, dialect: Dialect): Malformed {
+function malformed(line: string, dialect: ScriptDialect): Malformed {
   const parsed = parseLine(line, dialect);
   if (parsed?.kind !== "malformed") throw new Error(`${line} was read: ${JSON.stringify(parsed)}`);
   return parsed;
@@ -129,7 +129,7 @@ Deno.test("parseLine: an address in the numeric dialect is told that it needs a 
 });
 
 Deno.test("parseLine: what crashed the original has no words on standard output (C6, C7, C9)", () => {
-  const lines: readonly (readonly [string, Dialect, RegExp])[] = [
+  const lines: readonly (readonly [string, ScriptDialect, RegExp])[] = [
     ["0 start", "numeric", /expected ID start N PORT$/],
     ["0 start 3", "numeric", /expected ID start N PORT$/],
     ["0 start x 10000", "numeric", /"x", expected a number of servers$/],
@@ -161,7 +161,7 @@ Deno.test("parseLine: takes what stands at the edge of each limit", () => {
 });
 
 Deno.test("parseLine: never throws, and a line without words is the only one it passes over", () => {
-  const dialects = fc.constantFrom<Dialect>("numeric", "box");
+  const dialects = fc.constantFrom<ScriptDialect>("numeric", "box");
   const word = fc.constantFrom("0", "-1", "start", "get", "sleep", "broadcast", "exit", "x:1", "9");
   const line = fc.oneof(fc.string(), fc.array(word, { maxLength: 5 }).map((all) => all.join(" ")));
   fc.assert(fc.property(line, dialects, (text, dialect) => {

@@ -32,7 +32,7 @@ const dialBackoff = { firstMs: 10, factor: 1.5, mostMs: 50 };
 const checkBackoff = { firstMs: 5, factor: 2, mostMs: 40 };
 const shownMax = 200;
 
-export class Server {
+export class ServerUnderTest {
   readonly #options: ServerOptions;
   readonly name: string;
   readonly title: string;

@@ -7,10 +7,16 @@ import { quote } from "../core/text/wording.ts";
 import { messageOf } from "../core/error.ts";
 import { decodeSavedText, type SavedTextError } from "../core/config/saved_text.ts";
 import { asInCode, type OptionNamer } from "../core/text/option_name.ts";
-import { type Expected, readExpected } from "./expected.ts";
+import { type ExpectedOutput, readExpected } from "./expected.ts";
 import { type Lab, labs, recogniseLab } from "./labs.ts";
-import { cleanLabLine, cleanLine, type Flaw, readLabScript, readScript } from "./saved_script.ts";
-import { type Dialect, recogniseDialect } from "./script.ts";
+import {
+  cleanLabLine,
+  cleanLine,
+  readLabScript,
+  readScript,
+  type ScriptFlaw,
+} from "./saved_script.ts";
+import { recogniseDialect, type ScriptDialect } from "./script.ts";
 import { type FoundTest, gridsBeside } from "./suite.ts";
 
 /** A lab, or the chatroom. */
@@ -19,10 +25,10 @@ export type AnyLab = Lab | "chatroom";
 /** A script that can run. */
 export interface ReadTest {
   readonly script: string;
-  readonly expected: Expected;
+  readonly expected: ExpectedOutput;
   /** Undefined for the chatroom. */
   readonly lab: Lab | undefined;
-  readonly dialect: Dialect;
+  readonly dialect: ScriptDialect;
   /** Problems in the test's files, each with file and line. */
   readonly warnings: readonly string[];
   /** Whether a failure may be due to how the test's files were read. */
@@ -31,7 +37,7 @@ export interface ReadTest {
   readonly isUnmeetable: boolean;
 }
 
-export interface ReadOptions {
+export interface TestFileOptions {
   /** The lab of all scripts; by default it is recognised. */
   readonly lab?: AnyLab | undefined;
   /** The grid of all scripts that name boxes; by default the only JSON file beside each. */
@@ -60,7 +66,7 @@ const flawsMax = 10;
 /** Reads the tests. Returns each one by its name, or the error that keeps it from running. */
 export async function readTestFiles(
   tests: readonly FoundTest[],
-  options: ReadOptions,
+  options: TestFileOptions,
 ): Promise<ReadonlyMap<string, ReadTest | Error>> {
   const read = new Map<string, ReadTest | Error>();
   const fail = ({ name }: FoundTest) => (error: unknown) =>
@@ -80,7 +86,7 @@ export async function readTestFiles(
   return read;
 }
 
-async function readSaved(test: FoundTest, options: ReadOptions): Promise<Saved> {
+async function readSaved(test: FoundTest, options: TestFileOptions): Promise<Saved> {
   const { name, drawn } = test;
   if (drawn !== undefined) {
     const input = { name, text: drawn.script };
@@ -150,7 +156,7 @@ function labAround(
 async function interpretTest(
   saved: Saved,
   revealed: readonly Saved[],
-  { config, lab: named, nameOption = asInCode }: ReadOptions,
+  { config, lab: named, nameOption = asInCode }: TestFileOptions,
 ): Promise<ReadTest> {
   const { test, input, output } = saved;
   const any = saved.lab ?? labAround(saved, revealed, nameOption);
@@ -168,7 +174,7 @@ async function interpretTest(
   // any guess gives the same comparison.
   const isMixed = (input.guess === undefined) !== (output.guess === undefined) &&
     /\P{ASCII}/u.test(script.text + expected.meant);
-  const flawsOf = ({ name, guess }: SavedFile, found: readonly Flaw[]) => {
+  const flawsOf = ({ name, guess }: SavedFile, found: readonly ScriptFlaw[]) => {
     const weight = isMixed ? "doubtful" : "harmless";
     const guessed = guess && { line: guess.line, why: `It ${guess.reason}`, weight };
     return [...guessed ? [guessed] : [], ...found].map((flaw) => ({ ...flaw, name }));

@@ -29,7 +29,7 @@ export function either(signal: AbortSignal, other: AbortSignal | undefined): Abo
 }
 
 /** How the pauses between attempts grow. */
-export interface Backoff {
+export interface PollBackoff {
   readonly firstMs: number;
   readonly factor: number;
   readonly mostMs: number;
@@ -42,7 +42,7 @@ export interface Backoff {
 export async function until(
   holds: () => boolean | Promise<boolean>,
   deadline: number,
-  { firstMs, factor, mostMs }: Backoff,
+  { firstMs, factor, mostMs }: PollBackoff,
   { signal, clock = systemClock }: WaitOptions,
 ): Promise<boolean> {
   for (let ms = firstMs; !signal?.aborted; ms = Math.min(ms * factor, mostMs)) {

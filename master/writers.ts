@@ -4,7 +4,7 @@
 import { dirname, relative, resolve } from "@std/path";
 import { printable, printableLines } from "../core/text/escape.ts";
 import { element, escapeXml } from "../core/text/xml.ts";
-import { formatResult, jsonReport, type Report, sumOf, type TestResult } from "./report.ts";
+import { formatResult, type GradingReport, jsonReport, sumOf, type TestResult } from "./report.ts";
 
 /** What a writer may need besides the report. */
 export interface WriterContext {
@@ -18,10 +18,10 @@ export interface WriterContext {
 }
 
 /** Formats a report; returns undefined if there is nothing to write yet. */
-export type Writer = (report: Report, context: WriterContext) => string | undefined;
+export type ReportWriter = (report: GradingReport, context: WriterContext) => string | undefined;
 
 /** The formats, by the names that `ovid grade --report` takes. */
-export const writers: Readonly<Record<string, Writer>> = {
+export const writers: Readonly<Record<string, ReportWriter>> = {
   json: (report) => jsonText(jsonReport(report)),
   junit,
   gradescope,
@@ -42,7 +42,7 @@ function isGraded({ points }: TestResult): boolean {
   return points !== undefined;
 }
 
-function junit({ folder, tests, ms }: Report): string {
+function junit({ folder, tests, ms }: GradingReport): string {
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
   const failures = tests.filter((test) => isGraded(test) && test.verdict !== "correct").length;
   const errors = tests.filter((test) => !isGraded(test)).length;
@@ -70,7 +70,7 @@ function junit({ folder, tests, ms }: Report): string {
 
 // https://gradescope-autograders.readthedocs.io/en/latest/specs/. A test may lack its score only if
 // the file has one at the top.
-function gradescope({ tests, ms }: Report): string {
+function gradescope({ tests, ms }: GradingReport): string {
   const missing = tests.filter((test) => !isGraded(test)).length;
   return jsonText({
     score: sumOf(tests).points,
@@ -93,7 +93,7 @@ function gradescope({ tests, ms }: Report): string {
 // https://github.com/foundation50/classroom50, schemas/result-v1.schema.json. A test needs a score
 // there. So a run with ungraded tests must end with an exit code that makes Classroom 50 discard
 // the file.
-function classroom50({ tests }: Report, { now, env }: WriterContext): string | undefined {
+function classroom50({ tests }: GradingReport, { now, env }: WriterContext): string | undefined {
   if (!tests.some(isGraded)) return undefined;
   const need = (name: string) => {
     const value = env(name);
@@ -129,7 +129,7 @@ function classroom50({ tests }: Report, { now, env }: WriterContext): string | u
 // A CSV table with a row for each submission. A row is named by the submission's path relative to
 // the table, which is unique and does not depend on the working folder. An ungraded test is an
 // empty cell, and leaves the sum empty, too.
-function csv({ submission, tests }: Report, { file, before = "" }: WriterContext): string {
+function csv({ submission, tests }: GradingReport, { file, before = "" }: WriterContext): string {
   // Keep the byte order mark, which spreadsheets write and need in order to read non-ASCII text.
   const mark = before.startsWith("\uFEFF") ? "\uFEFF" : "";
   const line = (cells: readonly (string | number)[]) => cells.map(cell).join(",");

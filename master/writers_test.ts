@@ -4,7 +4,7 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { resolve } from "@std/path";
 import { z } from "zod";
-import type { Report, TestResult } from "./report.ts";
+import type { GradingReport, TestResult } from "./report.ts";
 import { type WriterContext, writers } from "./writers.ts";
 
 const visibility = z.enum(["hidden", "after_due_date", "after_published", "visible"]);
@@ -74,7 +74,13 @@ function write(
   tests: TestResult[],
   { submission = "all/ann", ...more }: Partial<WriterContext> & { submission?: string } = {},
 ) {
-  const report: Report = { folder: "tests", submission, tests, ms: 3000, interrupted: false };
+  const report: GradingReport = {
+    folder: "tests",
+    submission,
+    tests,
+    ms: 3000,
+    interrupted: false,
+  };
   const env = (name: string) => environment[name];
   const context = { now: 0, env, file: "all/grades.csv", before: undefined, ...more };
   return writers[format]?.(report, context);

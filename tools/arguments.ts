@@ -1,6 +1,6 @@
 // The arguments of the tools, which are checked as strictly as those of `ovid`.
 
-import { type Call, parseCall, UsageError } from "../cli/shell/command.ts";
+import { parseCall, type ParsedArguments, UsageError } from "../cli/shell/command.ts";
 import { messageOf } from "../core/error.ts";
 
 /**
@@ -9,7 +9,10 @@ import { messageOf } from "../core/error.ts";
  *
  * @throws {UsageError} for an unknown flag, a missing value, an operand that the tool does not take, or `--help`.
  */
-export function readArguments(synopsis: string, args: readonly string[] = Deno.args): Call {
+export function readArguments(
+  synopsis: string,
+  args: readonly string[] = Deno.args,
+): ParsedArguments {
   const shown = synopsis.matchAll(/\[(--[a-z-]+(?: [A-Z]+)?)\]/g);
   const flags = Object.fromEntries(Array.from(shown, ([, flag]) => [flag, "A flag of this tool"]));
   const call = parseCall({ name: "", synopsis, flags, operands: [0, Infinity] }, args);

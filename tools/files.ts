@@ -90,4 +90,4 @@ export function conclude(problems: readonly string[]): void {
 }
 
 /** Every file of the project, with the project files that it imports, also at run time. */
-export type Graph = ReadonlyMap<string, readonly string[]>;
+export type FileGraph = ReadonlyMap<string, readonly string[]>;

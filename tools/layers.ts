@@ -4,7 +4,7 @@
 
 import { dirname, join, toFileUrl } from "@std/path";
 import { countLines, findExtrasInCore, findStalePaths } from "./extras.ts";
-import { conclude, type Graph, projectFiles, ROOT, runDeno } from "./files.ts";
+import { conclude, type FileGraph, projectFiles, ROOT, runDeno } from "./files.ts";
 
 interface Layer {
   /** The other layers that it may import. */
@@ -119,7 +119,7 @@ const FOLDER_ORDERS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Every import that goes up among the folders of {@linkcode FOLDER_ORDERS}, and every folder that they lack. */
-export function findOutOfOrder(graph: Graph): string[] {
+export function findOutOfOrder(graph: FileGraph): string[] {
   const problems = new Set<string>();
   for (const [parent, order] of Object.entries(FOLDER_ORDERS)) {
     const pattern = new RegExp(`^${parent}/([^/]+)/`);
@@ -164,7 +164,7 @@ function mayImport(from: string, to: string): boolean {
 }
 
 /** Every import that the table forbids, as `core/contract/agent.ts imports box/box.ts: core/ imports nothing of the project`. */
-export function findForbidden(graph: Graph): string[] {
+export function findForbidden(graph: FileGraph): string[] {
   const problems: string[] = [];
   for (const [from, imports] of graph) {
     const layer = layerOf(from);
@@ -183,7 +183,7 @@ export function findForbidden(graph: Graph): string[] {
 }
 
 /** Each import cycle once, as `Circle: a.ts -> b.ts -> a.ts`. */
-export function findCircles(graph: Graph): string[] {
+export function findCircles(graph: FileGraph): string[] {
   const circles: string[] = [];
   const done = new Set<string>();
   function visit(path: string, trail: readonly string[]): void {
@@ -204,7 +204,7 @@ export function findCircles(graph: Graph): string[] {
  * The imports between the folders of the product. A folder that has others inside is no unit: each of its own files
  * stands for itself.
  */
-export function betweenFolders(graph: Graph): Graph {
+export function betweenFolders(graph: FileGraph): FileGraph {
   const files = [...graph.keys()].filter((path) => !["tests", "tools"].includes(layerOf(path)));
   const parents = new Set(files.map((path) => dirname(dirname(path))));
   const unitOf = (path: string) => parents.has(dirname(path)) ? path : `${dirname(path)}/`;
@@ -231,7 +231,7 @@ interface ModuleInfo {
 export async function readGraph(
   root: string,
   files: readonly string[],
-): Promise<{ graph: Graph; eager: Graph; errors: string[] }> {
+): Promise<{ graph: FileGraph; eager: FileGraph; errors: string[] }> {
   const base = toFileUrl(`${root}/`);
   const imports = files.map((path) => `import ${JSON.stringify(new URL(path, base).href)};`);
   // In a file, since Linux allows an argument only 128 KiB.

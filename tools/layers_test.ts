@@ -3,11 +3,11 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { countLines, findExtrasInCore, findStalePaths } from "./extras.ts";
-import type { Graph } from "./files.ts";
+import type { FileGraph } from "./files.ts";
 import { betweenFolders, findCircles, findForbidden, findOutOfOrder, readGraph } from "./layers.ts";
 
 /** Parses a graph from lines `importer -> imported`. */
-function graphOf(...lines: readonly string[]): Graph {
+function graphOf(...lines: readonly string[]): FileGraph {
   const graph = new Map<string, string[]>();
   for (const line of lines) {
     const [from = "", , to = ""] = line.split(" ");

@@ -5,11 +5,11 @@ import { readArguments } from "./arguments.ts";
 import { projectFiles, ROOT } from "./files.ts";
 import { writeModules } from "./manual/blocks.ts";
 import { testTier } from "./run_tests.ts";
-import { runSteps, type Step, withStepRunner } from "./steps.ts";
+import { type GateStep, runSteps, withStepRunner } from "./steps.ts";
 import { GATE_TIERS } from "./tiers.ts";
 
 /** The static checks other than the type check. */
-export const CHECKS: readonly Step[] = [
+export const CHECKS: readonly GateStep[] = [
   { name: "lint", args: ["lint"] },
   { name: "fmt", args: ["fmt", "--check"] },
   { name: "layers", args: ["run", "-A", "tools/layers.ts"] },
@@ -24,7 +24,7 @@ export function isTypeChecked(path: string): boolean {
 }
 
 /** Type-checks the source, and the code in its doc comments and in Markdown. */
-async function checkStep(folder: string): Promise<Step> {
+async function checkStep(folder: string): Promise<GateStep> {
   const files = (await projectFiles(ROOT)).filter(isTypeChecked);
   return {
     name: "check",

@@ -3,16 +3,16 @@
 
 import { randomInt } from "node:crypto";
 import { join, relative, resolve } from "@std/path";
-import { type Call, UsageError } from "../cli/shell/command.ts";
+import { type ParsedArguments, UsageError } from "../cli/shell/command.ts";
 import { readArguments } from "./arguments.ts";
 import { startBusyProcesses } from "./busy.ts";
 import { changedPaths, unaffectedTests } from "./changed.ts";
 import { projectFiles, ROOT, runDeno } from "./files.ts";
 import {
   DENO_TEST,
+  type GateStep,
+  type GateStepResult,
   runSteps,
-  type Step,
-  type StepResult,
   type StepRunner,
   withStepRunner,
 } from "./steps.ts";
@@ -99,7 +99,7 @@ interface Options {
   readonly isVerbose: boolean;
 }
 
-interface TestStep extends Step {
+interface TestStep extends GateStep {
   readonly env: Readonly<Record<string, string>>;
   /** The names under which its times are recorded: its files, or its own name. */
   readonly timed: readonly string[];
@@ -198,7 +198,7 @@ async function runTests(
   const times: FileTime[] = [];
   Deno.mkdirSync(TIMES_FOLDER, { recursive: true });
   const timesPath = join(TIMES_FOLDER, `${options.task.replace(":", "_")}.json`);
-  async function run(step: TestStep): Promise<StepResult> {
+  async function run(step: TestStep): Promise<GateStepResult> {
     const start = performance.now();
     const outcome = await runner.run(step, step.env);
     if (options.isVerbose && outcome.success) console.log(outcome.output.trimEnd());
@@ -239,7 +239,7 @@ function* chain<T>(first: Iterable<T>, second: Iterable<T>): Generator<T> {
 }
 
 /** @throws {UsageError | RangeError} if the arguments are wrong. */
-async function readOptions(call: Call): Promise<Options> {
+async function readOptions(call: ParsedArguments): Promise<Options> {
   const name = call.value("tier") ?? "test";
   const tier = TIERS.find((each) => each === name);
   if (tier === undefined) {

@@ -3,16 +3,22 @@
 
 import { join } from "@std/path";
 import { parseCall } from "../cli/shell/command.ts";
-import type { Shown } from "../cli/sim/play.ts";
+import type { ExhibitRequest } from "../cli/sim/play.ts";
 import { ROOT } from "./files.ts";
 
-const guide = (chapter: string, title: string, hint: string, answer: string, seed = 1): Shown => {
+const guide = (
+  chapter: string,
+  title: string,
+  hint: string,
+  answer: string,
+  seed = 1,
+): ExhibitRequest => {
   const name = `examples/guide/${chapter}/broken.json`;
   return { name, title, hint, answer, group: "Broken on purpose", start: `${name}/${seed}` };
 };
 
 /** What the site shows. Each answer makes its program fail, or shows how a protocol survives. */
-export const shown: readonly Shown[] = [
+export const shown: readonly ExhibitRequest[] = [
   ...["vr", "paxos", "gobby", "lease", "kvs", "chat", "paxos_chatroom"].map((name) => ({
     name,
     group: "Made to survive",

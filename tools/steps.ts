@@ -4,18 +4,18 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import { join, toFileUrl } from "@std/path";
-import { Interruption } from "../cli/shell/signals.ts";
+import { InterruptListener } from "../cli/shell/signals.ts";
 import { ROOT } from "./files.ts";
 
 /** A name, and the arguments for deno. */
-export interface Step {
+export interface GateStep {
   readonly name: string;
   readonly args: readonly string[];
   /** Prints the step's output even if it passes, for a check that gives warnings. */
   readonly showsOutput?: boolean;
 }
 
-export interface StepResult {
+export interface GateStepResult {
   readonly success: boolean;
   readonly output: string;
   /** Printed after the name of the step. */
@@ -23,9 +23,9 @@ export interface StepResult {
 }
 
 /** How {@linkcode runSteps} runs a step, how many at a time, and where it prints. */
-export interface RunOptions<S extends Step> {
+export interface RunStepsOptions<S extends GateStep> {
   readonly stepsMax: number;
-  readonly run: (step: S) => Promise<StepResult>;
+  readonly run: (step: S) => Promise<GateStepResult>;
   readonly print: (line: string) => void;
 }
 
@@ -55,9 +55,9 @@ function formatLine(status: string, start: number, text: string): string {
  *
  * @returns the names of the steps that failed.
  */
-export async function runSteps<S extends Step>(
+export async function runSteps<S extends GateStep>(
   steps: Iterable<S>,
-  options: RunOptions<S>,
+  options: RunStepsOptions<S>,
 ): Promise<string[]> {
   const { stepsMax, run, print } = options;
   const waiting = steps[Symbol.iterator]();
@@ -91,7 +91,7 @@ export class StepRunner {
    *
    * @param tests Paths below the project's folder.
    */
-  testStep(name: string, tests: readonly string[], flags: readonly string[] = []): Step {
+  testStep(name: string, tests: readonly string[], flags: readonly string[] = []): GateStep {
     const module = join(this.folder, `${this.#files++}_test.ts`);
     const imports = tests.map((test) => `import ${JSON.stringify(toFileUrl(join(ROOT, test)))};\n`);
     Deno.writeTextFileSync(module, imports.join(""));
@@ -99,7 +99,7 @@ export class StepRunner {
   }
 
   /** Runs a step with further variables in its environment. */
-  async run(step: Step, env: Readonly<Record<string, string>>): Promise<StepResult> {
+  async run(step: GateStep, env: Readonly<Record<string, string>>): Promise<GateStepResult> {
     const { signal } = this;
     signal.throwIfAborted();
     // A file, since a pipe would stay open as long as any process that a test has left behind.
@@ -131,7 +131,7 @@ export class StepRunner {
 
 /** Calls `act` with a runner, whose folder is removed afterwards. A signal ends it, and sets the exit code. */
 export async function withStepRunner(act: (runner: StepRunner) => Promise<void>): Promise<void> {
-  const interruption = new Interruption();
+  const interruption = new InterruptListener();
   using _listening = interruption.listen();
   const folder = await Deno.makeTempDir({ prefix: "ovid-steps-" });
   try {

@@ -1,11 +1,11 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { runSteps, type Step, type StepResult } from "./steps.ts";
+import { type GateStep, type GateStepResult, runSteps } from "./steps.ts";
 
-function step(name: string): Step {
+function step(name: string): GateStep {
   return { name, args: [] };
 }
 
-async function gate(outcomes: Readonly<Record<string, StepResult>>, stepsMax: number) {
+async function gate(outcomes: Readonly<Record<string, GateStepResult>>, stepsMax: number) {
   const lines: string[] = [];
   let [running, most] = [0, 0];
   const failed = await runSteps(Object.keys(outcomes).map(step), {
@@ -21,7 +21,7 @@ async function gate(outcomes: Readonly<Record<string, StepResult>>, stepsMax: nu
   return { failed, lines, most };
 }
 
-const FINE: StepResult = { success: true, output: "chatter" };
+const FINE: GateStepResult = { success: true, output: "chatter" };
 
 Deno.test("runSteps() prints a line for each step, and what failed steps said", async () => {
   const broken = { success: false, output: "a.ts:1: wrong\na.ts:2: wrong\n" };

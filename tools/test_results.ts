@@ -1,6 +1,6 @@
 // What a run of `deno test` has found, read from its output and from its JUnit report.
 
-import type { StepResult } from "./steps.ts";
+import type { GateStepResult } from "./steps.ts";
 
 export interface Totals {
   readonly passed: number;
@@ -13,7 +13,7 @@ export interface Totals {
 export type FileTime = readonly [file: string, seconds: number];
 
 /** The totals in the output of `deno test`. An error that belongs to no test counts as one failure. */
-export function readTotals({ success, output }: StepResult): Totals {
+export function readTotals({ success, output }: GateStepResult): Totals {
   const lines = output.matchAll(/^(?:ok|FAILED) \| (\d+) passed[^|\n]*\| (\d+) failed/gm);
   // An earlier line of this kind was printed by a test.
   const [, passed = "0", failed = "0"] = [...lines].at(-1) ?? [];

@@ -3,7 +3,7 @@
 
 import { type Clock, type ClockTimer, systemClock } from "./clock.ts";
 
-export class Deadline {
+export class DeadlineTimer {
   readonly #onPassed: () => void;
   readonly #clock: Clock;
   #at = Infinity;

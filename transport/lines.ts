@@ -5,7 +5,7 @@ import { assert } from "../core/error.ts";
 import { decodeUtf8 } from "../core/contract/text.ts";
 
 /** The lines that a piece of input completed. After a problem, which may follow good lines, nothing more is decoded. */
-export interface Lines {
+export interface DecodedLines {
   /** The lines, each without its line feed or CRLF. */
   readonly lines: readonly string[];
   readonly problem: string | undefined;
@@ -37,7 +37,7 @@ export class LineDecoder {
   #problem: string | undefined;
   /** The last short input that ended with a line feed, and its result. */
   #lastBytes = nothing;
-  #last: Lines = { lines: [], problem: undefined };
+  #last: DecodedLines = { lines: [], problem: undefined };
 
   constructor(lineBytesMax: number = lineBytesMaxDefault) {
     this.lineBytesMax = lineBytesMax;
@@ -57,7 +57,7 @@ export class LineDecoder {
    * Returns the lines that `bytes` complete. The bytes may be overwritten afterwards. For a short input that repeats,
    * as heartbeats do, it returns the same object.
    */
-  push(bytes: Uint8Array): Lines {
+  push(bytes: Uint8Array): DecodedLines {
     if (this.#problem !== undefined) return { lines: [], problem: this.#problem };
     if (this.#keptBytes > 0) return this.#decodeNext(bytes);
     if (isSame(bytes, this.#lastBytes)) return this.#last;
@@ -69,7 +69,7 @@ export class LineDecoder {
     return result;
   }
 
-  #decodeNext(bytes: Uint8Array): Lines {
+  #decodeNext(bytes: Uint8Array): DecodedLines {
     const lines: string[] = [];
     let rest = bytes;
     if (this.#keptBytes > 0) {

@@ -3,7 +3,6 @@ import { fc } from "../tests/rigs/fast_check.ts";
 import type { AnyMessage } from "../core/contract/agent.ts";
 import { agentId, isToken } from "../core/id.ts";
 import {
-  type Dialect,
   formatClientMail,
   formatFrame,
   type Frame,
@@ -11,6 +10,7 @@ import {
   isWebRequest,
   parseFrame,
   validateForeignMail,
+  type WireDialect,
 } from "./wire.ts";
 import { slow } from "../tests/rigs/slow.ts";
 
@@ -45,7 +45,7 @@ const gridFrame: fc.Arbitrary<Frame> = fc.oneof(
       mail(from, to, { ...body, type: type === "text" ? "t" : type })
     ),
 );
-const dialect = fc.constantFrom<Dialect>("grid", "numeric");
+const dialect = fc.constantFrom<WireDialect>("grid", "numeric");
 
 slow.test("wire: what is formatted is parsed to the same frame", () => {
   fc.assert(
@@ -114,7 +114,7 @@ Deno.test("parseFrame: a text may be empty, and ports end at 65535", () => {
 });
 
 Deno.test("parseFrame: says what is wrong with a line", () => {
-  const reason = (found: string, spoken: Dialect = "grid") => {
+  const reason = (found: string, spoken: WireDialect = "grid") => {
     const frame = parseFrame(found, spoken);
     return frame.kind === "malformed" ? frame.reason : frame.kind;
   };

@@ -12,7 +12,7 @@ import { greet, OperatorLink } from "../operator_link.ts";
 const deleteMsMax = 30_000;
 
 /** How to reach the boxes. */
-export interface Reach {
+export interface BoxAddresses {
   readonly transport: Transport;
   readonly addresses: ReadonlyMap<BoxId, string>;
 }
@@ -28,7 +28,7 @@ export interface Leftovers {
 
 /** @param isNamed Whether the new grid has an agent, whose data must then stay. */
 export async function findLeftovers(
-  { transport, addresses }: Reach,
+  { transport, addresses }: BoxAddresses,
   isNamed: (agent: string) => boolean,
 ): Promise<Leftovers> {
   const told = new Map<BoxId, unknown>();
@@ -56,7 +56,7 @@ export async function findLeftovers(
  * Returns a line for each box that has not done so.
  */
 export async function deleteLeftovers(
-  { transport, addresses }: Reach,
+  { transport, addresses }: BoxAddresses,
   agents: readonly string[],
 ): Promise<string[]> {
   const problems = await Promise.all(Array.from(addresses, async ([box, address]) => {

@@ -1,7 +1,7 @@
 // Finds the agents that a change removes while others ask them by name. A route to a missing agent is an error in the grid
 // file, but a name is only in the asker's code. Only a literal in a call of `ask` counts, so that no right change is refused.
 
-import type { Refusal } from "../../core/config/change/migration.ts";
+import type { ChangeRefusal } from "../../core/config/change/migration.ts";
 import type { DraftEntry } from "../../core/config/draft.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { virtualId } from "../../core/id.ts";
@@ -10,10 +10,13 @@ import { filesOf } from "../code_hashes.ts";
 import type { LoadedGrid } from "../load.ts";
 import { writtenOf } from "../versions.ts";
 
-export async function refusalsOfRemovals(from: LoadedGrid, to: LoadedGrid): Promise<Refusal[]> {
+export async function refusalsOfRemovals(
+  from: LoadedGrid,
+  to: LoadedGrid,
+): Promise<ChangeRefusal[]> {
   const before = writtenOf(from).draft.agents;
   const after = writtenOf(to).draft.agents;
-  const refusals: Refusal[] = [];
+  const refusals: ChangeRefusal[] = [];
   for (const { id, type = "" } of before.values().filter(({ id }) => !after.has(id))) {
     const taken = Object.keys(from.definitions.get(type)?.on ?? {});
     for (const asker of after.values()) {

@@ -2,15 +2,15 @@
 
 import {
   addedBy,
-  type Change,
+  type AgreedChange,
   earlierMax,
   gridTextLengthMax,
   type GridVersion,
   isEntering,
 } from "../../core/grid/change.ts";
 import { differenceOf, type WrittenGrid } from "../../core/config/change/difference.ts";
-import type { Placed, Refusal } from "../../core/config/change/migration.ts";
-import { groupsIn, type Plan, planChange } from "../../core/config/change/plan.ts";
+import type { ChangeRefusal, Placed } from "../../core/config/change/migration.ts";
+import { type ChangePlan, groupsIn, planChange } from "../../core/config/change/plan.ts";
 import { placementOf } from "../../core/config/expand.ts";
 import type { ShardPlacement } from "../../core/grid/placement.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -51,11 +51,11 @@ export interface Need {
 export const unmetOf = (needs: readonly Need[], present: readonly BoxId[]): Need | undefined =>
   needs.find(({ boxes, count }) => present.filter((box) => boxes.includes(box)).length < count);
 
-export interface Planned {
+export interface PlannedApply {
   readonly from: Side;
   readonly to: Side;
   readonly shown: GridPlan;
-  readonly stages: Plan["stages"];
+  readonly stages: ChangePlan["stages"];
   readonly needs: readonly Need[];
   readonly groups: ReturnType<typeof groupsIn>;
 }
@@ -65,8 +65,8 @@ export function planOf(
   from: Side,
   to: Side,
   definitions: ReadonlyMap<string, AgentDefinition>,
-  ofCode: readonly Refusal[] = [],
-): Planned {
+  ofCode: readonly ChangeRefusal[] = [],
+): PlannedApply {
   const plan = planChange(from, to, definitions);
   const isSame = from.version.fingerprint === to.version.fingerprint;
   const refusals = isSame ? [] : plan.refusals.concat(ofCode, [from, to].flatMap(refusalOfLength));
@@ -86,7 +86,7 @@ export function planOf(
   return { from, to, shown, stages, needs: needsOf(from, to, definitions), groups };
 }
 
-function refusalOfLength({ version: { file, text } }: Side): Refusal[] {
+function refusalOfLength({ version: { file, text } }: Side): ChangeRefusal[] {
   if (text.length <= gridTextLengthMax) return [];
   return [{
     found: `${file} has ${text.length} characters, more than the ${gridTextLengthMax} of a change`,
@@ -132,7 +132,7 @@ function needsOf(from: Side, to: Side, definitions: ReadonlyMap<string, AgentDef
   return needs;
 }
 
-const stayingIn = ({ from, to }: Planned): BoxId[] =>
+const stayingIn = ({ from, to }: PlannedApply): BoxId[] =>
   from.grid.boxes.filter((box) => to.grid.boxes.includes(box));
 
 /**
@@ -142,7 +142,7 @@ const stayingIn = ({ from, to }: Planned): BoxId[] =>
  * 1. C is down. A change gives an agent on A, B and C two shards, and the next one joins them again.
  * 2. C returns. Its replica has the name of one in the new group, and the log of the old one.
  */
-export function needsAfter(planned: Planned, last: Change | undefined): readonly Need[] {
+export function needsAfter(planned: PlannedApply, last: AgreedChange | undefined): readonly Need[] {
   const group = last?.ended.find((each) => planned.groups.begun.has(each));
   if (group === undefined) return planned.needs;
   const boxes = stayingIn(planned);
@@ -152,10 +152,10 @@ export function needsAfter(planned: Planned, last: Change | undefined): readonly
 
 /** @param disks Those of the boxes that have run the last change to its end, and of the new boxes. */
 export function changeAfter(
-  planned: Planned,
-  last: Change | undefined,
-  disks: Change["disks"],
-): Change {
+  planned: PlannedApply,
+  last: AgreedChange | undefined,
+  disks: AgreedChange["disks"],
+): AgreedChange {
   const { from, to, stages, groups: { ended } } = planned;
   const isKnownToAll = stayingIn(planned).every((box) => box in disks);
   return {

@@ -1,42 +1,53 @@
 // Where a running grid stands with respect to one change, by what its boxes report. Each box may be behind the others.
 
-import type { Report } from "../../agents/config_agent/protocol.ts";
-import { type GridVersion, isFinished, type Progress, standingBy } from "../../core/grid/change.ts";
+import type { ConfigReport } from "../../agents/config_agent/protocol.ts";
+import {
+  type ChangeProgress,
+  type GridVersion,
+  isFinished,
+  standingBy,
+} from "../../core/grid/change.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 
-export type Survey =
+export type ChangeSurvey =
   /** Too few boxes have reported. */
   | { readonly kind: "unknown" }
   /** It runs the old grid. `latest` is the change that has led there, if any. */
-  | { readonly kind: "before"; readonly latest: Progress | undefined }
+  | { readonly kind: "before"; readonly latest: ChangeProgress | undefined }
   /** A change to the new grid is under way. */
-  | { readonly kind: "during"; readonly latest: Progress }
+  | { readonly kind: "during"; readonly latest: ChangeProgress }
   /** It runs the new grid. */
-  | { readonly kind: "after"; readonly latest: Progress | undefined }
+  | { readonly kind: "after"; readonly latest: ChangeProgress | undefined }
   /** A change to another grid is under way, or has ended. */
-  | { readonly kind: "changed"; readonly latest: Progress }
+  | { readonly kind: "changed"; readonly latest: ChangeProgress }
   /** These boxes were started from another file. */
   | { readonly kind: "other"; readonly boxes: readonly string[] };
 
 /** The change that a box knows to be agreed. */
-export function agreedAt({ progress }: Report): Progress | undefined {
+export function agreedAt({ progress }: ConfigReport): ChangeProgress | undefined {
   return progress?.stage === standingBy ? undefined : progress;
 }
 
 /** Positive if `a` is further. */
-export function compareProgress(a: Progress | undefined, b: Progress | undefined): number {
+export function compareProgress(
+  a: ChangeProgress | undefined,
+  b: ChangeProgress | undefined,
+): number {
   return (a?.change.number ?? 0) - (b?.change.number ?? 0) || (a?.stage ?? 0) - (b?.stage ?? 0) ||
     (a?.done.length ?? 0) - (b?.done.length ?? 0);
 }
 
 /** Whether a box has come exactly as far as `latest`, and runs that stage. */
-export function hasReached(report: Report | undefined, latest: Progress | undefined): boolean {
+export function hasReached(
+  report: ConfigReport | undefined,
+  latest: ChangeProgress | undefined,
+): boolean {
   return report !== undefined && report.hasEntered &&
     compareProgress(agreedAt(report), latest) === 0;
 }
 
 /** The versions that a grid has had, or is about to have: the fingerprint of each by its number. */
-export function fingerprintAfter({ change }: Progress, number: number): string | undefined {
+export function fingerprintAfter({ change }: ChangeProgress, number: number): string | undefined {
   const all = [...change.earlier, change.from.fingerprint, change.to.fingerprint];
   return number > change.number ? undefined : all.at(number - change.number - 1);
 }
@@ -44,8 +55,8 @@ export function fingerprintAfter({ change }: Progress, number: number): string |
 export function surveyOf(
   from: GridVersion,
   to: GridVersion,
-  reports: ReadonlyMap<string, Report>,
-): Survey {
+  reports: ReadonlyMap<string, ConfigReport>,
+): ChangeSurvey {
   const old = [...reports].filter(([box]) => from.boxes.includes(box));
   // A new box may have been in another grid. It counts only once it has joined this one.
   const joined = [...reports].filter(([, report]) => {

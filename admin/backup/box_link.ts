@@ -5,9 +5,9 @@ import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
 import {
   type CallName,
+  type CallResultOf,
   type InputOf,
   makeCallSchemas,
-  type ResultOf,
 } from "../../box/operator/backup/protocol.ts";
 import { type LinkError, OperatorLink } from "../operator_link.ts";
 
@@ -31,7 +31,7 @@ export class Unavailable extends OvidError {
   }
 }
 
-export class BoxLink implements AsyncDisposable {
+export class BackupLink implements AsyncDisposable {
   readonly box: BoxId;
   /** Resolves when the first dial has succeeded or failed. */
   readonly dialled: Promise<unknown>;
@@ -49,7 +49,7 @@ export class BoxLink implements AsyncDisposable {
   }
 
   /** @throws {Unavailable} */
-  async call<Name extends CallName>(call: Name, input: InputOf<Name>): Promise<ResultOf<Name>> {
+  async call<Name extends CallName>(call: Name, input: InputOf<Name>): Promise<CallResultOf<Name>> {
     const { box: name } = await this.#link.hello(0).catch((error) => this.#fail(error));
     if (name !== this.box) {
       const why = `the box at ${this.#address} is ${JSON.stringify(name)}`;
@@ -59,7 +59,7 @@ export class BoxLink implements AsyncDisposable {
     const { result, error, kind, isUnavailable } = await this.#link
       .call(request, callMsMax, (answer) => answer.id === request.id ? answer : undefined)
       .catch((error) => this.#fail(error));
-    if (error === undefined) return this.#schemas[call][1].parse(result) as ResultOf<Name>;
+    if (error === undefined) return this.#schemas[call][1].parse(result) as CallResultOf<Name>;
     const known = kind === "damage" || kind === "salvage" ? kind : "passing";
     throw new Unavailable(this.box, String(error), known, isUnavailable as boolean | undefined);
   }

@@ -5,13 +5,13 @@ import type { BoxId } from "../../core/id.ts";
 import { pause } from "../../transport/pause.ts";
 import type { Transport } from "../../transport/transport.ts";
 import {
+  type CallResultOf,
   type Description,
   holdMsMax,
   type InputOf,
-  type ResultOf,
 } from "../../box/operator/backup/protocol.ts";
-import { BoxLink, Unavailable } from "./box_link.ts";
-import { type Answers, leadingIn } from "./survey.ts";
+import { BackupLink, Unavailable } from "./box_link.ts";
+import { type BoxDescriptions, leadingIn } from "./survey.ts";
 
 /** How long the boxes get to stop writing at first. The time doubles whenever it was too short. */
 const holdMsMin = 500;
@@ -20,7 +20,7 @@ const holdMsMin = 500;
 const restFactor = 3;
 
 /** How to reach the boxes of a grid. */
-export interface Reach {
+export interface BackupAccess {
   readonly transport: Transport;
   readonly addresses: ReadonlyMap<BoxId, string>;
   /** The address of a box that the grid file lacks. `told` is where the other boxes reach it. */
@@ -29,31 +29,31 @@ export interface Reach {
 
 export interface CutOptions {
   /** Whether a cut of these boxes alone would do, and how long it waits for the others all the same. */
-  suffices(answers: Answers): boolean;
+  suffices(answers: BoxDescriptions): boolean;
   readonly graceMs: number;
 }
 
-export class Boxes implements AsyncDisposable {
-  readonly #reach: Reach;
-  readonly #links = new Map<BoxId, BoxLink>();
+export class BackupLinks implements AsyncDisposable {
+  readonly #reach: BackupAccess;
+  readonly #links = new Map<BoxId, BackupLink>();
   /** The boxes that have not answered an earlier hold yet. */
   readonly #late = new Set<BoxId>();
   #holdMs = holdMsMin;
   #restUntil = 0;
   #isClosed = false;
 
-  constructor(reach: Reach) {
+  constructor(reach: BackupAccess) {
     this.#reach = reach;
     for (const [box, address] of reach.addresses) this.#dial(box, address);
   }
 
-  linkTo(box: string): BoxLink {
+  linkTo(box: string): BackupLink {
     const link = this.#links.get(box as BoxId);
     assert(link !== undefined, "a box that has answered has a link");
     return link;
   }
 
-  async describe(): Promise<Answers> {
+  async describe(): Promise<BoxDescriptions> {
     const answers = new Map<BoxId, Description | Unavailable>();
     await Promise.all(
       this.#links.values().map(async (link) => {
@@ -87,9 +87,9 @@ export class Boxes implements AsyncDisposable {
   async cut(
     boxes: Iterable<BoxId>,
     { suffices, graceMs }: CutOptions,
-  ): Promise<{ readonly time: number; readonly answers: Answers<ResultOf<"hold">> }> {
+  ): Promise<{ readonly time: number; readonly answers: BoxDescriptions<CallResultOf<"hold">> }> {
     const links = [...boxes].filter((box) => !this.#late.has(box)).map((box) => this.linkTo(box));
-    const held = new Map<BoxId, ResultOf<"hold"> | Unavailable>();
+    const held = new Map<BoxId, CallResultOf<"hold"> | Unavailable>();
     const enough = Promise.withResolvers<void>();
     const over = new AbortController();
     const beganAt = performance.now();
@@ -145,7 +145,7 @@ export class Boxes implements AsyncDisposable {
 
   #dial(box: BoxId, address: string): void {
     const { transport, addresses } = this.#reach;
-    this.#links.set(box, new BoxLink(transport, box, address, [address, ...addresses.values()]));
+    this.#links.set(box, new BackupLink(transport, box, address, [address, ...addresses.values()]));
   }
 }
 

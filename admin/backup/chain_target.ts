@@ -7,19 +7,19 @@ import { gridError } from "../error.ts";
 import { describeFileError } from "../files.ts";
 import { KnownRows } from "./known_rows.ts";
 import {
+  type BackupPiece,
   type Chain,
-  type Content,
   missingPiece,
   numbersUpTo,
   pathOf,
-  type Piece,
+  type PieceContent,
   pieceReader,
   readPiece,
   type StoredPoint,
   writePiece,
 } from "./pieces.ts";
 import { describeLosses } from "./losses.ts";
-import type { Copied, Point, Target } from "./target.ts";
+import type { BackupTarget, Copied, Point } from "./target.ts";
 
 /** About how much a piece has before it is compressed. */
 const pieceBytes = 4 * 1024 * 1024;
@@ -39,10 +39,10 @@ const checkedPiecesMax = 32;
 /** Is told of each piece that is read again. It may throw to stop the reading. */
 export type OnReread = (number: number, last: number) => void;
 
-export class ChainTarget implements Target, Disposable {
+export class ChainTarget implements BackupTarget, Disposable {
   readonly chain: Chain;
   readonly #onReread: OnReread;
-  #parts: Content["parts"][number][] = [];
+  #parts: PieceContent["parts"][number][] = [];
   #waitingBytes = 0;
   /** The number of the last piece, which may still be on its way to the disk. */
   #count = 0;
@@ -113,7 +113,7 @@ export class ChainTarget implements Target, Disposable {
     this.#stores.set(id, known);
     if (known === undefined) return;
     const waiting = [...this.#parts];
-    const take = (parts: Content["parts"]) =>
+    const take = (parts: PieceContent["parts"]) =>
       parts.forEach(([of, lines]) => of === id && known.add(lines));
     await this.#reread(take);
     take(waiting);
@@ -167,7 +167,7 @@ export class ChainTarget implements Target, Disposable {
   }
 
   /** Reads the pieces that there are at the time of the call. */
-  async #reread(take: (parts: Content["parts"]) => void): Promise<void> {
+  async #reread(take: (parts: PieceContent["parts"]) => void): Promise<void> {
     const last = this.#count;
     await this.#written;
     const read = pieceReader(this.chain);
@@ -187,7 +187,7 @@ export class ChainTarget implements Target, Disposable {
     return this.#written = this.#written.then(() => this.#write(piece, content));
   }
 
-  async #write(piece: Piece, content: Content): Promise<void> {
+  async #write(piece: BackupPiece, content: PieceContent): Promise<void> {
     const { chain } = this;
     assert(!chain.pieces.has(piece.number), "a piece is written once");
     try {

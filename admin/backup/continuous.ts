@@ -6,7 +6,7 @@ import { pause } from "../../transport/pause.ts";
 import { hasCode } from "../error.ts";
 import { megabytes, type OnProgress, sometimes, type Tell } from "../progress.ts";
 import { allEnded, Unavailable } from "./box_link.ts";
-import { onlyUnavailable, type Reach } from "./boxes.ts";
+import { type BackupAccess, onlyUnavailable } from "./boxes.ts";
 import { claimFolder, recoverChains, requireClaimed } from "./chain_folder.ts";
 import { ChainTarget, type OnReread } from "./chain_target.ts";
 import { Copier } from "./copier.ts";
@@ -36,7 +36,7 @@ export interface ContinuousOptions extends RetentionOptions {
 
 /** Resolves once the signal has stopped it. */
 export async function backUpContinuously(
-  reach: Reach,
+  reach: BackupAccess,
   folder: string,
   options: ContinuousOptions,
 ): Promise<void> {
@@ -59,7 +59,7 @@ export async function backUpContinuously(
 /** The work from one reading of the folder until a stop, or an error of the folder. */
 class Run {
   hasPoint = false;
-  readonly #reach: Reach;
+  readonly #reach: BackupAccess;
   readonly #folder: string;
   readonly #options: ContinuousOptions;
   readonly #retention: Retention;
@@ -76,7 +76,12 @@ class Run {
   /** One for each chain that is being written, and one while chains are dropped. */
   readonly #tasks = new Set<Promise<void>>();
 
-  constructor(reach: Reach, folder: string, retention: Retention, options: ContinuousOptions) {
+  constructor(
+    reach: BackupAccess,
+    folder: string,
+    retention: Retention,
+    options: ContinuousOptions,
+  ) {
     this.#reach = reach;
     this.#folder = folder;
     this.#retention = retention;

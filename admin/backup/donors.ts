@@ -1,7 +1,7 @@
 // Chooses the replica of each group whose store a backup copies. Another donor means another scan, so the choice lasts.
 
 import { Unavailable } from "./box_link.ts";
-import type { FoundGroup, FoundStore, Survey } from "./survey.ts";
+import type { BackupSurvey, FoundGroup, FoundStore } from "./survey.ts";
 
 /** How long a donor may be away or behind before another one is chosen. */
 const timeoutMs = 4000;
@@ -31,7 +31,7 @@ export class Donors {
   }
 
   /** Prefers the replicas whose stores an earlier run has copied. */
-  resume({ groups }: Survey, isCopied: (store: FoundStore) => boolean): void {
+  resume({ groups }: BackupSurvey, isCopied: (store: FoundStore) => boolean): void {
     for (const { name, stores } of groups) {
       this.#choiceOf(name).donor ??= stores.find(isCopied)?.agent;
     }
@@ -52,7 +52,7 @@ export class Donors {
   }
 
   /** Whether a cut needs no other donors. */
-  fit({ groups }: Survey): boolean {
+  fit({ groups }: BackupSurvey): boolean {
     return groups.every((group) => this.#fits(group));
   }
 
@@ -61,7 +61,7 @@ export class Donors {
    *
    * @throws {Unavailable} if it is better to wait for a donor.
    */
-  choose({ groups, stores }: Survey): FoundStore[] {
+  choose({ groups, stores }: BackupSurvey): FoundStore[] {
     const [waiting] = groups.filter((group) => !this.#settle(group));
     if (waiting !== undefined) {
       throw new Unavailable(waiting.name, "the replica that it copies is down or behind");

@@ -6,13 +6,13 @@ import { describeGroup } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Description } from "../../box/operator/backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
-import type { FoundGroup, Survey } from "./survey.ts";
-import type { Disk, Point } from "./target.ts";
+import type { BackupSurvey, FoundGroup } from "./survey.ts";
+import type { BackedUpDisk, Point } from "./target.ts";
 
 type EmptyStart = NonNullable<Description["emptyStart"]>;
 
 /** What a new point records of each box. A box that is down keeps the empty start that the last point knows. */
-export function disksOf({ layout, boxes }: Survey, last: Point | undefined): Disk[] {
+export function disksOf({ layout, boxes }: BackupSurvey, last: Point | undefined): BackedUpDisk[] {
   return layout.map(({ box, agents }) => {
     const { emptyStart: start, stateless = [], lost = [] } = boxes.get(box as BoxId) ?? {};
     const known = last?.disks?.find((disk) => disk.box === box)?.emptyStart;
@@ -26,7 +26,7 @@ export function disksOf({ layout, boxes }: Survey, last: Point | undefined): Dis
 }
 
 /** @throws {Unavailable} if an agent or a group of the last point has lost its data since. */
-export function requireNotEmptied(survey: Survey, last: Point): void {
+export function requireNotEmptied(survey: BackupSurvey, last: Point): void {
   const disks = last.disks ?? presumedDisksOf(survey, last);
   const emptied = [...survey.boxes].flatMap(([box, { emptyStart }]) => {
     const disk = disks.find((each) => each.box === box);
@@ -53,7 +53,7 @@ export function requireNotEmptied(survey: Survey, last: Point): void {
 }
 
 /** A stored point without `disks` names no agents, so each of its boxes is taken to have had its present ones. */
-function presumedDisksOf({ layout }: Survey, { files }: Point): Disk[] {
+function presumedDisksOf({ layout }: BackupSurvey, { files }: Point): BackedUpDisk[] {
   return layout.filter(({ box }) => files.some((file) => file.box === box));
 }
 

@@ -6,10 +6,10 @@ import { ifThere } from "../../box/if_there.ts";
 import { StoreCopy } from "../../box/store/copy.ts";
 import { fileNameOf } from "../folders.ts";
 import { journalsIn } from "../offline/journals.ts";
-import type { Copied, Point, Target } from "./target.ts";
+import type { BackupTarget, Copied, Point } from "./target.ts";
 import { ownerOnly } from "../../box/owner_only.ts";
 
-export class FolderTarget implements Target, Disposable {
+export class FolderTarget implements BackupTarget, Disposable {
   readonly #folder: string;
   /** The id of the copy at each path. */
   readonly #ids = new Map<string, number>();

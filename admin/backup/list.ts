@@ -20,7 +20,7 @@ export interface ListedPoint {
   readonly isIncomplete: boolean;
 }
 
-export interface ListOptions {
+export interface BackupListOptions {
   /** Without it, only missing pieces are found. */
   readonly verifies?: boolean;
   readonly onProgress?: OnProgress;
@@ -29,7 +29,7 @@ export interface ListOptions {
 /** @throws {OvidError} `restore.no_point` if the folder is no continuous backup. */
 export async function listPoints(
   folder: string,
-  { verifies = false, onProgress }: ListOptions = {},
+  { verifies = false, onProgress }: BackupListOptions = {},
 ): Promise<{ points: ListedPoint[]; faults: string[] }> {
   if (!isContinuous(folder)) {
     refuseChain(folder);

@@ -14,7 +14,7 @@ import {
   lostValue,
   parseLine,
 } from "../../box/store/row_lines.ts";
-import { type BoxLink, Unavailable } from "./box_link.ts";
+import { type BackupLink, Unavailable } from "./box_link.ts";
 import { onlyUnavailable } from "./boxes.ts";
 import type { Point } from "./target.ts";
 
@@ -44,7 +44,7 @@ export function lostAfter(
 
 /** The store of another replica of the same group. */
 export interface Lender {
-  readonly link: Pick<BoxLink, "call">;
+  readonly link: Pick<BackupLink, "call">;
   readonly store: string;
 }
 

@@ -17,10 +17,10 @@ export interface Chain {
   readonly name: string;
   readonly path: string;
   /** Those that exist, by their numbers, ascending. */
-  readonly pieces: Map<number, Piece>;
+  readonly pieces: Map<number, BackupPiece>;
 }
 
-export interface Piece {
+export interface BackupPiece {
   /** From 1. */
   readonly number: number;
   /** The time of the point that this piece ends, if any. */
@@ -34,7 +34,7 @@ export interface StoredPoint extends Point {
   readonly skipped: readonly (readonly [number, number])[];
 }
 
-export interface Content {
+export interface PieceContent {
   /** What is added to each file and store, by its id. */
   readonly parts: readonly (readonly [id: number, bytes: Uint8Array])[];
   readonly point?: StoredPoint | undefined;
@@ -55,7 +55,7 @@ const timeOf = (stamp: string): number => Date.parse(stamp.replace(stampPattern,
 
 export const numbered = (number: number): string => String(number).padStart(8, "0");
 
-export function pathOf({ path }: Chain, { number, time, isIncomplete }: Piece): string {
+export function pathOf({ path }: Chain, { number, time, isIncomplete }: BackupPiece): string {
   const stamp = time === undefined ? "" : `-${stampOf(time)}`;
   return join(path, `${numbered(number)}${stamp}${isIncomplete ? incomplete : ""}.gz`);
 }
@@ -74,7 +74,7 @@ export function newChain(folder: string, time: number): Chain {
 export function chainsIn(folder: string): Chain[] {
   return namesIn(folder).sort().filter(isChainName).map((name) => {
     const path = join(folder, name);
-    const pieces = new Map<number, Piece>();
+    const pieces = new Map<number, BackupPiece>();
     // A running backup may have dropped it by now.
     for (const file of namesIn(path).sort()) {
       const [, digits, stamp] = piecePattern.exec(file) ?? [];
@@ -91,8 +91,8 @@ export function chainsIn(folder: string): Chain[] {
 /** Resolves to the size of the file, once that is durable. */
 export async function writePiece(
   chain: Chain,
-  piece: Piece,
-  { parts, ...rest }: Content,
+  piece: BackupPiece,
+  { parts, ...rest }: PieceContent,
 ): Promise<number> {
   const lengths = parts.map(([id, { length }]) => [id, length]);
   const head = JSON.stringify({ chain: chain.name, number: piece.number, lengths, ...rest });
@@ -127,7 +127,7 @@ function makeHeadSchema() {
 let headSchema: ReturnType<typeof makeHeadSchema> | undefined;
 
 /** @throws {OvidError} `backup.damaged` */
-export async function readPiece(chain: Chain, number: number): Promise<Content> {
+export async function readPiece(chain: Chain, number: number): Promise<PieceContent> {
   const piece = chain.pieces.get(number);
   if (piece === undefined) throw missingPiece(chain, number);
   const path = pathOf(chain, piece);
@@ -156,7 +156,7 @@ export async function readPiece(chain: Chain, number: number): Promise<Content> 
  * Like `readPiece`, for all pieces of a point in order. It also refuses a mix of pieces from two copies of a folder, in
  * each of which a backup has gone on.
  */
-export function pieceReader(chain: Chain): (number: number) => Promise<Content> {
+export function pieceReader(chain: Chain): (number: number) => Promise<PieceContent> {
   let lastRun: string | undefined;
   return async (number) => {
     const expected = lastRun;

@@ -5,14 +5,14 @@ import { addressesOf, forwardingOf, type ReachOptions, validateAddress } from ".
 import { withGridSecret } from "../keys/secret.ts";
 import { openAsClient } from "../keys/security.ts";
 import type { CheckedGrid } from "../load.ts";
-import type { Reach } from "./boxes.ts";
+import type { BackupAccess } from "./boxes.ts";
 
 /** @param next The grid that a change leads to, whose boxes are reached too. */
 export async function reachOf(
   checked: CheckedGrid,
   options: ReachOptions & { readonly identity?: string | undefined },
   next?: Grid,
-): Promise<Reach> {
+): Promise<BackupAccess> {
   const { grid, insecure, nameOption } = checked;
   const { identity, useSecret = !insecure, addressOfNew } = options;
   const grids = next === undefined ? [grid] : [grid, next];

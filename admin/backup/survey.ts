@@ -8,7 +8,10 @@ import type { Description } from "../../box/operator/backup/protocol.ts";
 import { Unavailable } from "./box_link.ts";
 
 /** What each box has said, or why it has not. */
-export type Answers<D extends Description = Description> = ReadonlyMap<BoxId, D | Unavailable>;
+export type BoxDescriptions<D extends Description = Description> = ReadonlyMap<
+  BoxId,
+  D | Unavailable
+>;
 
 export interface FoundStore extends Readonly<Description["stores"][number]> {
   readonly box: BoxId;
@@ -26,7 +29,7 @@ export interface FoundGroup {
   readonly stores: readonly FoundStore[];
 }
 
-export interface Survey<D extends Description = Description> {
+export interface BackupSurvey<D extends Description = Description> {
   readonly grid: Description["grid"];
   /** All boxes of the grid, each with its unreplicated agents. */
   readonly layout: Description["boxes"];
@@ -44,7 +47,7 @@ const isRelated = (a: Description, b: Description): boolean =>
     [a, b].some((each) => each.origin === "" && each.replicas.length === 0));
 
 /** The description that counts for the grid: of the boxes that most others go together with, the one with the latest version. */
-export function leadingIn(answers: Answers): Description | undefined {
+export function leadingIn(answers: BoxDescriptions): Description | undefined {
   const members = [...answers.values()].flatMap((each) =>
     each instanceof Unavailable || each.stage === "outside" ? [] : each
   );
@@ -57,7 +60,10 @@ export function leadingIn(answers: Answers): Description | undefined {
  * @param only The name of the only agent that counts.
  * @throws {Unavailable} unless the boxes have all that the grid has acknowledged.
  */
-export function surveyOf<D extends Description>(answers: Answers<D>, only?: string): Survey<D> {
+export function surveyOf<D extends Description>(
+  answers: BoxDescriptions<D>,
+  only?: string,
+): BackupSurvey<D> {
   const leading = leadingIn(answers);
   const problemOf = (box: string) => validateAnswer(box, answers.get(box as BoxId), leading);
   const problems = [...answers.keys()].flatMap((box) => problemOf(box) ?? []);

@@ -50,10 +50,10 @@ export type CopiedStore = Point["stores"][number];
 export type Copied = Readonly<Pick<CopiedFile, "id" | "box" | "name">>;
 
 /** What a point knows of the disk of a box. */
-export type Disk = NonNullable<Point["disks"]>[number];
+export type BackedUpDisk = NonNullable<Point["disks"]>[number];
 
 /** Rows are given as whole lines: see box/store/row_lines.ts. */
-export interface Target {
+export interface BackupTarget {
   append(file: Copied, bytes: Uint8Array): Promise<void>;
   /** The rows that this id has now will count only if they are written again before the scan ends. */
   beginScan(store: Copied): Promise<void>;

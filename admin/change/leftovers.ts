@@ -8,7 +8,7 @@ import { dismiss, isNamed, readManifest } from "../../box/journal/manifest.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Disk } from "./stage_data.ts";
+import type { BoxFolder } from "./stage_data.ts";
 
 /** The names in the grid file of those `stored` agents that `grid` no longer has. */
 export function leftoversIn(grid: Grid, stored: Iterable<string>): string[] {
@@ -23,7 +23,7 @@ export function leftoversIn(grid: Grid, stored: Iterable<string>): string[] {
 export async function discardLeftovers(
   names: readonly string[],
   grid: Grid,
-  { box, folder }: Disk,
+  { box, folder }: BoxFolder,
   running: Pick<StewardedBox, "keptAgents" | "discard">,
 ): Promise<AgentId[]> {
   const goes = (id: AgentId) => names.includes(entryOfData(id)) && !isNamed(id, grid);

@@ -1,6 +1,6 @@
 // What in the present condition of a box would keep a change from ending: data that it cannot supply, or has no room for.
 
-import type { Plan } from "../../core/config/change/plan.ts";
+import type { ChangePlan } from "../../core/config/change/plan.ts";
 import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
 import { agentOfGroup, describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -15,7 +15,11 @@ const isReplica = ({ attrs, type }: AgentEntry): boolean =>
   attrs["replicas"] !== undefined && type !== "vr_client" && roleOf(type) !== "reconfigurer";
 
 /** Another replica may stand in for this one, so the program that applies the change judges all boxes together. */
-export function sourceObstaclesOf(plan: Plan, box: BoxId, condition: Condition): SourceObstacles {
+export function sourceObstaclesOf(
+  plan: ChangePlan,
+  box: BoxId,
+  condition: Condition,
+): SourceObstacles {
   const replicas = agentsOf(plan.from, box).filter(isReplica).map(({ id }) => id);
   const obstacles = new Map<string, string | null>();
   for (const { id, type, handover } of plan.stages.flatMap(({ grid }) => agentsOf(grid, box))) {
@@ -42,7 +46,7 @@ function obstacleOf(agent: AgentId, condition: Condition): string | undefined {
 }
 
 /** The agents whose data a change brings to a box that has none of them so far. */
-export function arrivalsOn({ stages }: Plan, box: BoxId): string[] {
+export function arrivalsOn({ stages }: ChangePlan, box: BoxId): string[] {
   const nameOf = ({ id }: AgentEntry): string => agentOfGroup(groupOf(id));
   // The first stage has the old agents, and the new ones, which begin without data.
   const [first = [], ...later] = stages.map(({ grid }) => agentsOf(grid, box));

@@ -3,7 +3,7 @@
 
 import type { LoadedType } from "../../box/start/loader.ts";
 import { dirname, join } from "@std/path";
-import { addedBy, type Change, fingerprintOf } from "../../core/grid/change.ts";
+import { addedBy, type AgreedChange, fingerprintOf } from "../../core/grid/change.ts";
 import { messageOf } from "../../core/error.ts";
 import { type AgentEntry, agentsOf } from "../../core/grid/grid.ts";
 import { attrsOf } from "../../core/host/handlers/instance.ts";
@@ -19,12 +19,12 @@ import { type DeployOptions, deployVersion } from "../deploy.ts";
 import type { LoadedGrid } from "../load.ts";
 import { hasOnly, requireShareable } from "../shared_folder.ts";
 import { arrivalsOn, type SourceObstacles, sourceObstaclesOf } from "./obstacles.ts";
-import { type Disk, hasOwnData } from "./stage_data.ts";
+import { type BoxFolder, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
 import { type CodeHashes, codeOf, differingModules } from "../code_hashes.ts";
 
 /** A box that is asked. */
-export interface Preparing extends Disk, DeployOptions {
+export interface Preparing extends BoxFolder, DeployOptions {
   readonly stages: Stages;
   readonly journal: Pick<Journal, "read">;
   /** Whether its folder is in the default place. */
@@ -45,7 +45,7 @@ export interface Prepared extends CodeHashes {
  * @throws {Error} if the box could not carry the change out.
  */
 export async function prepareFor(
-  versions: Pick<Change, "from" | "to">,
+  versions: Pick<AgreedChange, "from" | "to">,
   preparing: Preparing,
   running: StewardedBox,
 ): Promise<Prepared> {

@@ -2,7 +2,7 @@
 // those agents is still decided by the file: otherwise a token that was replaced there would stay valid.
 
 import { supersedes } from "../../agents/config_agent/starting.ts";
-import type { GridVersion, Progress } from "../../core/grid/change.ts";
+import type { ChangeProgress, GridVersion } from "../../core/grid/change.ts";
 import { isAnyGateway, isGateway } from "../../core/grid/gateway.ts";
 import { type AgentEntry, agentsOf, typeOf } from "../../core/grid/grid.ts";
 import { wholeType } from "../../core/grid/parts.ts";
@@ -21,7 +21,7 @@ export function ignoresEdit(
   return runs === "stage" && progress !== undefined && !isKnownTo(progress, file);
 }
 
-function isKnownTo(progress: Progress, { fingerprint, text }: GridVersion): boolean {
+function isKnownTo(progress: ChangeProgress, { fingerprint, text }: GridVersion): boolean {
   const { from, to } = progress.change;
   return fingerprint === to.fingerprint || text === to.text || text === from.text ||
     supersedes(progress, fingerprint);

@@ -14,7 +14,7 @@ import { fileName as manifestName } from "../../box/journal/manifest.ts";
 import { replaceFile } from "../../box/journal/replace_file.ts";
 import { fileNameOf } from "../folders.ts";
 import { writeImages } from "../offline/write_images.ts";
-import type { Disk } from "./stage_data.ts";
+import type { BoxFolder } from "./stage_data.ts";
 
 /** @param folder The journal of a box. */
 const homeOf = (folder: string): string => join(dirname(folder), "set-aside");
@@ -36,7 +36,7 @@ export const describeSetAside = (folder: string): string =>
 export async function setAside(
   agents: readonly AgentId[],
   record: GridRecord,
-  { box, folder, journal, log }: Disk & { journal: Pick<Journal, "read">; log: BoxLog },
+  { box, folder, journal, log }: BoxFolder & { journal: Pick<Journal, "read">; log: BoxLog },
 ): Promise<void> {
   const images = new Map<AgentId, DurableImage>();
   for (const agent of agents) {

@@ -3,7 +3,7 @@
 import { type Founding, onDisk } from "../../agents/config_agent/on_box.ts";
 import { hasTakenPart } from "../../agents/stored_replica.ts";
 import { descendsFrom } from "../../agents/config_agent/starting.ts";
-import { type GridVersion, type Progress, standingBy } from "../../core/grid/change.ts";
+import { type ChangeProgress, type GridVersion, standingBy } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { type AgentEntry, agentsOf, byPresentNames, type Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -19,7 +19,7 @@ import type { RunnableGrid } from "../load.ts";
 import type { BoxStage } from "./stages.ts";
 
 /** A box and the folder of its journal. */
-export interface Disk {
+export interface BoxFolder {
   readonly box: BoxId;
   readonly folder: string;
 }
@@ -43,7 +43,7 @@ export function founding(
  * may have the same names.
  */
 export function markReplicas(
-  { box, folder }: Disk,
+  { box, folder }: BoxFolder,
   earlier: readonly Grid[],
   grid: Grid,
   beginning: readonly AgentEntry[],
@@ -62,7 +62,7 @@ export function markReplicas(
 }
 
 /** Whether a change leads on from what a box has run. Only then have the agents that it lacks now been removed on purpose. */
-export function leadsOn(progress: Progress, from: Progress | GridVersion): boolean {
+export function leadsOn(progress: ChangeProgress, from: ChangeProgress | GridVersion): boolean {
   if (!("change" in from)) return descendsFrom(progress, from.fingerprint);
   const { to, id } = from.change;
   if (id === progress.change.id) return to.fingerprint === progress.change.to.fingerprint;
@@ -70,7 +70,7 @@ export function leadsOn(progress: Progress, from: Progress | GridVersion): boole
 }
 
 /** What a box has run before it starts or enters a stage. */
-export interface Past {
+export interface BoxPast {
   /** The agents that may have data. */
   readonly agents: readonly AgentId[];
   /** See {@linkcode leadsOn}. */
@@ -82,7 +82,7 @@ export function discardedOf(
   { loaded: { grid }, discarded }: BoxStage,
   box: BoxId,
   stored: Iterable<string>,
-  { agents, isSuperseded }: Past,
+  { agents, isSuperseded }: BoxPast,
 ): AgentId[] {
   // A former part may have either name on the disk.
   const names = new Set([...stored].flatMap((id) => [id, formerOf(id as AgentId)]));
@@ -100,11 +100,11 @@ export function endedIn(grid: Grid, box: BoxId, agents: readonly AgentId[]): Age
 
 /** What a starting box has run last, by its folder. Without a sign that the folder is its own, that is its grid file. */
 export async function pastOf(
-  { box, folder }: Disk,
-  progress: Progress,
+  { box, folder }: BoxFolder,
+  progress: ChangeProgress,
   own: { readonly grid: Grid; readonly version: GridVersion },
   grid: Grid,
-): Promise<Past> {
+): Promise<BoxPast> {
   const entered = readEntered(folder);
   if (entered?.box !== box) {
     const agents = agentsOf(own.grid, box).map(({ id }) => id);

@@ -2,15 +2,15 @@
 // comes from this machine, by paths that are relative to the box's own grid file.
 
 import {
+  type AgreedChange,
   boxesOfChange,
-  type Change,
+  type ChangeProgress,
   fingerprintOf,
   type GridVersion,
   isFinished,
-  type Progress,
   standingBy,
 } from "../../core/grid/change.ts";
-import type { Plan } from "../../core/config/change/plan.ts";
+import type { ChangePlan } from "../../core/config/change/plan.ts";
 import { messageOf } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -38,7 +38,7 @@ export interface BoxStage {
 export interface LoadedChange {
   readonly from: LoadedGrid;
   readonly to: LoadedGrid;
-  readonly plan: Plan;
+  readonly plan: ChangePlan;
 }
 
 /** The grid of a box that waits to become a part of one. */
@@ -108,7 +108,7 @@ export class Stages {
   }
 
   /** Loads both versions, and plans the change as every other box does. */
-  async change(versions: Pick<Change, "from" | "to">): Promise<LoadedChange> {
+  async change(versions: Pick<AgreedChange, "from" | "to">): Promise<LoadedChange> {
     const key = `${versions.from.fingerprint} ${versions.to.fingerprint}`;
     if (this.#latest?.key === key) return this.#latest;
     const from = await this.version(versions.from);
@@ -136,7 +136,7 @@ export class Stages {
    * @param entered What the box has entered last. After that, the code of the old version may be gone.
    * @throws {OvidError} `grid.invalid` if this machine lacks code, or comes to another plan.
    */
-  async stage(progress: Progress, box: BoxId, entered?: Entered): Promise<BoxStage> {
+  async stage(progress: ChangeProgress, box: BoxId, entered?: Entered): Promise<BoxStage> {
     const { change, stage } = progress;
     if (stage === standingBy) return withoutAgents(this.#own, boxesOfChange(change));
     if (!isFinished(progress)) return await this.#planned(progress, box);
@@ -154,10 +154,11 @@ export class Stages {
     return { loaded: await this.#withCode(to.grid, [to]), founded, discarded: [], earlier: [] };
   }
 
-  async #planned({ change, stage }: Progress, box: BoxId): Promise<BoxStage> {
+  async #planned({ change, stage }: ChangeProgress, box: BoxId): Promise<BoxStage> {
     const { from, to, plan } = await this.change(change);
     const planned = plan.stages[stage];
-    const tasksOf = (stages: Change["stages"]) => JSON.stringify(stages.map(({ tasks }) => tasks));
+    const tasksOf = (stages: AgreedChange["stages"]) =>
+      JSON.stringify(stages.map(({ tasks }) => tasks));
     if (planned === undefined || tasksOf(plan.stages.slice(0, -1)) !== tasksOf(change.stages)) {
       const why = plan.refusals[0]?.found ?? "it comes to other stages";
       throw gridError(

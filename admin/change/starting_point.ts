@@ -7,16 +7,16 @@ import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts
 import type { Stored } from "../../agents/config_agent/protocol.ts";
 import {
   missedChange,
-  type Runs,
   runsCompared,
   runsRegardless,
+  type StartSource,
 } from "../../agents/config_agent/starting.ts";
 import {
   boxesOfChange,
+  type ChangeProgress,
   configAgentOn,
   type GridVersion,
   isFinished,
-  type Progress,
   standingBy,
 } from "../../core/grid/change.ts";
 import type { Json } from "../../core/data/data.ts";
@@ -27,7 +27,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import { entryOfData } from "../../core/grid/parts.ts";
 import { isFolder } from "../../box/if_there.ts";
 import type { GridRecord } from "../../box/journal/grid_record.ts";
-import { Origin, readRestored } from "../../box/journal/origin.ts";
+import { readRestored, RestoreOrigin } from "../../box/journal/origin.ts";
 import { readEntered } from "../../box/journal/version.ts";
 import { fileNameOf, gridFolder } from "../folders.ts";
 import { foldersIn, journalsIn } from "../offline/journals.ts";
@@ -42,7 +42,7 @@ import { ifPermitted } from "../../box/owner_only.ts";
 /** What a starting box knows of the versions of its grid. */
 export interface StartingPoint {
   /** It runs its file, the version of `kept`, the stage of `stored.progress`, or no agent. */
-  readonly runs: Runs;
+  readonly runs: StartSource;
   /** Why it does not run a file that was edited by hand. */
   readonly kept?: Kept | undefined;
   /** What a running box of its grid has said of that. */
@@ -81,7 +81,7 @@ export interface Starting {
 }
 
 /** How a file relates to a change. The text counts too, since another release may expand the same file otherwise. */
-export function relationOfFile({ text, fingerprint }: GridVersion, progress?: Progress) {
+export function relationOfFile({ text, fingerprint }: GridVersion, progress?: ChangeProgress) {
   const { from, to } = progress?.change ?? {};
   const same = [to, from].find((each) => each?.text === text);
   return relationOf(same?.fingerprint ?? fingerprint, progress);
@@ -142,7 +142,7 @@ function requireNoCopy(starting: Starting, { displaced }: Kept): void {
 }
 
 /** What the boxes that run say, as far as the starting box needs to know. */
-async function askOthers(starting: Starting, progress?: Progress): Promise<Testimony[]> {
+async function askOthers(starting: Starting, progress?: ChangeProgress): Promise<Testimony[]> {
   const { box, file: { grid }, version, record, ask, listen } = starting;
   const known = progress ? boxesOfChange(progress.change) : record?.version.boxes as BoxId[] ?? [];
   const others = [...new Set([...grid.boxes, ...known])].filter((each) => each !== box);
@@ -160,16 +160,16 @@ async function askOthers(starting: Starting, progress?: Progress): Promise<Testi
 
 /** A box that hears what others know. */
 export interface Hearer extends Pick<Starting, "box" | "version" | "folder"> {
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
   readonly hasNoData: boolean;
 }
 
 /** The latest change that a box has missed, as told by boxes whose data go together with its own. */
-export function newsIn(heard: readonly Testimony[], hearer: Hearer): Progress | undefined {
+export function newsIn(heard: readonly Testimony[], hearer: Hearer): ChangeProgress | undefined {
   const { box, version, folder, progress: own, hasNoData } = hearer;
   if (heard.every(({ progress }) => progress === undefined)) return undefined;
   const isAgreed = own !== undefined && own.stage !== standingBy;
-  const origin = new Origin(folder, isAgreed || !hasNoData);
+  const origin = new RestoreOrigin(folder, isAgreed || !hasNoData);
   return missedChange(
     heard.filter(({ progress, restored }) => progress && origin.meet({ restored } as Json)),
     { box, fingerprint: version.fingerprint, progress: own },

@@ -4,11 +4,11 @@ import { basename, dirname } from "@std/path";
 import { readConfigAgent } from "../../agents/config_agent/on_box.ts";
 import { latestOf } from "../../agents/config_agent/starting.ts";
 import {
+  type ChangeProgress,
   configAgentOn,
   isConfigAgent,
   isFinished,
   nameVersion,
-  type Progress,
 } from "../../core/grid/change.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import type { Grid } from "../../core/grid/grid.ts";
@@ -35,14 +35,14 @@ export interface BoxInChange extends StoredBox {
   readonly folder: string;
   /** Undefined if its config agent has stored nothing. */
   readonly address: string | undefined;
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
   /** Whether it has finished the latest change, and is in its grid. Any other box may have outdated data. */
   readonly isCurrent: boolean;
 }
 
 export interface StoredVersion {
   /** The latest that any box knows of; undefined if the grid was never changed. */
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
   readonly boxes: readonly BoxInChange[];
 }
 
@@ -54,7 +54,7 @@ export function storedVersionOf(stored: readonly StoredBox[]): StoredVersion {
     return { ...box, folder: basename(dirname(box.journal)), address, progress };
   });
   const progress = latestOf(read);
-  const hasCome = (own?: Progress) =>
+  const hasCome = (own?: ChangeProgress) =>
     own !== undefined && own.change.id === progress?.change.id && isFinished(own);
   const boxes = read.map((box) => {
     if (progress === undefined) return { ...box, isCurrent: true };
@@ -80,7 +80,7 @@ export function isPlacedBy({ agents }: Grid, id: AgentId, box: BoxInChange): boo
 }
 
 /** What a change has made of the grid, for errors about data that do not fit a grid file. */
-export function describeVersion(progress: Progress): string {
+export function describeVersion(progress: ChangeProgress): string {
   const { number, to } = progress.change;
   const version = `${nameVersion(number, to.fingerprint)} of the grid, from ${to.file}`;
   return isFinished(progress)

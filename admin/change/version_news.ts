@@ -3,20 +3,20 @@
 import { join } from "@std/path";
 import type { Displaced } from "../../agents/config_agent/displaced.ts";
 import {
+  type ChangeProgress,
   type GridVersion,
   isFinished,
   nameVersion,
-  type Progress,
   standingBy,
 } from "../../core/grid/change.ts";
 import type { BoxId } from "../../core/id.ts";
 import { fileName as recordName } from "../../box/journal/grid_record.ts";
 import type { Kept } from "./kept_version.ts";
 import { relationOfFile, type StartingPoint } from "./starting_point.ts";
-import type { Claim } from "./testimony.ts";
+import type { GridClaim } from "./testimony.ts";
 
 /** @param own The box's grid file, if the box comes from that and not from an earlier stage. */
-export function describeStage(progress: Progress, box: BoxId, own?: GridVersion): string {
+export function describeStage(progress: ChangeProgress, box: BoxId, own?: GridVersion): string {
   const { change: { number, from, to, stages }, stage } = progress;
   const version = `${nameVersion(number, to.fingerprint)} of the grid, from ${to.file}`;
   if (stage === standingBy) {
@@ -86,7 +86,11 @@ export function describeKept({ version, displaced }: Kept, number: number, path:
 }
 
 /** What a box says of another one that has data in other places. */
-export function describeDispute(peer: BoxId, other: Claim, disputed: readonly Displaced[]): string {
+export function describeDispute(
+  peer: BoxId,
+  other: GridClaim,
+  disputed: readonly Displaced[],
+): string {
   const version = nameVersion(other.number, other.fingerprint);
   return `disagrees with ${peer}, whose ${version} has the data of ${describePlaces(disputed)}: ` +
     'both copies may acknowledge writes. Stop one of the two boxes, and read "Two copies" in docs/reference/recovery.md';

@@ -8,7 +8,7 @@ import { drawSecret, type Forwarding, withSecret } from "../../transport/secret.
 import type { Transport } from "../../transport/transport.ts";
 import { ifThere } from "../../box/if_there.ts";
 import {
-  type Content,
+  type CheckedContent,
   damaged,
   readWithSumFile,
   sumFileOf,
@@ -29,7 +29,7 @@ const ownerOnly = { mode: 0o600 };
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readSecret(folder: string): Content<string> | undefined {
+export function readSecret(folder: string): CheckedContent<string> | undefined {
   const path = join(folder, name);
   const advice =
     "Stop all boxes of the grid, delete it, and start them with ovid box GRID, which draws a new one";
@@ -79,7 +79,7 @@ function refuseOnError<T>(verb: string, folder: string, advice: string, act: () 
   }
 }
 
-function secretOf(grid: Grid): Content<string> | undefined {
+function secretOf(grid: Grid): CheckedContent<string> | undefined {
   // Certificates prove more than a secret.
   return grid.security === undefined ? readSecret(gridFolder(grid.file)) : undefined;
 }

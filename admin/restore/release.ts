@@ -9,7 +9,7 @@ import { restoreHold } from "../../core/messages/inspection.ts";
 import type { OptionTable } from "../../core/text/option_table.ts";
 import { type ReachOptions, reachOptions } from "../addresses.ts";
 import { askStatus } from "../ask_status.ts";
-import type { Reach } from "../backup/boxes.ts";
+import type { BackupAccess } from "../backup/boxes.ts";
 import { reachOf } from "../backup/reach.ts";
 import { gridError, requireGridOptions } from "../error.ts";
 import { type CheckedGrid, checkGridFile } from "../load.ts";
@@ -92,7 +92,7 @@ export async function releaseGrid(
 
 /** Has a box record the release, so that it holds no agent that is added later. */
 async function tellReleased(
-  { transport, addresses }: Reach,
+  { transport, addresses }: BackupAccess,
   box: BoxId,
   ms: number,
 ): Promise<void> {
@@ -109,7 +109,7 @@ async function tellReleased(
 
 /** The agents that the last restore has held, and the boxes that have answered. */
 async function askRestored(
-  { transport, addresses }: Reach,
+  { transport, addresses }: BackupAccess,
   timeoutMs: number,
 ): Promise<{ agents: NonNullable<BoxStatus["restoredAgents"]>; boxes: BoxId[] }> {
   for (const until = performance.now() + timeoutMs;;) {

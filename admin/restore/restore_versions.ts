@@ -9,7 +9,7 @@ import { ownerOf } from "../../core/meaning/owner_of.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { quote } from "../../core/text/wording.ts";
 import { readManifest } from "../../box/journal/manifest.ts";
-import type { Writer } from "../../box/journal/manifest_file.ts";
+import type { WriterVersion } from "../../box/journal/manifest_file.ts";
 import { agentNameOf, findMisreading, storedVersionOf } from "../../box/journal/meanings.ts";
 import type { StoredBox } from "../change/stored_version.ts";
 import type { LoadedGrid } from "../load.ts";
@@ -17,11 +17,11 @@ import type { LoadedGrid } from "../load.ts";
 interface Source {
   readonly id: AgentId;
   readonly folder: string;
-  readonly writer: Writer;
+  readonly writer: WriterVersion;
 }
 
 /** What the manifest of a restored box takes over from that of the backup. */
-export type Inherited = ReadonlyMap<AgentId, Pick<Writer, "meanings">>;
+export type Inherited = ReadonlyMap<AgentId, Pick<WriterVersion, "meanings">>;
 
 /**
  * Checks the code of a grid against the data that its agents get from a backup.
@@ -45,7 +45,7 @@ export async function requireSameMeaning(
   }
   // The data that an agent has left behind come last.
   sources.sort((a, b) => Number(a.writer.left ?? false) - Number(b.writer.left ?? false));
-  const inherited = new Map<AgentId, Pick<Writer, "meanings">>();
+  const inherited = new Map<AgentId, Pick<WriterVersion, "meanings">>();
   for (const entry of grid.agents.values()) {
     const agent = ownerOf(entry, definitions);
     const image = images.get(entry.id);

@@ -6,7 +6,7 @@ import { groupPeersOf } from "../../box/groups.ts";
 import { readGridRecord } from "../../box/journal/grid_record.ts";
 import { type Reached, readProgress } from "../../box/journal/progress.ts";
 import type { BoxId } from "../../core/id.ts";
-import { askBox, type Asker } from "../change/ask_box.ts";
+import { askBox, type BoxDialer } from "../change/ask_box.ts";
 import { mayHaveGoOvid } from "../change/starting_point.ts";
 import type { RunnableGrid } from "../load.ts";
 
@@ -19,7 +19,7 @@ import type { RunnableGrid } from "../load.ts";
  */
 export async function askRemembered(
   file: Pick<RunnableGrid, "grid" | "definitions">,
-  asker: Asker,
+  asker: BoxDialer,
   folder: string,
   journalOf: (box: BoxId) => string,
 ): Promise<[BoxId, Reached][]> {

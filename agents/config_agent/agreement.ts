@@ -8,18 +8,23 @@
 // 3. No box has begun the change, yet no other one can ever be agreed.
 
 import type { Received } from "../../core/contract/agent.ts";
-import { type Change, configAgentOn, isFinished } from "../../core/grid/change.ts";
+import { type AgreedChange, configAgentOn, isFinished } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import { adopt, tellProgress } from "./progress.ts";
-import type { Ballot, ConfigAgent, ConfigAgentContext, configAgentProtocol } from "./protocol.ts";
+import type {
+  ChangeBallot,
+  ConfigAgent,
+  ConfigAgentContext,
+  configAgentProtocol,
+} from "./protocol.ts";
 
 type Message<K extends keyof typeof configAgentProtocol> = Received<typeof configAgentProtocol, K>;
 
 /** How long a proposer waits for a phase, and a voter for the outcome. The range keeps two from outbidding each other. */
 const retryMs = [300, 900] as const;
 
-const compare = ([roundA, boxA]: Ballot, [roundB, boxB]: Ballot): number =>
+const compare = ([roundA, boxA]: ChangeBallot, [roundB, boxB]: ChangeBallot): number =>
   roundA - roundB || (boxA < boxB ? -1 : Number(boxA > boxB));
 
 /** The fingerprint of the version that the box runs, or has run before the change that is under way. */
@@ -44,7 +49,7 @@ function isNext(
 }
 
 /** Takes up a change, unless the config agent already works for one. */
-export function propose(state: ConfigAgent, change: Change, ctx: ConfigAgentContext): void {
+export function propose(state: ConfigAgent, change: AgreedChange, ctx: ConfigAgentContext): void {
   const isVoter = change.from.boxes.includes(ctx.attrs.box);
   if (state.proposal !== undefined || !isVoter) return;
   if (isNext(state, ctx, change.number, change.from.fingerprint)) prepare(state, change, ctx);
@@ -61,9 +66,9 @@ export function awaitOutcome(ctx: ConfigAgentContext): void {
 }
 
 /** Phase 1a. */
-function prepare(state: ConfigAgent, change: Change, ctx: ConfigAgentContext): void {
+function prepare(state: ConfigAgent, change: AgreedChange, ctx: ConfigAgentContext): void {
   state.round = Math.max(state.round, state.durable.promised?.[0] ?? 0) + 1;
-  const ballot: Ballot = [state.round, ctx.attrs.box];
+  const ballot: ChangeBallot = [state.round, ctx.attrs.box];
   // Stored first, so that it never uses a ballot twice.
   ctx.append({ promised: ballot });
   state.proposal = { change, ballot, answered: [], phase: "prepare" };

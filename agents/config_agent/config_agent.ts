@@ -23,8 +23,8 @@ import {
   configAgentProtocol,
   type ConfigAgentRecord,
   configAgentRecord,
+  type ConfigVolatile,
   type Stored,
-  type Volatile,
 } from "./protocol.ts";
 
 function applyRecord(stored: Stored, { stage, done = [], ...fields }: ConfigAgentRecord): void {
@@ -77,7 +77,7 @@ export const configAgent: AgentDefinition = defineAgent({
   record: configAgentRecord,
   durable: (): Stored => ({}),
   apply: applyRecord,
-  init: (): Volatile => ({
+  init: (): ConfigVolatile => ({
     proposal: undefined,
     round: 0,
     positions: new Map(),

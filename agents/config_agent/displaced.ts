@@ -28,7 +28,7 @@ export interface Displaced {
 export type Holdings = ReadonlyMap<BoxId, ReadonlySet<string>>;
 
 /** What a box knows of the others. Each answer but the first is false where it does not know. */
-export interface Evidence {
+export interface PeerKnowledge {
   /** Whether an agent of the version that the file is compared with has data on its box; undefined if that is not known. */
   hasData(agent: AgentEntry): boolean | undefined;
   /** Whether an agent of that version runs, or has data that are about to be served. */
@@ -42,7 +42,7 @@ export interface Evidence {
 }
 
 /** With this, only the two grids count. */
-export const noEvidence: Evidence = {
+export const noEvidence: PeerKnowledge = {
   hasData: () => undefined,
   isInUse: () => false,
   hasRun: () => false,
@@ -62,7 +62,7 @@ export const nameOfData = ({ id, type }: AgentEntry): string =>
 export function withData(
   { agents }: Grid,
   definitions: Definitions,
-  hasData: Evidence["hasData"] = noEvidence.hasData,
+  hasData: PeerKnowledge["hasData"] = noEvidence.hasData,
 ): AgentEntry[] {
   return [...agents.values()].filter((entry) => {
     const role = roleOf(entry.type);
@@ -85,7 +85,7 @@ export function displacedBy(
   file: Grid,
   running: Grid,
   definitions: Definitions,
-  evidence: Evidence,
+  evidence: PeerKnowledge,
 ): Displaced[] {
   const isAt = (grid: Grid, id: AgentId, box: BoxId) => grid.agents.get(id)?.box === box;
   const stays = ({ id, box }: AgentEntry) => isAt(file, id, box) || isAt(file, formerOf(id), box);
@@ -148,7 +148,7 @@ export function disputedBy(
   boxes: readonly BoxId[],
   reported: Holdings = new Map(),
 ): Displaced[] {
-  const evidence: Evidence = {
+  const evidence: PeerKnowledge = {
     ...noEvidence,
     hasData: ({ id, box }) => reported.get(box)?.has(id),
     isInUse: ({ box }) => boxes.includes(box),

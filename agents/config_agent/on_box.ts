@@ -2,10 +2,10 @@
 
 import {
   boxesOfChange,
+  type ChangeProgress,
   configAgentOn,
   configAgentType,
   isFinished,
-  type Progress,
 } from "../../core/grid/change.ts";
 import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -27,7 +27,7 @@ function entryOf(attrs: ConfigAgentAttrs): AgentEntry {
 const stagesMax = 2 ** 16;
 
 /** Tells a server of Gobby which stage its box runs: see config/change/gobby.ts. */
-function withEra(entry: AgentEntry, progress: Progress | undefined): AgentEntry {
+function withEra(entry: AgentEntry, progress: ChangeProgress | undefined): AgentEntry {
   if (progress === undefined || entry.type !== "gobby_server") return entry;
   const era = progress.change.number * stagesMax + progress.stage;
   return { ...entry, attrs: { ...entry.attrs, era } };
@@ -38,7 +38,11 @@ function withEra(entry: AgentEntry, progress: Progress | undefined): AgentEntry 
  *
  * @param progress Its stage must be that of `grid`.
  */
-export function withConfigAgents(grid: Grid, own: ConfigAgentAttrs, progress?: Progress): Grid {
+export function withConfigAgents(
+  grid: Grid,
+  own: ConfigAgentAttrs,
+  progress?: ChangeProgress,
+): Grid {
   const former = progress === undefined ? [] : boxesOfChange(progress.change);
   const boxes = [...new Set([...grid.boxes, ...former, own.box as BoxId])].sort(compareBytes);
   const configAgents = boxes.map((box) => entryOf({ ...own, box }));
@@ -60,7 +64,7 @@ export function readConfigAgent(box: BoxId, image: DurableImage | undefined): Re
  */
 export function relationOf(
   fingerprint: string,
-  progress: Progress | undefined,
+  progress: ChangeProgress | undefined,
 ): "current" | "older" | "edited" | "changing" {
   if (progress === undefined) return "current";
   if (!isFinished(progress)) return "changing";

@@ -5,10 +5,10 @@
 import {
   boxesOfChange,
   boxItself,
+  type ChangeProgress,
   configAgentOn,
   entering,
   isFinished,
-  type Progress,
   standingBy,
 } from "../../core/grid/change.ts";
 import { assert } from "../../core/error.ts";
@@ -22,7 +22,7 @@ export const tellMs = { least: 50, most: 2000 } as const;
 export const silenceMsMax = 3000;
 
 /** A box that stands by knows of no agreed change. */
-function positionOf(progress: Progress | undefined): Position {
+function positionOf(progress: ChangeProgress | undefined): Position {
   if (progress === undefined || progress.stage === standingBy) {
     return { number: 0, stage: 0, done: [] };
   }
@@ -38,7 +38,7 @@ function knowsAll(theirs: Position | undefined, ours: Position): boolean {
 }
 
 /** Takes what another config agent knows, or the outcome of an agreement. */
-export function adopt(state: ConfigAgent, progress: Progress, ctx: ConfigAgentContext): void {
+export function adopt(state: ConfigAgent, progress: ChangeProgress, ctx: ConfigAgentContext): void {
   const own = state.durable.progress;
   // A box that left earlier knows only of an old change, in which this box may have had agents whose data are gone.
   if (own?.stage === standingBy && progress.change.number < own.change.number) return;

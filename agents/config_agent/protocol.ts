@@ -2,14 +2,14 @@
 // change. The schemas are written by hand, so that a box need not load a library for them.
 
 import type { Context, State } from "../../core/contract/agent.ts";
-import type { Change, GridVersion, Progress } from "../../core/grid/change.ts";
+import type { AgreedChange, ChangeProgress, GridVersion } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { plainSchema, type Schema } from "../../core/schema/schema.ts";
 
 /** A round, and the box that leads it. */
-export type Ballot = readonly [round: number, box: string];
+export type ChangeBallot = readonly [round: number, box: string];
 
-export type Vote = { readonly ballot: Ballot; readonly change: Change };
+export type ChangeVote = { readonly ballot: ChangeBallot; readonly change: AgreedChange };
 
 /** Where a box is, without the change itself. */
 export type Position = {
@@ -19,9 +19,9 @@ export type Position = {
 };
 
 /** What a config agent says of itself. */
-export type Report = {
+export type ConfigReport = {
   /** Undefined before the first change. */
-  readonly progress?: Progress;
+  readonly progress?: ChangeProgress;
   /** That of the version that the box runs, or has run before the change that is under way. */
   readonly fingerprint: string;
   /** Whether the box has entered the stage of `progress`, and has discarded the data that it no longer needs. */
@@ -66,26 +66,26 @@ function schema<T>(fields: { readonly [K in keyof T]-?: Test }): Schema<T> {
   }, { type: "object" });
 }
 
-type Round = { number: number; ballot: Ballot };
+type Round = { number: number; ballot: ChangeBallot };
 
 export const configAgentProtocol = {
   // From the program that applies a change. Each is answered by a report.
   /** With `enrol`, the box names its disk. */
   "ovid.inquire": schema<{ enrol?: boolean }>({ enrol: () => true }),
   /** For a new box: run nothing, and wait for this change. */
-  "ovid.standBy": schema<{ change: Change }>({ change }),
+  "ovid.standBy": schema<{ change: AgreedChange }>({ change }),
   /** For a box of the running grid: let the boxes agree on this change, or on one that came first. */
-  "ovid.propose": schema<{ change: Change }>({ change }),
-  "ovid.report": schema<{ report: Report }>({ report: having({ fingerprint: text }) }),
+  "ovid.propose": schema<{ change: AgreedChange }>({ change }),
+  "ovid.report": schema<{ report: ConfigReport }>({ report: having({ fingerprint: text }) }),
 
   // Between config agents.
   "ovid.prepare": schema<Round & { from: string }>({ number: integer, ballot, from: text }),
-  "ovid.promise": schema<Round & { vote?: Vote }>({
+  "ovid.promise": schema<Round & { vote?: ChangeVote }>({
     number: integer,
     ballot,
     vote: optional(having({ ballot, change })),
   }),
-  "ovid.accept": schema<Vote>({ ballot, change }),
+  "ovid.accept": schema<ChangeVote>({ ballot, change }),
   "ovid.accepted": schema<Round>({ number: integer, ballot }),
   "ovid.outbid": schema<Round>({ number: integer, ballot }),
   /** With `asks`, the sender wants to hear the receiver's position. */
@@ -95,11 +95,11 @@ export const configAgentProtocol = {
     done: texts,
     asks: () => true,
   }),
-  "ovid.progress": schema<{ progress: Progress }>({ progress }),
+  "ovid.progress": schema<{ progress: ChangeProgress }>({ progress }),
 
   // With its own box, and the agents there.
   /** To the box: run the grid of this stage. It answers with `ovid.entered`, also if it has done so before. */
-  "ovid.enter": schema<{ progress: Progress }>({ progress }),
+  "ovid.enter": schema<{ progress: ChangeProgress }>({ progress }),
   "ovid.entered": schema<{ id: string; stage: number }>({ id: text, stage: integer }),
   /** From the box: there is a new link to that box, which may have lost its disk meanwhile. */
   "ovid.linked": schema<{ box: string }>({ box: text }),
@@ -123,10 +123,10 @@ export const configAgentAttrs: Schema<ConfigAgentAttrs> = schema<ConfigAgentAttr
 /** What a config agent stores. */
 export type Stored = {
   disk?: string;
-  progress?: Progress;
+  progress?: ChangeProgress;
   /** Its part in the agreement on the next change. */
-  promised?: Ballot;
-  vote?: Vote;
+  promised?: ChangeBallot;
+  vote?: ChangeVote;
 };
 
 /** A record sets fields of {@linkcode Stored}, or moves its progress on. */
@@ -144,16 +144,16 @@ export const configAgentRecord: Schema<ConfigAgentRecord> = schema<ConfigAgentRe
 /** The attempt of a config agent to get a change agreed. */
 export interface Proposal {
   /** Its own change, until it hears of a vote. */
-  change: Change;
+  change: AgreedChange;
   /** The highest ballot of such a vote. */
-  votedAt?: Ballot;
-  ballot: Ballot;
+  votedAt?: ChangeBallot;
+  ballot: ChangeBallot;
   /** The config agents that have answered in the present phase. */
   answered: string[];
   phase: "prepare" | "accept";
 }
 
-export interface Volatile {
+export interface ConfigVolatile {
   proposal: Proposal | undefined;
   /** The highest round that it has heard of. */
   round: number;
@@ -168,7 +168,7 @@ export interface Volatile {
   tellMs: number;
 }
 
-export type ConfigAgent = State<Stored, Volatile>;
+export type ConfigAgent = State<Stored, ConfigVolatile>;
 
 export type ConfigAgentContext = Context<
   ConfigAgentAttrs,

@@ -1,7 +1,7 @@
 // What a starting box runs, given its grid file, its disk and what the running boxes say. Real and simulated boxes gather
 // these facts in their own ways, and decide here.
 
-import { boxesOfChange, type Progress, standingBy } from "../../core/grid/change.ts";
+import { boxesOfChange, type ChangeProgress, standingBy } from "../../core/grid/change.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
@@ -9,47 +9,50 @@ import { entryOfData } from "../../core/grid/parts.ts";
 import {
   type Displaced,
   displacedBy,
-  type Evidence,
   type Holdings,
+  type PeerKnowledge,
   withData,
 } from "./displaced.ts";
 
 /** A box runs its file, the version that it keeps in place of that, the stage of its progress, or no agent. */
-export type Runs = "file" | "edited file" | "kept version" | "stage" | "nothing";
+export type StartSource = "file" | "edited file" | "kept version" | "stage" | "nothing";
 
 /** Whether a change begins at the version with this fingerprint, or at a later one. A source precedes its version. */
 export function descendsFrom(
-  { change: { from, earlier } }: Progress,
+  { change: { from, earlier } }: ChangeProgress,
   fingerprint: string,
 ): boolean {
   return [from.fingerprint, from.source, ...earlier].includes(fingerprint);
 }
 
 /** Whether the boxes run the stages of a change in place of the file with this fingerprint. */
-export const supersedes = (progress: Progress, fingerprint: string): boolean =>
+export const supersedes = (progress: ChangeProgress, fingerprint: string): boolean =>
   progress.change.to.source === fingerprint || descendsFrom(progress, fingerprint);
 
 /** What another box has said of the latest change. */
 interface Heard {
-  readonly progress?: Progress | undefined;
+  readonly progress?: ChangeProgress | undefined;
 }
 
 /** The latest stage of an agreed change that any of them knows of. */
-export function latestOf(heard: readonly Heard[]): Progress | undefined {
+export function latestOf(heard: readonly Heard[]): ChangeProgress | undefined {
   return heard.flatMap(({ progress }) => progress && progress.stage !== standingBy ? progress : [])
     .sort((a, b) => b.change.number - a.change.number || b.stage - a.stage)[0];
 }
 
 /** A box that hears what others know. */
-export interface Learner {
+export interface ListeningBox {
   readonly box: BoxId;
   /** That of its file. */
   readonly fingerprint: string;
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
 }
 
 /** The latest change that a box has missed. One that never was in the grid of the others takes none. */
-export function missedChange(heard: readonly Heard[], learner: Learner): Progress | undefined {
+export function missedChange(
+  heard: readonly Heard[],
+  learner: ListeningBox,
+): ChangeProgress | undefined {
   const { box, fingerprint, progress: own } = learner;
   const isAgreed = own !== undefined && own.stage !== standingBy;
   const latest = latestOf(heard);
@@ -66,7 +69,7 @@ export interface Situation {
   readonly box: BoxId;
   readonly file: Grid;
   /** Its own, or that of the change that it has missed. */
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
   /** Whether `relationOf` takes its file for an edited one. */
   readonly isEdited: boolean;
   readonly hasNoData: boolean;
@@ -75,7 +78,7 @@ export interface Situation {
 }
 
 /** What it runs whatever is in its file; undefined if the file must be compared with the versions that run. */
-export function runsRegardless(situation: Situation): Runs | undefined {
+export function runsRegardless(situation: Situation): StartSource | undefined {
   const { box, file, progress, isEdited, waits } = situation;
   if (progress === undefined) return waits ? "nothing" : undefined;
   // A box that has left may be started from the file that is to bring it back.
@@ -84,15 +87,18 @@ export function runsRegardless(situation: Situation): Runs | undefined {
 }
 
 /** What comes of that comparison. */
-export interface Choice {
-  readonly runs: Runs;
+export interface StartDecision {
+  readonly runs: StartSource;
   /** Whether the box refuses its file. */
   readonly isKept: boolean;
   readonly waits: boolean;
 }
 
 /** @param kept The boxes of the version, if any, whose data the file would leave behind. */
-export function runsCompared(situation: Situation, kept: readonly string[] | undefined): Choice {
+export function runsCompared(
+  situation: Situation,
+  kept: readonly string[] | undefined,
+): StartDecision {
   const { box, file, progress, hasNoData, waits } = situation;
   if (kept?.includes(box)) {
     return { runs: progress === undefined ? "kept version" : "stage", isKept: true, waits };
@@ -105,7 +111,7 @@ export function runsCompared(situation: Situation, kept: readonly string[] | und
 }
 
 /** What is known of the boxes when a file is compared with a version. */
-export interface Findings {
+export interface KnownBoxes {
   /** The box that is about to start, and the agents that have data on its disk. */
   readonly own?: { readonly box: BoxId; readonly agents: ReadonlySet<AgentId> } | undefined;
   /** The boxes that say that they run the version. */
@@ -121,8 +127,8 @@ export interface Findings {
 }
 
 export function evidenceOf(
-  { own, runVersion, runFile, disks, reported, edited }: Findings,
-): Evidence {
+  { own, runVersion, runFile, disks, reported, edited }: KnownBoxes,
+): PeerKnowledge {
   const isGivenUp = ({ id, box }: AgentEntry) =>
     edited !== undefined && edited.agents.get(id)?.box !== box;
   const has = ({ id, box }: AgentEntry) =>
@@ -143,7 +149,7 @@ export function displacedAtStart(
   file: Grid,
   running: Grid,
   definitions: ReadonlyMap<string, AgentDefinition>,
-  findings: Findings,
+  findings: KnownBoxes,
 ): Displaced[] {
   const { own } = findings;
   const hasOwn = (name: string) =>

@@ -12,13 +12,13 @@ import type { FailedEntity } from "../../core/messages/inspection.ts";
 export const hiddenText = "the details are in the log";
 
 /** The part of a definition that says which errors of its runs are bugs; undefined for an agent that is no workflow. */
-export type Runs = Pick<AgentDefinition, "recover"> | undefined;
+export type RecoveryPolicy = Pick<AgentDefinition, "recover"> | undefined;
 
-export const runsOf = (definition: AgentDefinition | undefined): Runs =>
+export const runsOf = (definition: AgentDefinition | undefined): RecoveryPolicy =>
   isWorkflow(definition) ? definition : undefined;
 
 /** The body of an agent's answer. Only a workflow puts a thrown error into an answer by itself. */
-export function shownAnswer(answer: AnyMessage, runs: Runs): Fields {
+export function shownAnswer(answer: AnyMessage, runs: RecoveryPolicy): Fields {
   // The path names the type of the answer, as it does that of the question.
   const { type: _, ...fields } = withoutTags(answer);
   if (runs === undefined) return fields;

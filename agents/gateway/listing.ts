@@ -15,7 +15,7 @@ import {
   type ListQuery,
 } from "../../core/messages/list_steps.ts";
 import { errorAnswer, type GatewayAnswer } from "../http/answer.ts";
-import { type Runs, shownAnswer, shownFailure } from "./hidden_errors.ts";
+import { type RecoveryPolicy, shownAnswer, shownFailure } from "./hidden_errors.ts";
 
 /** A page ends early once it has roughly this many characters, since the gateway holds it in memory. */
 export const pageLengthMax = 2 << 20;
@@ -24,7 +24,7 @@ type Entity = Results["ovid.list"]["items"][number];
 
 interface OpenList {
   readonly type: "ovid.list";
-  readonly runs: Runs;
+  readonly runs: RecoveryPolicy;
   readonly progress: ListProgress<ListQuery, Entity>;
   /** The rough length of the page so far. */
   length: number;
@@ -45,7 +45,7 @@ export type Listing = OpenList | OpenCount;
 export function beginListing(
   type: Listing["type"],
   options: ListQuery & { readonly field?: string },
-  runs?: Runs,
+  runs?: RecoveryPolicy,
 ): Listing {
   if (type === "ovid.list") return { type, runs, progress: beginList(options), length: 0 };
   const { field, limit, ...filter } = options;

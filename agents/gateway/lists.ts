@@ -24,8 +24,8 @@ import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";
 import { runsOf } from "./hidden_errors.ts";
 import { beginListing, nextMessageOf } from "./listing.ts";
-import { invalid, pathOf, type Target, targetOf } from "./routes.ts";
-import type { GatewayContext, Question } from "./state.ts";
+import { invalid, pathOf, type RouteTarget, targetOf } from "./routes.ts";
+import type { GatewayContext, GatewayQuestion } from "./state.ts";
 import { type Invalid, invalidAt } from "../../core/messages/failure.ts";
 import { validateOptions } from "../../core/text/option_table.ts";
 
@@ -53,9 +53,9 @@ type Options = Readonly<Record<string, unknown>>;
 /** Reads a request for an agent's list; undefined if it is for a request or a query, which may have the same name. */
 export function listQuestionOf(
   request: HttpRequest,
-  target: Target,
+  target: RouteTarget,
   { attrs }: GatewayContext,
-): Question | GatewayAnswer | undefined {
+): GatewayQuestion | GatewayAnswer | undefined {
   const { agent, definition, name } = target;
   if (name !== listName) return undefined;
   const isExposed = findExposed(definition, name) !== undefined;
@@ -63,7 +63,7 @@ export function listQuestionOf(
   return isExposed && request.method === "POST" ? undefined : plainListOf(request, target);
 }
 
-function notListed({ agent, definition }: Target): GatewayAnswer {
+function notListed({ agent, definition }: RouteTarget): GatewayAnswer {
   const why = definition.keyedBy === undefined
     ? "it has no keyedBy"
     : `the gateway's attr "list" does not name it`;
@@ -71,7 +71,10 @@ function notListed({ agent, definition }: Target): GatewayAnswer {
 }
 
 /** Reads `GET /AGENT/entities`. */
-function plainListOf({ method, query }: HttpRequest, target: Target): Question | GatewayAnswer {
+function plainListOf(
+  { method, query }: HttpRequest,
+  target: RouteTarget,
+): GatewayQuestion | GatewayAnswer {
   if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
   const question = questionOfQuery(query, target, "list", {
     names: ["limit", "after"],
@@ -86,7 +89,7 @@ function plainListOf({ method, query }: HttpRequest, target: Target): Question |
 export function operationQuestionOf(
   request: HttpRequest,
   ctx: GatewayContext,
-): Question | GatewayAnswer | undefined {
+): GatewayQuestion | GatewayAnswer | undefined {
   const { method, path, query } = request;
   const last = path.lastIndexOf("/");
   const target = targetOf(path.slice(0, last), ctx);
@@ -123,10 +126,10 @@ interface QuerySyntax {
 
 function questionOfQuery(
   query: string,
-  target: Target,
+  target: RouteTarget,
   operation: ListOperation,
   syntax: QuerySyntax,
-): Question | GatewayAnswer {
+): GatewayQuestion | GatewayAnswer {
   try {
     return refuseEncoding(query) ??
       questionOfOptions(parseQuery(query, syntax), target, operation, "query");
@@ -171,10 +174,10 @@ function parseQuery(query: string, { names, operators }: QuerySyntax): Options {
 
 function questionOfOptions(
   options: Options,
-  { agent, definition }: Target,
+  { agent, definition }: RouteTarget,
   operation: ListOperation,
   source: "query" | "body",
-): Question | GatewayAnswer {
+): GatewayQuestion | GatewayAnswer {
   if (operation === "countBy" && typeof options.field !== "string") {
     return invalid(source, "field: expected the name of a field of the index", "field");
   }

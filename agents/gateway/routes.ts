@@ -26,11 +26,11 @@ import {
 } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { idempotencyKeyOf, percentDecoded } from "../http/encoding.ts";
-import type { GatewayContext, Question } from "./state.ts";
+import type { GatewayContext, GatewayQuestion } from "./state.ts";
 import { bodyFor } from "../../core/schema/fields/message.ts";
 
 /** What a path of the form `/AGENT/NAME` leads to. */
-export interface Target {
+export interface RouteTarget {
   readonly agent: AgentId;
   readonly definition: AgentDefinition;
   readonly name: string;
@@ -50,7 +50,7 @@ export function pathOf(agent: string, type: string): string {
 }
 
 /** Undefined unless the path names an exposed agent. */
-export function targetOf(path: string, ctx: GatewayContext): Target | undefined {
+export function targetOf(path: string, ctx: GatewayContext): RouteTarget | undefined {
   const last = path.lastIndexOf("/");
   const agent = decoded(path.slice(1, last)) as AgentId;
   const name = decoded(path.slice(last + 1));
@@ -76,13 +76,16 @@ function pathsOf(agent: string, definition: AgentDefinition): string[] {
 }
 
 /** Whether a request is for a stream of events. The agent may have a request or a query of the same name. */
-export function isForEvents({ method }: HttpRequest, { definition, name }: Target): boolean {
+export function isForEvents({ method }: HttpRequest, { definition, name }: RouteTarget): boolean {
   return name === eventsName && takesSubscribers(definition) &&
     (method !== "POST" || findExposed(definition, name) === undefined);
 }
 
 /** What a request asks of an agent, or the answer that refuses it. */
-export function questionOf(request: HttpRequest, target: Target): Question | GatewayAnswer {
+export function questionOf(
+  request: HttpRequest,
+  target: RouteTarget,
+): GatewayQuestion | GatewayAnswer {
   const { agent, definition, name: type } = target;
   const exposed = findExposed(definition, type);
   if (exposed === undefined) {

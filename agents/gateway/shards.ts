@@ -4,7 +4,7 @@ import { proxyOn } from "../../core/grid/parts.ts";
 import { type Sharding, shardOf } from "../../core/grid/shard.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Call, GatewayContext } from "./state.ts";
+import type { GatewayCall, GatewayContext } from "./state.ts";
 
 /** Undefined if the agent is not divided at present. */
 export function shardingOf(agent: AgentId, ctx: GatewayContext): Sharding | undefined {
@@ -16,7 +16,7 @@ export function shardingOf(agent: AgentId, ctx: GatewayContext): Sharding | unde
 
 /** Undefined if the agent is not divided, and for a listing, which visits all shards. */
 export function shardFor(
-  { agent, message, listing }: Call,
+  { agent, message, listing }: GatewayCall,
   ctx: GatewayContext,
 ): number | undefined {
   const sharding = listing === undefined ? shardingOf(agent, ctx) : undefined;

@@ -5,7 +5,7 @@ import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
 import { httpLimits } from "../../core/contract/devices.ts";
 import type { Exposed } from "../../core/grid/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Session } from "../../core/messages/retry.ts";
+import type { RequestWindow } from "../../core/messages/retry.ts";
 import type { SendWindow } from "../../core/messages/send_window.ts";
 import type { Subscriber, Topic } from "../../core/messages/subscriber.ts";
 import { answerMs, type GatewayAnswer } from "../http/answer.ts";
@@ -13,7 +13,7 @@ import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 import type { Listing } from "./listing.ts";
 import type { HangUpStats } from "./hang_ups.ts";
-import { newReserve, type Reserve } from "./reserve.ts";
+import { type BodyReserve, newReserve } from "./reserve.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -41,7 +41,7 @@ const attrs = z.strictObject({
 }).check(loopbackUnlessPublic);
 
 /** A request or a query to send to its agent. */
-export interface Question {
+export interface GatewayQuestion {
   readonly agent: AgentId;
   readonly exposed: Exposed;
   /** The body, with the type from the path. */
@@ -57,7 +57,8 @@ export interface Question {
 }
 
 /** A request or a query whose HTTP client waits for the answer. */
-export interface Call extends Exposed, Pick<Question, "agent" | "refusal" | "hint" | "listing"> {
+export interface GatewayCall
+  extends Exposed, Pick<GatewayQuestion, "agent" | "refusal" | "hint" | "listing"> {
   /** Its number in the session with that agent. */
   readonly number: number;
   /** With its tag. Copies differ only in the time left. */
@@ -84,11 +85,11 @@ export interface Call extends Exposed, Pick<Question, "agent" | "refusal" | "hin
 /** The large calls under way to one shard, and those that wait for room among them, oldest first. */
 export interface LargeCalls {
   readonly window: SendWindow;
-  readonly waiting: Set<Call>;
+  readonly waiting: Set<GatewayCall>;
 }
 
 /** A request for events whose answer has not begun. */
-export interface Reader {
+export interface EventStreamRequest {
   readonly origin: string | undefined;
   /** Its `Last-Event-ID`. */
   readonly lastId: string | undefined;
@@ -102,7 +103,7 @@ export interface Channel {
   readonly agent: AgentId;
   readonly topic: Topic;
   /** Until the subscription holds. */
-  readonly waiting: Map<number, Reader>;
+  readonly waiting: Map<number, EventStreamRequest>;
   readonly open: Set<number>;
   /** The id of the last event before `unsent`; undefined until the subscription holds. */
   id: string | undefined;
@@ -141,10 +142,10 @@ export interface Gateway {
   /** Tells this life of the gateway from all others. */
   life: string;
   /** Each agent has its own numbers, so that one that is down makes no other keep answers. */
-  readonly sessions: Map<AgentId, Session<Map<number, Call>>>;
+  readonly sessions: Map<AgentId, RequestWindow<Map<number, GatewayCall>>>;
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
-  readonly calls: Map<number, Call>;
-  readonly reserve: Reserve;
+  readonly calls: Map<number, GatewayCall>;
+  readonly reserve: BodyReserve;
   /** The callers' hang-ups for each agent that has queued calls, until no call to it is open. */
   readonly patience: Map<AgentId, HangUpStats>;
   /** By agent and shard, so that a shard that is down holds back no calls of the others. */

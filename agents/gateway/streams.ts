@@ -10,8 +10,8 @@ import type { HttpRequest } from "../../core/contract/devices.ts";
 import {
   describeRefusal,
   missed,
-  type Refusal,
   subscribeType,
+  type SubscriptionRefusal,
 } from "../../core/messages/events.ts";
 import { shardOf } from "../../core/grid/shard.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
@@ -41,7 +41,7 @@ import {
 import { refuseEncoding } from "../http/encoding.ts";
 import { enterReserve, leaveReserve } from "./reserve.ts";
 import { shardingOf } from "./shards.ts";
-import type { Channel, Gateway, GatewayContext, Publisher, Reader } from "./state.ts";
+import type { Channel, EventStreamRequest, Gateway, GatewayContext, Publisher } from "./state.ts";
 
 /** The first event of a stream without a gap. Some readers drop an id that comes without data. */
 export const started = { type: "ovid.started" } as const;
@@ -79,7 +79,7 @@ export function openStream(
     return errorAnswer(400, `The query is ${quote(query)}, expected key=KEY or none`, true);
   }
   if (first === undefined && !mayStreamAll(agent, ctx)) return unlistedAnswer(agent);
-  const reader: Reader = {
+  const reader: EventStreamRequest = {
     origin: headers["origin"],
     lastId: headers["last-event-id"] || undefined,
     isEventSource: asksForStream(headers),
@@ -301,7 +301,12 @@ function addText({ streams }: Gateway, ctx: GatewayContext, channel: Channel, te
 }
 
 /** The id and the word of a gap are one frame. Otherwise a reader that is cut off between them would never hear of it. */
-function beginStream(ctx: GatewayContext, channel: Channel, id: number, reader: Reader): void {
+function beginStream(
+  ctx: GatewayContext,
+  channel: Channel,
+  id: number,
+  reader: EventStreamRequest,
+): void {
   const isBehind = reader.lastId !== undefined && reader.lastId !== channel.id;
   // With a name, an event does not reach `onmessage`.
   const frame = isBehind ? frameOf(missed) : `event: ${started.type}\n${frameOf(started)}`;
@@ -316,7 +321,7 @@ function turnAway(
   state: Gateway,
   ctx: GatewayContext,
   id: number,
-  { origin, lastId, isEventSource }: Reader,
+  { origin, lastId, isEventSource }: EventStreamRequest,
   answer: GatewayAnswer,
 ): void {
   dropStream(state, ctx, id);
@@ -342,6 +347,6 @@ function crowdedAnswer(agent: AgentId): GatewayAnswer {
   return { ...errorAnswer(503, error, true, { code: "overloaded" }), headers: retryAfter };
 }
 
-function refusalAnswer(agent: AgentId, why: Refusal): GatewayAnswer {
+function refusalAnswer(agent: AgentId, why: SubscriptionRefusal): GatewayAnswer {
   return errorAnswer(why === "full" ? 503 : 400, describeRefusal(agent, why), true);
 }

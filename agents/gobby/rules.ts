@@ -18,13 +18,13 @@ const year2026 = 1_767_225_600_000;
 export type GobbyRules = typeof gobbyRules;
 
 /** A moment by both clocks of a box. While its machine is suspended, only the wall clock goes on. */
-export interface Moment {
+export interface ClockReading {
   readonly now: number;
   readonly wallNow: number;
 }
 
 /** The present moment, for later: a context always shows the present one. */
-export const momentOf = ({ now, wallNow }: Moment): Moment => ({ now, wallNow });
+export const momentOf = ({ now, wallNow }: ClockReading): ClockReading => ({ now, wallNow });
 
 export const gobbyRules = {
   /** Whether the group carries out operations of a master of `term`. Unlike the lease, this needs no clock. */
@@ -67,12 +67,12 @@ export const gobbyRules = {
    * From when on a state is known to be fresh that has reached the place that the master named. The master's answer may
    * have been on its way for long, but it did not leave before the question.
    */
-  freshSince(askedAt: Moment, _answeredAt: Moment): Moment {
+  freshSince(askedAt: ClockReading, _answeredAt: ClockReading): ClockReading {
     return askedAt;
   },
 
   /** The most milliseconds that can have passed between two moments if the clocks may be slow, as a whole number. */
-  lastedMs(from: Moment, to: Moment, clockDriftPpm: number): number {
+  lastedMs(from: ClockReading, to: ClockReading, clockDriftPpm: number): number {
     const ms = Math.max(to.now - from.now, to.wallNow - from.wallNow);
     return Math.ceil(ms * million / (million - clockDriftPpm));
   },
@@ -104,7 +104,7 @@ export const gobbyRules = {
    * When a client starts to time its session. The master starts when a keep-alive arrives, which is never before it was
    * sent.
    */
-  countedFrom(sentAt: Moment, _answeredAt: Moment): Moment {
+  countedFrom(sentAt: ClockReading, _answeredAt: ClockReading): ClockReading {
     return sentAt;
   },
 
@@ -115,7 +115,7 @@ export const gobbyRules = {
    * How long a client may still rely on its session at a moment, if it may until another one. The master goes on
    * counting while the client's machine is suspended.
    */
-  leftMs(until: Moment, at: Moment): number {
+  leftMs(until: ClockReading, at: ClockReading): number {
     return Math.min(until.now - at.now, until.wallNow - at.wallNow);
   },
 

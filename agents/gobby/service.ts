@@ -7,7 +7,7 @@ import { type AnyMachine, defineMachine, type Machine } from "../machine/machine
 import { answerCalls, answerReads, type Made } from "./answers.ts";
 import { applyGobby } from "./machine/machine.ts";
 import { passTime } from "./machine/ages.ts";
-import { type Deadline, deadlinesOf, isUntimed } from "./machine/deadlines.ts";
+import { deadlinesOf, isUntimed, type TimedOperation } from "./machine/deadlines.ts";
 import type { GobbyEvent } from "./machine/event.ts";
 import { applyFormat1, format1Lengths, format1Limits } from "./legacy/format1.ts";
 import { firstKnown, indexOf, jsonLengthAtMost } from "./machine/history.ts";
@@ -23,9 +23,9 @@ import {
 } from "./legacy/readings.ts";
 import { type GobbyRules, gobbyRules } from "./rules.ts";
 import {
-  type Service,
   type ServiceOperation,
   serviceOperation,
+  type ServiceOperationOf,
   type ServiceOutcome,
   type ServiceResult,
   serviceResult,
@@ -34,7 +34,7 @@ import type { ServiceState } from "./service_state.ts";
 
 export type { ServiceState };
 
-export interface ServiceOptions {
+export interface GobbyServiceOptions {
   /** Every replica must have the same. */
   readonly limits?: GobbyLimits;
   /** How long messages may be; every replica and server must have the same. */
@@ -44,7 +44,7 @@ export interface ServiceOptions {
 }
 
 /** Makes the machine with custom limits. It executes by the rules of version 2 under both of its versions. */
-export function makeGobbyService(options: ServiceOptions = {}): AnyMachine {
+export function makeGobbyService(options: GobbyServiceOptions = {}): AnyMachine {
   return defineService({ version: 2, apply: executorOf(options) });
 }
 
@@ -64,7 +64,7 @@ function defineService(
   });
 }
 
-function executorOf(options: ServiceOptions, operate: Made["operate"] = applyGobby): Execute {
+function executorOf(options: GobbyServiceOptions, operate: Made["operate"] = applyGobby): Execute {
   const { lengths = lengthsDefault, limits = gobbyLimitsOf(lengths), rules = gobbyRules } = options;
   const made: Made = { lengths, limits, rules, operate };
   return (state, operation) => {
@@ -126,7 +126,7 @@ function readsOnly({ kind }: ServiceOperation): boolean {
 
 function beginTerm(
   { gobby, place }: ServiceState,
-  operation: Service<"beginTerm">,
+  operation: ServiceOperationOf<"beginTerm">,
   limits: GobbyLimits,
 ): ServiceResult {
   const { master, store: name, first, restored = false } = operation;
@@ -160,7 +160,7 @@ function deposed({ gobby: { term, master } }: ServiceState): ServiceOutcome<"dep
 
 function batch(
   state: ServiceState,
-  { term, calls, servedMs, isUnwatched = false }: Service<"batch">,
+  { term, calls, servedMs, isUnwatched = false }: ServiceOperationOf<"batch">,
   made: Made,
 ): ServiceResult {
   if (!made.rules.isCurrent(term, state.gobby.term)) return deposed(state);
@@ -191,13 +191,13 @@ function eventsAfter(
 
 function deadlines(
   state: ServiceState,
-  { term, skip }: Service<"deadlines">,
+  { term, skip }: ServiceOperationOf<"deadlines">,
   { lengths, rules }: Made,
 ): ServiceResult {
   if (!rules.isCurrent(term, state.gobby.term)) return deposed(state);
   const { gobby: { revision }, place } = state;
   const all = deadlinesOf(state.gobby);
-  const page: Deadline[] = [];
+  const page: TimedOperation[] = [];
   let length = 0;
   for (const deadline of all.slice(skip)) {
     length += jsonLength(deadline) + 1;

@@ -138,7 +138,7 @@ export function readServiceResult(result: unknown): ServiceResult | undefined {
 }
 
 /** An operation of the group, by its kind. */
-export type Service<Kind extends ServiceOperation["kind"]> = Extract<
+export type ServiceOperationOf<Kind extends ServiceOperation["kind"]> = Extract<
   ServiceOperation,
   { kind: Kind }
 >;

@@ -11,13 +11,13 @@ export interface ServiceState {
   place: number;
   readonly gobby: GobbyState;
   /** Only while a log with entries of format 1 has no version; see legacy/readings.ts. */
-  readings?: Readings;
+  readings?: FormatReadings;
 }
 
 /** The formats of logs that have no version. */
 export type Format = 1 | 2;
 
-export interface Readings {
+export interface FormatReadings {
   /** The format by whose rules the state was computed. */
   readonly format: Format;
   /** The format that the master of the present term writes. */

@@ -4,7 +4,7 @@
 
 import { drainMsMax, pauseMs } from "../../core/host/drain.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Step } from "./step.ts";
+import type { GroupStep } from "./step.ts";
 
 /**
  * How long an urgent handover waits for the drain. This is enough to record that the running
@@ -22,7 +22,7 @@ const intervalMs = 10_000;
  * until the result is true.
  */
 export function drainExecutor(
-  { state, ctx }: Step,
+  { state, ctx }: GroupStep,
   successor: AgentId,
   { isUrgent = false } = {},
 ): boolean {
@@ -38,6 +38,6 @@ export function drainExecutor(
   return isUrgent || ctx.now < drain.allowedAt + pauseMs;
 }
 
-export function onDrained({ state }: Step): void {
+export function onDrained({ state }: GroupStep): void {
   if (state.drain !== undefined) state.drain.isDone = true;
 }

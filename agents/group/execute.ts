@@ -9,15 +9,20 @@ import type { AgentId } from "../../core/id.ts";
 import { validateShape } from "../../core/host/records/stored_state.ts";
 import { type AnyMachine, isOperation } from "../machine/machine.ts";
 import { open } from "../machine/sessions.ts";
-import { checkpointLength, type Command, type CommandOutcome, type Entry } from "./protocol.ts";
+import {
+  checkpointLength,
+  type CommandOutcome,
+  type GroupCommand,
+  type GroupEntry,
+} from "./protocol.ts";
 import type { GroupRules } from "./rules.ts";
-import { type GroupApplication, type GroupVolatile, logLimit, type Step } from "./step.ts";
+import { type GroupApplication, type GroupStep, type GroupVolatile, logLimit } from "./step.ts";
 import { cutLengths, releaseSupply } from "./supply.ts";
 import { type Fetched, fetchedState } from "./transfer.ts";
 import { newestFormat } from "../../core/contract/stored_format.ts";
 
 /** A RECONFIGURATION of the current epoch. */
-export type Reconfiguration = DeepReadonly<Extract<Command, { kind: "reconfigure" }>>;
+export type Reconfiguration = DeepReadonly<Extract<GroupCommand, { kind: "reconfigure" }>>;
 
 /** What the protocol supplies for executing one log entry. */
 interface ExecutionOptions {
@@ -140,7 +145,7 @@ function apply(machine: AnyMachine, application: GroupApplication, operation: Js
  */
 export function executeOnce(
   application: GroupApplication,
-  entry: DeepReadonly<Entry>,
+  entry: DeepReadonly<GroupEntry>,
   { machine, rules, epoch, number, reconfigure }: ExecutionOptions,
 ): CommandOutcome | undefined {
   const { sessions } = application;
@@ -174,8 +179,8 @@ export function executeOnce(
  * Removes an executed request from `pending`. Returns the agent that waits for the reply, if any.
  */
 export function takeWaiting(
-  { state, rules }: Step,
-  entry: DeepReadonly<Entry>,
+  { state, rules }: GroupStep,
+  entry: DeepReadonly<GroupEntry>,
 ): AgentId | undefined {
   state.pending.delete(entry.client);
   const key = rules.replyKey(entry);
@@ -186,9 +191,9 @@ export function takeWaiting(
 
 /** Sends a client the outcome of its request. */
 export function reply(
-  step: Step,
+  step: GroupStep,
   to: AgentId,
-  { client, session, request }: DeepReadonly<Omit<Entry, "command">>,
+  { client, session, request }: DeepReadonly<Omit<GroupEntry, "command">>,
   outcome: CommandOutcome,
 ): void {
   const stamp = step.consensus.stamp(step);
@@ -204,7 +209,7 @@ export function reply(
  * @param isForced Makes a checkpoint to truncate the log, even if nothing was executed since the
  * last.
  */
-export function checkpointIfDue(step: Step, isForced = false): void {
+export function checkpointIfDue(step: GroupStep, isForced = false): void {
   const { state: { supply, audit: { own }, durable }, ctx, rules, consensus } = step;
   const executed = consensus.position(step);
   const operations = consensus.uncovered(step);

@@ -2,15 +2,15 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { counter } from "../machine/counter.ts";
 import type { Sessions } from "../machine/sessions.ts";
 import { checkpointIfDue, copyCheckpoint, executeOnce } from "./execute.ts";
-import { checkpointLength, type Entry } from "./protocol.ts";
+import { checkpointLength, type GroupEntry } from "./protocol.ts";
 import { groupRules } from "./rules.ts";
-import type { Step } from "./step.ts";
-import { countEntry, newSupply, partOfCheckpoint, type Supply } from "./supply.ts";
+import type { GroupStep } from "./step.ts";
+import { countEntry, newSupply, partOfCheckpoint, type TransferSupply } from "./supply.ts";
 
 Deno.test("executeOnce() executes each request once, in whatever order the log has them", () => {
   const application = { state: { total: 0 }, sessions: new Map() as Sessions };
   let number = 0;
-  const execute = (request: number, command: Entry["command"], session = 1) => {
+  const execute = (request: number, command: GroupEntry["command"], session = 1) => {
     const entry = { client: "c", session, request, command };
     const reconfigure = () => ({ kind: "epoch", epoch: 5 }) as const;
     const place = { machine: counter, rules: groupRules, epoch: 4, number: ++number, reconfigure };
@@ -36,7 +36,7 @@ Deno.test("executeOnce() executes each request once, in whatever order the log h
 });
 
 Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so many characters", () => {
-  const made = (operations: number, length: number, more: Partial<Supply> = {}) => {
+  const made = (operations: number, length: number, more: Partial<TransferSupply> = {}) => {
     const supply = Object.assign(newSupply(), more);
     countEntry(supply, length);
     let notes = 0;
@@ -53,7 +53,7 @@ Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so 
         checkpoint: () => durable.base = operations - 5,
       },
     };
-    checkpointIfDue(step as unknown as Step);
+    checkpointIfDue(step as unknown as GroupStep);
     return [durable.base, notes, supply.uncoveredLength === 0];
   };
   assertEquals([made(9, 1), made(10, 1)], [[0, 0, false], [5, 1, true]]);
@@ -69,7 +69,7 @@ Deno.test("checkpointIfDue() makes a checkpoint after so many operations, or so 
   partOfCheckpoint(offering, { op: 3, application, size: 100 }, 0, undefined);
   const { offer } = offering;
   const readers = new Map([...["r1"]].map((agent) => [agent, { op: 3, askedAt: 0 }]));
-  assertEquals(made(10, 1, { offer, readers } as Partial<Supply>), [0, 0, false]);
+  assertEquals(made(10, 1, { offer, readers } as Partial<TransferSupply>), [0, 0, false]);
   assertEquals(made(10, 1, { offer }), [5, 1, true]);
 });
 

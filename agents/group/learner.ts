@@ -7,10 +7,10 @@
 import type { AgentId } from "../../core/id.ts";
 import type { GroupMessage } from "./protocol.ts";
 import { redirect } from "./requests.ts";
-import { isMember, isOneOf, type Step } from "./step.ts";
+import { type GroupStep, isMember, isOneOf } from "./step.ts";
 
 /** Answers `review` with this replica's log position, its role and the members that it knows. */
-export function onReview(step: Step): void {
+export function onReview(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   ctx.reply({
     type: "standing",
@@ -38,7 +38,7 @@ export function waitsToBeTakenIn(
  * Handles `catchUp`: records who will lead the next epoch, and starts fetching if this replica is
  * not a member. A member gets the log from its leader anyway.
  */
-export function onCatchUp(step: Step, message: GroupMessage<"catchUp">): void {
+export function onCatchUp(step: GroupStep, message: GroupMessage<"catchUp">): void {
   const { state, consensus } = step;
   const { leader, successor, epoch } = message;
   if (epoch < consensus.stamp(step).epoch) return;
@@ -50,7 +50,7 @@ export function onCatchUp(step: Step, message: GroupMessage<"catchUp">): void {
  * The previous leader and the planned successor that the reconfigurer announced for the current
  * epoch, if any.
  */
-export function successionOf(step: Step): Step["state"]["succession"] {
+export function successionOf(step: GroupStep): GroupStep["state"]["succession"] {
   const { succession } = step.state;
   return succession?.epoch === step.consensus.stamp(step).epoch ? succession : undefined;
 }
@@ -59,7 +59,7 @@ export function successionOf(step: Step): Step["state"]["succession"] {
  * Whether this replica is a future member that fetches data in advance. A learner is throttled to
  * one part at a time, since no request waits for it and the learners of all shards fetch at once.
  */
-export function isLearner(step: Step): boolean {
+export function isLearner(step: GroupStep): boolean {
   return step.state.succession !== undefined && !step.consensus.takesPart(step);
 }
 
@@ -77,7 +77,7 @@ export const restMsAfter = (workMs: number): number => Math.min(restMs.least + w
  * A learner may share a box with the leader. Without pauses, that box would be busy until all data
  * are copied, and would read no socket meanwhile.
  */
-export function tryPostponeFetch(step: Step, agent: AgentId): boolean {
+export function tryPostponeFetch(step: GroupStep, agent: AgentId): boolean {
   const { state, ctx } = step;
   if (!isLearner(step)) return false;
   if (state.putOff === undefined) ctx.setTimer("fetch", 0);
@@ -89,7 +89,7 @@ export function tryPostponeFetch(step: Step, agent: AgentId): boolean {
  * Handles the timer `fetch`, which fires twice per part: once the box has processed the part, and
  * again after the pause. Returns the replica to ask, but only the second time.
  */
-export function agentAfterRest({ state, ctx }: Step): AgentId | undefined {
+export function agentAfterRest({ state, ctx }: GroupStep): AgentId | undefined {
   const { putOff } = state;
   if (putOff?.isResting !== false) {
     state.putOff = undefined;
@@ -107,7 +107,7 @@ const misledMax = 16;
  * Remembers the sender of a `locate` if the answer will not list this replica as a member, so that
  * {@linkcode tellMisled} can correct the answer later.
  */
-export function noteMisled(step: Step): void {
+export function noteMisled(step: GroupStep): void {
   const { state: { misled }, ctx } = step;
   if (!isMember(step, ctx.self) && misled.size < misledMax) misled.add(ctx.from);
 }
@@ -122,7 +122,7 @@ export function noteMisled(step: Step): void {
  * 3. The replica learns of the new epoch, but the client has stopped asking, and so never requests
  *    the reconfiguration that would admit the replica.
  */
-export function tellMisled(step: Step): void {
+export function tellMisled(step: GroupStep): void {
   const { state: { misled }, ctx, consensus } = step;
   if (misled.size === 0 || !isMember(step, ctx.self)) return;
   if (!isOneOf(step, consensus.members(step))) misled.forEach((agent) => redirect(step, agent));

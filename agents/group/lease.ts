@@ -16,7 +16,7 @@ import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { replicaTimes } from "../../core/grid/timing.ts";
 import type { leaseClock, leaseRecord } from "./protocol.ts";
-import { quorumOf, type Step } from "./step.ts";
+import { type GroupStep, quorumOf } from "./step.ts";
 
 const million = 1_000_000;
 
@@ -28,7 +28,7 @@ interface Stamp {
 }
 
 /** What the leader adds to its messages so that their answers renew its lease. */
-export function leaseStamp(step: Step): Stamp {
+export function leaseStamp(step: GroupStep): Stamp {
   const { state: { durable: { starts } }, ctx } = step;
   const stamp = ctx.attrs.leaseMs
     ? { lease: { start: starts, sentAt: ctx.now, sentAtWall: ctx.wallNow } }
@@ -41,12 +41,14 @@ export function leaseStamp(step: Step): Stamp {
  * `leaseMs`, so all of its replicas must have the same value. Without one it is the default of
  * release 0.6.0, whose promises a replica must keep when it restarts with today's code.
  */
-function usualMs({ machine, ctx }: Step): number {
+function usualMs({ machine, ctx }: GroupStep): number {
   return (machine.journal === undefined ? ctx.attrs.leaseMs : undefined) ?? replicaTimes.leaseMs;
 }
 
 /** A step of a protocol that can append a `lease` record, which stores the duration of promises. */
-type RecordingStep = Step & { readonly ctx: { append(record: z.infer<typeof leaseRecord>): void } };
+type RecordingStep = GroupStep & {
+  readonly ctx: { append(record: z.infer<typeof leaseRecord>): void };
+};
 
 /**
  * Promises the leader to support no other leader for `leaseMs`, if its message asks for a lease.
@@ -75,7 +77,7 @@ export function promise(step: RecordingStep, { lease, slowDisk }: Stamp): Stamp 
  * 2. R restarts at once, and helps to elect B, which commits a write.
  * 3. A still has its lease, and answers a read without that write.
  */
-export function renewForgottenPromises(step: Step): void {
+export function renewForgottenPromises(step: GroupStep): void {
   const { state, ctx } = step;
   state.promisedUntil = ctx.now + (state.durable.promiseMs ?? usualMs(step));
 }
@@ -85,7 +87,7 @@ export function renewForgottenPromises(step: Step): void {
  */
 export function promisedMs(
   { state, ctx }: {
-    readonly state: Pick<Step["state"], "promisedUntil">;
+    readonly state: Pick<GroupStep["state"], "promisedUntil">;
     readonly ctx: { readonly now: number };
   },
 ): number {
@@ -93,7 +95,7 @@ export function promisedMs(
 }
 
 /** The leader records a replica's promise. */
-export function takeGrant(step: Step, { lease }: Stamp): void {
+export function takeGrant(step: GroupStep, { lease }: Stamp): void {
   const { state, ctx } = step;
   // Ignore a timestamp from before this leader restarted: it came from another monotonic clock.
   if (lease === undefined || lease.start !== state.durable.starts) return;
@@ -119,7 +121,7 @@ export function countedMs(leaseMs: number, clockDriftPpm: number): number {
  * Whether `operation` is a read that this leader may answer at once: it holds its lease, or is the
  * only member. Then it is a quorum by itself, so `holdsLease` needs neither a grant nor a clock.
  */
-export function mayRead(step: Step, operation: Json): boolean {
+export function mayRead(step: GroupStep, operation: Json): boolean {
   const { state, ctx, rules, machine, consensus } = step;
   if (ctx.attrs.leaseMs === 0 || !machine.isRead(operation) || !consensus.isCurrent(step)) {
     return false;

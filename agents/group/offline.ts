@@ -20,7 +20,7 @@ import {
   withStores,
 } from "../../core/host/records/image.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
-import { type Command, type CommandOutcome, replicaProtocol } from "./protocol.ts";
+import { type CommandOutcome, type GroupCommand, replicaProtocol } from "./protocol.ts";
 
 /** The options of an {@linkcode OfflineGroup}. */
 export interface OfflineOptions {
@@ -162,7 +162,7 @@ export class OfflineGroup {
     return batch;
   }
 
-  #ask(session: number, request: number, command: Command): CommandOutcome {
+  #ask(session: number, request: number, command: GroupCommand): CommandOutcome {
     const message = { type: "request", client: offlineClient, session, request, command };
     const mail = this.#names.map((to): MailInput => (
       { kind: "mail", envelope: { from: offlineClient, to, message: message as never } }

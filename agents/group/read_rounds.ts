@@ -9,15 +9,18 @@
 import { assert } from "../../core/error.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
-import { type GroupMessage, type Report, waitingMax } from "./protocol.ts";
+import { type GroupMessage, type MemberReport, waitingMax } from "./protocol.ts";
 import type { WaitingRead } from "./read_rounds_state.ts";
-import { isMember, quorumOf, type Step } from "./step.ts";
+import { type GroupStep, isMember, quorumOf } from "./step.ts";
 
 /** Whether this replica's grid leaves reads to rounds. */
-export const usesRounds = ({ ctx }: Step): boolean => ctx.attrs.leaseMs === undefined;
+export const usesRounds = ({ ctx }: GroupStep): boolean => ctx.attrs.leaseMs === undefined;
 
 /** Notes from a member's report whether it answers rounds. */
-export function takeRoundsReport({ state, ctx }: Step, report: Report | undefined): void {
+export function takeRoundsReport(
+  { state, ctx }: GroupStep,
+  report: MemberReport | undefined,
+): void {
   state.rounds.answers.set(ctx.from, report?.rounds === true);
 }
 
@@ -25,7 +28,7 @@ export function takeRoundsReport({ state, ctx }: Step, report: Report | undefine
  * Whether rounds can succeed. Otherwise reads go through the log. One member that does not answer
  * them, such as one of release 0.6.0, is enough: the next failure may make the quorum need it.
  */
-export function mayConfirm(step: Step): boolean {
+export function mayConfirm(step: GroupStep): boolean {
   const { answers } = step.state.rounds;
   if (!usesRounds(step)) return false;
   for (const answersRounds of answers.values()) if (!answersRounds) return false;
@@ -35,7 +38,11 @@ export function mayConfirm(step: Step): boolean {
 }
 
 /** Lets a read wait for the next round. Returns false if too many are waiting. */
-export function awaitRound(step: Step, from: AgentId, message: WaitingRead["message"]): boolean {
+export function awaitRound(
+  step: GroupStep,
+  from: AgentId,
+  message: WaitingRead["message"],
+): boolean {
   const { reads, begun } = step.state.rounds;
   assert(step.consensus.leads(step), "only a leader confirms reads");
   const key = message.type === "request" ? `client ${message.client}` : `${message.id} ${from}`;
@@ -72,7 +79,10 @@ export function awaitRound(step: Step, from: AgentId, message: WaitingRead["mess
  *    committed: by a later leader (see 1), or by this one or an earlier one, and then this leader
  *    has executed the entry (see 2), left its view, and dropped its reads.
  */
-export function advanceRounds(step: Step, answer: (step: Step, read: WaitingRead) => void): void {
+export function advanceRounds(
+  step: GroupStep,
+  answer: (step: GroupStep, read: WaitingRead) => void,
+): void {
   const { rounds } = step.state;
   if (rounds.reads.size === 0) return;
   assert(step.consensus.leads(step), "reads wait only while their leader stays in its view");
@@ -87,7 +97,7 @@ export function advanceRounds(step: Step, answer: (step: Step, read: WaitingRead
   }
 }
 
-function beginRound(step: Step): void {
+function beginRound(step: GroupStep): void {
   const { state: { rounds, durable }, ctx, consensus } = step;
   const round = { ...consensus.stamp(step), start: durable.starts, round: ++rounds.begun };
   const send = (): void => {
@@ -101,7 +111,7 @@ function beginRound(step: Step): void {
 }
 
 /** Begins another round, in case messages were lost. Its echoes count for earlier rounds too. */
-export function onRoundTimer(step: Step): void {
+export function onRoundTimer(step: GroupStep): void {
   const { rounds } = step.state;
   rounds.isTimed = false;
   // Give up a round that no read waits for, or the next read would wait for it with no timer set.
@@ -111,7 +121,7 @@ export function onRoundTimer(step: Step): void {
 }
 
 /** A member echoes a round, unless it has left the leader's view. */
-export function onReadRound(step: Step, message: GroupMessage<"readRound">): void {
+export function onReadRound(step: GroupStep, message: GroupMessage<"readRound">): void {
   const { ctx, consensus, rules } = step;
   if (!rules.mayEcho(message.view, consensus.stamp(step).view)) return;
   // The echo waits for no sync. It says only that this member has not voted for a later leader so
@@ -121,7 +131,7 @@ export function onReadRound(step: Step, message: GroupMessage<"readRound">): voi
 }
 
 /** The leader counts a member's echo. */
-export function onReadRoundOk(step: Step, message: GroupMessage<"readRoundOk">): void {
+export function onReadRoundOk(step: GroupStep, message: GroupMessage<"readRoundOk">): void {
   const { state: { rounds, durable }, ctx, consensus } = step;
   const { view, start, round } = message;
   if (!consensus.leads(step) || view !== consensus.stamp(step).view) return;
@@ -136,7 +146,7 @@ export function onReadRoundOk(step: Step, message: GroupMessage<"readRoundOk">):
  * Gives up all waiting reads. Clients retry theirs, and agents of this box are told. A leader that is
  * cut off soon resigns, so no read waits for long.
  */
-export function dropReads({ state, ctx }: Step): void {
+export function dropReads({ state, ctx }: GroupStep): void {
   const { rounds } = state;
   for (const { from, message } of rounds.reads.values()) {
     if (message.type === "request") state.toRedirect?.add(from);

@@ -4,8 +4,8 @@
 
 import { copyData, type Json } from "../../core/data/data.ts";
 import { jsonLength } from "../../core/data/lengths.ts";
-import { judge, type Mark, remember } from "../machine/sessions.ts";
-import { isEncoding, type Supply } from "./supply.ts";
+import { judge, remember, type RequestIdentity } from "../machine/sessions.ts";
+import { isEncoding, type TransferSupply } from "./supply.ts";
 
 /**
  * The rules that VR and Paxos share. A test can replace one with a broken variant.
@@ -57,7 +57,7 @@ export const groupRules = {
    * The key under which the leader remembers where to send a reply. The client's name is enough,
    * since a client has one request in flight at a time.
    */
-  replyKey({ client }: Mark): string {
+  replyKey({ client }: RequestIdentity): string {
     return client;
   },
 
@@ -65,7 +65,7 @@ export const groupRules = {
    * Whether a new checkpoint may be made. Not while the last one is being encoded for a state
    * transfer, because a new checkpoint changes that state in place.
    */
-  mayCheckpoint(supply: Supply): boolean {
+  mayCheckpoint(supply: TransferSupply): boolean {
     return !isEncoding(supply);
   },
 

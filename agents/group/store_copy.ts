@@ -26,7 +26,7 @@ import {
 import type { AgentId } from "../../core/id.ts";
 import { restMsAfter } from "./learner.ts";
 import type { GroupMessage } from "./protocol.ts";
-import { othersOf, type Step } from "./step.ts";
+import { type GroupStep, othersOf } from "./step.ts";
 import { type Copying, upkeepOf } from "./store_state.ts";
 import type { CheckpointPart } from "./transfer.ts";
 
@@ -54,7 +54,10 @@ const readerMs = 30_000;
  * Whether this replica's store durably has the records that a checkpoint presumes, so that a part
  * of the checkpoint may be accepted. If records are missing, starts to fetch them.
  */
-export function ensureRowsFor(step: Step, { records }: Pick<CheckpointPart, "records">): boolean {
+export function ensureRowsFor(
+  step: GroupStep,
+  { records }: Pick<CheckpointPart, "records">,
+): boolean {
   const { store, ctx } = step;
   if (store === undefined || records === undefined) return true;
   const { copying } = upkeepOf(step);
@@ -68,7 +71,7 @@ export function ensureRowsFor(step: Step, { records }: Pick<CheckpointPart, "rec
 }
 
 /** The members to copy from, in order. The leader comes last, since it is the busiest. */
-export function sourcesOf(step: Step): AgentId[] {
+export function sourcesOf(step: GroupStep): AgentId[] {
   const leader = step.consensus.leader(step);
   return othersOf(step).sort((a, b) => Number(a === leader) - Number(b === leader));
 }
@@ -79,7 +82,7 @@ export function sourcesOf(step: Step): AgentId[] {
  * @param until How many records a source must have.
  */
 export function beginCopy(
-  step: Step,
+  step: GroupStep,
   why: Copying["why"],
   sources: readonly AgentId[],
   until = 0,
@@ -112,7 +115,7 @@ export function beginCopy(
 /**
  * Handles the copy's timer: begins or ends a pause, or turns to the next source after a timeout.
  */
-export function onCopyTimer(step: Step, store: ReplicaStore): void {
+export function onCopyTimer(step: GroupStep, store: ReplicaStore): void {
   const { copying } = upkeepOf(step);
   if (copying === undefined) return;
   if (copying.takenAt !== undefined) {
@@ -137,7 +140,7 @@ export function onCopyTimer(step: Step, store: ReplicaStore): void {
   askForRows(step, store, copying);
 }
 
-function askForRows({ ctx, machine }: Step, store: ReplicaStore, copying: Copying): void {
+function askForRows({ ctx, machine }: GroupStep, store: ReplicaStore, copying: Copying): void {
   const { sources, turn, wanted, needsRows } = copying;
   const source = sources[turn % sources.length];
   copying.isAsking = !(store.incoming ?? store.data).isBehind;
@@ -163,7 +166,7 @@ function askForRows({ ctx, machine }: Step, store: ReplicaStore, copying: Copyin
  * first, like a learner (learner.ts). Its source may then be on the same box, and the whole copy
  * would otherwise run in one step of that box.
  */
-function askForNextPart(step: Step, store: ReplicaStore, copying: Copying): void {
+function askForNextPart(step: GroupStep, store: ReplicaStore, copying: Copying): void {
   if (step.state.succession === undefined) return askForRows(step, store, copying);
   copying.isAsking = false;
   copying.takenAt = step.ctx.now;
@@ -171,7 +174,7 @@ function askForNextPart(step: Step, store: ReplicaStore, copying: Copying): void
 }
 
 /** Sends another replica the next part of its store copy, if this replica is a suitable source. */
-export function onGetRows(step: Step, message: GroupMessage<"getRows">): void {
+export function onGetRows(step: GroupStep, message: GroupMessage<"getRows">): void {
   const { store, ctx, state, consensus } = step;
   if (store === undefined || store.data.isStopped || store.position === 0) return;
   // Do not answer with too few records, or two lagging replicas would copy from each other for
@@ -218,14 +221,14 @@ function chunkAfter(
  * Releases the chunks and records retained for copying replicas, after `readerMs` without a
  * request.
  */
-export function forgetReaders(step: Step, store: ReplicaStore): void {
+export function forgetReaders(step: GroupStep, store: ReplicaStore): void {
   const { readers } = upkeepOf(step);
   for (const reader of readers.keys()) store.data.log?.unpin(reader);
   readers.clear();
 }
 
 /** Handles a part of a store copy: requests the next part, or completes the copy after the last. */
-export function onRows(step: Step, message: GroupMessage<"rows">): void {
+export function onRows(step: GroupStep, message: GroupMessage<"rows">): void {
   const { store, ctx } = step;
   const copying = store && upkeepOf(step).copying;
   if (store === undefined || copying?.wanted.id !== message.id) return;
@@ -251,7 +254,7 @@ export function onRows(step: Step, message: GroupMessage<"rows">): void {
 }
 
 function takeChunk(
-  { ctx }: Step,
+  { ctx }: GroupStep,
   store: ReplicaStore,
   copying: Copying,
   chunk: ReceivedChunk,
@@ -272,7 +275,7 @@ function takeChunk(
  * Handles a source that lacks the records since the bookmark. Tries the other sources, and starts a
  * full copy from the beginning if all refuse.
  */
-function onRefusal(step: Step, store: ReplicaStore, copying: Copying): void {
+function onRefusal(step: GroupStep, store: ReplicaStore, copying: Copying): void {
   if (++copying.refusals < copying.sources.length + Number(copying.needsRows)) {
     return askNextSource(step, copying);
   }
@@ -281,7 +284,7 @@ function onRefusal(step: Step, store: ReplicaStore, copying: Copying): void {
   askForRows(step, store, copying);
 }
 
-function askNextSource({ ctx }: Step, copying: Copying): void {
+function askNextSource({ ctx }: GroupStep, copying: Copying): void {
   copying.turn++;
   copying.isAsking = false;
   ctx.setTimer("store", pauseMs, "copy");

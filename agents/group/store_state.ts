@@ -34,7 +34,7 @@ export interface Copying {
 }
 
 /** The in-memory state of a replica's store maintenance. */
-export interface Upkeep {
+export interface ReplicaUpkeep {
   copying?: Copying | undefined;
   /** The replicas that are copying this replica's store, each with the chunk being sent to it. */
   readonly readers: Map<AgentId, ChunkSender>;
@@ -62,6 +62,6 @@ export interface Upkeep {
   hasLackedUpgrade?: true;
 }
 
-export function upkeepOf({ state }: { readonly state: { upkeep?: Upkeep } }): Upkeep {
+export function upkeepOf({ state }: { readonly state: { upkeep?: ReplicaUpkeep } }): ReplicaUpkeep {
   return state.upkeep ??= { readers: new Map(), timers: new Set(), settled: new Map() };
 }

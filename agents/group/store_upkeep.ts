@@ -4,12 +4,12 @@
 // core/host/store/group_version.ts).
 
 import { lengths } from "../../core/data/lengths.ts";
-import type { Findings } from "../../core/host/findings.ts";
+import type { AgentFindings } from "../../core/host/findings.ts";
 import type { ReplicaStore } from "../../core/host/store/replica_store.ts";
 import { Sweep } from "../../core/host/store/sweep.ts";
 import { faultEventOf } from "../../core/store.ts";
 import type { GroupMessage } from "./protocol.ts";
-import { othersOf, type Step, storedPosition } from "./step.ts";
+import { type GroupStep, othersOf, storedPosition } from "./step.ts";
 import { beginCopy, forgetReaders, onCopyTimer, sourcesOf } from "./store_copy.ts";
 import { upkeepOf } from "./store_state.ts";
 
@@ -31,7 +31,7 @@ const keptLength = 2 * 1024 * 1024;
 const keysAtOnce = 128;
 
 /** Starts or schedules the maintenance that the store needs. Runs after each handler. */
-export function keepUpStore(step: Step): void {
+export function keepUpStore(step: GroupStep): void {
   const { store, ctx } = step;
   if (store === undefined) return;
   const upkeep = upkeepOf(step);
@@ -69,7 +69,7 @@ export function keepUpStore(step: Step): void {
  * of a newer version than the group's, for lack of another source. If it has the group's code and
  * has caught up with a leader, it can now get rows that it can read.
  */
-function mayCopyAgain(step: Step, { data }: ReplicaStore): boolean {
+function mayCopyAgain(step: GroupStep, { data }: ReplicaStore): boolean {
   const { consensus, machine } = step;
   return upkeepOf(step).copying === undefined && data.group?.version === (machine.version ?? 1) &&
     consensus.follows(step) && !consensus.isBehind(step);
@@ -78,13 +78,13 @@ function mayCopyAgain(step: Step, { data }: ReplicaStore): boolean {
 const hasGroupsCode = ({ canServe, data }: ReplicaStore): boolean =>
   canServe && !data.isArriving && data.group?.version === data.entities.code.definition.version;
 
-function setTimer(step: Step, key: "settle" | "sweep" | "snapshot", ms: number): void {
+function setTimer(step: GroupStep, key: "settle" | "sweep" | "snapshot", ms: number): void {
   const { timers } = upkeepOf(step);
   if (!timers.has(key)) step.ctx.setTimer("store", ms, key);
   timers.add(key);
 }
 
-export function onStoreTimer(step: Step, key = ""): void {
+export function onStoreTimer(step: GroupStep, key = ""): void {
   const { store, ctx } = step;
   if (store === undefined) return;
   if (key === "copy") return onCopyTimer(step, store);
@@ -104,7 +104,7 @@ export function onStoreTimer(step: Step, key = ""): void {
  * leader recognizes the candidates by their rows' old version. So the sweep upgrades no rows until
  * the group has settled those entities.
  */
-function sweepOf(step: Step, { data }: ReplicaStore): Sweep {
+function sweepOf(step: GroupStep, { data }: ReplicaStore): Sweep {
   const upkeep = upkeepOf(step);
   const to = data.group?.isSettled ? data.group.version : 0;
   if (upkeep.sweep?.data !== data || upkeep.sweep.to !== to) {
@@ -113,7 +113,7 @@ function sweepOf(step: Step, { data }: ReplicaStore): Sweep {
   return upkeep.sweep.own;
 }
 
-function reportUnsettled(step: Step, { data: { group, position } }: ReplicaStore): void {
+function reportUnsettled(step: GroupStep, { data: { group, position } }: ReplicaStore): void {
   if (group === undefined) return;
   const keys: string[] = [];
   let length = 0;
@@ -133,7 +133,7 @@ function reportUnsettled(step: Step, { data: { group, position } }: ReplicaStore
  * At the leader, forwards a member's list of unsettled entities to the executor, which logs their
  * rows. An empty list is forwarded only once no member has any left.
  */
-export function onUnsettled(step: Step, message: GroupMessage<"unsettled">): void {
+export function onUnsettled(step: GroupStep, message: GroupMessage<"unsettled">): void {
   const { store, state: { follower }, ctx } = step;
   const { version, keys } = message;
   if (store?.data.group?.version !== version || follower === undefined) return;
@@ -148,7 +148,7 @@ const noSnapshot =
   "Its copy of the store counts only after a snapshot, and the box cannot write one. Its log says why";
 
 /** What `ovid status` shows of the store. */
-export function storeStatus(step: Step): Findings {
+export function storeStatus(step: GroupStep): AgentFindings {
   const { store } = step;
   if (store === undefined) return {};
   const { damage, refusal, group, sweep, snapshot } = store.data;

@@ -22,7 +22,7 @@ import { type CheckpointPart, lengthUnknown } from "./transfer.ts";
 /**
  * What a replica retains for state transfers to other replicas, and the sizes of its log entries.
  */
-export interface Supply {
+export interface TransferSupply {
   /** The checkpoint that other replicas are fetching, if any. */
   offer: Offer | undefined;
   /** The replicas that are fetching the checkpoint or the log. */
@@ -36,7 +36,7 @@ export interface Supply {
   uncoveredLength: number;
   /**
    * How many characters of entries were executed since the replica started. It is optional because
-   * users may pass a `Supply` of their own to `VrRules.mayCheckpoint`.
+   * users may pass a `TransferSupply` of their own to `VrRules.mayCheckpoint`.
    */
   executedLength?: number;
   /** When a checkpoint last covered only part of a large backlog. There is at most one per step. */
@@ -79,7 +79,7 @@ interface Reader {
   readonly op: number;
   readonly askedAt: number;
   /**
-   * `Supply.executedLength` at `askedAt`, to measure how much the log grows between two requests.
+   * `TransferSupply.executedLength` at `askedAt`, to measure how much the log grows between two requests.
    * Set only for a throttled reader.
    */
   readonly executedLength?: number;
@@ -125,7 +125,7 @@ const learnerPartLength = 48 * 1024;
 const partsAtOnceMax = 4;
 
 /** The initial state: no readers, and no executed entries. */
-export function newSupply(): Supply {
+export function newSupply(): TransferSupply {
   return {
     offer: undefined,
     readers: new Map(),
@@ -144,7 +144,7 @@ export function lengthOfEntry({ journal }: AnyMachine, entry: unknown): number {
 }
 
 /** Counts an executed entry of `length` characters. */
-export function countEntry(supply: Supply, length: number): void {
+export function countEntry(supply: TransferSupply, length: number): void {
   supply.executedLength = (supply.executedLength ?? 0) + length;
   supply.lengths.push(length);
   supply.uncoveredLength += length;
@@ -154,7 +154,7 @@ export function countEntry(supply: Supply, length: number): void {
  * Updates the recorded entry lengths after a checkpoint was made or fetched. The log retains `kept`
  * entries up to the checkpoint, and `later` entries after it have been executed.
  */
-export function cutLengths(supply: Supply, kept: number, later = 0): void {
+export function cutLengths(supply: TransferSupply, kept: number, later = 0): void {
   const { lengths } = supply;
   assert(later <= lengths.length, "each entry executed after a checkpoint has its length recorded");
   lengths.splice(0, lengths.length - kept - later);
@@ -165,7 +165,7 @@ export function cutLengths(supply: Supply, kept: number, later = 0): void {
  * Evicts readers that have timed out. Drops the encoded checkpoint if no reader needs it, or if its
  * encoding has blocked new checkpoints for too much log.
  */
-export function releaseSupply(supply: Supply, now: number): void {
+export function releaseSupply(supply: TransferSupply, now: number): void {
   const { readers, offer } = supply;
   const timeoutMs = isEncoding(supply) ? encodingTimeoutMs : readerTimeoutMs;
   for (const [agent, { askedAt }] of readers) {
@@ -177,7 +177,7 @@ export function releaseSupply(supply: Supply, now: number): void {
 }
 
 /** Whether the checkpoint that is being sent is not yet fully encoded. */
-export function isEncoding({ offer }: Supply): boolean {
+export function isEncoding({ offer }: TransferSupply): boolean {
   return offer !== undefined && !offer.isRefused && !isComplete(offer.slices);
 }
 
@@ -186,7 +186,7 @@ export function isEncoding({ offer }: Supply): boolean {
  * sent, or `heldLengthMin` if that is more. A log that outgrows this during a transfer grows faster
  * than it can be sent, so its reader would never catch up.
  */
-function heldLengthMax({ offer }: Supply): number {
+function heldLengthMax({ offer }: TransferSupply): number {
   return Math.max(heldLengthMin, offer?.length ?? 0);
 }
 
@@ -195,7 +195,7 @@ function heldLengthMax({ offer }: Supply): number {
  * `most` for replicas that are slightly behind, as far as {@linkcode keptLengthMax} allows. `later`
  * is the number of executed entries after `op`.
  */
-export function entriesToKeep(supply: Supply, op: number, most: number, later = 0): number {
+export function entriesToKeep(supply: TransferSupply, op: number, most: number, later = 0): number {
   const { lengths, readers, keptLength = keptLengthMax } = supply;
   if (supply.unwantedTo !== undefined) most = Math.min(most, op - supply.unwantedTo);
   const needs = [...readers.values()].map((reader) => op - reader.op);
@@ -219,7 +219,7 @@ export function entriesToKeep(supply: Supply, op: number, most: number, later = 
 export function supplyAfter<E>(
   step: PartLimits & {
     readonly state: {
-      readonly supply: Supply;
+      readonly supply: TransferSupply;
       readonly durable: Readonly<Record<"base" | "incarnation" | "starts", number>>;
     };
     readonly ctx: { readonly self: AgentId; readonly from: AgentId; readonly now: number };
@@ -254,7 +254,7 @@ export function supplyAfter<E>(
 
 /** How many characters of the checkpoint, and of the log, one message to `reader` carries. */
 function lengthsFor(
-  { executedLength = 0, readers }: Supply,
+  { executedLength = 0, readers }: TransferSupply,
   reader: AgentId,
   most: number,
   isThrottled: boolean,
@@ -273,7 +273,7 @@ function lengthsFor(
  * `base`, continues it without a gap.
  */
 export function partOfCheckpoint(
-  supply: Supply,
+  supply: TransferSupply,
   { op, application, size, records }: Offerable,
   base: number,
   asked: PartName | undefined,

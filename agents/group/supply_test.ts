@@ -12,8 +12,8 @@ import {
   newSupply,
   partOfCheckpoint,
   releaseSupply,
-  type Supply,
   supplyAfter,
+  type TransferSupply,
 } from "./supply.ts";
 import {
   addPart,
@@ -29,7 +29,7 @@ import {
 const [other, reader] = [agentId("r1"), agentId("r2")];
 const mebi = 1024 * 1024;
 
-function supplyOf(entries: number, length: number): Supply {
+function supplyOf(entries: number, length: number): TransferSupply {
   const supply = newSupply();
   for (let count = 0; count < entries; count++) countEntry(supply, length);
   return supply;

@@ -8,12 +8,12 @@ import { quote } from "../../core/contract/http_guard.ts";
 import { errorAnswer, type GatewayAnswer } from "./answer.ts";
 
 /** The fields of a body, or the answer that refuses it. */
-export type Body =
+export type ParsedBody =
   | { readonly fields: Record<string, unknown>; readonly refusal?: undefined }
   | { readonly refusal: GatewayAnswer };
 
 /** @param invalid Further fields for the answer to a body that is no JSON object. */
-export function readBody({ headers, body }: HttpRequest, invalid?: object): Body {
+export function readBody({ headers, body }: HttpRequest, invalid?: object): ParsedBody {
   // HTML forms cannot send this type, so a page cannot get past this check without a preflight request.
   const type = headers["content-type"] ?? "";
   if (!/^application\/json *(;|$)/i.test(type)) {
@@ -36,6 +36,6 @@ export function readBody({ headers, body }: HttpRequest, invalid?: object): Body
   return { fields: value as Record<string, unknown> };
 }
 
-function refuse(status: number, error: string, more?: object): Body {
+function refuse(status: number, error: string, more?: object): ParsedBody {
   return { refusal: errorAnswer(status, error, true, more) };
 }

@@ -1,7 +1,7 @@
 // The acceptor: promises ballots, and accepts one lease at a time. Sections 3, 6 and 7.
 
 import type { AgentId } from "../../core/id.ts";
-import type { Answer, Lease } from "./protocol.ts";
+import type { Lease, LeaseAnswer } from "./protocol.ts";
 import type { AcceptedLease } from "./state.ts";
 import type { LeaseStep } from "./step.ts";
 
@@ -31,7 +31,7 @@ export function onPrepareRequest(
   step.ctx.sendTo(from, { type: "prepareResponse", ballot, answer: answerTo(step, request) });
 }
 
-function answerTo(step: LeaseStep, { ballot }: Lease<"prepareRequest">): Answer {
+function answerTo(step: LeaseStep, { ballot }: Lease<"prepareRequest">): LeaseAnswer {
   const { state: { acceptor }, ctx, rules } = step;
   const accepted = acceptedLease(step);
   // The paper's acceptor promises first. Ours promises nothing while it holds a lease, so that mere prepare requests

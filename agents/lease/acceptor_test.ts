@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { agentId } from "../../core/id.ts";
-import type { Ballot } from "./protocol.ts";
+import type { LeaseBallot } from "./protocol.ts";
 import {
   answers,
   foreign,
@@ -42,7 +42,7 @@ Deno.test("lease_node: an acceptor that refuses says which number is too low", (
 });
 
 Deno.test("lease_node: an acceptor holds a lease against all others until it is over or released", () => {
-  const other: Ballot = { number: 9, node: agentId("n3"), life: 1 };
+  const other: LeaseBallot = { number: 9, node: agentId("n3"), life: 1 };
   const node = nodeOf();
   assertEquals(answers(node, propose(foreign(1))), [true]);
   // Another life of the same node is another proposer.

@@ -5,7 +5,7 @@ import { validate } from "../../core/schema/schema.ts";
 import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { ownedLease, pauseMsMax } from "./proposer.ts";
 import { leaseNode } from "./node.ts";
-import type { Ballot } from "./protocol.ts";
+import type { LeaseBallot } from "./protocol.ts";
 import {
   accepted,
   ballotOf,
@@ -470,7 +470,7 @@ function distantNode(): Rig {
 
 Deno.test("lease_node: gets and keeps a lease that lasts little more than three round trips", () => {
   const node = distantNode();
-  const answerLate = (answer: (ballot: Ballot) => AnyMessage) => {
+  const answerLate = (answer: (ballot: LeaseBallot) => AnyMessage) => {
     while (leaseOf(node).proposer.attempt === undefined) node.advance(1);
     const ballot = ballotOf(node);
     node.advance((leaseOf(node).proposer.attempt?.sentAt ?? 0) + 30 - node.now);

@@ -4,13 +4,13 @@
 import type { DirectMessage } from "../../core/contract/agent.ts";
 import type { AgentId } from "../../core/id.ts";
 import { acceptedLease } from "./acceptor.ts";
-import type { Ballot, Lease, LeaseProtocol } from "./protocol.ts";
+import type { Lease, LeaseBallot, LeaseProtocol } from "./protocol.ts";
 import { advanceRollCall } from "./roll_call.ts";
 import { phaseMs, roundTripMs, timeAnswer, timeRequest } from "./round_trip.ts";
 import {
   type AcceptedLease,
-  type Attempt,
   isSame,
+  type LeaseAttempt,
   type LeaseState,
   type OwnedLease,
 } from "./state.ts";
@@ -129,7 +129,7 @@ export function advance(step: LeaseStep): void {
 }
 
 /** When an attempt is given up: not before distant acceptors can have answered. */
-function deadlineOf(step: LeaseStep, { endsAt, sentAt }: Attempt): number {
+function deadlineOf(step: LeaseStep, { endsAt, sentAt }: LeaseAttempt): number {
   return Math.max(endsAt, sentAt + phaseMs(step));
 }
 
@@ -147,7 +147,7 @@ function heldByAnother(step: LeaseStep): AcceptedLease | undefined {
   const { state: { proposer: { life } }, ctx: { self }, rules } = step;
   const accepted = acceptedLease(step);
   if (accepted === undefined) return undefined;
-  const own: Ballot = { number: 0, node: self, life };
+  const own: LeaseBallot = { number: 0, node: self, life };
   return rules.isOpen(accepted.ballot, own) ? undefined : accepted;
 }
 
@@ -171,7 +171,7 @@ function prepare(step: LeaseStep): void {
   // since the owner last heard of it. The owner outbids them all, so that these acceptors accept its lease too.
   const heard = Math.max(proposer.number, acceptor.promised?.number ?? 0);
   proposer.number = heard + (proposer.won ? nodes.length : 1);
-  const ballot: Ballot = { number: proposer.number, node: ctx.self, life: proposer.life };
+  const ballot: LeaseBallot = { number: proposer.number, node: ctx.self, life: proposer.life };
   proposer.isNew = false;
   proposer.attempt = {
     ballot,
@@ -190,14 +190,14 @@ function prepare(step: LeaseStep): void {
   if (isUrgent(step)) propose(step, proposer.attempt);
 }
 
-function propose(step: LeaseStep, attempt: Attempt): void {
+function propose(step: LeaseStep, attempt: LeaseAttempt): void {
   attempt.phase = "propose";
   attempt.sentAt = step.ctx.now;
   attempt.refused.clear();
   ask(step, attempt);
 }
 
-function ask(step: LeaseStep, attempt: Attempt): void {
+function ask(step: LeaseStep, attempt: LeaseAttempt): void {
   const { leaseMs, era } = step.options;
   const { phase, ballot } = attempt;
   timeRequest(step, attempt);
@@ -242,7 +242,7 @@ export function onProposeResponse(
 }
 
 /** A majority has accepted. */
-function own({ state, ctx, options, rules }: LeaseStep, attempt: Attempt): void {
+function own({ state, ctx, options, rules }: LeaseStep, attempt: LeaseAttempt): void {
   const { proposer } = state;
   const { leaseMs, clockDriftPpm } = options;
   const countedMs = rules.countedMs(leaseMs, clockDriftPpm);
@@ -277,15 +277,15 @@ export function onRivalReleased(step: LeaseStep): void {
 /** The current attempt, if an acceptor's answer belongs to it. */
 function attemptOf(
   { state: { proposer: { attempt } }, ctx: { from }, options }: LeaseStep,
-  ballot: Ballot,
-  phase: Attempt["phase"],
-): Attempt | undefined {
+  ballot: LeaseBallot,
+  phase: LeaseAttempt["phase"],
+): LeaseAttempt | undefined {
   if (attempt === undefined || attempt.phase !== phase) return undefined;
   return isSame(attempt.ballot, ballot) && options.nodes.includes(from) ? attempt : undefined;
 }
 
 /** Gives up an attempt as soon as too many acceptors have said no. */
-function giveUpIfHopeless(step: LeaseStep, attempt: Attempt): void {
+function giveUpIfHopeless(step: LeaseStep, attempt: LeaseAttempt): void {
   const { options: { nodes, retryMs }, ctx } = step;
   // After one no, wait only `retryMs` for the other acceptors: those that have not answered by then are probably dead.
   attempt.endsAt = Math.min(attempt.endsAt, ctx.now + retryMs);
@@ -297,7 +297,7 @@ function giveUpIfHopeless(step: LeaseStep, attempt: Attempt): void {
   giveUp(step, attempt);
 }
 
-function giveUp(step: LeaseStep, attempt: Attempt): void {
+function giveUp(step: LeaseStep, attempt: LeaseAttempt): void {
   const { state, ctx, options: { retryMs } } = step;
   const { proposer } = state;
   proposer.attempt = undefined;

@@ -23,7 +23,7 @@ const ms = z.number().nonnegative().max(2 * leaseMsMax);
 export const ballotSchema = z.object({ number: count, node: agentSchema, life: count });
 
 /** See {@linkcode ballotSchema}. */
-export type Ballot = z.infer<typeof ballotSchema>;
+export type LeaseBallot = z.infer<typeof ballotSchema>;
 
 /** An acceptor's answer to a prepare request: section 3, step 2. */
 export const answerSchema = z.discriminatedUnion("kind", [
@@ -36,7 +36,7 @@ export const answerSchema = z.discriminatedUnion("kind", [
 ]);
 
 /** See {@linkcode answerSchema}. */
-export type Answer = z.infer<typeof answerSchema>;
+export type LeaseAnswer = z.infer<typeof answerSchema>;
 
 /** `era` is left out in a grid that was never changed. */
 const request = z.object({ ballot: ballotSchema, leaseMs: ms, era: count.optional() });

@@ -2,8 +2,8 @@
 // enough for distant ones. Late answers count too: until the first measurement, every attempt may
 // time out. A crashed acceptor never answers, so a crash does not make the next failover slower.
 
-import type { Ballot } from "./protocol.ts";
-import { type Attempt, isSame } from "./state.ts";
+import type { LeaseBallot } from "./protocol.ts";
+import { isSame, type LeaseAttempt } from "./state.ts";
 import { type LeaseStep, missingBeside } from "./step.ts";
 
 /** How many unanswered requests a proposer remembers. */
@@ -20,13 +20,17 @@ export function phaseMs(step: LeaseStep): number {
 }
 
 /** Starts to time the request of the attempt's current phase. */
-export function timeRequest({ state }: LeaseStep, { ballot, phase, sentAt }: Attempt): void {
+export function timeRequest({ state }: LeaseStep, { ballot, phase, sentAt }: LeaseAttempt): void {
   const { requests } = state.proposer;
   if (requests.push({ ballot, phase, sentAt, answered: [] }) > requestsMax) requests.shift();
 }
 
 /** Counts an answer of any kind, and takes a measurement if it completes a majority. */
-export function timeAnswer(step: LeaseStep, ballot: Ballot, phase: Attempt["phase"]): void {
+export function timeAnswer(
+  step: LeaseStep,
+  ballot: LeaseBallot,
+  phase: LeaseAttempt["phase"],
+): void {
   const { state: { proposer }, ctx: { from, now }, options: { leaseMs }, rules } = step;
   const { requests } = proposer;
   const index = requests.findIndex((each) => each.phase === phase && isSame(each.ballot, ballot));

@@ -8,12 +8,12 @@
 // a crash it is silent until every lease that it may have forgotten is over (`firstVoteAt`).
 
 import type { AgentId } from "../../core/id.ts";
-import type { Ballot } from "./protocol.ts";
+import type { LeaseBallot } from "./protocol.ts";
 import {
   type AcceptedLease,
-  type Attempt,
   isHigher,
   isSameProposer,
+  type LeaseAttempt,
   type OwnedLease,
 } from "./state.ts";
 
@@ -45,7 +45,7 @@ export const leaseRules = {
    * Here it starts earlier still, with the prepare requests. An acceptor's answer to those then expires with the
    * attempt, and is no longer used once the acceptor may have crashed and forgotten it.
    */
-  countedFrom({ askedAt }: Pick<Attempt, "askedAt" | "renews">, _now: number): number {
+  countedFrom({ askedAt }: Pick<LeaseAttempt, "askedAt" | "renews">, _now: number): number {
     return askedAt;
   },
 
@@ -66,22 +66,22 @@ export const leaseRules = {
    * Section 6: whether an acceptor that holds a lease is still open for `ballot`: only if it holds the lease for the
    * same proposer, in the same life.
    */
-  isOpen(accepted: Ballot, ballot: Ballot): boolean {
+  isOpen(accepted: LeaseBallot, ballot: LeaseBallot): boolean {
     return isSameProposer(accepted, ballot);
   },
 
   /** Section 3, step 2: an acceptor answers a prepare request only if it has promised no higher ballot. */
-  mayPromise(promised: Ballot | undefined, ballot: Ballot): boolean {
+  mayPromise(promised: LeaseBallot | undefined, ballot: LeaseBallot): boolean {
     return promised === undefined || !isHigher(promised, ballot);
   },
 
   /** Section 3, step 2: what an acceptor has promised once it has answered `ballot`, or accepted it. */
-  promisedAfter(promised: Ballot | undefined, ballot: Ballot): Ballot | undefined {
+  promisedAfter(promised: LeaseBallot | undefined, ballot: LeaseBallot): LeaseBallot | undefined {
     return promised !== undefined && isHigher(promised, ballot) ? promised : ballot;
   },
 
   /** Section 3, step 4: an acceptor accepts nothing below what it has promised. */
-  mayAccept(promised: Ballot | undefined, ballot: Ballot): boolean {
+  mayAccept(promised: LeaseBallot | undefined, ballot: LeaseBallot): boolean {
     return promised === undefined || !isHigher(promised, ballot);
   },
 
@@ -102,7 +102,7 @@ export const leaseRules = {
    * Section 5 needs overriding for liveness: failed proposals must not block later ones. Here a proposer that gives up
    * an attempt releases what some acceptors have accepted. If that message is lost, the others wait for one lease.
    */
-  mayReplace(accepted: Ballot, ballot: Ballot): boolean {
+  mayReplace(accepted: LeaseBallot, ballot: LeaseBallot): boolean {
     return isSameProposer(accepted, ballot);
   },
 
@@ -136,7 +136,7 @@ export const leaseRules = {
    * Section 7: whether an acceptor forgets the lease `accepted` when a proposer gives up `released` and all earlier
    * ballots of its life. When a release arrives late, the acceptor may hold another node's lease, or a later one.
    */
-  isReleased(accepted: Ballot, released: Ballot): boolean {
+  isReleased(accepted: LeaseBallot, released: LeaseBallot): boolean {
     return isSameProposer(accepted, released) && accepted.number <= released.number;
   },
 };

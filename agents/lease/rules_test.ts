@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { agentId } from "../../core/id.ts";
-import type { Ballot } from "./protocol.ts";
+import type { LeaseBallot } from "./protocol.ts";
 import { leaseRules } from "./rules.ts";
 import { isHigher, isSame, isSameProposer } from "./state.ts";
 
@@ -8,7 +8,7 @@ const a = agentId("a");
 const b = agentId("b");
 const c = agentId("c");
 
-const ballot = (number: number, node = a, life = 1): Ballot => ({ number, node, life });
+const ballot = (number: number, node = a, life = 1): LeaseBallot => ({ number, node, life });
 
 Deno.test("majority(): any two of them share an acceptor", () => {
   assertEquals([1, 2, 3, 4, 5, 6, 7].map(leaseRules.majority), [1, 2, 2, 3, 3, 4, 4]);

@@ -3,11 +3,11 @@
 
 import { assert } from "../../core/error.ts";
 import type { AgentId } from "../../core/id.ts";
-import { type Ballot, type Lease, nodesMax } from "./protocol.ts";
+import { type Lease, type LeaseBallot, nodesMax } from "./protocol.ts";
 
 /** A lease that an acceptor has accepted; it ends at `until`, by the acceptor's clock. */
 export interface AcceptedLease {
-  readonly ballot: Ballot;
+  readonly ballot: LeaseBallot;
   readonly until: number;
 }
 
@@ -16,7 +16,7 @@ export interface Acceptor {
   /** When it begins to vote, by its own clock: section 3. */
   votesAt: number;
   /** The highest ballot that it has promised or accepted. Not below that of `accepted`. */
-  promised: Ballot | undefined;
+  promised: LeaseBallot | undefined;
   /** When it last promised a ballot to another node, if it ever has. */
   rivalAt: number | undefined;
   /** The lease that it holds. One that is over counts as none. */
@@ -24,8 +24,8 @@ export interface Acceptor {
 }
 
 /** One attempt to get the lease. */
-export interface Attempt {
-  readonly ballot: Ballot;
+export interface LeaseAttempt {
+  readonly ballot: LeaseBallot;
   /** When the prepare requests were sent: the lease is counted from here. */
   readonly askedAt: number;
   /** The same moment by the wall clock. */
@@ -46,13 +46,13 @@ export interface Attempt {
 }
 
 /** A request whose round trip is being measured: see round_trip.ts. */
-export interface TimedRequest extends Readonly<Pick<Attempt, "ballot" | "phase" | "sentAt">> {
+export interface TimedRequest extends Readonly<Pick<LeaseAttempt, "ballot" | "phase" | "sentAt">> {
   answered: readonly AgentId[];
 }
 
 /** A lease that the node owns; it ends at `until`, by the node's clock. */
 export interface OwnedLease {
-  readonly ballot: Ballot;
+  readonly ballot: LeaseBallot;
   readonly until: number;
   /**
    * When the lease is over by the wall clock, even if it is not by the monotonic clock. The monotonic clock of a
@@ -77,7 +77,7 @@ export interface Proposer {
   won: boolean;
   /** Preempted attempts since a node last got the lease or found another node's lease. */
   thwarted: number;
-  attempt: Attempt | undefined;
+  attempt: LeaseAttempt | undefined;
   /** Its latest requests that no majority has answered, the oldest first. */
   readonly requests: TimedRequest[];
   /** How long a majority last took to answer, and until when that measurement counts. */
@@ -126,17 +126,20 @@ export function newLeaseState(): LeaseState {
   };
 }
 
-export function isSame(a: Ballot, b: Ballot): boolean {
+export function isSame(a: LeaseBallot, b: LeaseBallot): boolean {
   return a.number === b.number && isSameProposer(a, b);
 }
 
 /** Whether two ballots are of the same start of the same node. */
-export function isSameProposer(a: Omit<Ballot, "number">, b: Omit<Ballot, "number">): boolean {
+export function isSameProposer(
+  a: Omit<LeaseBallot, "number">,
+  b: Omit<LeaseBallot, "number">,
+): boolean {
   return a.node === b.node && a.life === b.life;
 }
 
 /** Whether `a` is higher than `b`: any total order will do, as long as all have the same. */
-export function isHigher(a: Ballot, b: Ballot): boolean {
+export function isHigher(a: LeaseBallot, b: LeaseBallot): boolean {
   if (a.number !== b.number) return a.number > b.number;
   return a.node === b.node ? a.life > b.life : a.node > b.node;
 }

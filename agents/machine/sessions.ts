@@ -9,7 +9,7 @@ import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import { setNewest } from "../maps.ts";
 
 /** What is remembered of a client. */
-export interface Session {
+export interface ClientRecord {
   /** Which start of the client opened it; a later start replaces it. */
   readonly incarnation: number;
   /** The position in the log of the entry that opened it. */
@@ -21,10 +21,10 @@ export interface Session {
 }
 
 /** The client table: the latest request of each client. The client that was idle longest comes first. */
-export type Sessions = Map<string, Session>;
+export type Sessions = Map<string, ClientRecord>;
 
 /** What identifies a request. */
-export interface Mark {
+export interface RequestIdentity {
   readonly client: string;
   readonly session: number;
   /** From 1, and larger with every request of a session; a client awaits one answer at a time. */
@@ -32,7 +32,7 @@ export interface Mark {
 }
 
 /** How a request relates to those executed before. */
-export type Verdict =
+export type RequestFreshness =
   /** It was not executed yet. */
   | { readonly kind: "fresh" }
   /** It is the latest executed request, and this was its result. */
@@ -52,7 +52,7 @@ export type Opening =
 export const sessionsMax = 10_000;
 
 /** Judges a request by the table. */
-export function judge(sessions: DeepReadonly<Sessions>, mark: Mark): Verdict {
+export function judge(sessions: DeepReadonly<Sessions>, mark: RequestIdentity): RequestFreshness {
   const known = sessions.get(mark.client);
   if (known === undefined || known.session !== mark.session) return { kind: "expired" };
   if (mark.request > known.request) return { kind: "fresh" };
@@ -61,7 +61,7 @@ export function judge(sessions: DeepReadonly<Sessions>, mark: Mark): Verdict {
 }
 
 /** Records the result of a fresh request. */
-export function remember(sessions: Sessions, mark: Mark, result: Json): void {
+export function remember(sessions: Sessions, mark: RequestIdentity, result: Json): void {
   const known = sessions.get(mark.client);
   if (known === undefined) return;
   // Move the client to the end of the table, so that those idle longest come first.

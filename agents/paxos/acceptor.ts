@@ -6,7 +6,13 @@ import { jsonLength } from "../../core/data/lengths.ts";
 import { promise as promiseLease, promisedMs } from "../group/lease.ts";
 import { partLengthOf } from "../group/supply.ts";
 import { type Ballot, isSameBallot } from "./ballot.ts";
-import { configurationOf, hearBallot, hearLeader, isAcceptor, type Step } from "./leadership.ts";
+import {
+  configurationOf,
+  hearBallot,
+  hearLeader,
+  isAcceptor,
+  type PaxosStep,
+} from "./leadership.ts";
 import { learnUpTo, writeDecisions } from "./learn.ts";
 import { type Paxos, windowMax } from "./protocol.ts";
 
@@ -17,7 +23,7 @@ type P1a = Pick<Paxos<"p1a">, "ballot" | "after">;
 type P2a = Pick<Paxos<"p2a">, "ballot" | "slot" | "value">;
 
 /** A scout asks for a promise. */
-export function onP1a(step: Step, message: Paxos<"p1a">): void {
+export function onP1a(step: PaxosStep, message: Paxos<"p1a">): void {
   const { ctx } = step;
   if (message.ballot.leader !== ctx.from) return;
   const answer = answerP1a(step, message);
@@ -25,7 +31,7 @@ export function onP1a(step: Step, message: Paxos<"p1a">): void {
 }
 
 /** The answer to a scout, which may be this member's own; undefined if the scout has to wait. */
-export function answerP1a(step: Step, { ballot, after }: P1a): Paxos<"p1b"> | undefined {
+export function answerP1a(step: PaxosStep, { ballot, after }: P1a): Paxos<"p1b"> | undefined {
   const { state, rules } = step;
   if (rules.mayPromise(ballot, state.promised)) {
     // The present leader must hear of the ballot too, even if its link to the scout is broken.
@@ -47,7 +53,7 @@ export function answerP1a(step: Step, { ballot, after }: P1a): Paxos<"p1b"> | un
     : { ...answer, until: after, more: false, pvalues: [] };
 }
 
-function promise(step: Step, ballot: Ballot): void {
+function promise(step: PaxosStep, ballot: Ballot): void {
   const { state, ctx, rules } = step;
   if (isSameBallot(ballot, state.promised)) return;
   const record = rules.promiseRecord(configurationOf(step).epoch, ballot);
@@ -61,7 +67,7 @@ function promise(step: Step, ballot: Ballot): void {
 
 /** The values accepted in slots later than `after`, as many as fit in one message. */
 function acceptedAfter(
-  step: Step,
+  step: PaxosStep,
   after: number,
 ): Pick<Paxos<"p1b">, "until" | "more" | "pvalues"> {
   const { durable, decided } = step.state;
@@ -83,7 +89,7 @@ function acceptedAfter(
 }
 
 /** A commander asks this acceptor to accept a value. */
-export function onP2a(step: Step, message: Paxos<"p2a">): void {
+export function onP2a(step: PaxosStep, message: Paxos<"p2a">): void {
   const { state, ctx } = step;
   const { ballot, slot, decided } = message;
   if (ballot.leader !== ctx.from) return;
@@ -106,7 +112,7 @@ export function onP2a(step: Step, message: Paxos<"p2a">): void {
 }
 
 /** Accepts unless a later ballot was promised. Returns whether it accepted. */
-export function accept(step: Step, { ballot, slot, value }: P2a): boolean {
+export function accept(step: PaxosStep, { ballot, slot, value }: P2a): boolean {
   const { state, ctx, rules } = step;
   const { durable } = state;
   if (!rules.mayAccept(ballot, state.promised)) return false;
@@ -123,7 +129,7 @@ export function accept(step: Step, { ballot, slot, value }: P2a): boolean {
 
 /** Section 4.5: grants a lease to the leader of the latest ballot, in the answer to its message. */
 export function grant(
-  step: Step,
+  step: PaxosStep,
   ballot: Ballot,
   message: Pick<Paxos<"p2b">, "lease">,
 ): Pick<Paxos<"p2b">, "lease"> {
@@ -136,7 +142,7 @@ export function grant(
 }
 
 /** Whether `leader` has this acceptor's lease, or no leader has it. */
-function mayGrant(step: Step, leader: AgentId): boolean {
+function mayGrant(step: PaxosStep, leader: AgentId): boolean {
   return leader === step.state.promisedTo || promisedMs(step) === 0;
 }
 
@@ -144,7 +150,7 @@ function mayGrant(step: Step, leader: AgentId): boolean {
  * Ends the lease that this member granted to `leader`. That agent has promised this member's later ballot, so it no
  * longer leads and answers no reads. Returns whether there was a lease.
  */
-export function endGrant({ state, ctx }: Step, leader: AgentId): boolean {
+export function endGrant({ state, ctx }: PaxosStep, leader: AgentId): boolean {
   if (state.promisedTo !== leader || state.promisedUntil <= ctx.now) return false;
   state.promisedUntil = ctx.now;
   return true;

@@ -3,18 +3,18 @@
 
 import { passTo } from "../../core/host/handlers/context.ts";
 import { gapMs, isDeferredFull } from "../group/leader/deferred_sends.ts";
-import type { Step } from "./leadership.ts";
+import type { PaxosStep } from "./leadership.ts";
 import type { Paxos } from "./protocol.ts";
 import type { Leader } from "./state.ts";
 
 /** Keeps a proposal for the slower acceptors. */
-export function deferP2a(step: Step, { thrift }: Leader, message: Paxos<"p2a">): void {
+export function deferP2a(step: PaxosStep, { thrift }: Leader, message: Paxos<"p2a">): void {
   if (isDeferredFull(step, (thrift.deferred ??= []).push(message))) sendDeferred(step);
   else step.ctx.setTimer("deferred", gapMs);
 }
 
 /** Sends the slower acceptors what they lack. One that then answers first counts as quick again. */
-export function sendDeferred({ state: { leader }, ctx }: Step): void {
+export function sendDeferred({ state: { leader }, ctx }: PaxosStep): void {
   if (leader?.thrift.deferred === undefined) return;
   for (const acceptor of leader.thrift.slower) {
     for (const message of leader.thrift.deferred) passTo(ctx, acceptor, message);

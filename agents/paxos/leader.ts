@@ -19,19 +19,19 @@ import {
   hearBallot,
   isAcceptor,
   newPoll,
+  type PaxosStep,
   resign,
   sendToOthers,
   stampOf,
-  type Step,
   takeRepeat,
 } from "./leadership.ts";
 import { beginLearning } from "./learn.ts";
-import type { Paxos, Value } from "./protocol.ts";
+import type { Paxos, SlotValue } from "./protocol.ts";
 import type { Commander, Leader, PaxosState, Scout } from "./state.ts";
 import { deferP2a, sendDeferred } from "./deferred_sends.ts";
 
 /** Tries to lead, with a ballot later than all that this member knows. */
-export function startScout(step: Step): void {
+export function startScout(step: PaxosStep): void {
   const { state, ctx } = step;
   resign(step);
   // This member's promises are on its disk, so after a restart it never reuses a ballot in which it has proposed.
@@ -53,7 +53,7 @@ export function startScout(step: Step): void {
 }
 
 /** Tries to lead for an agent on the same box. A member that is behind refuses, or all would have to wait for it. */
-export function onLead(step: Step): void {
+export function onLead(step: PaxosStep): void {
   const { leader, learning, promisedTo, ballot } = step.state;
   if (!isAcceptor(step) || leader !== undefined || learning !== undefined) return;
   // The current leader ends its lease when it hears of a later ballot. An earlier leader's lease must run out first.
@@ -74,7 +74,7 @@ function newLeader(ballot: Leader["ballot"], scout: Scout): Leader {
   };
 }
 
-function askForPromise(step: Step, scout: Scout, acceptor: AgentId): void {
+function askForPromise(step: PaxosStep, scout: Scout, acceptor: AgentId): void {
   const { state, ctx } = step;
   const { ballot } = state;
   const after = scout.reported.get(acceptor) ?? scout.after;
@@ -89,7 +89,7 @@ function askForPromise(step: Step, scout: Scout, acceptor: AgentId): void {
 }
 
 /** Asks silent acceptors again. */
-export function resendP1a(step: Step, scout: Scout): void {
+export function resendP1a(step: PaxosStep, scout: Scout): void {
   if (!takeRepeat(step, scout)) return;
   // The first scout of a group waits for boxes to start, and their answers are short.
   if (step.state.ballot.round === 1 && scout.after === 0) scout.repeats = 0;
@@ -99,12 +99,12 @@ export function resendP1a(step: Step, scout: Scout): void {
 }
 
 /** An acceptor has answered a scout. */
-export function onP1b(step: Step, message: Paxos<"p1b">): void {
+export function onP1b(step: PaxosStep, message: Paxos<"p1b">): void {
   hearBallot(step, message.ballot);
   takeP1b(step, step.ctx.from, message);
 }
 
-function takeP1b(step: Step, from: AgentId, message: Paxos<"p1b">): void {
+function takeP1b(step: PaxosStep, from: AgentId, message: Paxos<"p1b">): void {
   const { state, rules } = step;
   const { leader } = state;
   const scout = leader?.scout;
@@ -134,7 +134,7 @@ function takeP1b(step: Step, from: AgentId, message: Paxos<"p1b">): void {
  * Section 2.4: leads if a quorum has promised, and this member knows all decisions that the quorum knows. It proposes
  * again what may have been chosen.
  */
-export function tryLead(step: Step): void {
+export function tryLead(step: PaxosStep): void {
   const { state, ctx, rules } = step;
   const { leader } = state;
   const scout = leader?.scout;
@@ -179,7 +179,7 @@ function adopt(state: PaxosState, leader: Leader, { pvalues }: Scout, decided: n
 /**
  * Section 2.1: assigns slots to queued commands, as far as the window reaches. Returns whether that decided any slot.
  */
-export function propose(step: Step): boolean {
+export function propose(step: PaxosStep): boolean {
   const { state } = step;
   const { leader } = state;
   if (leader === undefined || leader.scout !== undefined) return false;
@@ -193,7 +193,7 @@ export function propose(step: Step): boolean {
 }
 
 /** Whether the next slot lies in the window, and in the configuration. */
-function maySend({ state, ctx, rules }: Step, leader: Leader): boolean {
+function maySend({ state, ctx, rules }: PaxosStep, leader: Leader): boolean {
   const { window, next } = applicationOf({ state });
   if (next !== null && leader.next >= next.start) return false;
   if (rules.isInWindow(leader.next, state.executed, window)) return true;
@@ -202,13 +202,13 @@ function maySend({ state, ctx, rules }: Step, leader: Leader): boolean {
 }
 
 interface Proposal {
-  readonly value: Value;
+  readonly value: SlotValue;
   /** Whether the slower acceptors can wait for the value. */
   readonly defers?: boolean;
 }
 
 /** What to propose in the next slot; undefined if nothing is to be proposed. */
-function nextProposal(step: Step, leader: Leader): Proposal | undefined {
+function nextProposal(step: PaxosStep, leader: Leader): Proposal | undefined {
   const { state, ctx } = step;
   const slot = leader.next;
   // Section 2.2, pmax. A gap between adopted slots gets an empty value, or the slots after it could never be executed.
@@ -226,7 +226,7 @@ function nextProposal(step: Step, leader: Leader): Proposal | undefined {
   return applicationOf(step).next !== null && state.queue.length === 0 ? { value: [] } : undefined;
 }
 
-function command(step: Step, leader: Leader, slot: number, { value, defers }: Proposal): void {
+function command(step: PaxosStep, leader: Leader, slot: number, { value, defers }: Proposal): void {
   const commander: Commander = { ...newPoll(step), value, chosen: false };
   leader.commanders.set(slot, commander);
   leader.adopted.delete(slot);
@@ -239,7 +239,7 @@ function command(step: Step, leader: Leader, slot: number, { value, defers }: Pr
 }
 
 function askToAccept(
-  step: Step,
+  step: PaxosStep,
   leader: Leader,
   slot: number,
   commander: Commander,
@@ -257,14 +257,14 @@ function askToAccept(
   passTo(ctx, acceptor, p2aOf(step, leader, slot, value));
 }
 
-function p2aOf(step: Step, leader: Leader, slot: number, value: Value): Paxos<"p2a"> {
+function p2aOf(step: PaxosStep, leader: Leader, slot: number, value: SlotValue): Paxos<"p2a"> {
   const { epoch } = configurationOf(step);
   const decided = announce(step, leader);
   return { type: "p2a", epoch, ballot: leader.ballot, slot, value, decided, ...leaseStamp(step) };
 }
 
 /** Asks silent acceptors again, for each slot whose value no quorum has accepted yet. */
-export function resendP2a(step: Step, leader: Leader): void {
+export function resendP2a(step: PaxosStep, leader: Leader): void {
   for (const [slot, commander] of leader.commanders) {
     if (
       commander.chosen ||
@@ -279,7 +279,7 @@ export function resendP2a(step: Step, leader: Leader): void {
 }
 
 /** An acceptor has answered a commander. */
-export function onP2b(step: Step, message: Paxos<"p2b">): void {
+export function onP2b(step: PaxosStep, message: Paxos<"p2b">): void {
   const { state, ctx, rules } = step;
   hearBallot(step, message.ballot);
   const { leader } = state;
@@ -290,7 +290,7 @@ export function onP2b(step: Step, message: Paxos<"p2b">): void {
   takeP2b(step, message.slot, ctx.from);
 }
 
-function takeP2b(step: Step, slot: number, from: AgentId): void {
+function takeP2b(step: PaxosStep, slot: number, from: AgentId): void {
   const { leader } = step.state;
   const commander = leader?.commanders.get(slot);
   if (leader === undefined || commander === undefined || commander.chosen) return;
@@ -303,6 +303,6 @@ function takeP2b(step: Step, slot: number, from: AgentId): void {
 }
 
 /** Section 2.1: slots can be decided in any order, but are executed one after the other. */
-function decide({ state }: Step, { commanders }: Leader): void {
+function decide({ state }: PaxosStep, { commanders }: Leader): void {
   while (commanders.get(state.decided + 1)?.chosen === true) commanders.delete(++state.decided);
 }

@@ -19,8 +19,8 @@ import {
 } from "../group/transfer.ts";
 import { withholdsCheckpoint } from "../group/leader/versions.ts";
 import type { Ballot } from "./ballot.ts";
-import { configurationOf, isLeading, type Step } from "./leadership.ts";
-import type { Paxos, Value } from "./protocol.ts";
+import { configurationOf, isLeading, type PaxosStep } from "./leadership.ts";
+import type { Paxos, SlotValue } from "./protocol.ts";
 import { type Learning, logEnd, type PaxosState, valueAt } from "./state.ts";
 
 /**
@@ -28,17 +28,17 @@ import { type Learning, logEnd, type PaxosState, valueAt } from "./state.ts";
  * decision itself is written together with the next record. It must come before any other record: a promise in a later
  * configuration implies that this one has ended, and a value accepted later must not be taken for the decision.
  */
-export function writeDecisions({ state, ctx }: Step): void {
+export function writeDecisions({ state, ctx }: PaxosStep): void {
   const { decided, durable } = state;
   if (logEnd(durable) < decided) ctx.append({ kind: "decided", to: decided });
 }
 
 /** What was decided in the slots after `after`. */
 function decisionsAfter(
-  { state: { durable, decided } }: Step,
+  { state: { durable, decided } }: PaxosStep,
   after: number,
-): DeepReadonly<Value>[] {
-  const values: DeepReadonly<Value>[] = durable.log.slice(after - durable.base);
+): DeepReadonly<SlotValue>[] {
+  const values: DeepReadonly<SlotValue>[] = durable.log.slice(after - durable.base);
   for (let slot = Math.max(after, logEnd(durable)) + 1; slot <= decided; slot++) {
     const value = valueAt(durable, slot);
     if (value === undefined) break;
@@ -53,7 +53,7 @@ function decisionsAfter(
  * A value that was accepted here in the same ballot is the decision. For a leader proposes one value per slot, learns
  * the decisions of those slots only from its own commanders, and proposes in no slot that was decided before.
  */
-export function learnUpTo(step: Step, from: AgentId, ballot: Ballot, decided: number): void {
+export function learnUpTo(step: PaxosStep, from: AgentId, ballot: Ballot, decided: number): void {
   const { state, rules } = step;
   const { durable } = state;
   if (isLeading(step)) return;
@@ -65,7 +65,7 @@ export function learnUpTo(step: Step, from: AgentId, ballot: Ballot, decided: nu
 }
 
 /** Other members know decisions that this one lacks; `from` is one of them. */
-export function beginLearning(step: Step, from: AgentId, until: number): void {
+export function beginLearning(step: PaxosStep, from: AgentId, until: number): void {
   const { state, ctx } = step;
   // A leader is the first to know a decision. If others know more, it has been replaced, and will hear so.
   if (isLeading(step) || until <= state.decided) return;
@@ -80,13 +80,13 @@ export function beginLearning(step: Step, from: AgentId, until: number): void {
 }
 
 /** The snapshot that is being fetched, if it goes beyond the known decisions. */
-function fetchedOf({ state }: Step): PaxosState["durable"]["fetched"] {
+function fetchedOf({ state }: PaxosStep): PaxosState["durable"]["fetched"] {
   const { fetched } = state.durable;
   return (fetched?.op ?? 0) > state.decided ? fetched : undefined;
 }
 
 /** Asks `agent` for the next decisions, or for parts of the snapshot. */
-function askForDecisions(step: Step, learning: Learning, agent: AgentId): void {
+function askForDecisions(step: PaxosStep, learning: Learning, agent: AgentId): void {
   const { state, ctx } = step;
   const fetched = fetchedOf(step);
   const question = {
@@ -102,7 +102,7 @@ function askForDecisions(step: Step, learning: Learning, agent: AgentId): void {
 }
 
 /** The agents that a member can ask when it is behind. */
-function agentsToAsk(step: Step, { toldBy }: Learning): AgentId[] {
+function agentsToAsk(step: PaxosStep, { toldBy }: Learning): AgentId[] {
   const { configuration, old } = applicationOf(step);
   const members = [...configuration.members, ...old].map(({ agent }) => agent);
   return [...new Set([...members, ...step.ctx.attrs.replicas, toldBy])]
@@ -110,14 +110,14 @@ function agentsToAsk(step: Step, { toldBy }: Learning): AgentId[] {
 }
 
 /** Asks again, or asks another agent, since the last one has not answered. */
-export function askNext(step: Step, learning: Learning): void {
+export function askNext(step: PaxosStep, learning: Learning): void {
   if (step.state.putOff !== undefined) return;
   const agent = nextToAsk(fetchedOf(step), learning, agentsToAsk(step, learning));
   if (agent !== undefined) askForDecisions(step, learning, agent);
 }
 
 /** Stops asking once all the missing decisions are here. */
-export function endLearning(step: Step): void {
+export function endLearning(step: PaxosStep): void {
   const { state, ctx } = step;
   if (state.learning === undefined) return;
   const decided = state.decided;
@@ -127,7 +127,7 @@ export function endLearning(step: Step): void {
 }
 
 /** A member lacks decisions. Any member that has them may answer, since decisions never change. */
-export function onLearn(step: Step, { after, part }: Paxos<"learn">): void {
+export function onLearn(step: PaxosStep, { after, part }: Paxos<"learn">): void {
   if (withholdsCheckpoint(step, after)) return;
   const { state: { durable, decided }, ctx } = step;
   const { configuration: { epoch }, window } = applicationOf(step);
@@ -150,7 +150,7 @@ export function onLearn(step: Step, { after, part }: Paxos<"learn">): void {
 }
 
 /** Decisions that this member may lack. */
-export function onDecisions(step: Step, message: Paxos<"decisions">): void {
+export function onDecisions(step: PaxosStep, message: Paxos<"decisions">): void {
   const { state, ctx } = step;
   const { learning } = state;
   // A leader takes no decisions from others: it could mistake those of a later leader for its own.
@@ -169,7 +169,7 @@ export function onDecisions(step: Step, message: Paxos<"decisions">): void {
 }
 
 /** A joining replica asks the question that it has put off. */
-export function onFetch(step: Step): void {
+export function onFetch(step: PaxosStep): void {
   const { learning } = step.state;
   const agent = agentAfterRest(step);
   if (learning !== undefined && agent !== undefined) askForDecisions(step, learning, agent);
@@ -177,7 +177,7 @@ export function onFetch(step: Step): void {
 
 /** Takes the values that follow the last known decision. Returns whether there were any. */
 function takeValues(
-  step: Step,
+  step: PaxosStep,
   learning: Learning,
   message: Paxos<"decisions">,
 ): boolean {
@@ -195,7 +195,7 @@ function takeValues(
 
 /** Takes a part of a snapshot. Returns whether it was useful. */
 function takeSnapshot(
-  step: Step,
+  step: PaxosStep,
   learning: Learning,
   { slot, ...text }: NonNullable<Paxos<"decisions">["part"]>,
 ): boolean {

@@ -3,19 +3,19 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { checkpointIfDue, executeFrom, reply, takeWaiting } from "../group/execute.ts";
-import { checkpointLength, type CommandOutcome, type Entry } from "../group/protocol.ts";
+import { checkpointLength, type CommandOutcome, type GroupEntry } from "../group/protocol.ts";
 import { applicationOf, logLimit } from "../group/step.ts";
 import { countEntry, cutLengths, entriesToKeep, lengthOfEntry } from "../group/supply.ts";
 import type { AnyMachine } from "../machine/machine.ts";
-import { configurationOf, type Step } from "./leadership.ts";
+import { configurationOf, type PaxosStep } from "./leadership.ts";
 import { writeDecisions } from "./learn.ts";
-import type { Value } from "./protocol.ts";
+import type { SlotValue } from "./protocol.ts";
 import { execute, type Outcomes } from "./records.ts";
 import type { PaxosRules } from "./rules.ts";
 import { logEnd, operationsIn, type PaxosState, slotsOf, valueAt } from "./state.ts";
 
 /** Executes all decided slots. */
-export function perform(step: Step): void {
+export function perform(step: PaxosStep): void {
   const { state } = step;
   const { durable } = state;
   if (durable.checkpoint.slot > state.executed) installSnapshot(step);
@@ -47,8 +47,8 @@ export function* performAgain(
 }
 
 function performNext(
-  step: Pick<Step, "state" | "machine" | "rules">,
-): { value: DeepReadonly<Value>; outcomes: Outcomes } {
+  step: Pick<PaxosStep, "state" | "machine" | "rules">,
+): { value: DeepReadonly<SlotValue>; outcomes: Outcomes } {
   const { state, machine, rules } = step;
   const slot = ++state.executed;
   const value = valueAt(state.durable, slot);
@@ -58,7 +58,7 @@ function performNext(
 }
 
 /** Continues from another member's snapshot, instead of executing all slots before it. */
-function installSnapshot(step: Step): void {
+function installSnapshot(step: PaxosStep): void {
   const { state, ctx } = step;
   const { epoch } = configurationOf(step);
   const { slot, application } = state.durable.checkpoint;
@@ -70,8 +70,8 @@ function installSnapshot(step: Step): void {
 }
 
 function answerClient(
-  step: Step,
-  entry: DeepReadonly<Entry>,
+  step: PaxosStep,
+  entry: DeepReadonly<GroupEntry>,
   outcome: CommandOutcome | undefined,
 ): void {
   const waiting = takeWaiting(step, entry);
@@ -87,7 +87,7 @@ function answerClient(
 }
 
 /** Writes a checkpoint of the state after `slot`. Returns how many slots before it stay in the log. */
-export function checkpoint(step: Step, slot: number): number {
+export function checkpoint(step: PaxosStep, slot: number): number {
   const { state, ctx } = step;
   writeDecisions(step);
   const { durable, executed, supply } = state;

@@ -10,12 +10,12 @@ import { announceEpoch } from "../group/replica.ts";
 import { applicationOf, isMember, isOneOf, quorumOf } from "../group/step.ts";
 import { bottom } from "./ballot.ts";
 import { startScout } from "./leader.ts";
-import { agentsOf, configurationOf, isAcceptor, resign, type Step } from "./leadership.ts";
+import { agentsOf, configurationOf, isAcceptor, type PaxosStep, resign } from "./leadership.ts";
 import { beginLearning } from "./learn.ts";
 import type { Paxos } from "./protocol.ts";
 
 /** Called when this member has executed the last slot of the previous configuration. */
-export function enterConfiguration(step: Step): void {
+export function enterConfiguration(step: PaxosStep): void {
   const { state, ctx } = step;
   const { leader: last } = state.ballot;
   resign(step);
@@ -36,26 +36,26 @@ export function enterConfiguration(step: Step): void {
 }
 
 /** A joining replica is behind when its configuration begins. If it is to lead, it does so as soon as it has caught up. */
-export function leadIfSuccessor(step: Step): void {
+export function leadIfSuccessor(step: PaxosStep): void {
   const { state: { succession, ballot, learning }, ctx } = step;
   if (succession?.successor !== ctx.self || ballot.round > 0 || learning !== undefined) return;
   if (successionOf(step) !== undefined && isAcceptor(step)) startScout(step);
 }
 
 /** Tells an agent the current epoch, and up to which slot all are decided. */
-export function informOfEpoch(step: Step, agent: AgentId): void {
+export function informOfEpoch(step: PaxosStep, agent: AgentId): void {
   const { epoch } = configurationOf(step);
   step.ctx.sendTo(agent, { type: "handOver", epoch, decided: step.state.decided });
 }
 
 /** `agent` is in a later configuration. So all slots of this one are decided, and this member can learn them. */
-export function followEpoch(step: Step, agent: AgentId): void {
+export function followEpoch(step: PaxosStep, agent: AgentId): void {
   if (step.state.leader !== undefined) resign(step);
   beginLearning(step, agent, step.state.decided + 1);
 }
 
 /** The sender says that a configuration has begun. It knows all decisions before that. */
-export function onHandOver(step: Step, { epoch, decided }: Paxos<"handOver">): void {
+export function onHandOver(step: PaxosStep, { epoch, decided }: Paxos<"handOver">): void {
   const { ctx } = step;
   const own = configurationOf(step).epoch;
   if (epoch > own) return followEpoch(step, ctx.from);
@@ -64,7 +64,7 @@ export function onHandOver(step: Step, { epoch, decided }: Paxos<"handOver">): v
 }
 
 /** A member of the configuration confirms that it takes part. */
-export function onTakenOver(step: Step, { epoch }: Paxos<"takenOver">): void {
+export function onTakenOver(step: PaxosStep, { epoch }: Paxos<"takenOver">): void {
   const { state, ctx } = step;
   if (!isMember(step, ctx.from) || epoch < configurationOf(step).epoch) return;
   state.epochStarted.add(ctx.from);
@@ -75,7 +75,7 @@ export function onTakenOver(step: Step, { epoch }: Paxos<"takenOver">): void {
 }
 
 /** Begins to retire if this member was replaced. */
-export function beginRetirement(step: Step): void {
+export function beginRetirement(step: PaxosStep): void {
   const { state } = step;
   state.epochStarted.clear();
   state.retiring = !isAcceptor(step) && isOneOf(step, applicationOf(step).old);

@@ -12,12 +12,12 @@ import {
 import type { CommandOutcome } from "../group/protocol.ts";
 import type { AnyMachine } from "../machine/machine.ts";
 import { inOrder } from "./ballot.ts";
-import type { Value } from "./protocol.ts";
+import type { SlotValue } from "./protocol.ts";
 import type { PaxosRules } from "./rules.ts";
 import {
-  type Application,
-  type Durable,
   logEnd,
+  type PaxosApplication,
+  type PaxosDurable,
   type PaxosRecord,
   slotsOf,
   valueAt,
@@ -28,9 +28,9 @@ export type Outcomes = readonly (CommandOutcome | undefined)[];
 
 /** Executes the commands of a slot. After the last slot of a configuration, the next configuration begins. */
 export function execute(
-  application: Application,
+  application: PaxosApplication,
   slot: number,
-  value: DeepReadonly<Value>,
+  value: DeepReadonly<SlotValue>,
   machine: AnyMachine,
   rules: PaxosRules,
 ): Outcomes {
@@ -58,7 +58,7 @@ export function execute(
 }
 
 export function applyRecord(
-  durable: Durable,
+  durable: PaxosDurable,
   record: DeepReadonly<PaxosRecord>,
   machine: AnyMachine,
   rules: PaxosRules,
@@ -97,7 +97,7 @@ export function applyRecord(
     case "snapshot": {
       durable.checkpoint = {
         slot: record.slot,
-        application: readApplication<Application>(record.text ?? durable.fetched, machine),
+        application: readApplication<PaxosApplication>(record.text ?? durable.fetched, machine),
       };
       durable.fetched = undefined;
       durable.base = record.slot;
@@ -113,7 +113,7 @@ export function applyRecord(
  * Section 4.2: acceptors forget decided slots once f + 1 replicas know the decisions. Here the acceptor's own replica
  * has them on the same disk, so the acceptor reports those slots as decided instead.
  */
-function forget(durable: Durable): void {
+function forget(durable: PaxosDurable): void {
   const decided = logEnd(durable);
   for (const slot of durable.accepted.keys()) {
     if (slot <= decided) durable.accepted.delete(slot);
@@ -122,7 +122,7 @@ function forget(durable: Durable): void {
 
 /** Moves the checkpoint forward to `slot`, and truncates the log before it to at most `keep` operations. */
 function takeCheckpoint(
-  durable: Durable,
+  durable: PaxosDurable,
   { slot, keep }: Extract<PaxosRecord, { kind: "checkpoint" }>,
   machine: AnyMachine,
   rules: PaxosRules,

@@ -6,11 +6,11 @@ import { entry, request } from "../../tests/rigs/paxos_member.ts";
 import { kv } from "../machine/kv.ts";
 import { applyRecord, execute } from "./records.ts";
 import { paxosRules } from "./rules.ts";
-import { type Durable, newDurable, type PaxosRecord } from "./state.ts";
+import { newDurable, type PaxosDurable, type PaxosRecord } from "./state.ts";
 
 const replicas = ["r0", "r1", "r2"].map(agentId);
 
-function disk(...records: PaxosRecord[]): Durable {
+function disk(...records: PaxosRecord[]): PaxosDurable {
   const durable = newDurable(kv.name, kv.initial(), replicas, 8);
   for (const record of records) applyRecord(durable, record, kv, paxosRules);
   return durable;

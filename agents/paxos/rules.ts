@@ -4,7 +4,7 @@
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { groupRules } from "../group/rules.ts";
 import { type Ballot, compareBallots, isSameBallot } from "./ballot.ts";
-import type { PValue, Value } from "./protocol.ts";
+import type { PValue, SlotValue } from "./protocol.ts";
 import type { PaxosRecord, Poll } from "./state.ts";
 
 /** The rules that a member is made with. */
@@ -104,8 +104,8 @@ export const paxosRules = {
   /** The values that follow the last known decision, without duplicates; undefined if some between are missing. */
   fitting(
     decided: number,
-    { after, values }: { readonly after: number; readonly values: DeepReadonly<Value[]> },
-  ): DeepReadonly<Value[]> | undefined {
+    { after, values }: { readonly after: number; readonly values: DeepReadonly<SlotValue[]> },
+  ): DeepReadonly<SlotValue[]> | undefined {
     return after > decided ? undefined : values.slice(decided - after);
   },
 

@@ -22,10 +22,10 @@ import {
   inOrder,
   isSameBallot,
 } from "./ballot.ts";
-import { type Paxos, type PValue, type Value, valueSchema, windowMax } from "./protocol.ts";
+import { type Paxos, type PValue, type SlotValue, valueSchema, windowMax } from "./protocol.ts";
 
 /** The members that decide a range of slots. */
-export interface Configuration {
+export interface PaxosConfiguration {
   /** How many configurations there were before. */
   readonly epoch: number;
   /** Leaders and acceptors, in the order of their ballots. No agent is listed twice. */
@@ -35,27 +35,27 @@ export interface Configuration {
 }
 
 /** The replicated state. The same decisions produce the same state on every member. */
-export interface Application extends GroupApplication {
+export interface PaxosApplication extends GroupApplication {
   /** WINDOW of section 2.1, as it was at the very first start. The grid cannot change it later. */
   window: number;
   /** How many commands were executed. An empty slot counts as one. */
   operations: number;
   /** The configuration of the next slot. */
-  configuration: Configuration;
+  configuration: PaxosConfiguration;
   /** The members of the previous configuration; empty in the first. */
   old: readonly Member[];
   /** The configuration that a client has asked for, until it begins. */
-  next: Configuration | null;
+  next: PaxosConfiguration | null;
 }
 
 /** The replicated state after the first `slot` slots. */
-export interface Checkpoint {
+export interface PaxosCheckpoint {
   readonly slot: number;
-  readonly application: Application;
+  readonly application: PaxosApplication;
 }
 
 /** What a member keeps on disk. */
-export interface Durable extends GroupDurable {
+export interface PaxosDurable extends GroupDurable {
   /**
    * Section 2.2: the acceptor's ballot number in the configuration `epoch`; it has promised nothing in a later one.
    * Never decreases. Section 4.3: on disk before any message tells of it, like all accepted values.
@@ -68,8 +68,8 @@ export interface Durable extends GroupDurable {
   accepted: Map<number, PValue>;
 
   /** The decided values, one for each slot, without gaps. */
-  log: Value[];
-  checkpoint: Checkpoint;
+  log: SlotValue[];
+  checkpoint: PaxosCheckpoint;
 }
 
 const count = z.int().nonnegative();
@@ -133,7 +133,7 @@ export interface Scout extends Poll {
 
 /** A commander (section 2.3) has a quorum accept a value in a slot. */
 export interface Commander extends Poll {
-  readonly value: Value;
+  readonly value: SlotValue;
   /** Whether a quorum has accepted. The commander stays until all slots before are decided as well. */
   chosen: boolean;
 }
@@ -145,7 +145,7 @@ export interface Leader {
   /** By slot: every slot that was proposed and is not known to be decided. */
   readonly commanders: Map<number, Commander>;
   /** Values accepted in earlier ballots. They may have been chosen, so they must be proposed again. */
-  readonly adopted: Map<number, Value>;
+  readonly adopted: Map<number, SlotValue>;
   /** The last slot in which anything was accepted or decided before this ballot was adopted. */
   adoptedTop: number;
   /** The next slot to propose in: slot_in of section 2.1. */
@@ -168,7 +168,7 @@ export interface Learning extends FetchRetry {
 }
 
 /** The state that a member loses when it stops. */
-export interface Volatile extends GroupVolatile<Application> {
+export interface PaxosVolatile extends GroupVolatile<PaxosApplication> {
   /** The slot up to which all decisions are known. At least the end of the log. Never decreases. */
   decided: number;
   /** The last executed slot: slot_out of section 2.1, less 1. At least the checkpoint's. Never decreases. */
@@ -196,10 +196,10 @@ export interface Volatile extends GroupVolatile<Application> {
 }
 
 /** The whole state of a member. */
-export type PaxosState = Volatile & { readonly durable: DeepReadonly<Durable> };
+export type PaxosState = PaxosVolatile & { readonly durable: DeepReadonly<PaxosDurable> };
 
 /** The initial state, without what is on disk. */
-export function newVolatile(): Volatile {
+export function newVolatile(): PaxosVolatile {
   return {
     ...newGroupVolatile(),
     decided: 0,
@@ -218,25 +218,29 @@ export function newVolatile(): Volatile {
 }
 
 /** The last slot of the log. */
-export function logEnd(durable: DeepReadonly<Durable>): number {
+export function logEnd(durable: DeepReadonly<PaxosDurable>): number {
   return durable.base + durable.log.length;
 }
 
 /** The decided value of a slot. It is in the log, or was accepted here and is not written as decided yet. */
 export function valueAt(
-  durable: DeepReadonly<Durable>,
+  durable: DeepReadonly<PaxosDurable>,
   slot: number,
-): DeepReadonly<Value> | undefined {
+): DeepReadonly<SlotValue> | undefined {
   return durable.log[slot - durable.base - 1] ?? durable.accepted.get(slot)?.value;
 }
 
 /** How many operations a slot counts for. An empty slot counts as one, or a log of empty slots would grow for ever. */
-export function operationsIn(durable: DeepReadonly<Durable>, slot: number): number {
+export function operationsIn(durable: DeepReadonly<PaxosDurable>, slot: number): number {
   return Math.max(1, valueAt(durable, slot)?.length ?? 0);
 }
 
 /** How many slots, counted back from `slot`, have at most `operations` operations together. */
-export function slotsOf(durable: DeepReadonly<Durable>, slot: number, operations: number): number {
+export function slotsOf(
+  durable: DeepReadonly<PaxosDurable>,
+  slot: number,
+  operations: number,
+): number {
   let count = 0;
   for (let left = operations; slot - count > durable.base; count++) {
     left -= operationsIn(durable, slot - count);
@@ -251,7 +255,7 @@ export function newDurable(
   state: Data,
   replicas: readonly AgentId[],
   window: number,
-): Durable {
+): PaxosDurable {
   // All founders of a group have incarnation 0: none of them has lost a disk yet.
   const members = inOrder(replicas.map((agent) => ({ agent, incarnation: 0 })));
   return {

@@ -16,7 +16,7 @@ import type { AgentId } from "../../core/id.ts";
 import { isMajority } from "../../core/grid/majority.ts";
 import type { GroupMessage, Member } from "../group/protocol.ts";
 import type {
-  Leadership,
+  CoordinatorTerm,
   Learner,
   parts,
   Reconfigurer,
@@ -95,7 +95,7 @@ export function pollNodes(
  * the agent runs or Gobby's master is.
  */
 function wantedMembers(
-  { learners, status }: Leadership,
+  { learners, status }: CoordinatorTerm,
   { attrs, self, now }: ReconfigurerContext,
 ): Member[] {
   function rank({ usher: reconfigurer, member, preferred }: typeof attrs.after[number]): number {
@@ -112,7 +112,7 @@ function wantedMembers(
 
 /** The future members that are not silent; undefined for those that have not answered yet. */
 function awaitedLearners(
-  { learners, since }: Leadership,
+  { learners, since }: CoordinatorTerm,
   wanted: readonly Member[],
   { now }: ReconfigurerContext,
 ): (Learner | undefined)[] {
@@ -153,7 +153,7 @@ export function onPresent(
 /** Asks the leader, or first opens the session for that. The next poll repeats it if need be. */
 function reconfigure(
   { life, session }: Reconfigurer,
-  { replica, status: { epoch } }: Leadership,
+  { replica, status: { epoch } }: CoordinatorTerm,
   replicas: Member[],
   ctx: ReconfigurerContext,
 ): void {

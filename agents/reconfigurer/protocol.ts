@@ -65,7 +65,7 @@ export interface Learner {
 }
 
 /** What the coordinator has found out since its replica began to lead in this epoch. */
-export interface Leadership {
+export interface CoordinatorTerm {
   readonly replica: AgentId;
   readonly since: number;
   /** The latest of its replica. */
@@ -88,7 +88,7 @@ export const parts = {
     /** What the replicas of this box have said since the last tick. */
     statuses: new Map<AgentId, ReplicaStatus>(),
     /** Set while it is the coordinator. */
-    leadership: undefined as Leadership | undefined,
+    leadership: undefined as CoordinatorTerm | undefined,
     /** Its incarnation as a client of the group, and its session; 0 for none. */
     life: 0,
     session: 0,

@@ -6,14 +6,14 @@ import type { DeepReadonly } from "../../core/data/data.ts";
 import { leaseStamp } from "../group/lease.ts";
 import { othersOf } from "../group/step.ts";
 import { gapMs, isDeferredFull } from "../group/leader/deferred_sends.ts";
-import type { Entry } from "./protocol.ts";
-import { stampOf, type Step } from "./status.ts";
+import type { VrEntry } from "./protocol.ts";
+import { stampOf, type VrStep } from "./status.ts";
 
 /** Sends the entries after op-number `after` to all backups, or defers them for the slower ones. */
 export function sendPrepare(
-  step: Step,
+  step: VrStep,
   after: number,
-  entries: readonly DeepReadonly<Entry>[],
+  entries: readonly DeepReadonly<VrEntry>[],
   defers: boolean,
 ): void {
   const { state: { thrift }, ctx } = step;
@@ -30,7 +30,7 @@ export function sendPrepare(
 }
 
 /** Sends the slower backups what they lack. One that then answers first counts as quick again. */
-export function sendDeferred(step: Step): void {
+export function sendDeferred(step: VrStep): void {
   const { state: { thrift }, ctx } = step;
   if (thrift.deferred === undefined) return;
   const prepare = prepareOf(step, thrift.deferred.after, thrift.deferred.entries);
@@ -39,7 +39,7 @@ export function sendDeferred(step: Step): void {
   ctx.clearTimer("deferred");
 }
 
-function prepareOf(step: Step, after: number, entries: readonly DeepReadonly<Entry>[]) {
+function prepareOf(step: VrStep, after: number, entries: readonly DeepReadonly<VrEntry>[]) {
   const { commit } = step.state;
   return {
     type: "prepare",

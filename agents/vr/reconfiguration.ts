@@ -7,10 +7,10 @@ import { commitTo, onExecute } from "./normal.ts";
 import type { Vr } from "./protocol.ts";
 import { entryAt, type Status } from "./state.ts";
 import { fetchEpoch } from "./state_transfer.ts";
-import { enterNormal, isActingPrimary, leaveView, resetView, type Step } from "./status.ts";
+import { enterNormal, isActingPrimary, leaveView, resetView, type VrStep } from "./status.ts";
 
 /** Ends the epoch, whose last entry was executed here: section 7.1. */
-export function enterEpoch(step: Step): void {
+export function enterEpoch(step: VrStep): void {
   const { state, ctx } = step;
   const op = state.commit;
   const entry = entryAt(state.durable, op);
@@ -38,7 +38,7 @@ export function enterEpoch(step: Step): void {
 }
 
 /** Section 7.1.1, step 3: the log is complete, and normal processing begins. */
-export function beginEpoch(step: Step): void {
+export function beginEpoch(step: VrStep): void {
   const { state, ctx } = step;
   enterNormal(step);
   if (isActingPrimary(step)) {
@@ -54,34 +54,34 @@ export function beginEpoch(step: Step): void {
 }
 
 /** Section 7.1.2: a replica that was replaced serves the new ones until they can do without it. */
-export function beginRetreat({ state, ctx }: Step): void {
+export function beginRetreat({ state, ctx }: VrStep): void {
   state.status = "replaced";
   ctx.setTimer("resend", ctx.attrs.resendMs);
 }
 
 /** The status of a replica in the epoch that it knows of, while it lacks the log of the one before. */
-export function statusInEpoch(step: Step): Status {
+export function statusInEpoch(step: VrStep): Status {
   const { durable } = step.state;
   if (isOneOf(step, durable.replicas)) return "transitioning";
   return isOneOf(step, durable.old) ? "replaced" : "spare";
 }
 
 /** Sends STARTEPOCH for the epoch that this replica knows of. */
-export function informOfEpoch({ state, ctx }: Step, agent: AgentId): void {
+export function informOfEpoch({ state, ctx }: VrStep, agent: AgentId): void {
   const { epoch, epochOp, epochView, replicas, old } = state.durable;
   // All replicas know the first epoch.
   if (epoch === 0) return;
   ctx.sendTo(agent, { type: "startEpoch", epoch, op: epochOp, view: epochView, replicas, old });
 }
 
-function replacedAgents({ state }: Step): AgentId[] {
+function replacedAgents({ state }: VrStep): AgentId[] {
   const staying = new Set(state.durable.replicas.map(({ agent }) => agent));
   return state.durable.old.map(({ agent }) => agent)
     .filter((agent) => !staying.has(agent));
 }
 
 /** A new epoch has begun. */
-export function onStartEpoch(step: Step, message: Vr<"startEpoch">): void {
+export function onStartEpoch(step: VrStep, message: Vr<"startEpoch">): void {
   const { state, ctx } = step;
   const { durable } = state;
   if (message.epoch < durable.epoch) return informOfEpoch(step, ctx.from);
@@ -91,7 +91,7 @@ export function onStartEpoch(step: Step, message: Vr<"startEpoch">): void {
   ctx.reply({ type: "epochStarted", epoch: durable.epoch });
 }
 
-function learnEpoch(step: Step, message: Vr<"startEpoch">): void {
+function learnEpoch(step: VrStep, message: Vr<"startEpoch">): void {
   const { state, ctx, rules } = step;
   const { durable } = state;
   const { epoch, op, view, replicas, old } = message;
@@ -120,7 +120,7 @@ function learnEpoch(step: Step, message: Vr<"startEpoch">): void {
 }
 
 /** Section 7.1.2, step 2: a replaced replica retires once f' + 1 of the new ones can do without it. */
-export function onEpochStarted(step: Step, { epoch }: Vr<"epochStarted">): void {
+export function onEpochStarted(step: VrStep, { epoch }: Vr<"epochStarted">): void {
   const { state, ctx } = step;
   if (epoch !== state.durable.epoch || !isMember(step, ctx.from)) return;
   state.epochStarted.add(ctx.from);
@@ -132,7 +132,7 @@ export function onEpochStarted(step: Step, { epoch }: Vr<"epochStarted">): void 
 }
 
 /** Fetches what the epoch before has committed. */
-export function beginTransition(step: Step): void {
+export function beginTransition(step: VrStep): void {
   leaveView(step, statusInEpoch(step));
   fetchEpoch(step);
 }

@@ -6,14 +6,14 @@ import { addPart } from "../group/transfer.ts";
 import { executeOnce, readApplication, requireMachine } from "../group/execute.ts";
 import type { CommandOutcome } from "../group/protocol.ts";
 import type { AnyMachine } from "../machine/machine.ts";
-import type { Entry } from "./protocol.ts";
+import type { VrEntry } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
-import { type Application, type Durable, entryAt, opNumber, type VrRecord } from "./state.ts";
+import { entryAt, opNumber, type VrApplication, type VrDurable, type VrRecord } from "./state.ts";
 
 /** Executes the entry with op-number `op`. Returns its outcome; undefined if the client no longer waits for it. */
 export function execute(
-  application: Application,
-  entry: DeepReadonly<Entry>,
+  application: VrApplication,
+  entry: DeepReadonly<VrEntry>,
   op: number,
   machine: AnyMachine,
   rules: VrRules,
@@ -25,7 +25,7 @@ export function execute(
 
 /** Changes the durable state by a record. */
 export function applyRecord(
-  durable: Durable,
+  durable: VrDurable,
   record: DeepReadonly<VrRecord>,
   machine: AnyMachine,
   rules: VrRules,
@@ -69,7 +69,7 @@ export function applyRecord(
 }
 
 function becomeNormal(
-  durable: Durable,
+  durable: VrDurable,
   { view, after, staged, entries, checkpoint }: DeepReadonly<Extract<VrRecord, { kind: "normal" }>>,
   machine: AnyMachine,
   rules: VrRules,
@@ -77,12 +77,12 @@ function becomeNormal(
   durable.view = durable.lastNormal = view;
   durable.complete = true;
   if (checkpoint === undefined) {
-    durable.log = rules.cutLog(durable.log, durable.base, after) as Entry[];
+    durable.log = rules.cutLog(durable.log, durable.base, after) as VrEntry[];
   } else {
     assert(after === checkpoint.op, "a log that comes with a checkpoint begins after it");
     durable.checkpoint = {
       op: checkpoint.op,
-      application: readApplication<Application>(checkpoint.text ?? durable.fetched, machine),
+      application: readApplication<VrApplication>(checkpoint.text ?? durable.fetched, machine),
     };
     durable.fetched = undefined;
     durable.base = checkpoint.op;
@@ -97,7 +97,7 @@ function becomeNormal(
 
 /** Section 5.1: executes the log up to the checkpoint, and drops entries that other replicas are unlikely to need. */
 function takeCheckpoint(
-  durable: Durable,
+  durable: VrDurable,
   { op, keep }: Extract<VrRecord, { kind: "checkpoint" }>,
   machine: AnyMachine,
   rules: VrRules,

@@ -6,9 +6,9 @@ import { kv } from "../machine/kv.ts";
 import { openings } from "../../tests/rigs/vr_replica.ts";
 import { applyRecord } from "./records.ts";
 import { vrRules } from "./rules.ts";
-import { type Durable, newDurable, type VrRecord } from "./state.ts";
+import { newDurable, type VrDurable, type VrRecord } from "./state.ts";
 
-function disk(...records: VrRecord[]): Durable {
+function disk(...records: VrRecord[]): VrDurable {
   const durable = newDurable(kv.name, kv.initial(), ["r0", "r1", "r2"].map(agentId));
   for (const record of records) applyRecord(durable, record, kv, vrRules);
   return durable;

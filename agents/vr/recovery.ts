@@ -10,11 +10,11 @@ import { isMember, isOneOf, quorumOf } from "../group/step.ts";
 import type { Vr } from "./protocol.ts";
 import { beginRetreat, beginTransition, statusInEpoch } from "./reconfiguration.ts";
 import { joinView } from "./state_transfer.ts";
-import { enterNormal, leaveView, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
+import { enterNormal, leaveView, primaryOf, sendToOthers, stampOf, type VrStep } from "./status.ts";
 import { startViewChange } from "./view_change.ts";
 
 /** Starts from what the disk holds. */
-export function onStart(step: Step, why: StartReason): void {
+export function onStart(step: VrStep, why: StartReason): void {
   const { state, ctx } = step;
   const { durable } = state;
   const first = durable.incarnation < 0;
@@ -38,7 +38,7 @@ export function onStart(step: Step, why: StartReason): void {
 }
 
 /** Section 4.3, step 1. */
-function beginRecovery(step: Step): void {
+function beginRecovery(step: VrStep): void {
   const { state, ctx } = step;
   leaveView(step, "recovering");
   resetElectionTimer(step);
@@ -47,14 +47,14 @@ function beginRecovery(step: Step): void {
 }
 
 /** Asks the others for the current view. */
-export function sendRecovery(step: Step): void {
+export function sendRecovery(step: VrStep): void {
   const { state, ctx } = step;
   sendToOthers(step, { type: "recovery", ...stampOf(step), nonce: state.durable.starts });
   ctx.setTimer("resend", ctx.attrs.resendMs);
 }
 
 /** Section 4.3, step 2: a replica answers only if its status is normal. */
-export function onRecovery(step: Step, { nonce }: Vr<"recovery">): void {
+export function onRecovery(step: VrStep, { nonce }: Vr<"recovery">): void {
   const { state, ctx } = step;
   if (state.status !== "normal" || !isMember(step, ctx.from)) return;
   // The answer does not carry the log. State transfer does: section 5.1.
@@ -65,7 +65,7 @@ export function onRecovery(step: Step, { nonce }: Vr<"recovery">): void {
  * Section 4.3, step 3. In the paper the replica waits for f + 1 answers besides its own, since it remembers nothing.
  * Here it has its journal, and so counts as one of the quorum itself.
  */
-export function onRecoveryResponse(step: Step, { view, nonce }: Vr<"recoveryResponse">): void {
+export function onRecoveryResponse(step: VrStep, { view, nonce }: Vr<"recoveryResponse">): void {
   const { state, ctx, rules } = step;
   const { durable } = state;
   // An answer to an earlier life may be older than a view that this replica has voted for since.

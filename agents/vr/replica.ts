@@ -14,7 +14,7 @@ import {
   unlessOverloaded,
 } from "../group/replica.ts";
 import { takeHeld } from "../group/requests.ts";
-import type { Consensus } from "../group/step.ts";
+import type { ConsensusProtocol } from "../group/step.ts";
 import {
   advance,
   checkpoint,
@@ -33,7 +33,7 @@ import { onRecovery, onRecoveryResponse, onStart, sendRecovery } from "./recover
 import { type VrRules, vrRules } from "./rules.ts";
 import { checkReplica, entryAt, newDurable, newVolatile, opNumber, recordSchema } from "./state.ts";
 import { askForEpoch, askForState, catchUp, onFetch, onGetState } from "./state_transfer.ts";
-import { isActingPrimary, primaryOf, sendToOthers, stampOf, type Step } from "./status.ts";
+import { isActingPrimary, primaryOf, sendToOthers, stampOf, type VrStep } from "./status.ts";
 import { sendDeferred } from "./deferred_sends.ts";
 import {
   onDoViewChange,
@@ -49,7 +49,7 @@ import {
   startViewOf,
 } from "./view_change.ts";
 
-const vr: Consensus<Step> = {
+const vr: ConsensusProtocol<VrStep> = {
   name: "vr",
   members: ({ state }) => state.durable.replicas,
   stamp: stampOf,
@@ -102,7 +102,7 @@ const vr: Consensus<Step> = {
 };
 
 /** Discards the entries that an abandoned transfer has staged, which may contain deleted data. */
-function dropStaged(state: Step["state"], ctx: Step["ctx"]): void {
+function dropStaged(state: VrStep["state"], ctx: VrStep["ctx"]): void {
   if (state.status === "normal" && state.transfer === undefined && state.durable.staged?.length) {
     ctx.append({ kind: "stage", offset: 0, entries: [] });
   }
@@ -180,7 +180,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
     ...followsGrid(),
     ...{
       "~readAlone": handlers.readAlone,
-      "~compact"(state: Step["state"], ctx: Step["ctx"], pass: CompactionPass): void {
+      "~compact"(state: VrStep["state"], ctx: VrStep["ctx"], pass: CompactionPass): void {
         dropStaged(state, ctx);
         handlers.onCompact(state, ctx, pass);
       },
@@ -195,7 +195,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
  * Whether this replica may accept requests: it is the primary, it has executed everything that its predecessors may
  * have answered, and no reconfiguration is under way, after which section 7.1 accepts no more requests.
  */
-function mayPropose(step: Step): boolean {
+function mayPropose(step: VrStep): boolean {
   const { state } = step;
   if (!isActingPrimary(step) || state.commit < state.viewOp) return false;
   const top = opNumber(state.durable);
@@ -205,7 +205,7 @@ function mayPropose(step: Step): boolean {
 }
 
 /** Resends messages that were not answered. */
-function onResend(step: Step): void {
+function onResend(step: VrStep): void {
   const { state, ctx } = step;
   const isRepeated = state.status === "viewChange" || state.status === "replaced";
   // A transfer has a longer wait of its own.

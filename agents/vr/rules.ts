@@ -5,15 +5,15 @@ import type { DeepReadonly } from "../../core/data/data.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { Sessions } from "../machine/sessions.ts";
 import { groupRules } from "../group/rules.ts";
-import type { Entry, Vr } from "./protocol.ts";
+import type { Vr, VrEntry } from "./protocol.ts";
 import { primaryOf } from "../group/client/view.ts";
-import type { Durable, VrRecord } from "./state.ts";
+import type { VrDurable, VrRecord } from "./state.ts";
 
 /** The rules that a replica is made with. */
 export type VrRules = typeof vrRules;
 
 /** What a new primary knows of a replica's log. */
-export type Vote = Pick<Vr<"doViewChange">, "lastNormal" | "op">;
+export type ViewChangeVote = Pick<Vr<"doViewChange">, "lastNormal" | "op">;
 
 /** The rules of the protocol, with those of every group. */
 export const vrRules = {
@@ -58,8 +58,8 @@ export const vrRules = {
    * Section 4.2, step 3: the log with the largest v', and of those the one with the largest n. A longer log of an
    * older view may hold operations that a later view has replaced.
    */
-  chooseLog(votes: ReadonlyMap<AgentId, Vote>): AgentId | undefined {
-    let best: (Vote & { readonly from: AgentId }) | undefined;
+  chooseLog(votes: ReadonlyMap<AgentId, ViewChangeVote>): AgentId | undefined {
+    let best: (ViewChangeVote & { readonly from: AgentId }) | undefined;
     for (const [from, { lastNormal, op }] of votes) {
       const better = best === undefined || lastNormal > best.lastNormal ||
         (lastNormal === best.lastNormal && op > best.op);
@@ -72,7 +72,11 @@ export const vrRules = {
    * Section 4.2, step 5: the part of the replica's log that stays when the log of a view replaces the rest. `after`
    * counts from the very first operation, and the log begins after `base`.
    */
-  cutLog(log: readonly DeepReadonly<Entry>[], base: number, after: number): DeepReadonly<Entry>[] {
+  cutLog(
+    log: readonly DeepReadonly<VrEntry>[],
+    base: number,
+    after: number,
+  ): DeepReadonly<VrEntry>[] {
     return log.slice(0, Math.max(0, after - base));
   },
 
@@ -106,7 +110,7 @@ export const vrRules = {
    * may be left over from a view that was replaced.
    */
   isComplete(
-    { base, log }: DeepReadonly<Pick<Durable, "base" | "log">>,
+    { base, log }: DeepReadonly<Pick<VrDurable, "base" | "log">>,
     { op, view }: Pick<Vr<"startEpoch">, "op" | "view">,
   ): boolean {
     return log[op - base - 1]?.view === view;

@@ -1,8 +1,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { type AgentId, agentId } from "../../core/id.ts";
-import type { Entry } from "./protocol.ts";
-import { type Vote, vrRules } from "./rules.ts";
+import type { VrEntry } from "./protocol.ts";
+import { type ViewChangeVote, vrRules } from "./rules.ts";
 
 const { quorum, primaryOf, chooseLog, committedOp, fitting, cutLog, holdsLease, isComplete } =
   vrRules;
@@ -14,7 +14,7 @@ function members(size: number) {
   );
 }
 
-function entryOf(view: number, command: Entry["command"] = { kind: "checkEpoch" }): Entry {
+function entryOf(view: number, command: VrEntry["command"] = { kind: "checkEpoch" }): VrEntry {
   return { client: "c", session: 1, request: 1, view, command };
 }
 
@@ -53,7 +53,7 @@ Deno.test("chooseLog() finds every committed operation in the votes of any quoru
     return fc.tuple(fc.shuffledSubarray(all, ofQuorum), fc.shuffledSubarray(all, ofQuorum));
   });
   fc.assert(fc.property(groups, fc.integer({ min: 0, max: 5 }), ([holders, voters], op) => {
-    const votes = new Map(voters.map((agent): [AgentId, Vote] => [
+    const votes = new Map(voters.map((agent): [AgentId, ViewChangeVote] => [
       agent,
       holders.includes(agent) ? { lastNormal: 3, op } : { lastNormal: 2, op: op + 10 },
     ]));

@@ -13,7 +13,7 @@ import {
   partRecord,
   waitingMax,
 } from "../group/protocol.ts";
-import { type Entry, entrySchema, type Vr } from "./protocol.ts";
+import { entrySchema, type Vr, type VrEntry } from "./protocol.ts";
 import {
   checkGroupState,
   type GroupApplication,
@@ -24,15 +24,15 @@ import {
 import { type DeferredSends, newDeferredSends } from "../group/leader/deferred_sends.ts";
 
 /** The replicated state: the same log gives the same state on every replica. */
-export interface Application extends GroupApplication {
+export interface VrApplication extends GroupApplication {
   /** The epoch after the last executed entry. */
   epoch: number;
 }
 
 /** The replicated state after the first `op` entries: section 5.1. */
-export interface Checkpoint {
+export interface VrCheckpoint {
   readonly op: number;
-  readonly application: Application;
+  readonly application: VrApplication;
 }
 
 /**
@@ -44,7 +44,7 @@ export interface Checkpoint {
  * (Michael et al., "Recovering Shared Objects Without Stable Storage", DISC 2017). So a replica writes every promise
  * to disk before it sends it: which views it has voted for, and which entries it holds.
  */
-export interface Durable extends GroupDurable {
+export interface VrDurable extends GroupDurable {
   /** The epoch that this replica knows to have begun. Never falls. */
   epoch: number;
   /** The configuration of the epoch: primaries take turns in its order. No agent is in it twice. */
@@ -62,11 +62,11 @@ export interface Durable extends GroupDurable {
   /** The latest view in which its status was normal. At most `view`. `log` is one that this view had. */
   lastNormal: number;
 
-  log: Entry[];
+  log: VrEntry[];
   /** Holds only committed operations. Its op-number is at most that of the log. */
-  checkpoint: Checkpoint;
+  checkpoint: VrCheckpoint;
   /** The beginning of a long log that is on its way. It counts for nothing until a `normal` record names it. */
-  staged?: Entry[] | undefined;
+  staged?: VrEntry[] | undefined;
 }
 
 const entries = z.array(entrySchema).readonly();
@@ -144,7 +144,7 @@ export interface Transfer extends FetchRetry {
   after: number;
   /** How many entries are staged on disk, before `entries`. */
   staged: number;
-  readonly entries: Entry[];
+  readonly entries: VrEntry[];
   /** In how many messages `entries` have come. */
   messages: number;
   /** Whether the log begins after the checkpoint that was fetched. */
@@ -154,7 +154,7 @@ export interface Transfer extends FetchRetry {
 }
 
 /** What a replica keeps only in memory. */
-export interface Volatile extends GroupVolatile<Application> {
+export interface VrVolatile extends GroupVolatile<VrApplication> {
   status: Status;
   /** The view-number. At least the one on disk. */
   view: number;
@@ -167,7 +167,7 @@ export interface Volatile extends GroupVolatile<Application> {
   /** Whether a next PREPARE must wait for its own step. Then the timer for it is armed: only at a primary. */
   pausing: boolean;
   /** The entries that the slower backups get later (thrifty replication). */
-  thrift: DeferredSends<{ readonly after: number; readonly entries: DeepReadonly<Entry>[] }>;
+  thrift: DeferredSends<{ readonly after: number; readonly entries: DeepReadonly<VrEntry>[] }>;
   /** The op-number up to which each other replica holds the log of this view: only at a primary. */
   readonly acknowledged: Map<AgentId, number>;
   /** View changes since the last view that lasted. */
@@ -186,10 +186,10 @@ export interface Volatile extends GroupVolatile<Application> {
 }
 
 /** Everything that a replica knows. */
-export type ReplicaState = Volatile & { readonly durable: DeepReadonly<Durable> };
+export type ReplicaState = VrVolatile & { readonly durable: DeepReadonly<VrDurable> };
 
 /** The state before anything happened. */
-export function newVolatile(): Volatile {
+export function newVolatile(): VrVolatile {
   return {
     ...newGroupVolatile(),
     status: "spare",
@@ -211,20 +211,20 @@ export function newVolatile(): Volatile {
 }
 
 /** The op-number: that of the latest entry in the log. */
-export function opNumber(durable: DeepReadonly<Durable>): number {
+export function opNumber(durable: DeepReadonly<VrDurable>): number {
   return durable.base + durable.log.length;
 }
 
 /** The entry with op-number `op`; undefined if the log does not hold it. */
 export function entryAt(
-  durable: DeepReadonly<Durable>,
+  durable: DeepReadonly<VrDurable>,
   op: number,
-): DeepReadonly<Entry> | undefined {
+): DeepReadonly<VrEntry> | undefined {
   return durable.log[op - durable.base - 1];
 }
 
 /** The durable state before the first start, for a machine whose initial state is `state`. */
-export function newDurable(machine: string, state: Data, replicas: readonly AgentId[]): Durable {
+export function newDurable(machine: string, state: Data, replicas: readonly AgentId[]): VrDurable {
   return {
     machine,
     incarnation: -1,

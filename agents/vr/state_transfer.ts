@@ -23,7 +23,7 @@ import {
 import { withholdsCheckpoint } from "../group/leader/versions.ts";
 import type { Vr } from "./protocol.ts";
 import { opNumber, type ReplicaState, type Transfer } from "./state.ts";
-import { leaveView, primaryOf, stampOf, type Step } from "./status.ts";
+import { leaveView, primaryOf, stampOf, type VrStep } from "./status.ts";
 import { sharedOp, viewstampsOf } from "./viewstamps.ts";
 
 /** After this many messages, a replica writes their entries, so that no step writes a long log at once. */
@@ -31,7 +31,7 @@ const messagesMax = 2;
 
 /** Begins to fetch a log, and asks `first` before all others. */
 export function beginTransfer(
-  step: Step,
+  step: VrStep,
   wanted: Pick<Transfer, "want" | "view" | "lastNormal" | "from">,
   after: number,
   first: AgentId | undefined,
@@ -61,7 +61,7 @@ const logOfView = (view: number, from?: AgentId) =>
 
 /** The checkpoint that a transfer may use, once all of it is here. */
 function fetchedFor(
-  { state }: Step,
+  { state }: VrStep,
   transfer: Transfer,
 ): ReplicaState["durable"]["fetched"] {
   const { fetched, epochOp } = state.durable;
@@ -71,7 +71,7 @@ function fetchedFor(
 }
 
 /** Continues from the end of the checkpoint if all of it has arrived. */
-function useCheckpoint(step: Step, transfer: Transfer): void {
+function useCheckpoint(step: VrStep, transfer: Transfer): void {
   const fetched = fetchedFor(step, transfer);
   if (fetched === undefined || !isWhole(fetched)) return;
   transfer.after = fetched.op;
@@ -80,7 +80,7 @@ function useCheckpoint(step: Step, transfer: Transfer): void {
 }
 
 /** Asks `agent` for the next part of the log; without `agent`, after a timeout, the next replica in turn. */
-export function askForState(step: Step, agent?: AgentId): void {
+export function askForState(step: VrStep, agent?: AgentId): void {
   const { state, ctx, rules } = step;
   const { transfer } = state;
   if (transfer === undefined) return;
@@ -116,7 +116,7 @@ function transferEnd({ after, staged, entries }: DeepReadonly<Transfer>): number
 }
 
 /** Section 5.2: any replica may be asked. For the state before an epoch, so may the replicas of the epoch before. */
-function agentsToAsk(step: Step, { want, from }: Transfer): AgentId[] {
+function agentsToAsk(step: VrStep, { want, from }: Transfer): AgentId[] {
   if (from !== undefined) return [from];
   const { durable } = step.state;
   const all = [
@@ -138,7 +138,7 @@ function agentsToAsk(step: Step, { want, from }: Transfer): AgentId[] {
  * @param shared Up to which op-number the two logs are known to be equal.
  */
 export function joinView(
-  step: Step,
+  step: VrStep,
   view: number,
   from: AgentId,
   shared = step.state.commit,
@@ -153,21 +153,21 @@ export function joinView(
 }
 
 /** Section 5.2: fetches the entries of the current view that `from` has and this replica lacks. */
-export function fetchMissing(step: Step, from: AgentId): void {
+export function fetchMissing(step: VrStep, from: AgentId): void {
   const { state } = step;
   if (state.transfer !== undefined) return;
   beginTransfer(step, logOfView(state.view), opNumber(state.durable), from);
 }
 
 /** Section 7.1.1, step 2: first of all, fetches what the epoch before has committed. */
-export function fetchEpoch(step: Step): void {
+export function fetchEpoch(step: VrStep): void {
   const { commit } = step.state;
   const wanted = { want: "epoch", view: 0, lastNormal: 0, from: undefined } as const;
   beginTransfer(step, wanted, commit, successionOf(step)?.leader);
 }
 
 /** Section 7.3: a spare fetches the log of the primary's view before the reconfiguration that adds it. */
-export function catchUp(step: Step, message: GroupMessage<"catchUp">): void {
+export function catchUp(step: VrStep, message: GroupMessage<"catchUp">): void {
   const { state } = step;
   const { leader: from, epoch, view, position } = message;
   if (epoch > state.durable.epoch) return askForEpoch(step, from);
@@ -177,14 +177,14 @@ export function catchUp(step: Step, message: GroupMessage<"catchUp">): void {
 }
 
 /** Advances the view-number. It is on disk before any message of this step mentions it. */
-export function voteFor({ state, ctx, rules }: Step, view: number): void {
+export function voteFor({ state, ctx, rules }: VrStep, view: number): void {
   const record = rules.voteRecord(view);
   if (record !== undefined) ctx.append(record);
   state.view = view;
 }
 
 /** Asks a replica that mentioned a later epoch for that epoch. The answer is STARTEPOCH: section 7.2. */
-export function askForEpoch(step: Step, agent: AgentId): void {
+export function askForEpoch(step: VrStep, agent: AgentId): void {
   step.ctx.sendTo(agent, {
     type: "getState",
     ...stampOf(step),
@@ -195,7 +195,7 @@ export function askForEpoch(step: Step, agent: AgentId): void {
 }
 
 /** Another replica asks for a part of the log that it lacks. */
-export function onGetState(step: Step, message: Vr<"getState">): void {
+export function onGetState(step: VrStep, message: Vr<"getState">): void {
   const { state, ctx } = step;
   const { durable } = state;
   if (!durable.complete || durable.incarnation < 0) return;
@@ -213,7 +213,7 @@ export function onGetState(step: Step, message: Vr<"getState">): void {
 
 /** Which log to send, and how far it goes; undefined if this replica does not have the requested one. */
 function logFor(
-  step: Step,
+  step: VrStep,
   message: Vr<"getState">,
 ): Pick<Vr<"newState">, "want" | "view" | "lastNormal" | "op" | "commit"> | undefined {
   const { status, view, commit, durable } = step.state;
@@ -239,7 +239,7 @@ function logFor(
 }
 
 /** A part of the log that this replica lacks has arrived. Returns the transfer once all of it is here. */
-export function takeState(step: Step, message: Vr<"newState">): Transfer | undefined {
+export function takeState(step: VrStep, message: Vr<"newState">): Transfer | undefined {
   const { state, ctx } = step;
   if (state.transfer?.want === "epoch" && message.want === "view") takeLaterLog(step, message);
   const { transfer } = state;
@@ -274,13 +274,17 @@ export function takeState(step: Step, message: Vr<"newState">): Transfer | undef
 }
 
 /** A learner asks the question that it has put off. */
-export function onFetch(step: Step): void {
+export function onFetch(step: VrStep): void {
   const agent = agentAfterRest(step);
   if (agent !== undefined) askForState(step, agent);
 }
 
 /** Goes on after the entries that this replica's own log shares with the sender's. Returns whether there are any. */
-function skipShared({ state }: Step, transfer: Transfer, { viewstamps }: Vr<"newState">): boolean {
+function skipShared(
+  { state }: VrStep,
+  transfer: Transfer,
+  { viewstamps }: Vr<"newState">,
+): boolean {
   const shared = sharedOp(state.durable, viewstamps);
   if (shared <= transferEnd(transfer)) return false;
   Object.assign(transfer, { after: shared, staged: 0, entries: [], hasCheckpoint: false });
@@ -288,7 +292,7 @@ function skipShared({ state }: Step, transfer: Transfer, { viewstamps }: Vr<"new
 }
 
 /** Writes the entries fetched so far beside the log, which they replace only once all have arrived. */
-function stageEntries({ ctx }: Step, transfer: Transfer): void {
+function stageEntries({ ctx }: VrStep, transfer: Transfer): void {
   const entries = transfer.entries.splice(0);
   ctx.append({ kind: "stage", offset: transfer.staged, entries });
   transfer.staged += entries.length;
@@ -296,14 +300,14 @@ function stageEntries({ ctx }: Step, transfer: Transfer): void {
 }
 
 /** Fetches the log of a later view instead, since the sender no longer has the one with which the epoch began. */
-function takeLaterLog(step: Step, { view, lastNormal }: Vr<"newState">): void {
+function takeLaterLog(step: VrStep, { view, lastNormal }: Vr<"newState">): void {
   const { state, ctx } = step;
   if (state.status !== "transitioning" || view !== lastNormal) return;
   beginTransfer(step, logOfView(view), state.commit, ctx.from);
 }
 
 /** Section 5.2: adds entries that continue those fetched so far. Returns whether there were any. */
-function takeEntries({ rules }: Step, transfer: Transfer, message: Vr<"newState">): boolean {
+function takeEntries({ rules }: VrStep, transfer: Transfer, message: Vr<"newState">): boolean {
   const fresh = rules.fitting(transferEnd(transfer), message);
   if (fresh === undefined || fresh.length === 0) return false;
   transfer.entries.push(...fresh as Transfer["entries"]);
@@ -314,7 +318,7 @@ function takeEntries({ rules }: Step, transfer: Transfer, message: Vr<"newState"
 }
 
 /** Takes a part of a checkpoint. Returns whether it was of use. */
-function takeCheckpoint(step: Step, transfer: Transfer, part: CheckpointPart): boolean {
+function takeCheckpoint(step: VrStep, transfer: Transfer, part: CheckpointPart): boolean {
   const { state, ctx } = step;
   if (part.op <= transferEnd(transfer) || !ensureRowsFor(step, part)) return false;
   const fetched = transfer.hasCheckpoint ? state.durable.fetched : fetchedFor(step, transfer);

@@ -7,7 +7,7 @@ import { jsonLength } from "../../core/data/lengths.ts";
 import type { ReplicaAttrs } from "../group/attrs.ts";
 import { resetElectionTimer } from "../group/leader/election_timeout.ts";
 import { dropRequests } from "../group/requests.ts";
-import { othersOf, type Step as GroupStep } from "../group/step.ts";
+import { type GroupStep, othersOf } from "../group/step.ts";
 import { partLengthOf } from "../group/supply.ts";
 import { newDeferredSends } from "../group/leader/deferred_sends.ts";
 import type { Vr, VrProtocol } from "./protocol.ts";
@@ -33,27 +33,27 @@ export type ReplicaContext = Context<
   never
 >;
 
-export type Step = GroupStep<ReplicaState, ReplicaContext, VrRules>;
+export type VrStep = GroupStep<ReplicaState, ReplicaContext, VrRules>;
 
 /** The epoch and view that a message carries. */
-export function stampOf({ state }: Step): { epoch: number; view: number } {
+export function stampOf({ state }: VrStep): { epoch: number; view: number } {
   return { epoch: state.durable.epoch, view: state.view };
 }
 
 /** The primary of a view of the current epoch. */
-export function primaryOf({ state, rules }: Step, view = state.view): AgentId {
+export function primaryOf({ state, rules }: VrStep, view = state.view): AgentId {
   const primary = rules.primaryOf(state.durable.replicas, view);
   assert(primary !== undefined, "a configuration has replicas");
   return primary;
 }
 
 /** Whether this replica is the primary, and its status normal. */
-export function isActingPrimary(step: Step): boolean {
+export function isActingPrimary(step: VrStep): boolean {
   return step.state.status === "normal" && primaryOf(step) === step.ctx.self;
 }
 
 /** Sends to all other replicas of the configuration. */
-export function sendToOthers(step: Step, message: DirectMessage<VrProtocol>): void {
+export function sendToOthers(step: VrStep, message: DirectMessage<VrProtocol>): void {
   for (const agent of othersOf(step)) step.ctx.sendTo(agent, message);
 }
 
@@ -65,7 +65,7 @@ const tailLength = 16 * 1024;
  * op-number `after` as far as they are short. A replica that lacks more fetches it.
  */
 export function tailAfter(
-  step: Step,
+  step: VrStep,
   after: number,
 ): Pick<Vr<"startView">, "after" | "entries" | "viewstamps"> {
   const { durable } = step.state;
@@ -87,7 +87,7 @@ export function tailAfter(
 }
 
 /** Drops everything that was under way in the view before. */
-export function leaveView(step: Step, status: Status): void {
+export function leaveView(step: VrStep, status: Status): void {
   const { state, ctx } = step;
   state.status = status;
   // In section 4.2 the new primary replies. Here the clients ask again, and the client table has the answer.
@@ -113,7 +113,7 @@ export function leaveView(step: Step, status: Status): void {
 }
 
 /** Enters a view whose log this replica has, as its primary or as a backup. */
-export function enterNormal(step: Step): void {
+export function enterNormal(step: VrStep): void {
   const { state, ctx } = step;
   leaveView(step, "normal");
   if (isActingPrimary(step)) beginPrimacy(step);
@@ -126,7 +126,7 @@ export function enterNormal(step: Step): void {
   });
 }
 
-function beginPrimacy(step: Step): void {
+function beginPrimacy(step: VrStep): void {
   const { state, ctx } = step;
   const { durable } = state;
   state.viewOp = opNumber(durable);
@@ -139,7 +139,7 @@ function beginPrimacy(step: Step): void {
 }
 
 /** Every epoch begins in view 0, and earlier view changes no longer count. */
-export function resetView(step: Step, status: Status): void {
+export function resetView(step: VrStep, status: Status): void {
   leaveView(step, status);
   step.state.view = 0;
   step.state.attempts = 0;

@@ -19,7 +19,7 @@ import { cutLengths } from "../group/supply.ts";
 import { fetchedCopy } from "../group/transfer.ts";
 import { conditionReport } from "../group/leader/audit.ts";
 import { commitTo } from "./normal.ts";
-import type { Entry, Vr } from "./protocol.ts";
+import type { Vr, VrEntry } from "./protocol.ts";
 import { beginEpoch, beginRetreat } from "./reconfiguration.ts";
 import { opNumber } from "./state.ts";
 import { beginTransfer, fetchMissing, joinView, takeState, voteFor } from "./state_transfer.ts";
@@ -30,8 +30,8 @@ import {
   primaryOf,
   sendToOthers,
   stampOf,
-  type Step,
   tailAfter,
+  type VrStep,
 } from "./status.ts";
 import { sharedOp } from "./viewstamps.ts";
 
@@ -43,13 +43,13 @@ interface Replacement {
   readonly after: number;
   /** In place of `entries`: which of those that are staged on disk. */
   readonly staged?: { readonly from: number; readonly to: number } | undefined;
-  readonly entries: readonly DeepReadonly<Entry>[];
+  readonly entries: readonly DeepReadonly<VrEntry>[];
   /** The checkpoint that precedes them, if it was fetched. */
   readonly checkpoint?: { readonly op: number } | undefined;
 }
 
 /** Section 4.2, step 1: votes for a view, and asks the others to do so. */
-export function startViewChange(step: Step, view: number): void {
+export function startViewChange(step: VrStep, view: number): void {
   const { state, ctx } = step;
   assert(view >= state.view, "a replica never votes for an earlier view");
   assert(view > state.durable.lastNormal, "a replica never votes for a view that it has been in");
@@ -68,7 +68,7 @@ export function startViewChange(step: Step, view: number): void {
  * Moves the primary to this replica, for an agent of its box. A backup that has promised a lease asks the primary,
  * which votes for the backup's next view and so ends its lease.
  */
-export function onLead(step: Step): void {
+export function onLead(step: VrStep): void {
   const { state, ctx } = step;
   if (state.status !== "normal" || state.transfer !== undefined) return;
   const isFromBackup = isMember(step, ctx.from);
@@ -81,18 +81,18 @@ export function onLead(step: Step): void {
 }
 
 /** Tries to become the primary. */
-export function standForPrimary(step: Step): void {
+export function standForPrimary(step: VrStep): void {
   startViewOf(step, step.ctx.self);
 }
 
 /** Votes for the next view that `replica` leads. Section 4.2 does not need the views between. */
-export function startViewOf(step: Step, replica: AgentId): void {
+export function startViewOf(step: VrStep, replica: AgentId): void {
   const view = nextViewOf(step, replica);
   if (view < Infinity) startViewChange(step, view);
 }
 
 /** The next view that `replica` leads; infinite if it is no member. */
-function nextViewOf(step: Step, replica: AgentId): number {
+function nextViewOf(step: VrStep, replica: AgentId): number {
   const { view: now, durable: { replicas } } = step.state;
   for (let view = now + 1; view <= now + replicas.length; view++) {
     if (primaryOf(step, view) === replica) return view;
@@ -101,7 +101,7 @@ function nextViewOf(step: Step, replica: AgentId): number {
 }
 
 /** Whether this replica may vote for a view later than its own: not while it has promised not to. */
-function mayVote(step: Step): boolean {
+function mayVote(step: VrStep): boolean {
   const { state: { status }, ctx } = step;
   // A replica that lacks operations of the epoch before must not vote in this one: section 7.1.1.
   if (status === "transitioning") return false;
@@ -113,12 +113,12 @@ function mayVote(step: Step): boolean {
  * Lets the promise to the primary run out. A replica that has voted for a later view cannot go back, and if its link to
  * the primary is broken, the primary never hears of the vote. The replica asks again, until this one may vote.
  */
-function stopPromising({ state, ctx }: Step): void {
+function stopPromising({ state, ctx }: VrStep): void {
   state.promisesAgainAt = ctx.now + (ctx.attrs.leaseMs ?? 0) + 2 * ctx.attrs.resendMs;
 }
 
 /** A replica has voted for a view. */
-export function onStartViewChange(step: Step, { view }: Vr<"startViewChange">): void {
+export function onStartViewChange(step: VrStep, { view }: Vr<"startViewChange">): void {
   const { state, ctx } = step;
   if (!isMember(step, ctx.from) || view < state.view) return;
   if (view > state.view) {
@@ -137,7 +137,7 @@ export function onStartViewChange(step: Step, { view }: Vr<"startViewChange">): 
 }
 
 /** If this replica is the primary of a view that has begun, tells `agent`, which has missed that. */
-function helpLatecomer(step: Step, agent: AgentId): boolean {
+function helpLatecomer(step: VrStep, agent: AgentId): boolean {
   if (!isActingPrimary(step)) return false;
   sendStartView(step, agent, step.state.commit);
   return true;
@@ -149,7 +149,7 @@ function helpLatecomer(step: Step, agent: AgentId): boolean {
  * The vote of that primary alone is enough too: it may be the only replica that reaches all others. The paper needs f
  * votes, so that a replica that has forgotten its vote learns of the view from any quorum. Here votes are on disk.
  */
-export function sendVote(step: Step): void {
+export function sendVote(step: VrStep): void {
   const { state, ctx } = step;
   const { durable, startViewChanges } = state;
   assert(state.status === "viewChange", "a replica has left its old view before it sends its log");
@@ -170,7 +170,7 @@ export function sendVote(step: Step): void {
 }
 
 /** Section 4.2, step 3: the new primary gathers the votes of a quorum, itself included. */
-export function onDoViewChange(step: Step, message: Vr<"doViewChange">): void {
+export function onDoViewChange(step: VrStep, message: Vr<"doViewChange">): void {
   const { state, ctx } = step;
   const { view } = message;
   if (!isMember(step, ctx.from) || view < state.view) return;
@@ -188,7 +188,7 @@ export function onDoViewChange(step: Step, message: Vr<"doViewChange">): void {
 }
 
 /** Starts the view if a quorum has voted, and the log with which it begins is here. */
-function tryStart(step: Step): void {
+function tryStart(step: VrStep): void {
   const { state, ctx, rules } = step;
   const votes = state.doViewChanges;
   if (state.status !== "viewChange" || state.transfer !== undefined) return;
@@ -210,12 +210,15 @@ function tryStart(step: Step): void {
 }
 
 /** Up to which op-number this replica's log is equal to another. In any two logs the committed parts are. */
-function sharedWith({ state }: Step, { viewstamps }: Pick<Vr<"startView">, "viewstamps">): number {
+function sharedWith(
+  { state }: VrStep,
+  { viewstamps }: Pick<Vr<"startView">, "viewstamps">,
+): number {
   return Math.max(state.commit, sharedOp(state.durable, viewstamps));
 }
 
 /** Section 4.2, steps 3 and 4: the new primary has the log of its view, and tells the others. */
-function startView(step: Step, replacement: Replacement): void {
+function startView(step: VrStep, replacement: Replacement): void {
   const { state, ctx } = step;
   const votes = [...state.doViewChanges];
   assert(state.status === "viewChange", "a view starts only from a view change");
@@ -233,7 +236,7 @@ function startView(step: Step, replacement: Replacement): void {
   for (const [, { commit }] of votes) commitTo(step, commit);
 }
 
-function sendStartView(step: Step, agent: AgentId, commit: number): void {
+function sendStartView(step: VrStep, agent: AgentId, commit: number): void {
   const { state, ctx } = step;
   ctx.sendTo(agent, {
     type: "startView",
@@ -245,7 +248,7 @@ function sendStartView(step: Step, agent: AgentId, commit: number): void {
 }
 
 /** Section 4.2, step 5: a view has begun, with this log. */
-export function onStartView(step: Step, message: Vr<"startView">): void {
+export function onStartView(step: VrStep, message: Vr<"startView">): void {
   const { state, ctx } = step;
   const { view, op, after, entries, commit } = message;
   if (ctx.from !== primaryOf(step, view) || view < state.view) return;
@@ -265,7 +268,7 @@ export function onStartView(step: Step, message: Vr<"startView">): void {
  * Replaces this replica's log by that of the view `state.view`. From now on its votes stand for the log of that view.
  * Executed operations stay, since both logs have them.
  */
-function replaceLog(step: Step, replacement: Replacement): void {
+function replaceLog(step: VrStep, replacement: Replacement): void {
   const { state, ctx, rules } = step;
   const { after, staged, entries } = replacement;
   const count = staged?.to ?? 0;
@@ -291,7 +294,10 @@ function replaceLog(step: Step, replacement: Replacement): void {
 }
 
 /** Writes the log of a view. Section 5.1: goes on from its checkpoint instead of executing all operations before it. */
-function install({ state, ctx }: Step, { after, staged, entries, checkpoint }: Replacement): void {
+function install(
+  { state, ctx }: VrStep,
+  { after, staged, entries, checkpoint }: Replacement,
+): void {
   const copy = checkpoint && fetchedCopy(state.durable.fetched);
   const log = staged === undefined ? { entries: [...entries] } : { staged };
   ctx.append({ kind: "normal", view: state.view, after, ...log, checkpoint });
@@ -305,7 +311,7 @@ function install({ state, ctx }: Step, { after, staged, entries, checkpoint }: R
 }
 
 /** A part of the log that this replica lacks has arrived. Uses the log once all of it is here. */
-export function onNewState(step: Step, message: Vr<"newState">): void {
+export function onNewState(step: VrStep, message: Vr<"newState">): void {
   const { state, ctx } = step;
   const transfer = takeState(step, message);
   if (transfer === undefined) return;
@@ -333,7 +339,7 @@ export function onNewState(step: Step, message: Vr<"newState">): void {
 }
 
 /** Section 5.2, first case: extends the log of the current view. */
-function extend(step: Step, { after, entries, checkpoint }: Replacement): void {
+function extend(step: VrStep, { after, entries, checkpoint }: Replacement): void {
   const { state, ctx, rules } = step;
   const op = opNumber(state.durable);
   if (checkpoint !== undefined && checkpoint.op > op) {
@@ -344,7 +350,7 @@ function extend(step: Step, { after, entries, checkpoint }: Replacement): void {
   ctx.append({ kind: "log", entries: [...fresh] });
 }
 
-function acknowledgeView(step: Step): void {
+function acknowledgeView(step: VrStep): void {
   const { state, ctx } = step;
   const primary = primaryOf(step);
   if (state.status !== "normal" || primary === ctx.self) return;
@@ -354,7 +360,7 @@ function acknowledgeView(step: Step): void {
 }
 
 /** Another replica misses the primary, and asks whether this one does too. */
-export function onPreVote(step: Step): void {
+export function onPreVote(step: VrStep): void {
   const { state: { status, commit, durable }, ctx } = step;
   const { granted: isMissed, silentMs } = preVoteOf(step);
   const granted = status !== "normal" || isMissed;
@@ -365,7 +371,7 @@ export function onPreVote(step: Step): void {
 }
 
 /** Another replica says whether it misses the primary too. */
-export function onPreVoted(step: Step, message: Vr<"preVoted">): void {
+export function onPreVoted(step: VrStep, message: Vr<"preVoted">): void {
   const { state, ctx } = step;
   const { view, granted, silentMs, op, commit } = message;
   if (isActingPrimary(step)) return;

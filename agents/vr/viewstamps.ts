@@ -7,9 +7,9 @@ import { countBefore } from "../../core/data/binary_search.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { type Lengths, lengths } from "../../core/data/lengths.ts";
 import { type Viewstamp, viewstampsMax } from "./protocol.ts";
-import { type Durable, entryAt, opNumber } from "./state.ts";
+import { entryAt, opNumber, type VrDurable } from "./state.ts";
 
-type Log = DeepReadonly<Durable>;
+type Log = DeepReadonly<VrDurable>;
 
 /** The op-number before the first entry of this epoch that the log holds. Views of other epochs mean nothing here. */
 const firstAfter = ({ base, epochOp }: Log): number => Math.max(base, epochOp);

@@ -4,7 +4,7 @@ import type { FileOutput } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { boxA } from "../../tests/rigs/hosts.ts";
-import { Backlog } from "../../transport/mesh/backlog.ts";
+import { SendQueueLimit } from "../../transport/mesh/backlog.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { Devices, TextWriter, type TextWriterOptions } from "./devices.ts";
 
@@ -19,7 +19,7 @@ async function carryOut(...batches: readonly (readonly FileOutput[])[]) {
     interactive: false,
     filesFolder: folder,
     ...{ self: boxA, boxes: () => [], starter: undefined, end() {} },
-    ...{ transport: new MemoryNetwork(), backlog: new Backlog(), note() {} },
+    ...{ transport: new MemoryNetwork(), backlog: new SendQueueLimit(), note() {} },
     event: (_agent, { device, event }) => {
       if (device === "file") failed.push(event.reason);
     },

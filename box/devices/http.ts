@@ -14,7 +14,7 @@ import type { Listener, Transport } from "../../transport/transport.ts";
 import { HttpCapacity, openFilesMax, Quota } from "./http_capacity.ts";
 import type { HttpConnection, HttpPort } from "./http_connection.ts";
 import type { Clock } from "../../transport/clock.ts";
-import type { Backlog } from "../../transport/mesh/backlog.ts";
+import type { SendQueueLimit } from "../../transport/mesh/backlog.ts";
 
 export interface HttpServersOptions {
   readonly transport: Transport;
@@ -25,7 +25,7 @@ export interface HttpServersOptions {
   /** Is added to each port that an agent names, except 0. */
   readonly portOffset?: number | undefined;
   /** Shared with the box's other queues of unread output. */
-  readonly backlog: Backlog;
+  readonly backlog: SendQueueLimit;
   /** A large value is arriving. */
   readonly warnOfBulk?: () => void;
   readonly event: (agent: AgentId, event: HttpEvent) => void;

@@ -15,11 +15,11 @@ import {
 } from "../../core/contract/http_rules.ts";
 import type { AllowedCallers } from "../../core/contract/http_guard.ts";
 import { bulkGrace } from "../../core/messages/bulk.ts";
-import type { Backlog } from "../../transport/mesh/backlog.ts";
+import type { SendQueueLimit } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
-import { Deadline } from "../../transport/deadline.ts";
+import { DeadlineTimer } from "../../transport/deadline.ts";
 import { validateRight } from "../../transport/identity.ts";
-import type { Pace } from "../../transport/mesh/read_pacer.ts";
+import type { ReadThrottle } from "../../transport/mesh/read_pacer.ts";
 import type { Connection } from "../../transport/transport.ts";
 import type { HttpCapacity, Quota } from "./http_capacity.ts";
 import { formatChunk, formatHead, lastChunk } from "./http_format.ts";
@@ -30,7 +30,7 @@ import { HttpWriter } from "./http_writer.ts";
 export interface HttpPort {
   readonly clock: Clock;
   readonly limits: HttpLimits;
-  readonly backlog: Backlog;
+  readonly backlog: SendQueueLimit;
   /** A large body is arriving. */
   readonly warnOfBulk?: () => void;
   readonly capacity: HttpCapacity;
@@ -75,8 +75,8 @@ export class HttpConnection {
   readonly #port: HttpPort;
   readonly #parser: RequestParser;
   readonly #writer: HttpWriter;
-  readonly #deadline: Deadline;
-  readonly #pace: Pace;
+  readonly #deadline: DeadlineTimer;
+  readonly #pace: ReadThrottle;
   #phase: Phase = "reading";
   /** What follows the current answer. */
   #then: "idle" | "lingering" | "closed" = "idle";
@@ -107,7 +107,7 @@ export class HttpConnection {
     this.#connection = connection;
     this.#port = port;
     this.#pace = port.capacity.reads.join();
-    this.#deadline = new Deadline(() => this.#late(), port.clock);
+    this.#deadline = new DeadlineTimer(() => this.#late(), port.clock);
     this.#parser = new RequestParser(port.limits);
     this.#writer = new HttpWriter(connection, {
       clock: port.clock,

@@ -2,9 +2,9 @@
 
 import { Buffer } from "node:buffer";
 import type { HttpLimits } from "../../core/contract/devices.ts";
-import type { Backlog, Share } from "../../transport/mesh/backlog.ts";
+import type { SendQueueLimit, Share } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
-import { Deadline } from "../../transport/deadline.ts";
+import { DeadlineTimer } from "../../transport/deadline.ts";
 import type { Connection } from "../../transport/transport.ts";
 
 /**
@@ -15,7 +15,7 @@ const behindMs = 250;
 
 export interface HttpWriterOptions {
   readonly clock: Clock;
-  readonly backlog: Backlog;
+  readonly backlog: SendQueueLimit;
   readonly limits: Pick<HttpLimits, "readMs">;
   /** The system has taken everything. */
   readonly drained: () => void;
@@ -26,7 +26,7 @@ export interface HttpWriterOptions {
 export class HttpWriter {
   readonly #connection: Connection;
   readonly #options: HttpWriterOptions;
-  readonly #deadline: Deadline;
+  readonly #deadline: DeadlineTimer;
   /** What follows the write that is under way. */
   #queue: Uint8Array[] = [];
   #waitingBytes = 0;
@@ -37,7 +37,7 @@ export class HttpWriter {
   constructor(connection: Connection, options: HttpWriterOptions) {
     this.#connection = connection;
     this.#options = options;
-    this.#deadline = new Deadline(() => this.#late(), options.clock);
+    this.#deadline = new DeadlineTimer(() => this.#late(), options.clock);
   }
 
   /** How much the system has not taken yet. */

@@ -29,7 +29,7 @@ export function jsonIfAny(text: string): unknown {
 }
 
 /** A file's decoded content, and whether a checksum has confirmed it. */
-export interface Content<T> {
+export interface CheckedContent<T> {
   readonly value: T;
   readonly isChecked: boolean;
 }
@@ -52,7 +52,7 @@ export interface Decoder<T> {
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readContent<T>(path: string, decoder: Decoder<T>): Content<T> | undefined {
+export function readContent<T>(path: string, decoder: Decoder<T>): CheckedContent<T> | undefined {
   const { format, advice, checked, unchecked } = decoder;
   const text = textIfThere(path);
   if (text === undefined) return undefined;
@@ -162,7 +162,7 @@ export function writeWithSumFile(path: string, text: string, options?: Mode): vo
  *
  * @throws {OvidError} `journal.corrupt` or `format.newer`
  */
-export function readWithSumFile(path: string, advice: string): Content<string> | undefined {
+export function readWithSumFile(path: string, advice: string): CheckedContent<string> | undefined {
   const value = textIfThere(path);
   if (value === undefined) return undefined;
   const sum = readChecked("sum", sumFileOf(path), "Delete it; the next start writes it again");

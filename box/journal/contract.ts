@@ -3,9 +3,9 @@
 import type { Append, DurableImage } from "../../core/messages/envelope.ts";
 import type { Snapshot, SnapshotParts } from "../../core/host/journal/journal_format.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Change, Store, Stores } from "../../core/store.ts";
+import type { RowChange, Store, Stores } from "../../core/store.ts";
 import type { StoreFolder } from "../store/folder.ts";
-import type { Reserve } from "./reserve.ts";
+import type { DiskReserve } from "./reserve.ts";
 
 /** A journal's counters since it was opened. */
 export interface JournalStats {
@@ -108,7 +108,7 @@ export interface OpenedJournal {
    *
    * @internal
    */
-  readonly reserve?: Reserve;
+  readonly reserve?: DiskReserve;
   /**
    * Whether the folder had no journal.
    *
@@ -152,7 +152,7 @@ export interface JournalStores extends Stores {
    *
    * @throws {OvidError} `store.refused` if the write may be retried, as on a full disk.
    */
-  write(store: Store, changes: readonly Change[]): Promise<void>;
+  write(store: Store, changes: readonly RowChange[]): Promise<void>;
   /**
    * Like `Journal.compact`, but the snapshot takes effect only once the stores have reached its
    * checkpoints. Returns whether it took effect.

@@ -11,7 +11,7 @@ import { realFiles, syncNames } from "./files.ts";
 import { Founders, markFounders, readFounders } from "./founders.ts";
 import { HeardReplicas, readHeard } from "./heard.ts";
 import { openJournal } from "./journal.ts";
-import { drawRestoreName, Origin, readRestored } from "./origin.ts";
+import { drawRestoreName, readRestored, RestoreOrigin } from "./origin.ts";
 import { readData } from "./recovery.ts";
 import { replaceFile } from "./replace_file.ts";
 import { readEntered, writeEntered } from "./version.ts";
@@ -116,7 +116,7 @@ linuxTest("what a box learns of its group and its grid survives a power cut", ()
   new HeardReplicas({ agents }, "a", folder).hear(envelope);
   assertEquals(readHeard(left()), ["b"]);
   const restored = drawRestoreName();
-  new Origin(folder, false).meet({ restored });
+  new RestoreOrigin(folder, false).meet({ restored });
   assertEquals(readRestored(left()), restored);
   const renames = disk.steps.filter((step) => step.startsWith("rename to restored"));
   assertEquals(renames, ["rename to restored.sum", "rename to restored"]);

@@ -114,7 +114,7 @@ export function forgetFounders(folder: string, founders: ReadonlySet<AgentId>): 
 }
 
 /** An original replica of a group (founder) for which another box knows a different first start. */
-export interface Rival {
+export interface RivalFounder {
   readonly founder: AgentId;
   /** Whether the first start that the other box knows is the later of the two. */
   readonly isLater: boolean;
@@ -124,7 +124,7 @@ export interface Rival {
 export function describeRival(
   box: BoxId,
   peer: BoxId,
-  { founder, isLater }: Rival,
+  { founder, isLater }: RivalFounder,
   isNew: string,
 ): Words {
   const [earlier, later] = isLater ? [box, peer] : [peer, box];
@@ -173,7 +173,7 @@ export class Founders {
    *
    * @throws {Error} if the disk fails.
    */
-  meet(hello: Json | undefined): Rival | undefined {
+  meet(hello: Json | undefined): RivalFounder | undefined {
     const { marks } = this.#stored;
     const told = this.#ofGrid(marksIn(fieldsOf(hello).founders));
     for (const [founder, mark] of told) {

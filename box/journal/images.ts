@@ -8,7 +8,7 @@ import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 
 /** A sequence of texts that can be read repeatedly. */
-export interface Texts {
+export interface TextSequence {
   read(): Iterable<string>;
   /** How many bytes `read` takes from a file; 0 if the texts are in memory. */
   readonly bytes: number;
@@ -18,19 +18,19 @@ export interface Texts {
 const readAtOnceBytes = { each: 1024 * 1024, all: 16 * 1024 * 1024 };
 
 interface Found {
-  snapshot?: { readonly version: number; readonly pieces: Texts };
-  readonly records: Texts[];
+  snapshot?: { readonly version: number; readonly pieces: TextSequence };
+  readonly records: TextSequence[];
   count: number;
 }
 
-export class Images {
+export class ImageBuilder {
   readonly #agents = new Map<AgentId, Found>();
 
-  addState(agent: AgentId, version: number, pieces: Texts): void {
+  addState(agent: AgentId, version: number, pieces: TextSequence): void {
     this.#of(agent).snapshot = { version, pieces };
   }
 
-  addRecords(agent: AgentId, records: Texts, count: number): void {
+  addRecords(agent: AgentId, records: TextSequence, count: number): void {
     if (count === 0) return;
     const found = this.#of(agent);
     found.records.push(records);

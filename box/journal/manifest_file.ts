@@ -13,9 +13,9 @@ import { formatVersions, requireVersion } from "./markers.ts";
 export const fileName = "agents.json";
 
 /** The type and version that wrote the data of each agent. */
-export type Manifest = { readonly [agent: string]: Writer };
+export type Manifest = { readonly [agent: string]: WriterVersion };
 
-export interface Writer {
+export interface WriterVersion {
   readonly type: string;
   readonly version: number;
   /** For a replica, the type of the agent that it replicates. An older file lacks it. */
@@ -32,13 +32,13 @@ export interface Writer {
  * Puts the format into the type's name, so that a box that does not know it refuses that agent.
  * Raising the file's version instead would also stop a box that only reads a neighbour's folder.
  */
-export function encodeWriter({ format, ...writer }: Writer): Writer {
+export function encodeWriter({ format, ...writer }: WriterVersion): WriterVersion {
   if (format === undefined) return writer;
   return { ...writer, type: `${writer.type} (needs an Ovid that reads format ${format})` };
 }
 
 /** The reverse of {@linkcode encodeWriter}. */
-export function decodeWriter(writer: Writer): Writer {
+export function decodeWriter(writer: WriterVersion): WriterVersion {
   const [, type, format] = /^(.*) \(needs an Ovid that reads format (\d+)\)$/.exec(writer.type) ??
     [];
   return type === undefined ? writer : { ...writer, type, format: Number(format) };

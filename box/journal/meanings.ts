@@ -23,7 +23,7 @@ import {
   requireOwn,
   writeManifest,
 } from "./manifest.ts";
-import type { Writer } from "./manifest_file.ts";
+import type { WriterVersion } from "./manifest_file.ts";
 import { readData } from "./recovery.ts";
 
 type Code = Omit<ManifestOptions, "images">;
@@ -34,9 +34,9 @@ export const agentNameOf = ({ id, type }: AgentEntry): string =>
   roleOf(type) === "former" ? groupOf(id) : entryOfData(id);
 
 /** The data of one agent or replica, and the folder whose manifest has `writer`. */
-export interface Written {
+export interface WrittenData {
   readonly folder: string;
-  readonly writer: Writer | undefined;
+  readonly writer: WriterVersion | undefined;
   readonly image: () => Promise<DurableImage | undefined>;
 }
 
@@ -44,7 +44,7 @@ export interface Written {
 export async function findMisreading(
   entry: AgentEntry,
   reader: Pick<Code, "grid" | "definitions">,
-  written: Written,
+  written: WrittenData,
 ): Promise<string | undefined> {
   const agent = ownerOf(entry, reader.definitions);
   if (agent === undefined || written.writer === undefined) return undefined;
@@ -63,7 +63,7 @@ async function suspicionsWithoutMeanings(
   entry: AgentEntry,
   code: Meaning,
   definitions: Definitions,
-  written: Written,
+  written: WrittenData,
 ): Promise<Suspicion[]> {
   if (withMeaning(undefined, code) === undefined) return [];
   // A replica whose data cannot be read reports that by itself.
@@ -77,7 +77,7 @@ async function suspicionsWithoutMeanings(
 export async function storedVersionOf(
   entry: AgentEntry,
   definitions: Definitions,
-  written: Written,
+  written: WrittenData,
 ): Promise<number | undefined> {
   if (roleOf(entry.type) !== "replica") {
     return written.writer?.meanings?.at(-1)?.version ?? written.writer?.version;

@@ -77,7 +77,7 @@ export function markRestored(folder: string, name: string): void {
 }
 
 /** The restore that a box's data come from, which the box compares with its peers'. */
-export class Origin {
+export class RestoreOrigin {
   readonly #folder: string | undefined;
   /** The name of the restore, empty for none; undefined while the replicas of this box have no data. */
   #name: string | undefined;

@@ -7,7 +7,7 @@ import { temporary } from "../../tests/rigs/embedded.ts";
 import { boxA, boxB } from "../../tests/rigs/hosts.ts";
 import { MemoryNetwork } from "../../transport/memory.ts";
 import { memoryJournal, MemoryStore } from "./memory.ts";
-import { drawRestoreName, markRestored, Origin } from "./origin.ts";
+import { drawRestoreName, markRestored, RestoreOrigin } from "./origin.ts";
 
 Deno.test("Box ignores replicas whose data are from before a restore, but not those without data", async () => {
   const attrs = { replicas: ["r1", "r2"], machine: "kv", bootstrap: true };
@@ -52,11 +52,11 @@ Deno.test("Box ignores replicas whose data are from before a restore, but not th
 Deno.test("Origin learns of a release that it has missed, only from a peer of its restore", () => {
   using folder = temporary();
   const [name, other] = [drawRestoreName(["bills"]), drawRestoreName(["bills"])];
-  const released = new Origin(undefined, false);
+  const released = new RestoreOrigin(undefined, false);
   released.meet({ restored: name });
   released.markReleased();
-  const origin = new Origin(folder.file(), false);
-  const met = (hello) => [origin.meet(hello), new Origin(folder.file(), false).isReleased];
+  const origin = new RestoreOrigin(folder.file(), false);
+  const met = (hello) => [origin.meet(hello), new RestoreOrigin(folder.file(), false).isReleased];
   assertEquals(met({ restored: name }), [true, false]);
   assertEquals(met({ restored: other, released: true }), [false, false]);
   assertEquals(met(released.hello), [true, true]);

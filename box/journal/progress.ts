@@ -15,7 +15,7 @@ const fileName = "progress";
 export const startsMax = 32;
 
 const reachedSchema = z.object({
-  /** The id of the folder's {@linkcode History}. */
+  /** The id of the folder's {@linkcode StartHistory}. */
   history: z.string(),
   /** The number and the name of the start during which the box got this far. */
   start: z.int(),
@@ -35,12 +35,12 @@ const historySchema = z.object({
 });
 
 /** The starts of a box on one data folder. The last one is the running one. */
-export type History = z.infer<typeof historySchema>;
+export type StartHistory = z.infer<typeof historySchema>;
 
 const progressSchema = z.object({ own: historySchema, peers: z.record(z.string(), reachedSchema) });
 
 /** The history of a folder, and what its box remembers of its peers. */
-export type Progress = z.infer<typeof progressSchema>;
+export type FolderProgress = z.infer<typeof progressSchema>;
 
 /** Reads what another box has sent; undefined if that is nothing. */
 export const readReached = (json: unknown): Reached | undefined =>
@@ -52,7 +52,11 @@ export const readReached = (json: unknown): Reached | undefined =>
  * @param name Random, since a folder that was set back uses the numbers of its starts again.
  * @param found The sequence number of the last group on the disk.
  */
-export function afterStart(history: History | undefined, name: string, found: number): History {
+export function afterStart(
+  history: StartHistory | undefined,
+  name: string,
+  found: number,
+): StartHistory {
   const { id, starts } = history ?? { id: name, starts: [] };
   const number = (starts.at(-1)?.number ?? 0) + 1;
   return { id, starts: [...starts, { number, name, found }].slice(-startsMax) };
@@ -64,11 +68,11 @@ export function afterStart(history: History | undefined, name: string, found: nu
  * same copy is detected again.
  */
 export function afterSetBack(
-  { id, starts }: History,
+  { id, starts }: StartHistory,
   remembered: Reached,
   name: string,
   found: number,
-): History {
+): StartHistory {
   const number = Math.max(remembered.start, starts.at(-1)?.number ?? 0) + startsMax;
   return { id, starts: [{ number, name, found }] };
 }
@@ -77,27 +81,27 @@ export function afterSetBack(
  * What a box may tell its peers once its history is on disk. Undefined until the running start has
  * synced a group, since the last group that it found may not have been synced.
  */
-export function reachedIn({ id, starts }: History, sequence: number): Reached | undefined {
+export function reachedIn({ id, starts }: StartHistory, sequence: number): Reached | undefined {
   const start = starts.at(-1);
   if (start === undefined || sequence <= start.found) return undefined;
   return { history: id, start: start.number, name: start.name, sequence };
 }
 
 /** Whether a folder lacks a start or a synced group that a peer remembers. */
-export function isSetBack({ id, starts }: History, remembered: Reached): boolean {
+export function isSetBack({ id, starts }: StartHistory, remembered: Reached): boolean {
   if (remembered.history !== id || remembered.start < (starts[0]?.number ?? 0)) return false;
   const index = starts.findIndex(({ name }) => name === remembered.name);
   return index < 0 || remembered.sequence > (starts[index + 1]?.found ?? Infinity);
 }
 
 /** Undefined if the journal `folder` has no readable file. Its box then begins a new history. */
-export function readProgress(folder: string): Progress | undefined {
+export function readProgress(folder: string): FolderProgress | undefined {
   const body = unlessThrown(() => readChecked("progress", join(folder, fileName), "Delete it"));
   return progressSchema.safeParse(jsonIfAny(body ?? "")).data;
 }
 
 /** Replaces the file in the journal `folder`. Only one call may run at a time. */
-export function writeProgress(folder: string, progress: Progress): Promise<void> {
+export function writeProgress(folder: string, progress: FolderProgress): Promise<void> {
   const text = withHeader("progress", `${JSON.stringify(progress)}\n`);
   return replaceFileInBackground(join(folder, fileName), text);
 }

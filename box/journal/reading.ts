@@ -19,7 +19,7 @@ import type { AgentId } from "../../core/id.ts";
 import type { Stores } from "../../core/store.ts";
 import { inTurns } from "../turns.ts";
 import { attempt, type JournalFiles, type ReadableFile } from "./files.ts";
-import { Images } from "./images.ts";
+import { ImageBuilder } from "./images.ts";
 import { unpack } from "./kept.ts";
 import { newerAdvice } from "./markers.ts";
 import { piecesAt, recordsAt, scanGroups, scanSnapshot } from "./scan.ts";
@@ -43,14 +43,14 @@ export function corrupt(path: string, { offset, reason }: Damage, bytes?: Uint8A
 }
 
 /** The result of reading one journal file. */
-export interface Reading extends Omit<JournalContent, "records"> {
+export interface JournalReading extends Omit<JournalContent, "records"> {
   readonly header: JournalHeader;
   /** The last group of records (one write) in the file; empty if the file has no records. */
   readonly lastBytes: Uint8Array<ArrayBuffer>;
   readonly fileBytes: number;
 }
 
-export interface ReadOptions {
+export interface JournalReadOptions {
   /** Reads the data of this agent alone. */
   readonly agent?: AgentId;
   /** Keeps the files of streamed images open. Without it, each read reopens its file by path. */
@@ -63,16 +63,16 @@ export class FolderReader {
   readonly named = new Set<string>();
   readonly #files: JournalFiles;
   readonly #folder: string;
-  readonly #options: ReadOptions;
-  readonly #images = new Images();
+  readonly #options: JournalReadOptions;
+  readonly #images = new ImageBuilder();
 
-  constructor(files: JournalFiles, folder: string, options: ReadOptions = {}) {
+  constructor(files: JournalFiles, folder: string, options: JournalReadOptions = {}) {
     this.#files = files;
     this.#folder = folder;
     this.#options = options;
   }
 
-  /** See {@linkcode Images.finish}. */
+  /** See {@linkcode ImageBuilder.finish}. */
   images(stores: Pick<Stores, "view">, streams: boolean): Map<AgentId, DurableImage> {
     return this.#images.finish(stores, streams);
   }
@@ -101,7 +101,7 @@ export class FolderReader {
   }
 
   /** Reads the journal of a generation, up to `bytesMax` bytes. It may have a torn tail. */
-  async readJournal(generation: number, bytesMax = Infinity): Promise<Reading> {
+  async readJournal(generation: number, bytesMax = Infinity): Promise<JournalReading> {
     const path = journalPath(this.#folder, generation);
     const scanned = await this.#scanning(
       path,
@@ -112,7 +112,7 @@ export class FolderReader {
     return reading;
   }
 
-  async #decodeJournal(path: string, bytesMax: number): Promise<Reading> {
+  async #decodeJournal(path: string, bytesMax: number): Promise<JournalReading> {
     const read = await attempt("read", path, () => this.#files.read(path));
     const bytes = this.#withoutPadding(read, read.length).subarray(0, bytesMax);
     const content = await inTurns(decodingJournal(bytes, this.#options.agent));
@@ -132,7 +132,7 @@ export class FolderReader {
     file: ReadableFile,
     later: Later,
     bytesMax: number,
-  ): Promise<Reading | undefined> {
+  ): Promise<JournalReading | undefined> {
     const start = file.read(0, firstLineBytesMax);
     const first = decodeJournal(start.subarray(0, start.indexOf(0x0a) + 1));
     if (first.corrupt !== undefined || first.header === undefined || first.mended.length > 0) {

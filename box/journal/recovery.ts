@@ -11,7 +11,13 @@ import { StoreFolder, storeOfFile, viewStore } from "../store/folder.ts";
 import { storeFileOf } from "../store/store_file.ts";
 import type { OpenedJournal, Repair } from "./contract.ts";
 import { attempt, type JournalFile, type JournalFiles, syncNames, writeAll } from "./files.ts";
-import { corrupt, FolderReader, journalPath, type Reading, snapshotPath } from "./reading.ts";
+import {
+  corrupt,
+  FolderReader,
+  journalPath,
+  type JournalReading,
+  snapshotPath,
+} from "./reading.ts";
 import { secureStoreLog } from "./store_logs.ts";
 
 /** The journal of one generation, and how much of it is synced. */
@@ -140,7 +146,7 @@ async function readAll(reader: FolderReader, folder: string, found: Listing) {
   const snapshot = base === undefined ? undefined : await reader.readSnapshot(base);
   const mended = base !== undefined && snapshot?.isMended ? [snapshotPath(folder, base)] : [];
   const chain: JournalPart[] = [];
-  let last: Reading | undefined;
+  let last: JournalReading | undefined;
   for (const generation of generations) {
     const path = journalPath(folder, generation);
     const journal = await reader.readJournal(generation);
@@ -164,7 +170,11 @@ async function readAll(reader: FolderReader, folder: string, found: Listing) {
 }
 
 /** Cuts the torn tail or the padding off the last journal, and makes its last group durable. */
-async function repair(file: JournalFile, path: string, last: Reading): Promise<Repair | undefined> {
+async function repair(
+  file: JournalFile,
+  path: string,
+  last: JournalReading,
+): Promise<Repair | undefined> {
   const { torn, validBytes, lastGroup, lastBytes, fileBytes } = last;
   await attempt("truncate", path, () => file.truncate(torn === undefined ? fileBytes : validBytes));
   // The last group may be only in the page cache: a killed process may not have synced it, and the

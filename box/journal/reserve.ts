@@ -38,7 +38,7 @@ export async function freeBytesOf(folder: string): Promise<number> {
  *
  * @internal
  */
-export class Reserve {
+export class DiskReserve {
   /** Whether a write of the journal waits for free space. */
   isAwaited = false;
   readonly #folder: string;

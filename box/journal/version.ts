@@ -3,7 +3,7 @@
 // other boxes, and the program that starts them.
 
 import { join } from "@std/path";
-import type { Progress } from "../../core/grid/change.ts";
+import type { ChangeProgress } from "../../core/grid/change.ts";
 import type { AgentId } from "../../core/id.ts";
 import { exists } from "../if_there.ts";
 import { readCheckedJson, type Unchecked, writeCheckedJson } from "./checked_file.ts";
@@ -15,7 +15,7 @@ const fileName = "version";
 /** A stage of a grid change that a box has entered. Data that it no longer needs are deleted. */
 export interface Entered {
   readonly box: string;
-  readonly progress: Progress;
+  readonly progress: ChangeProgress;
   /** The replicas whose groups the change has founded so far. */
   readonly founded: readonly AgentId[];
 }

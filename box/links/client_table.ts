@@ -20,7 +20,7 @@ import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import { inspections, isInspection, needsControl } from "../../core/messages/inspection.ts";
 import { exporterOf, groupOf, proxyOn, roleOf, wholeType } from "../../core/grid/parts.ts";
 import { entityKeyOf } from "../../core/definitions/entities.ts";
-import { describeClosed, type Operator, operatorIn } from "../../core/messages/operator.ts";
+import { describeClosed, type OperatorIdentity, operatorIn } from "../../core/messages/operator.ts";
 import { printable } from "../../core/text/escape.ts";
 import { requestIdentity, requestTagOf } from "../../core/contract/tags.ts";
 import {
@@ -65,7 +65,7 @@ type Caller = Proof & { readonly hello?: unknown };
 interface Client {
   readonly receive: Receive;
   readonly proof: Caller;
-  readonly operator: Operator | undefined;
+  readonly operator: OperatorIdentity | undefined;
 }
 
 /** How many departed clients are remembered, at least. */

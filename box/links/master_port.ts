@@ -8,7 +8,7 @@ import { validateRight } from "../../transport/identity.ts";
 import { LineDecoder } from "../../transport/lines.ts";
 import { arrivals, listenWhenFree } from "../../transport/listen.ts";
 import type { Connection, Listener } from "../../transport/transport.ts";
-import type { Network } from "./network.ts";
+import type { BoxNetwork } from "./network.ts";
 import { isWebRequest } from "../../transport/wire.ts";
 
 /** The lowest port that a master may use: those below are for links between boxes. */
@@ -20,7 +20,7 @@ export const mastersMax = 64;
 /** The longest command, in bytes. */
 export const commandBytesMax = 1024 * 1024;
 
-export interface MasterPortOptions extends Network {
+export interface MasterPortOptions extends BoxNetwork {
   readonly port: number;
   /** Answers a command; broadcasts and crashes have been carried out when it returns. */
   readonly command: (line: string) => Answer;

@@ -1,7 +1,7 @@
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { FailingTransport } from "../../tests/rigs/failing_transport.ts";
-import { Backlog } from "../../transport/mesh/backlog.ts";
+import { SendQueueLimit } from "../../transport/mesh/backlog.ts";
 import { tcp } from "../../transport/tcp.ts";
 import type { Transport } from "../../transport/transport.ts";
 import { MasterPort, mastersMax } from "./master_port.ts";
@@ -25,7 +25,7 @@ async function serve(
     clock,
     transport,
     port: 0,
-    backlog: new Backlog(),
+    backlog: new SendQueueLimit(),
     command(line) {
       commands.push(line);
       return line.startsWith("broadcast") ? {} : { reply: reply(line) };
@@ -77,7 +77,7 @@ Deno.test("MasterPort listens on loopback alone, and says which port is taken", 
     transport: tcp,
     port: served.port,
     clock: served.clock,
-    backlog: new Backlog(),
+    backlog: new SendQueueLimit(),
     command: () => ({}),
     note() {},
   });

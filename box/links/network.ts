@@ -1,6 +1,6 @@
 // Chooses the transports and addresses of a box's mesh from the options of the box.
 
-import type { Backlog } from "../../transport/mesh/backlog.ts";
+import type { SendQueueLimit } from "../../transport/mesh/backlog.ts";
 import type { Clock } from "../../transport/clock.ts";
 import type { MeshOptions } from "../../transport/mesh/mesh_options.ts";
 import { withSecret } from "../../transport/secret.ts";
@@ -31,9 +31,9 @@ export function linksOf(
 }
 
 /** What the mesh, the devices and the master port share. */
-export interface Network {
+export interface BoxNetwork {
   readonly transport: Transport;
-  readonly backlog: Backlog;
+  readonly backlog: SendQueueLimit;
   readonly clock: Clock;
   /** A large value is arriving. */
   readonly warnOfBulk: () => void;

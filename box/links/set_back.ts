@@ -17,12 +17,12 @@ import type { Journal } from "../journal/journal.ts";
 import {
   afterSetBack,
   afterStart,
-  type History,
   isSetBack,
   type Reached,
   reachedIn,
   readProgress,
   readReached,
+  type StartHistory,
   writeProgress,
 } from "../journal/progress.ts";
 
@@ -54,9 +54,9 @@ export class SetBackWatch {
   /** The replicas and clients that have yet to store a new incarnation, and whether each has been told so. */
   readonly #rejoining = new Map<AgentId, boolean>();
   #peers: ReadonlySet<BoxId>;
-  #history: History;
+  #history: StartHistory;
   /** The history that the file has. Peers may hear of no other. */
-  #stored: History | undefined;
+  #stored: StartHistory | undefined;
   /** What a peer remembers and the folder lacks, until all new incarnations are on disk. */
   #evidence: Reached | undefined;
   #isClosed = false;

@@ -2,16 +2,16 @@
 // queues, and the texts of errors. A placeholder takes the place of each, so that commands of any
 // release still count and show the work that fails.
 
-import type { Findings } from "../../core/host/findings.ts";
+import type { AgentFindings } from "../../core/host/findings.ts";
 import type { PendingItem, PendingStatus } from "../../core/host/work/pending_status.ts";
 
 export const placeholder = "(hidden)";
 
 /** Returns what a client gets of a text that may have users' data. */
-export type Show = (text: string) => string;
+export type TextFilter = (text: string) => string;
 
 /** An agent's findings, with each text that may have users' data passed through `show`. */
-export function shownFindings(findings: Findings, show: Show): Findings {
+export function shownFindings(findings: AgentFindings, show: TextFilter): AgentFindings {
   const { statusError, storeFault, duplicate, pending } = findings;
   return {
     ...findings,
@@ -22,7 +22,7 @@ export function shownFindings(findings: Findings, show: Show): Findings {
   };
 }
 
-function shownPending(pending: PendingStatus, show: Show): PendingStatus {
+function shownPending(pending: PendingStatus, show: TextFilter): PendingStatus {
   const { oldest, oldestUnhandled, blocked } = pending;
   const shownItem = (item: PendingItem): PendingItem => ({
     ...item,

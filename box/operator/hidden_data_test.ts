@@ -1,9 +1,9 @@
 import { assertEquals, assertNotMatch } from "@std/assert";
-import type { Findings } from "../../core/host/findings.ts";
+import type { AgentFindings } from "../../core/host/findings.ts";
 import { pendingOf } from "../../tests/rigs/status.ts";
 import { placeholder, shownFindings } from "./hidden_data.ts";
 
-function findingsWith(text: string): Findings {
+function findingsWith(text: string): AgentFindings {
   const item = { kind: "activity", name: "send", ageMs: 1, key: text, queue: text, error: text };
   const queues = [{ queue: text, waiting: 2, id: text }];
   return {

@@ -2,11 +2,11 @@
 // does not hold the agents that come later.
 
 import { messageOf } from "../../core/error.ts";
-import type { Origin } from "../journal/origin.ts";
+import type { RestoreOrigin } from "../journal/origin.ts";
 import type { OperatorService } from "./service.ts";
 
 /** Answers each message with `released`, which has a `problem` if the disk has failed. */
-export function releaseService(origin: Origin): OperatorService {
+export function releaseService(origin: RestoreOrigin): OperatorService {
   return (send) => ({
     hear() {
       try {

@@ -6,7 +6,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "@std/path";
 import { fieldsOf } from "../../core/data/record.ts";
 import { isFolder, namesIn, textIfThere } from "../if_there.ts";
-import type { Fields } from "./project.ts";
+import type { JsonFields } from "./project.ts";
 import { userCacheFolder } from "../system.ts";
 
 /** A package and a module of it, as an import names them. */
@@ -37,7 +37,7 @@ export function mayFit(version: string, range: string): boolean {
 }
 
 /** The version that a deno.lock has for a request. */
-export function lockedVersion(lock: Fields, request: PackageRequest): string | undefined {
+export function lockedVersion(lock: JsonFields, request: PackageRequest): string | undefined {
   const specifiers = fieldsOf(lock.specifiers);
   const prefix = `${request.registry}:${request.name}@`;
   // Deno rewrites ranges, such as ^1.0.0 to 1.
@@ -51,7 +51,7 @@ export function lockedVersion(lock: Fields, request: PackageRequest): string | u
 
 /** The package that a locked npm package, `user`, gets for the name `dependency`. */
 export function lockedDependency(
-  lock: Fields,
+  lock: JsonFields,
   user: { readonly name: string; readonly version: string },
   dependency: string,
 ): { name: string; version: string } | undefined {

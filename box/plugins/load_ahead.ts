@@ -19,7 +19,7 @@ import {
   runAwaitingImports,
 } from "./required_modules.ts";
 import { isOvids, type Resolver } from "./resolver.ts";
-import { filesToRunFirst, type ImportGraph } from "./setup_imports.ts";
+import { filesToRunFirst, type ResolvedImports } from "./setup_imports.ts";
 
 /** One call of {@linkcode loadAhead}. */
 interface Load {
@@ -29,7 +29,7 @@ interface Load {
   readonly seen: Set<string>;
   /** The CommonJS files that ES modules import, in the order in which they were found. */
   readonly commonJs: Set<string>;
-  readonly graph: ImportGraph;
+  readonly graph: ResolvedImports;
   /** The user's ES modules that the hooks have loaded for the present module. */
   esModules: string[];
   /** The exports of the files that have run early. */

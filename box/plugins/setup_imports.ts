@@ -6,7 +6,7 @@ import { isPackageUrl, statementsOf } from "./commonjs_imports.ts";
 import { isCommonJsUrl, moduleAt } from "./module_urls.ts";
 
 /** For the URL of each of the user's ES modules, the URLs that its specifiers mean. */
-export type ImportGraph = Map<string, Map<string, string>>;
+export type ResolvedImports = Map<string, Map<string, string>>;
 
 /**
  * The files to run before the module at `root`: the packages that set something up, and the files
@@ -14,7 +14,7 @@ export type ImportGraph = Map<string, Map<string, string>>;
  *
  * @param found The CommonJS files in the order in which they were found, which the result keeps.
  */
-export function filesToRunFirst(root: string, graph: ImportGraph, found: string[]): string[] {
+export function filesToRunFirst(root: string, graph: ResolvedImports, found: string[]): string[] {
   // Most programs have no such import, and need not have all their statements read.
   if (!graph.keys().some((url) => setupImportsOf(url, graph).length > 0)) return [];
   const visited = new Set<string>();
@@ -39,7 +39,7 @@ export function filesToRunFirst(root: string, graph: ImportGraph, found: string[
 }
 
 /** The specifiers by which a module imports a CommonJS package without taking any name. */
-function setupImportsOf(url: string, graph: ImportGraph): string[] {
+function setupImportsOf(url: string, graph: ResolvedImports): string[] {
   return [...graph.get(url) ?? []].filter(([specifier, target]) =>
     isCommonJsUrl(target) && isPackageUrl(target) &&
     statementsOf(url).some((each) =>

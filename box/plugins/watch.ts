@@ -7,7 +7,7 @@ import { BundleError } from "./load_error.ts";
 import type { Version } from "./version.ts";
 
 /** What to watch, and what to do on a change. */
-export interface WatchOptions<T extends Version>
+export interface PluginWatchOptions<T extends Version>
   extends Pick<FileWatchOptions, "lost" | "quietMs"> {
   /** The running modules, by any names. */
   readonly modules: ReadonlyMap<string, T>;
@@ -22,7 +22,7 @@ export interface WatchOptions<T extends Version>
 }
 
 /** Watches modules until the result is disposed. */
-export function watchModules<T extends Version>(options: WatchOptions<T>): AsyncDisposable {
+export function watchModules<T extends Version>(options: PluginWatchOptions<T>): AsyncDisposable {
   /** A version stays here also if it is refused: only a different one is worth another attempt. */
   const versions = new Map(options.modules);
   /** The last error of each module that cannot be read, so that it is reported only once. */

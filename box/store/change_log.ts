@@ -4,7 +4,7 @@
 
 import { assert } from "../../core/error.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
-import type { Change } from "../../core/store.ts";
+import type { RowChange } from "../../core/store.ts";
 import { lineOf } from "./row_lines.ts";
 
 /** A byte position in a store's change log. A log that is recreated has a new id. */
@@ -29,7 +29,7 @@ const encoder = new TextEncoder();
 export class ChangeLogs {
   readonly #logs = new Map<string, Log>();
   /** The lines of the first `count` changes of the transactions that are being written. */
-  readonly #prepared = new WeakMap<readonly Change[], { count: number; parts: Uint8Array[] }>();
+  readonly #prepared = new WeakMap<readonly RowChange[], { count: number; parts: Uint8Array[] }>();
   readonly #bytesMax: number;
 
   constructor(bytesMax = 64 * 1024 * 1024) {
@@ -53,7 +53,7 @@ export class ChangeLogs {
   }
 
   /** Encodes the next `count` changes of a transaction, so that {@linkcode add} has little to do. */
-  prepare(store: string, changes: readonly Change[], count: number): void {
+  prepare(store: string, changes: readonly RowChange[], count: number): void {
     if (!this.#logs.has(store)) return;
     const prepared = this.#prepared.getOrInsert(changes, { count: 0, parts: [] });
     const part = changes.slice(prepared.count, prepared.count + count);
@@ -61,7 +61,7 @@ export class ChangeLogs {
     prepared.count += part.length;
   }
 
-  add(store: string, changes: readonly Change[]): void {
+  add(store: string, changes: readonly RowChange[]): void {
     const log = this.#logs.get(store);
     if (log === undefined || changes.length === 0) return;
     this.prepare(store, changes, changes.length);

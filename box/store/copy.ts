@@ -11,7 +11,7 @@ import {
   type LostRow,
 } from "../../core/host/store/lost_rows.ts";
 import { metaKey, readMeta } from "../../core/host/store/meta.ts";
-import { type Change, keysIn, storeError, type Table, tables } from "../../core/store.ts";
+import { keysIn, type RowChange, storeError, type Table, tables } from "../../core/store.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { exists } from "../if_there.ts";
 import { FileStore } from "./folder.ts";
@@ -24,7 +24,7 @@ const batchLength = 8_000_000;
 /** Writes a new store from the lines of row_lines.ts. */
 export class StoreCopy implements Disposable {
   readonly #store: FileStore;
-  #changes: Change[] = [];
+  #changes: RowChange[] = [];
   #length = 0;
   /** The incomplete last line of the text so far. */
   #rest = "";
@@ -111,7 +111,7 @@ function settleLosses(store: FileStore, marked: readonly LostRow[]): void {
   store.commit(
     lost.filter(countsAsLoss).map((
       [table, key],
-    ): Change => [table, key, table === "entity" ? entity : null]),
+    ): RowChange => [table, key, table === "entity" ? entity : null]),
   );
   const sum = keysIn(store, "entity").reduce(
     (sum, key) => (sum + digestOfRow(store.get("entity", key))) >>> 0,

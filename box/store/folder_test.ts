@@ -8,7 +8,7 @@ import {
 import { join } from "@std/path";
 import { OvidError } from "../../core/error.ts";
 import { agentId } from "../../core/id.ts";
-import { type Change, rowsIn, tables } from "../../core/store.ts";
+import { type RowChange, rowsIn, tables } from "../../core/store.ts";
 import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
 import { lineOf } from "./row_lines.ts";
@@ -88,7 +88,7 @@ Deno.test("StoreFolder: another thread writes a transaction, which reads see fro
     assertEquals(store.get("entity", "a"), value);
   }
   // A transaction that fails writes nothing, and the next one works.
-  const wrong = ["entity", "b", {}] as unknown as Change;
+  const wrong = ["entity", "b", {}] as unknown as RowChange;
   const error = await assertRejects(
     () => place.stores.write(store, [["entity", "a", "3"], wrong]),
     OvidError,
@@ -112,7 +112,7 @@ Deno.test("StoreFolder: a store stays open while a view reads it", async () => {
 Deno.test("a store that is closed is one file, and a view leaves it as it is", async () => {
   await using place = open();
   const store = place.stores.create(agent);
-  const rows: Change[] = [["entity", "a b", '"é😀"'], ["queue", "", ""]];
+  const rows: RowChange[] = [["entity", "a b", '"é😀"'], ["queue", "", ""]];
   store.commit(rows);
   const text = [...rowsIn(store).map(lineOf)].join("");
   const copy = new StoreCopy(place.path, "store-copy.sqlite");

@@ -10,9 +10,9 @@
 
 import { assert } from "../../core/error.ts";
 import {
-  type Change,
   isStoreError,
   keyAfter,
+  type RowChange,
   type StoreReader,
   type Table,
 } from "../../core/store.ts";
@@ -72,7 +72,7 @@ export class KeyFilters {
     this.#writes++;
   }
 
-  add(changes: readonly Change[]): void {
+  add(changes: readonly RowChange[]): void {
     for (const [table, key, value] of changes) {
       const filter = this.#tables.get(table);
       if (value === null || filter?.keys === undefined) continue;

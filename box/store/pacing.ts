@@ -26,9 +26,9 @@
 //
 // These functions are sent to the writer's thread as source code, so they must be self-contained.
 
-import type { Database, Modules } from "./sqlite.ts";
+import type { Database, SqliteModules } from "./sqlite.ts";
 
-export interface Pace {
+export interface WritePace {
   /** About how long the transaction and its checkpoint may pause in total. */
   readonly restMs: number;
   /**
@@ -40,7 +40,7 @@ export interface Pace {
 }
 
 /** Pauses for `ms`, unless the box needs the transaction at once. Returns false if cut short. */
-export function restIn({ number, hurried }: Pace, ms: number): boolean {
+export function restIn({ number, hurried }: WritePace, ms: number): boolean {
   const seen = Atomics.load(hurried, 0);
   return seen < number && Atomics.wait(hurried, 0, seen, ms) === "timed-out";
 }
@@ -196,7 +196,7 @@ export function requireCopies(
   if (checkpointed !== 0 && checkpointed !== log) parts.stopWriting(parts, database, path, error);
 }
 
-interface PacerParts extends Modules {
+interface PacerParts extends SqliteModules {
   readonly stopWriting: typeof stopWriting;
   readonly resetIndex: typeof resetIndex;
   readonly restIn: typeof restIn;
@@ -212,7 +212,12 @@ export interface Pacer {
 }
 
 /** Paces one transaction and its checkpoint. Half of the pause time is spent between statements. */
-export function pacerOf(parts: PacerParts, database: Database, path: string, pace: Pace): Pacer {
+export function pacerOf(
+  parts: PacerParts,
+  database: Database,
+  path: string,
+  pace: WritePace,
+): Pacer {
   const workMs = 0.5;
   const pauseMs = 2;
   const rest = (ms: number) => parts.restIn(pace, ms);

@@ -6,14 +6,14 @@
 // A thread reads the store through its own connection, so flushes continue meanwhile. Rows keep
 // their stored checksums, since recomputing them would hide damage.
 
-import { type Change, type Table, tables } from "../../core/store.ts";
+import { type RowChange, type Table, tables } from "../../core/store.ts";
 import { pause } from "../../transport/pause.ts";
 import { exists } from "../if_there.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
 import { isFileFault, readError } from "./errors.ts";
 import { scannerOf } from "./scrub.ts";
 import { type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
-import { type Service, Thread } from "./thread.ts";
+import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert } from "../../core/error.ts";
 import { systemHas } from "../system.ts";
 
@@ -43,7 +43,7 @@ export interface RewriteOptions {
 /** What a rewrite needs of a store that is in use. */
 interface RewrittenStore {
   readonly path: string;
-  observer: ((changes: readonly Change[]) => Promise<unknown>) | undefined;
+  observer: ((changes: readonly RowChange[]) => Promise<unknown>) | undefined;
   whileClosed<T>(act: () => T): T;
 }
 
@@ -69,7 +69,7 @@ const threadParts = { loadModules, openToWrite, restartLog, scannerOf, tables };
  */
 function serve(
   { tables, ...parts }: typeof threadParts & { readonly path: string; readonly draft: string },
-): Service<DraftRequest, DraftProgress> {
+): ThreadHandlers<DraftRequest, DraftProgress> {
   const modules = parts.loadModules();
   const progress: DraftProgress = { rows: 0, total: 0, damaged: 0, isComplete: false };
   /** The next row to copy, by table index and key. All earlier rows have been copied. */

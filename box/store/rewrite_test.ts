@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { MapStore } from "../../core/host/rows/map_store.ts";
 import { agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
-import { type Change, rowsIn, tables } from "../../core/store.ts";
+import { type RowChange, rowsIn, tables } from "../../core/store.ts";
 import { StoreFolder } from "./folder.ts";
 import { loadModules } from "./sqlite.ts";
 import { slow } from "../../tests/rigs/slow.ts";
@@ -13,20 +13,20 @@ async function filled() {
   const folder = Deno.makeTempDirSync();
   const stores = new StoreFolder(folder);
   const [store, model] = [stores.create(agentId("a")), new MapStore("model")];
-  const write = (changes: Change[]) => {
+  const write = (changes: RowChange[]) => {
     model.commit(changes);
     return stores.write(store, changes);
   };
   const rows = Array.from(
     { length: 600 },
-    (_, at): Change => ["entity", `k${at}`, (at % 2 ? "SECRET" : "public").repeat(1500)],
+    (_, at): RowChange => ["entity", `k${at}`, (at % 2 ? "SECRET" : "public").repeat(1500)],
   );
   await write([...rows, ["meta", "state", "1"], ["indexed", "SECRET", ""], [
     "entity",
     "",
     "first",
   ]]);
-  await write(rows.flatMap(([table, key], at): Change[] => at % 2 ? [[table, key, null]] : []));
+  await write(rows.flatMap(([table, key], at): RowChange[] => at % 2 ? [[table, key, null]] : []));
   await write([["indexed", "SECRET", null]]);
   const files = () => Array.from(Deno.readDirSync(folder), ({ name }) => join(folder, name));
   return {

@@ -13,7 +13,7 @@ import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.t
 import { type Pages, pagesOf } from "./pages.ts";
 import { copySound, judgeRows, settleRest } from "./salvage_table.ts";
 import { commitTo, type Database, loadModules, openToWrite, SqliteReader } from "./sqlite.ts";
-import { type Service, Thread } from "./thread.ts";
+import { Thread, type ThreadHandlers } from "./thread.ts";
 import { unlessThrown } from "../../core/error.ts";
 
 interface SalvageRequest {
@@ -112,7 +112,7 @@ function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
   return { ...counted as { entities: number }, emptied };
 }
 
-function serve(parts: typeof threadParts): Service<SalvageRequest, Salvaged> {
+function serve(parts: typeof threadParts): ThreadHandlers<SalvageRequest, Salvaged> {
   const modules = parts.loadModules();
   const files = Reflect.get(globalThis, "process").getBuiltinModule("node:fs");
   /** Moves SQLite's write-ahead log into the file, whose pages are then all there is to read. */

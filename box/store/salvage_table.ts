@@ -28,7 +28,7 @@ interface TableSource extends Evidence {
 /** A key range in which a damaged B-tree may have lost keys. */
 type Gap = [after: string, before: string];
 
-export interface Comparison {
+export interface ChecksumComparison {
   readonly gaps: { readonly rows: Gap[]; readonly checksums: Gap[] };
   /** The entries of the checksum table that match no intact row. */
   readonly unmatched: [key: string, checksum: number][];
@@ -44,7 +44,7 @@ type Verdict =
   | { readonly kind: "lost"; readonly checksum?: number };
 
 /** Copies the intact rows and their matching checksum entries, and returns the discrepancies. */
-export function copySound(draft: Database, source: TableSource): Comparison {
+export function copySound(draft: Database, source: TableSource): ChecksumComparison {
   const { table, checksumOf, lostChecksum } = source;
   const gapsIn = (
     tree: Iterable<RecoveredRow>,
@@ -77,7 +77,7 @@ export function copySound(draft: Database, source: TableSource): Comparison {
   });
   const confirm = draft.prepare(`insert or replace into ${table}_checksums
     select key, checksum from ${table} where key = ? and checksum = ?`);
-  const unmatched: Comparison["unmatched"] = [];
+  const unmatched: ChecksumComparison["unmatched"] = [];
   const checksums = gapsIn(source.checksums, true, (key, checksum, value) => {
     if (value !== undefined) return false;
     const { changes } = confirm.run(key, checksum) as { changes: number };
@@ -87,7 +87,7 @@ export function copySound(draft: Database, source: TableSource): Comparison {
   const rest = draft.prepare(`select key, checksum from ${table}
     where key not in (select key from ${table}_checksums)`);
   rest.setReturnArrays(true);
-  const unlisted = new Map(rest.all() as Comparison["unmatched"]);
+  const unlisted = new Map(rest.all() as ChecksumComparison["unmatched"]);
   return { gaps: { rows, checksums }, unmatched, unlisted };
 }
 
@@ -96,7 +96,7 @@ export function copySound(draft: Database, source: TableSource): Comparison {
  * backup. A key that exists only through damage gets no verdict.
  */
 export function judgeRows(
-  { gaps, unmatched, unlisted }: Comparison,
+  { gaps, unmatched, unlisted }: ChecksumComparison,
   { candidates, checksumOf, lostChecksum }: Evidence,
 ): Map<string, Verdict> {
   const verdicts = new Map<string, Verdict>();
@@ -142,7 +142,7 @@ export function judgeRows(
 export function settleRest(
   draft: Database,
   { table, keys, lostChecksum }: TableSource,
-  { gaps }: Comparison,
+  { gaps }: ChecksumComparison,
   verdicts: ReadonlyMap<string, Verdict>,
 ): boolean {
   const setRow = draft.prepare(`insert or replace into ${table} values (?, ?, ?)`);

@@ -4,7 +4,7 @@
 //
 // These functions are sent to threads as source code, so they must be self-contained.
 
-import type { Database, Modules } from "./sqlite.ts";
+import type { Database, SqliteModules } from "./sqlite.ts";
 
 /** Where a scrub resumes: the remaining tables, and the next key in the first of them. */
 export interface ScrubCursor {
@@ -12,7 +12,7 @@ export interface ScrubCursor {
   readonly from: string;
 }
 
-export type Row = [key: string, checksum: number, value: string];
+export type ChecksummedRow = [key: string, checksum: number, value: string];
 
 /** Returns a scan of a table, which throws at the first row that its checksum table does not confirm. No value is checked. */
 export function scannerOf(database: Database, table: string, hasChecksumTable = true) {
@@ -26,7 +26,7 @@ export function scannerOf(database: Database, table: string, hasChecksumTable = 
   const scanKeys = query(`select key from ${table} ${range}`);
   const scanChecksums = query(`select key, checksum from ${checksums} ${range}`);
   const find = query(`select checksum, value from ${table} where key = ?`);
-  return function* (from: string, limit: number): Generator<Row, void> {
+  return function* (from: string, limit: number): Generator<ChecksummedRow, void> {
     const keys = scanKeys(from, limit);
     const listed = scanChecksums(from, limit);
     for (let at = 0; at < Math.max(keys.length, listed.length); at++) {
@@ -38,7 +38,7 @@ export function scannerOf(database: Database, table: string, hasChecksumTable = 
         throw new Error(`${row} disagrees with its checksum table`, { cause: "damage" });
       }
       from = key;
-      yield [key, checksum, value] as Row;
+      yield [key, checksum, value] as ChecksummedRow;
     }
   };
 }
@@ -48,7 +48,7 @@ export function scannerOf(database: Database, table: string, hasChecksumTable = 
  * last table checks SQLite's own structures, and returns null.
  */
 export function scrubSlice(
-  parts: Modules & { readonly scannerOf: typeof scannerOf; readonly lostChecksum: number },
+  parts: SqliteModules & { readonly scannerOf: typeof scannerOf; readonly lostChecksum: number },
   path: string,
   { tables, from }: ScrubCursor,
 ): ScrubCursor | null {

@@ -2,26 +2,26 @@
 // worker's module.
 
 /** A thread's request handlers. After an error with the cause `fatal`, no more are called. */
-export interface Service<Request, Result> {
+export interface ThreadHandlers<Request, Result> {
   /**
    * Returns undefined to send no answer. An error with the cause `damage` reports a damaged store.
    */
   answer(request: Request, report: (progress: number) => void): Result | undefined;
   /** Does the work that the caller need not wait for. */
-  afterAnswer?(request: Request, answer: Answer<Result>): void;
+  afterAnswer?(request: Request, answer: ThreadAnswer<Result>): void;
 }
 
 /** The result of a request, or the message of its error. */
-export type Answer<Result> =
+export type ThreadAnswer<Result> =
   | { readonly result: Result; readonly why?: undefined }
   | { readonly why: string; readonly isDamage: boolean };
 
 /** The thread's message loop. It is sent as source code, so it must be self-contained. */
-function listen(service: Service<unknown, unknown>): void {
+function listen(service: ThreadHandlers<unknown, unknown>): void {
   const post = (message: unknown) => Reflect.get(globalThis, "postMessage")(message);
   let hasFailed = false;
   const take = (request: unknown): void => {
-    let answer: Answer<unknown>;
+    let answer: ThreadAnswer<unknown>;
     try {
       answer = { result: service.answer(request, post) };
       if (answer.result === undefined) return;
@@ -49,14 +49,14 @@ export class Thread<Parts extends object, Request, Result> {
   onFailure: ((error: Error) => void) | undefined;
   readonly #worker: Worker;
   /** The promises of the unanswered requests, oldest first. */
-  readonly #waiting: PromiseWithResolvers<Answer<Result>>[] = [];
+  readonly #waiting: PromiseWithResolvers<ThreadAnswer<Result>>[] = [];
   #failure: Error | undefined;
 
   /**
    * Each part is a function or a JSON value. Neither `serve` nor a part may use anything of its module: it has only its
    * parameters and the globals.
    */
-  constructor(serve: (parts: Parts) => Service<Request, Result>, parts: Parts) {
+  constructor(serve: (parts: Parts) => ThreadHandlers<Request, Result>, parts: Parts) {
     const fields = Object.entries(parts).map(([name, part]) =>
       `${name}: ${typeof part === "function" ? part : JSON.stringify(part)}`
     );
@@ -84,9 +84,9 @@ export class Thread<Parts extends object, Request, Result> {
   }
 
   /** The next answer that no earlier call waits for. Rejects only if the thread has failed. */
-  nextAnswer(): Promise<Answer<Result>> {
+  nextAnswer(): Promise<ThreadAnswer<Result>> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    const answer = Promise.withResolvers<Answer<Result>>();
+    const answer = Promise.withResolvers<ThreadAnswer<Result>>();
     this.#waiting.push(answer);
     return answer.promise;
   }

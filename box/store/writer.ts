@@ -1,10 +1,9 @@
 // The thread that writes to the stores of a box, so that neither SQLite nor its syncs hold up the agents.
 
 import { assert } from "../../core/error.ts";
-import { type Change, lengthOfValues, tables } from "../../core/store.ts";
+import { lengthOfValues, type RowChange, tables } from "../../core/store.ts";
 import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
 import {
-  type Pace,
   type Pacer,
   pacerOf,
   requireCopies,
@@ -13,21 +12,22 @@ import {
   stopWriting,
   syncLog,
   writeAhead,
+  type WritePace,
 } from "./pacing.ts";
 import { shrinkingBy, shrinkStore } from "./shrink.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "./scrub.ts";
-import { type Answer, type Service, Thread } from "./thread.ts";
+import { Thread, type ThreadAnswer, type ThreadHandlers } from "./thread.ts";
 
 /** A request to the writer's thread. A request with only a path closes that store. */
 interface Request {
   readonly path: string;
   /** Asks for the result of {@linkcode scrubSlice}. */
   readonly scrub?: ScrubCursor;
-  readonly changes?: readonly Change[];
+  readonly changes?: readonly RowChange[];
   /** How many pages of earlier transactions its checkpoint has to copy too. */
   readonly logPages?: number;
-  readonly pace?: Pace | undefined;
+  readonly pace?: WritePace | undefined;
 }
 
 /**
@@ -35,10 +35,10 @@ interface Request {
  * is copied three times as fast as an array for each change.
  */
 interface FirstChanges {
-  readonly part: readonly Change[number][];
+  readonly part: readonly RowChange[number][];
 }
 
-type OnPart = (part: readonly Change[]) => void;
+type OnPart = (part: readonly RowChange[]) => void;
 
 /** The changes per message to the thread. Copying 1,024 blocks the box for about a millisecond. */
 export const partSizes = { hurried: 1024, paced: 128 };
@@ -71,7 +71,9 @@ const threadParts = {
 };
 
 /** The thread's request handlers. Sent as source code, so this must be self-contained. */
-function serve(parts: typeof threadParts): Service<Request | FirstChanges, ScrubCursor | null> {
+function serve(
+  parts: typeof threadParts,
+): ThreadHandlers<Request | FirstChanges, ScrubCursor | null> {
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
   const all = { ...modules, ...parts };
@@ -90,7 +92,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
     return next;
   };
   const shrinkLater = parts.shrinkingBy(shrink);
-  const received: Change[] = [];
+  const received: RowChange[] = [];
   const collectedRowsMin = 10_000;
   let pacer: Pacer | undefined;
   let reportedAt = 0;
@@ -102,7 +104,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
         for (let at = 0; at < part.length; at += 3) {
           // The message has a copy of the table's name for each change.
           const table = parts.tables.find((each) => each === part[at]);
-          received.push([table, part[at + 1], part[at + 2]] as Change);
+          received.push([table, part[at + 1], part[at + 2]] as RowChange);
         }
         return;
       }
@@ -117,7 +119,7 @@ function serve(parts: typeof threadParts): Service<Request | FirstChanges, Scrub
         open.set(path, database ??= parts.openToWrite(modules, path, parts.tables));
         const transact = parts.commitTo.bind(null, modules, database, received.concat(changes));
         // Report progress twice a second, so that a pause is not mistaken for a stalled disk.
-        const restIn = (pace: Pace, ms: number): boolean => {
+        const restIn = (pace: WritePace, ms: number): boolean => {
           if (performance.now() > reportedAt + 500) report(reportedAt = performance.now());
           return parts.restIn(pace, ms);
         };
@@ -151,7 +153,7 @@ export interface WriterListener {
   onProgress: (() => void) | undefined;
 }
 
-export class Writer {
+export class StoreWriter {
   readonly #listener: WriterListener;
   /** The thread, started by the first request, since most boxes have no store. */
   #started: Thread<typeof threadParts, Request | FirstChanges, ScrubCursor | null> | undefined;
@@ -196,7 +198,7 @@ export class Writer {
     }
   }
 
-  #paceOf(changes: readonly Change[], logPages: number): Pace | undefined {
+  #paceOf(changes: readonly RowChange[], logPages: number): WritePace | undefined {
     const number = ++this.#transactions;
     if (this.isHurried) return undefined;
     const rows = logPages + changes.length + lengthOfValues(changes) / pacing.rowLength;
@@ -207,7 +209,7 @@ export class Writer {
   }
 
   /** @param onPart Gets each part of the changes before the thread does, in a turn of its own. */
-  ask(request: Request, onPart?: OnPart): Promise<Answer<ScrubCursor | null>> {
+  ask(request: Request, onPart?: OnPart): Promise<ThreadAnswer<ScrubCursor | null>> {
     const { path, changes, scrub, logPages = 0 } = request;
     if (!this.#started && !changes && !scrub) return Promise.resolve({ result: null });
     // A close or an empty transaction is urgent, so end the pauses of the transactions before it.

@@ -15,7 +15,13 @@ import {
   nameOf,
   type Node,
 } from "../plugins/compile/syntax.ts";
-import { type Bindings, type BugValues, equalityOf, truthOf, type Value } from "./bug_values.ts";
+import {
+  type AbstractValue,
+  type Bindings,
+  type BugValues,
+  equalityOf,
+  truthOf,
+} from "./bug_values.ts";
 import { combinators, type Tasks } from "./tasks.ts";
 
 /**
@@ -265,7 +271,7 @@ function beforeEach(exits: Exits, first: (next: Rest) => Rest): Exits {
  * Follows the arms of a condition. One that depends on the error but cannot be evaluated counts as
  * a guard, unless both arms lead to a step.
  */
-function branch(test: Value, yes: Rest, no: Rest): Rest {
+function branch(test: AbstractValue, yes: Rest, no: Rest): Rest {
   const truth = truthOf(test);
   if (truth === "derived") return (known) => yes(known) && no(known);
   if (truth === "unrelated") return anyOf([yes, no]);

@@ -22,21 +22,21 @@ import type { Tasks } from "./tasks.ts";
  * a way that cannot be followed, so a test of it is trusted as a guard. `unrelated` does not depend
  * on the error, and may be anything.
  */
-export type Value = "bug" | "derived" | "unrelated" | { readonly constant: unknown };
+export type AbstractValue = "bug" | "derived" | "unrelated" | { readonly constant: unknown };
 
 /** The values of variables, and of members by their dotted names. A missing one is `unrelated`. */
-export type Bindings = ReadonlyMap<Variable | string, Value>;
+export type Bindings = ReadonlyMap<Variable | string, AbstractValue>;
 
 /** The fields that Ovid's errors have, and a bug lacks. */
 const stepFields: readonly string[] = ["code", "step", "errorName", "field", "cause"];
 
-export function truthOf(value: Value): boolean | "derived" | "unrelated" {
+export function truthOf(value: AbstractValue): boolean | "derived" | "unrelated" {
   if (typeof value === "object") return Boolean(value.constant);
   return value === "bug" ? true : value;
 }
 
 /** The value of `left === right`. */
-export function equalityOf(left: Value, right: Value): Value {
+export function equalityOf(left: AbstractValue, right: AbstractValue): AbstractValue {
   if (typeof left === "object" && typeof right === "object") {
     return { constant: (left.constant ?? null) === (right.constant ?? null) };
   }
@@ -45,7 +45,7 @@ export function equalityOf(left: Value, right: Value): Value {
   return isUnrelated ? "unrelated" : "derived";
 }
 
-function negationOf(value: Value): Value {
+function negationOf(value: AbstractValue): AbstractValue {
   const truth = truthOf(value);
   return typeof truth === "boolean" ? { constant: !truth } : truth;
 }
@@ -61,7 +61,7 @@ export class BugValues {
     this.#errorClass = errorClass;
   }
 
-  of(node: Node | null | undefined, bindings: Bindings): Value {
+  of(node: Node | null | undefined, bindings: Bindings): AbstractValue {
     if (!node) return { constant: undefined };
     const bound = bindings.get(this.keyOf(node));
     if (bound !== undefined) return bound;
@@ -97,7 +97,7 @@ export class BugValues {
   }
 
   /** The bindings after a value is assigned to a name, a member or a pattern. */
-  assign(target: Node, value: Value, bindings: Bindings): Bindings {
+  assign(target: Node, value: AbstractValue, bindings: Bindings): Bindings {
     if (target.type === "AssignmentPattern") return this.assign(target.left, value, bindings);
     if (target.type !== "ObjectPattern") {
       const key = this.keyOf(target);
@@ -137,17 +137,17 @@ export class BugValues {
     return /^\.|\.\.|\.$/.test(name) ? "" : name;
   }
 
-  #opaque(node: Node, bindings: Bindings): Value {
+  #opaque(node: Node, bindings: Bindings): AbstractValue {
     return this.dependsOnError(node, bindings) ? "derived" : "unrelated";
   }
 
-  #memberOf(object: Value, name: string | undefined): Value {
+  #memberOf(object: AbstractValue, name: string | undefined): AbstractValue {
     if (object === "bug" && name === "name") return { constant: this.#errorClass };
     if (object === "bug" && stepFields.includes(name ?? "")) return { constant: undefined };
     return object === "unrelated" ? object : "derived";
   }
 
-  #comparisonOf(node: ast.BinaryExpression, bindings: Bindings): Value {
+  #comparisonOf(node: ast.BinaryExpression, bindings: Bindings): AbstractValue {
     const left = this.of(node.left, bindings);
     const right = this.of(node.right, bindings);
     if (node.operator === "instanceof" && left === "bug") {
@@ -161,7 +161,7 @@ export class BugValues {
     return node.operator.startsWith("!") ? negationOf(equality) : equality;
   }
 
-  #logicalOf({ left, operator, right }: ast.LogicalExpression, bindings: Bindings): Value {
+  #logicalOf({ left, operator, right }: ast.LogicalExpression, bindings: Bindings): AbstractValue {
     const first = this.of(left, bindings);
     const second = this.of(right, bindings);
     if (operator === "??") {
@@ -174,7 +174,7 @@ export class BugValues {
   }
 
   /** Evaluates a call of a user's predicate, if its body is a single expression. */
-  #resultOf(call: CallNode, bindings: Bindings): Value {
+  #resultOf(call: CallNode, bindings: Bindings): AbstractValue {
     const { origins, syntax } = this.#tasks;
     if (!this.dependsOnError(call, bindings)) return "unrelated";
     const [callee, ...others] = origins.of(call.callee);

@@ -11,7 +11,7 @@ import {
 } from "../plugins/compile/syntax.ts";
 
 /** Reads the user's modules, and resolves their imports. */
-export interface Modules {
+export interface ModuleReader {
   read(file: string): string;
   /** The file that an import means; undefined unless it is one of the user's scripts. */
   resolve(specifier: string, importer: string): string | undefined;
@@ -41,7 +41,7 @@ export class Syntax {
   readonly #programs = new Map<string | undefined, ast.Program>();
   readonly #imports = new Map<Node | undefined, string>();
 
-  constructor(entries: readonly string[], modules: Modules) {
+  constructor(entries: readonly string[], modules: ModuleReader) {
     const files = new Set(entries);
     for (const file of files) {
       for (const statement of this.#parse(file, modules)?.body ?? []) {
@@ -102,7 +102,7 @@ export class Syntax {
     );
   }
 
-  #parse(file: string, modules: Modules): ast.Program | undefined {
+  #parse(file: string, modules: ModuleReader): ast.Program | undefined {
     try {
       const { program } = parseScript(file, modules.read(file));
       this.#add(program, undefined);

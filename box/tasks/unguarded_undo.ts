@@ -6,7 +6,7 @@ import type * as ast from "@babel/types";
 import { type Node, nodesBelow } from "../plugins/compile/syntax.ts";
 import { Accidents } from "./accidents.ts";
 import { BugPaths, deadEnd, type Exits, type Rest } from "./bug_paths.ts";
-import { type Bindings, BugValues, type Value } from "./bug_values.ts";
+import { type AbstractValue, type Bindings, BugValues } from "./bug_values.ts";
 import type { Variable } from "./syntax.ts";
 import type { Tasks } from "./tasks.ts";
 
@@ -106,7 +106,7 @@ function bindingsAtBug(
   );
   const targets = (handler ? [...tail, handler] : tail).flatMap((each) => nodesBelow(each))
     .flatMap((node): Node[] => node.type === "AssignmentExpression" ? [node.left] : []);
-  const flags = new Map<Variable | string, Value>();
+  const flags = new Map<Variable | string, AbstractValue>();
   for (const target of targets) {
     const key = values.keyOf(target);
     const isVariable = typeof key !== "string";

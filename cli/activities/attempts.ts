@@ -4,9 +4,9 @@
 
 import v8 from "node:v8";
 import {
-  type Report,
+  type ChildMessage,
   sampleMs,
-  type StartCommand,
+  type StartAttempt,
 } from "../../box/isolation/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { timeoutOf } from "../../core/activities/attempt_outcome.ts";
@@ -53,10 +53,10 @@ const chargedMs = 20;
 export interface AttemptsOptions {
   readonly stallReporter: StallReporter;
   readonly log: BoxLog;
-  readonly report: (report: Report) => void;
+  readonly report: (report: ChildMessage) => void;
 }
 
-export class Attempts {
+export class AttemptRunner {
   readonly #options: AttemptsOptions;
   /** The attempts by ticket, until they end or are aborted. */
   readonly #entries = new Map<number, Entry>();
@@ -90,7 +90,7 @@ export class Attempts {
     this.#remove(ticket)?.attempt.abort(why);
   }
 
-  async run(command: StartCommand, { definition, code }: LoadedProgram): Promise<void> {
+  async run(command: StartAttempt, { definition, code }: LoadedProgram): Promise<void> {
     const { report, stallReporter } = this.#options;
     const { ticket, epoch, start: { name, storedInput: input } } = command;
     const read = input === undefined ? undefined : readInput(definition, { name, input });
@@ -139,7 +139,7 @@ export class Attempts {
     return entry;
   }
 
-  #logStray({ agent, start }: StartCommand, error: unknown, activities: ActivityCode): void {
+  #logStray({ agent, start }: StartAttempt, error: unknown, activities: ActivityCode): void {
     const code = `activity ${start.name} of agent ${agent}`;
     const log = this.#strayLoggers.getOrInsertComputed(
       code,

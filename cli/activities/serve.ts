@@ -3,11 +3,11 @@
 
 import { Socket } from "node:net";
 import {
+  type ActivityProgram,
   batching,
-  type Command,
+  type ChildMessage,
+  type ParentMessage,
   pipes,
-  type Program,
-  type Report,
   unbatching,
 } from "../../box/isolation/activity_process/protocol.ts";
 import type { BoxLog } from "../../box/box_options.ts";
@@ -18,7 +18,7 @@ import { surviveActivities } from "../box/uncaught.ts";
 import { exitCodes } from "../shell/command.ts";
 import { version } from "../shell/self.ts";
 import { onStopSignals } from "../shell/signals.ts";
-import { Attempts } from "./attempts.ts";
+import { AttemptRunner } from "./attempts.ts";
 import { ModuleSignals } from "./module_signals.ts";
 import { pipeWriter } from "./pipe_writer.ts";
 import { Programs } from "./programs.ts";
@@ -60,8 +60,8 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
   await stallReporter.start();
   const signals = new ModuleSignals((signal) => report({ type: "listens", signal }));
   const programs = new Programs(log);
-  const attempts = new Attempts({ stallReporter, log, report });
-  const take = unbatching((command: Command) => {
+  const attempts = new AttemptRunner({ stallReporter, log, report });
+  const take = unbatching((command: ParentMessage) => {
     switch (command.type) {
       case "start":
         return void attempts.run(command, programs.get(command.program));
@@ -91,7 +91,7 @@ export async function serveActivities(boxVersion: string | undefined): Promise<n
 async function reporter(
   stallReporter: StallReporter,
   broken: () => void,
-): Promise<(report: Report) => void> {
+): Promise<(report: ChildMessage) => void> {
   const write = await pipeWriter(pipes.reports);
   return batching((line) => {
     stallReporter.runs(writing);
@@ -104,7 +104,7 @@ async function reporter(
   });
 }
 
-async function load(programs: Programs, program: Program): Promise<Report> {
+async function load(programs: Programs, program: ActivityProgram): Promise<ChildMessage> {
   try {
     await programs.load(program);
     return { type: "loaded", program: program.id };

@@ -2,11 +2,15 @@
 // the box whose code is running. It also kills the process group if the box is gone. The two
 // threads share a few numbers in memory.
 
-import { pipes, type Sample, sampleMs } from "../../box/isolation/activity_process/protocol.ts";
+import {
+  pipes,
+  sampleMs,
+  type WatchdogSample,
+} from "../../box/isolation/activity_process/protocol.ts";
 import { startThread } from "../../box/isolation/thread.ts";
 
 /**
- * Indexes into the shared array. `beats` rises while the event loop runs; `Sample` explains the
+ * Indexes into the shared array. `beats` rises while the event loop runs; `WatchdogSample` explains the
  * others.
  */
 const slots = { beats: 0, running: 1, epoch: 2, begun: 3 } as const;
@@ -67,7 +71,7 @@ export class StallReporter {
         reportedBytes = residentBytes;
         const epoch = read(slots.epoch);
         const begun = read(slots.begun);
-        const sample: Sample = { isStalled, running, epoch, begun, residentBytes };
+        const sample: WatchdogSample = { isStalled, running, epoch, begun, residentBytes };
         box.write(`${JSON.stringify([sample])}\n`);
       }, sampleMs);
     }, { shared: this.#shared, slots, pipe: pipes.samples, sampleMs }).ready;

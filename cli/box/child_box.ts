@@ -6,7 +6,7 @@ import type { GridNews } from "../../admin/change/stage_driver.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { BoxStarter } from "../../box/devices/processes.ts";
-import { type Call, passFlags } from "../shell/command.ts";
+import { type ParsedArguments, passFlags } from "../shell/command.ts";
 import { childDebugger } from "../../box/debugger.ts";
 import { printRaw } from "../shell/output.ts";
 import { readLogFormat } from "../shell/log.ts";
@@ -19,7 +19,7 @@ import { unlessThrown } from "../../core/error.ts";
 export const boxEndMsMax = 3000;
 
 /** A box that this process has started. */
-export interface Child {
+export interface ChildBox {
   readonly box: BoxId;
   readonly process: Deno.ChildProcess;
   readonly control: WritableStreamDefaultWriter<Uint8Array>;
@@ -62,9 +62,9 @@ export function startChild(
   box: BoxId,
   flags: readonly string[],
   prefix: string,
-  screen?: Screen,
+  screen?: PromptScreen,
   onNews?: (news: GridNews) => void,
-): Child {
+): ChildBox {
   const { command, args } = selfCommand(["box", path, box, "--supervised", ...flags]);
   const process = new Deno.Command(command, {
     args,
@@ -106,7 +106,7 @@ async function forEach(texts: AsyncIterable<string>, take: (text: string) => voi
 }
 
 /** Ends a box gracefully, or kills it if that takes too long. */
-export async function stopChild({ process, control, logged }: Child): Promise<void> {
+export async function stopChild({ process, control, logged }: ChildBox): Promise<void> {
   await control.close().catch(() => {});
   const timer = setTimeout(() => kill(process), boxEndMsMax);
   await process.status;
@@ -132,13 +132,13 @@ const inherited = {
 };
 
 /** The flags of `call` that a child gets: the inherited ones, and those named in `more`. */
-export function passOn(call: Call, more: readonly string[]): string[] {
+export function passOn(call: ParsedArguments, more: readonly string[]): string[] {
   const flags = [...inherited.values, ...more, ...inherited.switches];
   return [...passFlags(call, flags), ...passSandbox(call)];
 }
 
 /** Starts boxes on behalf of a box's agents, with the flags that the box itself got in `call`. */
-export function starterOf(path: string, call: Call): BoxStarter {
+export function starterOf(path: string, call: ParsedArguments): BoxStarter {
   const flags = passOn(call, ["new"]);
   return {
     start(box, { loss }) {
@@ -156,7 +156,7 @@ export function starterOf(path: string, call: Call): BoxStarter {
 }
 
 /** A terminal at which an agent awaits lines while boxes log. Log lines go above the prompt. */
-export class Screen {
+export class PromptScreen {
   readonly #write: (text: string) => void;
   /** What the agent has printed since its last line feed. */
   #prompt = "";

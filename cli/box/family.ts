@@ -8,7 +8,7 @@ import type { BoxId } from "../../core/id.ts";
 import { type Clock, type ClockTimer, systemClock } from "../../transport/clock.ts";
 import { exitCodes } from "../shell/command.ts";
 import { endedBy } from "../shell/signals.ts";
-import { type Child, stopChild } from "./child_box.ts";
+import { type ChildBox, stopChild } from "./child_box.ts";
 
 /**
  * How long a removed box keeps running, so that its clients learn where their agents have moved.
@@ -28,7 +28,7 @@ export interface FamilyOptions {
   /** The box that has the terminal. */
   readonly home: BoxId | undefined;
   /** @param joins Whether the box is started to join the grid during a change. */
-  readonly start: (box: BoxId, joins: boolean, onNews: (news: GridNews) => void) => Child;
+  readonly start: (box: BoxId, joins: boolean, onNews: (news: GridNews) => void) => ChildBox;
   /** The command line with which the user can start one box alone. */
   readonly again: (box: BoxId) => string;
   readonly say: (line: string) => void;
@@ -42,10 +42,10 @@ export interface FamilyOptions {
 }
 
 export class Family {
-  #terminal: Child | undefined;
+  #terminal: ChildBox | undefined;
   readonly #options: FamilyOptions;
   readonly #clock: Clock;
-  readonly #running = new Map<BoxId, Child>();
+  readonly #running = new Map<BoxId, ChildBox>();
   /** The boxes of `options.standingBy` that have not been started yet. */
   readonly #standingBy: Set<BoxId>;
   /** The highest version of the grid that one of that version's boxes has reported running. */
@@ -70,7 +70,7 @@ export class Family {
   }
 
   /** The process of the box that has the terminal. */
-  get terminal(): Child | undefined {
+  get terminal(): ChildBox | undefined {
     return this.#terminal;
   }
 
@@ -133,7 +133,7 @@ export class Family {
   /**
    * A box that was ended by a signal does not end the others: the user may start it again alone.
    */
-  #ended(child: Child, status: Deno.CommandStatus, hasJoined: boolean): void {
+  #ended(child: ChildBox, status: Deno.CommandStatus, hasJoined: boolean): void {
     const { again, say, end } = this.#options;
     const { box } = child;
     if (this.#isOver) return;

@@ -17,7 +17,7 @@ import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import { requireGrid } from "../grid/file.ts";
 import { pastable } from "../grid/next_command.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { versionsOf } from "./plugin_reload.ts";
 import { requireRightCode } from "../../admin/code_check.ts";
 
@@ -34,7 +34,7 @@ export interface GridWatchOptions {
  */
 export function watchGrid(
   loaded: LoadedGrid,
-  call: Call,
+  call: ParsedArguments,
   { awaitsRestart, restart, say }: GridWatchOptions,
 ): AsyncDisposable {
   const { path } = loaded;

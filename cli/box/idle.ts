@@ -3,13 +3,13 @@
 
 import { validateScraper } from "../../box/telemetry/metrics/port.ts";
 import { parseAddress } from "../../transport/address.ts";
-import { type Call, UsageError } from "../shell/command.ts";
+import { type ParsedArguments, UsageError } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { onStopSignals } from "../shell/signals.ts";
 import { readMetricsAddress } from "./metrics_flag.ts";
 
 /** Passes every probe, and has no metrics. Returns the exit code once a signal has come. */
-export async function runIdle(call: Call): Promise<number> {
+export async function runIdle(call: ParsedArguments): Promise<number> {
   const address = readMetricsAddress(call);
   if (address === undefined || call.operands.length > 0) {
     throw new UsageError("Cannot use --idle like this, expected ovid box --idle --metrics PORT");

@@ -1,7 +1,7 @@
 // The flag `--metrics` of `ovid box`.
 
 import { formatAddress, parseAddress, shiftPort } from "../../transport/address.ts";
-import { badValue, type Call } from "../shell/command.ts";
+import { badValue, type ParsedArguments } from "../shell/command.ts";
 
 /**
  * The address at which a box serves its metrics; undefined without the flag.
@@ -9,7 +9,7 @@ import { badValue, type Call } from "../shell/command.ts";
  * @param offset Is added to the port: --port-offset, or the position of the box among those that
  * one command starts.
  */
-export function readMetricsAddress(call: Call, offset = 0): string | undefined {
+export function readMetricsAddress(call: ParsedArguments, offset = 0): string | undefined {
   const text = call.value("metrics");
   if (text === undefined) return undefined;
   try {

@@ -10,12 +10,12 @@ import { isReachable, requireAllDropped } from "../../admin/start/empty_start.ts
 import { exists } from "../../box/if_there.ts";
 import type { BoxId } from "../../core/id.ts";
 import { readAddresses } from "../grid/addresses.ts";
-import { badValue, type Call } from "../shell/command.ts";
+import { badValue, type ParsedArguments } from "../shell/command.ts";
 
 /** Undefined for developers, tests, masters and GoOvid's scripts, which delete data as a matter of course. */
 export function memoryOf(
   { path, grid }: LoadedGrid,
-  call: Call,
+  call: ParsedArguments,
   { box, address }: { readonly box: BoxId; readonly address: string },
 ): MachineMemory | undefined {
   const given = call.value("data");
@@ -31,13 +31,13 @@ export function memoryOf(
   });
 }
 
-const withNew = (call: Call): Call => ({
+const withNew = (call: ParsedArguments): ParsedArguments => ({
   ...call,
   has: (flag) => flag === "new" || call.has(flag),
 });
 
 /** Turns --new-until into --new, unless its time has passed. */
-export function resolveNewBox(call: Call): Call {
+export function resolveNewBox(call: ParsedArguments): ParsedArguments {
   const text = call.value("new-until");
   if (text === undefined) return call;
   const time = /^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : NaN;
@@ -46,14 +46,15 @@ export function resolveNewBox(call: Call): Call {
 }
 
 /** The ids of the losses that the operator accepts. */
-export const readDropLost = (call: Call): string[] => call.value("drop-lost")?.split(",") ?? [];
+export const readDropLost = (call: ParsedArguments): string[] =>
+  call.value("drop-lost")?.split(",") ?? [];
 
 /**
  * Adds --new to the first start of a whole grid on loopback, and to one that drops all its data.
  *
  * @throws {OvidError} `start.failed` if the grid has had data, and no box has its folder.
  */
-export function resolveNewGrid(loaded: LoadedGrid, call: Call): Call {
+export function resolveNewGrid(loaded: LoadedGrid, call: ParsedArguments): ParsedArguments {
   const { path, grid } = loaded;
   if (grid.boxes.some((box) => exists(dataFolder(path, box)))) return call;
   const addresses = [...readAddresses(call, grid)];

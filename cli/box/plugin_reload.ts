@@ -18,7 +18,7 @@ import { partType, roleOf } from "../../core/grid/parts.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { RemoteModules } from "./remote_modules.ts";
 import { readSandbox } from "../grid/sandbox.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { requireRightCode } from "../../admin/code_check.ts";
 import { warnOfUnreadableEntities } from "./unreadable_entities.ts";
 
@@ -72,7 +72,7 @@ export function versionsOf(
 export function watchPlugins(
   box: Box,
   { grid, types, written, modules = [], activities = {}, remote }: Reloadable,
-  call: Call,
+  call: ParsedArguments,
   log: BoxLog,
 ): AsyncDisposable {
   const { inPlace: plugins, byRestart } = versionsOf({ grid, types });

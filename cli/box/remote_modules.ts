@@ -2,7 +2,10 @@
 // processes that follow.
 
 import { Pool } from "../../box/isolation/activity_process/pool.ts";
-import type { PinnedModule, Program } from "../../box/isolation/activity_process/protocol.ts";
+import type {
+  ActivityProgram,
+  PinnedModule,
+} from "../../box/isolation/activity_process/protocol.ts";
 import type { RemoteLoader } from "../../admin/activities.ts";
 import type { BoxLog } from "../../box/box_options.ts";
 import { type ActivityCode, remoteCode } from "../../box/devices/attempt.ts";
@@ -21,7 +24,7 @@ export class RemoteModules implements AsyncDisposable {
   readonly #modules = new Map<string, PinnedModule>();
   /** The pinned plugins, keyed by their agent definitions. */
   readonly #plugins = new WeakMap<object, Promise<PinnedModule>>();
-  readonly #current = new WeakMap<ActivityCode, { program: Program }>();
+  readonly #current = new WeakMap<ActivityCode, { program: ActivityProgram }>();
   #ids = 0;
   /** The signals that modules listen for. */
   readonly #signals = new Set<Deno.Signal>();
@@ -87,7 +90,7 @@ export class RemoteModules implements AsyncDisposable {
     Deno.addSignalListener(signal, () => this.pool.forward(signal));
   }
 
-  async #load(program: Omit<Program, "id">): Promise<ActivityCode> {
+  async #load(program: Omit<ActivityProgram, "id">): Promise<ActivityCode> {
     this.#onUse();
     const current = { program: { ...program, id: ++this.#ids } };
     await this.pool.load(current.program);

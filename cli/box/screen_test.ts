@@ -1,9 +1,9 @@
 import { assertEquals } from "@std/assert";
-import { Screen } from "./child_box.ts";
+import { PromptScreen } from "./child_box.ts";
 
 Deno.test("Screen prints log lines above the prompt, until the user has answered it", () => {
   let shown = "";
-  const screen = new Screen((text) => shown += text);
+  const screen = new PromptScreen((text) => shown += text);
   const take = () => [shown, shown = ""][0];
   screen.log("up");
   screen.print("hello\n> ");

@@ -1,10 +1,10 @@
 // `ovid export alerts`: writes the alert rules as a rule file of Prometheus.
 
 import {
-  type Call,
   type Command,
   exitCodes,
   flagsIn,
+  type ParsedArguments,
   refuseFlags,
   UsageError,
 } from "../shell/command.ts";
@@ -34,7 +34,7 @@ export function alertsFile(durations: Durations): string {
   ]) + yaml({ groups: [{ name: "ovid", rules }] });
 }
 
-export async function exportAlerts(call: Call, { flags }: Command): Promise<number> {
+export async function exportAlerts(call: ParsedArguments, { flags }: Command): Promise<number> {
   const others = flagsIn(flags).map(({ name }) => name).filter((name) => name !== "out");
   const where = "with alerts, which are the same for every grid";
   refuseFlags(call, others, where);

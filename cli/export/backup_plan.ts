@@ -2,7 +2,7 @@
 
 import { resolve } from "@std/path";
 import { backupMsMin } from "../../admin/backup/backup.ts";
-import { type Call, type Flags, refuseFlags, UsageError } from "../shell/command.ts";
+import { type Flags, type ParsedArguments, refuseFlags, UsageError } from "../shell/command.ts";
 import { readDuration, readKeepTime } from "../shell/times.ts";
 import type { BackupPlan } from "./deployment.ts";
 
@@ -21,7 +21,7 @@ export const backupFlags: Flags = {
  * @throws {UsageError} for a time that `ovid backup` would refuse, and for flags that do not fit
  * together.
  */
-export function readBackupPlan(system: string, call: Call): BackupPlan | undefined {
+export function readBackupPlan(system: string, call: ParsedArguments): BackupPlan | undefined {
   if (call.value("backup-every") === undefined) {
     refuseFlags(call, ["backup-keep", "backup-folder", "backup-size"], "without --backup-every");
     return undefined;
@@ -41,7 +41,7 @@ export function readBackupPlan(system: string, call: Call): BackupPlan | undefin
   return { flags, folder: system === "systemd" ? folderOfUnit(call) : "/data" };
 }
 
-function folderOfUnit(call: Call): string {
+function folderOfUnit(call: ParsedArguments): string {
   const folder = call.value("backup-folder");
   if (!folder) {
     throw new UsageError(

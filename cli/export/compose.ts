@@ -11,7 +11,7 @@ import {
   type BackupPlan,
   changeHint,
   containerPathMapper,
-  type Deployment,
+  type ExportedGrid,
   gatewayPorts,
   isEveryAddress,
   metricsFlag,
@@ -33,7 +33,7 @@ import { newFlags, newHints } from "../box/new_until.ts";
  *
  * @param folder The grid's folder, relative to the compose file.
  */
-export function composeFile(deployment: Deployment, folder: string): string {
+export function composeFile(deployment: ExportedGrid, folder: string): string {
   const {
     grid,
     image,
@@ -175,7 +175,7 @@ function backupService(
  * too; any other on loopback. If boxes of several machines have the same port, Docker picks a free
  * one for all but the first.
  */
-function publishedPorts(deployment: Deployment): Map<BoxId, string[]> {
+function publishedPorts(deployment: ExportedGrid): Map<BoxId, string[]> {
   const published = new Map<BoxId, string[]>();
   const taken = new Set<number>();
   for (const { box, hostname, port } of gatewayPorts(deployment)) {
@@ -189,7 +189,7 @@ function publishedPorts(deployment: Deployment): Map<BoxId, string[]> {
 
 /** The comment at the top: what to do before the first start, and how to use the grid. */
 function headOf(
-  { grid, image, project, newUntil, volumes, running, backup }: Deployment,
+  { grid, image, project, newUntil, volumes, running, backup }: ExportedGrid,
   folder: string,
   file: string,
   flagsOf: (box: BoxId) => string[],
@@ -280,7 +280,7 @@ function mountable(path: string): string {
  * The flags that make a box's gateways listen on all addresses, since a port on a container's
  * loopback cannot be published.
  */
-function hostFlagsOf(deployment: Deployment, box: BoxId): string[] {
+function hostFlagsOf(deployment: ExportedGrid, box: BoxId): string[] {
   const flags = gatewayPorts(deployment).filter((each) => each.box === box)
     .map(({ isGobby }) => `--${isGobby ? "gobby-" : ""}gateway-host=0.0.0.0`);
   return [...new Set(flags)];

@@ -3,7 +3,7 @@ import { parse } from "@std/yaml";
 import { parseGrid } from "../../core/config/parse.ts";
 import type { Grid, GridSecurity } from "../../core/grid/grid.ts";
 import { composeFile } from "./compose.ts";
-import type { Deployment } from "./deployment.ts";
+import type { ExportedGrid } from "./deployment.ts";
 import { assignVolumes } from "./volumes.ts";
 
 interface Compose {
@@ -27,7 +27,7 @@ function gridOf(boxes: readonly string[], file = "/here/grid.json"): Grid {
   return { ...grid, file };
 }
 
-interface Options extends Partial<Deployment> {
+interface Options extends Partial<ExportedGrid> {
   readonly folder?: string;
 }
 

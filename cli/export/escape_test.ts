@@ -9,7 +9,7 @@ import { fileNameOf } from "../../admin/folders.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { composeFile } from "./compose.ts";
-import type { Deployment } from "./deployment.ts";
+import type { ExportedGrid } from "./deployment.ts";
 import { kubernetesManifest, kubernetesScript } from "./kubernetes/manifest.ts";
 import { gridFileIn, systemdUnit } from "./systemd.ts";
 import { assignVolumes, type System } from "./volumes.ts";
@@ -22,7 +22,7 @@ const signs = [
 const text = fc.string({ unit: fc.constantFrom(...signs), minLength: 1, maxLength: 6 });
 const box = "[::1]:5000";
 
-function deploymentOf(system: System, name: string, plugin = ""): Deployment {
+function deploymentOf(system: System, name: string, plugin = ""): ExportedGrid {
   const security = { ca: "k/ca.crt", cert: "k/{name}.crt", key: "k/{name}.key" };
   const json = JSON.stringify({ agents: { a: { type: "chat", box } }, security });
   const file = `/srv/${name}`;

@@ -10,9 +10,9 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { type Call, UsageError } from "../shell/command.ts";
+import { type ParsedArguments, UsageError } from "../shell/command.ts";
 import { gridFileIn } from "./systemd.ts";
-import type { Past } from "./volume_record.ts";
+import type { EarlierExports } from "./volume_record.ts";
 import {
   namesByBox,
   recordFile,
@@ -37,8 +37,8 @@ interface Exported {
 export function followData(
   system: System,
   { grid, definitions, volumes }: Exported,
-  call: Call,
-  past: Past,
+  call: ParsedArguments,
+  past: EarlierExports,
 ): (readonly string[])[] {
   const names = namesByBox(volumes);
   const namesOf = (boxes: readonly BoxId[]) =>
@@ -82,7 +82,11 @@ const hasData = (folder: string): boolean =>
  *
  * @throws {UsageError} if the earlier unit has its data elsewhere.
  */
-export function requireSameFolder(gridFile: string, call: Call, past: Past): void {
+export function requireSameFolder(
+  gridFile: string,
+  call: ParsedArguments,
+  past: EarlierExports,
+): void {
   const replaced = gridFileIn(past.text);
   const before = replaced ?? past.record.systemd.gridFile;
   if (before === undefined) return;

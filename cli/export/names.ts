@@ -5,10 +5,10 @@ import { basename, dirname, resolve } from "@std/path";
 import { realOf } from "../../admin/folders.ts";
 import { textOf } from "../../box/if_there.ts";
 import { parseEnv } from "../grid/env_syntax.ts";
-import { badValue, type Call, UsageError } from "../shell/command.ts";
+import { badValue, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { deploymentName } from "./deployment.ts";
-import type { Past } from "./volume_record.ts";
+import type { EarlierExports } from "./volume_record.ts";
 import { nameForms, nameIn, recordFile, type Supervisor } from "./volumes.ts";
 
 /**
@@ -17,7 +17,12 @@ import { nameForms, nameIn, recordFile, type Supervisor } from "./volumes.ts";
  *
  * @throws {UsageError} if the earlier exports leave it open, or if Compose would use another.
  */
-export function chooseName(system: Supervisor, gridFile: string, call: Call, past: Past): string {
+export function chooseName(
+  system: Supervisor,
+  gridFile: string,
+  call: ParsedArguments,
+  past: EarlierExports,
+): string {
   const envFile = resolve(dirname(call.value("out") ?? "."), ".env");
   // Compose prefers this variable to the name in its file.
   const preferred = system !== "compose" ? undefined : parseEnv(
@@ -36,8 +41,8 @@ const projectVariable = "COMPOSE_PROJECT_NAME";
 function findName(
   system: Supervisor,
   gridFile: string,
-  call: Call,
-  past: Past,
+  call: ParsedArguments,
+  past: EarlierExports,
   preferred: string | undefined,
 ): string {
   const given = call.value("name");

@@ -2,11 +2,11 @@
 // that a forgotten flag stops no backup. `--insecure`, `--new` and `--change` count only for the
 // export that is given them.
 
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { printable } from "../../core/text/escape.ts";
 import { shellLine } from "./escape.ts";
-import type { Past } from "./volume_record.ts";
+import type { EarlierExports } from "./volume_record.ts";
 import {
   flagsShownIn,
   keptFlags,
@@ -25,9 +25,9 @@ import {
 export function rememberFlags(
   system: System,
   { name, gridFile }: { readonly name: string; readonly gridFile: string },
-  given: Call,
-  past: Past,
-): { call: Call; flags: RecordedFlag[] } {
+  given: ParsedArguments,
+  past: EarlierExports,
+): { call: ParsedArguments; flags: RecordedFlag[] } {
   const { name: recordedName, flags: recorded = [] } = past.record[system];
   const ofName = recorded.filter((each) => each.name === name);
   // A record that does not know the deployment is new, or older than the recording of flags.
@@ -50,7 +50,7 @@ export function rememberFlags(
     printError(printable(`ovid: using the earlier export's flags ${shellLine(added)}; ${drop}`));
   }
   const valueOf = (flag: string) => own.find((each) => each.flag === flag)?.value;
-  const call: Call = {
+  const call: ParsedArguments = {
     ...given,
     has: (flag) => valueOf(flag) === "" || given.has(flag),
     value: (flag) => valueOf(flag) || given.value(flag),

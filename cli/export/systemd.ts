@@ -1,7 +1,7 @@
 // Writes a grid as systemd units: a template whose instances are the boxes, and a unit for the
 // backup.
 
-import { type BackupPlan, cannotExport, type Deployment, shipHint } from "./deployment.ts";
+import { type BackupPlan, cannotExport, type ExportedGrid, shipHint } from "./deployment.ts";
 import { unlessThrown } from "../../core/error.ts";
 import { shellLiteral } from "../../core/text/wording.ts";
 import { systemdInstance, systemdPattern, systemdProgram, systemdWord } from "./escape.ts";
@@ -21,7 +21,7 @@ const installHints = [
 const lastLines = ["SyslogIdentifier=%N", "", "[Install]", "WantedBy=default.target", ""];
 
 /** The text of a unit that runs any box of the grid, by this program and its present place. */
-export function systemdUnit({ name, grid, isInsecure, newUntil }: Deployment): string {
+export function systemdUnit({ name, grid, isInsecure, newUntil }: ExportedGrid): string {
   const access = isInsecure ? ["--insecure"] : grid.security === undefined ? ["--secret"] : [];
   const flags = [...access, ...newFlags(newUntil)];
   const starts = grid.boxes.map((box) =>
@@ -64,7 +64,7 @@ export function systemdUnit({ name, grid, isInsecure, newUntil }: Deployment): s
 
 /** The text of a unit that runs the continuous backup. */
 export function backupUnit(
-  { name, grid, isInsecure }: Deployment,
+  { name, grid, isInsecure }: ExportedGrid,
   { folder, flags }: BackupPlan,
 ): string {
   return [

@@ -4,7 +4,7 @@
 import { basename } from "@std/path";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { badValue, type Call, UsageError } from "../shell/command.ts";
+import { badValue, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { describeFileError, readText, updateFile } from "../shell/files.ts";
 import {
   assignVolumes,
@@ -27,14 +27,18 @@ import { sizesDefault, type VolumeSizes } from "./deployment.ts";
 import { unlessThrown } from "../../core/error.ts";
 
 /** What is known of a grid's earlier exports. */
-export interface Past {
+export interface EarlierExports {
   readonly record: VolumeRecord;
   /** The text of `--from`, or of the file that `--out` replaces. Empty without one. */
   readonly text: string;
 }
 
 /** Reads the grid's record of volumes, and its earlier export. */
-export async function readPast(system: Supervisor, grid: Grid, call: Call): Promise<Past> {
+export async function readPast(
+  system: Supervisor,
+  grid: Grid,
+  call: ParsedArguments,
+): Promise<EarlierExports> {
   const file = recordFile(grid.file);
   const record = parseRecord(await textIfFile("the record of volumes", file), file);
   const from = call.value("from");
@@ -55,7 +59,12 @@ export async function readPast(system: Supervisor, grid: Grid, call: Call): Prom
  *
  * @throws {UsageError} if the last two contradict each other.
  */
-export function chooseVolumes(system: System, grid: Grid, call: Call, past: Past): Volumes {
+export function chooseVolumes(
+  system: System,
+  grid: Grid,
+  call: ParsedArguments,
+  past: EarlierExports,
+): Volumes {
   const file = recordFile(grid.file);
   const recorded = past.record[system].volumes;
   const from = call.value("from");
@@ -147,7 +156,7 @@ function bytesOf(size: string): number {
  * @throws {UsageError} for an invalid size.
  */
 export function chooseSizes(
-  call: Call,
+  call: ParsedArguments,
   earlier: string,
   name: string,
 ): { sizes: VolumeSizes; warnings: string[] } {

@@ -9,11 +9,11 @@ import { unlessAborted } from "../../transport/unless_aborted.ts";
 import { clientFlags, readClientAddresses } from "../grid/addresses.ts";
 import {
   BadGridError,
-  type Call,
   type Command,
   exitCodes,
   flagsIn,
   parseCall,
+  type ParsedArguments,
   refuseFlags,
   UsageError,
 } from "../shell/command.ts";
@@ -121,7 +121,7 @@ another client has the lock, so lock or elect did not run its command.`,
     const prompt = commandWords.length === 0 ? new PromptLocks() : undefined;
     const known = { gobby, prompt, transport, addresses: { ...servers, ...replicas } };
     const options = optionsOf(call);
-    const execute = async (line: Call, signal: AbortSignal) => {
+    const execute = async (line: ParsedArguments, signal: AbortSignal) => {
       const [subcommand, operands] = findSubcommand(line.operands.slice(1));
       const own = optionsOf(line);
       if (prompt !== undefined && (options.foreground || own.foreground)) {
@@ -137,7 +137,7 @@ another client has the lock, so lock or elect did not run its command.`,
   },
 };
 
-function optionsOf(call: Call) {
+function optionsOf(call: ParsedArguments) {
   return {
     json: call.has("json"),
     graceMs: call.integer("grace", 0, 3_600_000) ?? 5000,
@@ -169,7 +169,7 @@ function findGobby({ agents }: Grid, path: string, addresses: ReadonlyMap<BoxId,
 
 // Runs the prompt. A failed line does not end the session, but makes a script exit with 1.
 async function runPrompt(
-  execute: (line: Call, signal: AbortSignal) => Promise<number>,
+  execute: (line: ParsedArguments, signal: AbortSignal) => Promise<number>,
   json: boolean,
 ): Promise<number> {
   const interactive = Deno.stdin.isTerminal();
@@ -211,7 +211,7 @@ async function runPrompt(
 }
 
 // Refuses the flags that configure the client, which already exists when the prompt appears.
-function refuseClientFlags(call: Call): void {
+function refuseClientFlags(call: ParsedArguments): void {
   const outer = flagsIn({ "--timeout MS": "", "--session MS": "", ...clientFlags });
   for (const { name, value } of outer) {
     refuseFlags(call, [name], `at the prompt, expected ovid gobby GRID --${name} ${value}`);

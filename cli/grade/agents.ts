@@ -12,7 +12,12 @@ import { temporaryFolder } from "../../master/process.ts";
 import { repeatCommand } from "../../sim/report/repeat_command.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { readTests } from "../../master/grader.ts";
-import { plainRun, type Report, type TestRun, type Verdict } from "../../master/report.ts";
+import {
+  type GradingReport,
+  plainRun,
+  type TestRun,
+  type TestVerdict,
+} from "../../master/report.ts";
 import {
   type Grading,
   type Limits,
@@ -38,7 +43,7 @@ const shrinkMs = 20_000;
 const errorLengthMax = 10_000;
 
 /** Grades a submission by all simulations below a folder. */
-export async function gradeAgents(lab: string, options: AgentOptions): Promise<Report> {
+export async function gradeAgents(lab: string, options: AgentOptions): Promise<GradingReport> {
   const { scripts, simulations, worth, ...found } = await readTests(lab);
   const why = "it is a script for servers, which --agents does not run";
   const skipped = [
@@ -101,7 +106,7 @@ async function simulate(
     // that verdict.
     else if (failed === undefined || failed.verdict === "unknown") failed = result;
   }, clock).finally(() => limit.stop());
-  const end = (verdict: Verdict, ...problems: string[]) =>
+  const end = (verdict: TestVerdict, ...problems: string[]) =>
     plainRun(name, verdict, performance.now() - start, ...problems);
   if (failed !== undefined) {
     const verdict = failed.verdict === "unknown" ? "ungraded" : "wrong";

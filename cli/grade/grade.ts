@@ -14,18 +14,18 @@ import {
   allPass,
   formatResult,
   formatSummary,
+  type GradingReport,
   jsonReport,
-  type Report,
   type ReportStyle,
 } from "../../master/report.ts";
-import type { Progress } from "../../master/schedule.ts";
+import type { GradingProgress } from "../../master/schedule.ts";
 import { timeoutMsDefault } from "../../master/script_run.ts";
-import { jsonText, type Writer, writers } from "../../master/writers.ts";
+import { jsonText, type ReportWriter, writers } from "../../master/writers.ts";
 import {
   blameUser,
-  type Call,
   type Command,
   exitCodes,
+  type ParsedArguments,
   refuseFlags,
   UsageError,
 } from "../shell/command.ts";
@@ -132,11 +132,11 @@ ${labs.map(({ title }) => title).join(", ")}.`,
     const agents = call.value("agents");
     if (agents !== undefined) await requireFolder(agents);
     const submission = agents ?? serversFolder(call);
-    const ofSubmission = (report: Report) =>
+    const ofSubmission = (report: GradingReport) =>
       submission === undefined ? report : { submission, ...report };
     const targets = readTargets(call);
     const jobs = readJobs(call);
-    const save = (report: Report) => saveReport(ofSubmission(report), targets);
+    const save = (report: GradingReport) => saveReport(ofSubmission(report), targets);
     await using jail = call.has("untrusted")
       ? await openJail(call, [folder, ...targets.map(({ file }) => dirname(file))])
       : undefined;
@@ -173,10 +173,10 @@ ${labs.map(({ title }) => title).join(", ")}.`,
 
 interface Target {
   readonly file: string;
-  readonly write: Writer;
+  readonly write: ReportWriter;
 }
 
-function readTargets(call: Call): Target[] {
+function readTargets(call: ParsedArguments): Target[] {
   return (call.value("report")?.split(",") ?? []).map((text) => {
     const [, format = "", file = ""] = /^([^=]*)=(.+)$/s.exec(text) ?? [];
     const write = Object.hasOwn(writers, format) ? writers[format] : undefined;
@@ -186,7 +186,7 @@ function readTargets(call: Call): Target[] {
   });
 }
 
-function saveReport(report: Report, targets: readonly Target[]): void {
+function saveReport(report: GradingReport, targets: readonly Target[]): void {
   const env = (name: string) => Deno.env.get(name);
   for (const { file, write } of targets) {
     try {
@@ -208,7 +208,7 @@ async function requireFolder(folder: string): Promise<void> {
   throw new UsageError(`Cannot read folder ${JSON.stringify(folder)}: ${why}`);
 }
 
-function serversFolder(call: Call): string | undefined {
+function serversFolder(call: ParsedArguments): string | undefined {
   const processFile = call.value("process");
   return processFile === undefined ? undefined : dirname(processFile);
 }
@@ -218,7 +218,7 @@ function serversFolder(call: Call): string | undefined {
  *
  * @param hidden The folders of the grader, which the submission must not be able to open.
  */
-async function openJail(call: Call, hidden: readonly string[]): Promise<Jail> {
+async function openJail(call: ParsedArguments, hidden: readonly string[]): Promise<Jail> {
   requireUnix("use --untrusted");
   const submission = serversFolder(call);
   if (submission === undefined) throw new UsageError("Cannot use --untrusted without --process");
@@ -259,7 +259,7 @@ async function whyNotHidden(
 
 /** Runs ./build, if there is one. Returns why it failed, with its last output. */
 async function build(
-  call: Call,
+  call: ParsedArguments,
   { timeoutMs = timeoutMsDefault, signal }: Pick<GradeOptions, "timeoutMs" | "signal">,
   jail: Jail | undefined,
 ): Promise<string | undefined> {
@@ -270,14 +270,17 @@ async function build(
   return why === undefined || signal?.aborted ? undefined : `Cannot build ${quote(folder)}: ${why}`;
 }
 
-async function needsBuild(call: Call, { tests, interrupted }: Report): Promise<boolean> {
+async function needsBuild(
+  call: ParsedArguments,
+  { tests, interrupted }: GradingReport,
+): Promise<boolean> {
   const folder = serversFolder(call);
   if (folder === undefined || call.has("build") || interrupted) return false;
   if (tests.length === 0 || tests.some(({ verdict }) => verdict === "correct")) return false;
   return await isFile(join(folder, "build"));
 }
 
-function readOptions(call: Call, jail: Jail | undefined) {
+function readOptions(call: ParsedArguments, jail: Jail | undefined) {
   const config = call.value("config");
   if (call.has("simulated")) {
     refuseFlags(call, ["sandbox"], "with --simulated, whose steps cannot wait for it");
@@ -297,7 +300,7 @@ function readOptions(call: Call, jail: Jail | undefined) {
   };
 }
 
-function readJobs(call: Call): number {
+function readJobs(call: ParsedArguments): number {
   const jobs = call.integer("jobs", 1, jobsMax);
   const why = call.value("process") !== undefined
     ? "with --process, scripts run one at a time: the servers have fixed ports and share a folder"
@@ -319,7 +322,10 @@ function readJobs(call: Call): number {
 
 // Prints a line for each test, in order. A terminal also gets a progress bar, which the next line
 // replaces.
-function showProgress(call: Call, style: ReportStyle): (progress: Progress) => void {
+function showProgress(
+  call: ParsedArguments,
+  style: ReportStyle,
+): (progress: GradingProgress) => void {
   const bar = Deno.stderr.isTerminal();
   return (progress) => {
     if (bar) writeAll(Deno.stderr, "\r\x1b[K");
@@ -337,7 +343,7 @@ function showProgress(call: Call, style: ReportStyle): (progress: Progress) => v
   };
 }
 
-function formatBar({ done, total, running }: Progress): string {
+function formatBar({ done, total, running }: GradingProgress): string {
   const width = 24;
   const filled = Math.round(done * width / total);
   const more = running.length > 1 ? ` and ${running.length - 1} more` : "";

@@ -12,7 +12,7 @@ import { foreignLauncher } from "../../master/foreign.ts";
 import { labsByName } from "../../master/labs.ts";
 import type { Launch, Launcher } from "../../master/process.ts";
 import type { AnyLab } from "../../master/test_files.ts";
-import { type Call, type Flags, refuseFlags, UsageError } from "../shell/command.ts";
+import { type Flags, type ParsedArguments, refuseFlags, UsageError } from "../shell/command.ts";
 import { serversMax } from "./chatroom.ts";
 import { labServer, ownArgs } from "./lab_servers.ts";
 import { passSandbox } from "../grid/sandbox.ts";
@@ -26,7 +26,7 @@ const basePort = 3000;
  * The options of a master that both commands have as flags. Foreign servers run in `jail`, if there
  * is one.
  */
-export function readMasterOptions(call: Call, jail?: Jail) {
+export function readMasterOptions(call: ParsedArguments, jail?: Jail) {
   const file = call.value("process");
   if (file !== undefined) {
     requireUnix("use --process");
@@ -48,7 +48,7 @@ export const labFlag: Flags = {
 };
 
 /** The lab that `--lab` names; undefined without that flag. */
-export function readLab(call: Call): AnyLab | undefined {
+export function readLab(call: ParsedArguments): AnyLab | undefined {
   const name = call.value("lab");
   if (name === undefined || labsByName.has(name)) return labsByName.get(name ?? "");
   throw new UsageError(`Cannot use ${quote(name)} for --lab, expected ${labNames}`);

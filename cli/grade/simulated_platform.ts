@@ -5,9 +5,9 @@ import { masterPortMin } from "../../box/links/master_port.ts";
 import { readBox } from "../../core/config/address.ts";
 import type { ServerConnection } from "../../master/conversation.ts";
 import type { GradeOptions } from "../../master/grader.ts";
-import type { Platform } from "../../master/platform.ts";
+import type { ServerPlatform } from "../../master/platform.ts";
 import type { LaunchCommand, ServerProcess } from "../../master/process.ts";
-import type { Dialect } from "../../master/script.ts";
+import type { ScriptDialect } from "../../master/script.ts";
 import { SimulatedChatroom } from "../../sim/world/chatroom.ts";
 import type { Clock, ClockTimer } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
@@ -33,15 +33,15 @@ export const simulated: Required<Pick<GradeOptions, "launcher" | "platform">> = 
 const commandMs = 1;
 const firstFreePort = 50_000;
 
-export class SimulatedPlatform implements Platform {
-  readonly #dialect: Dialect;
+export class SimulatedPlatform implements ServerPlatform {
+  readonly #dialect: ScriptDialect;
   readonly #room: SimulatedChatroom;
   /** The running boxes by master port. */
   readonly #boxes = new Map<number, string>();
   readonly clock: VirtualClock;
   #ports = firstFreePort;
 
-  constructor(dialect: Dialect) {
+  constructor(dialect: ScriptDialect) {
     this.#dialect = dialect;
     this.#room = new SimulatedChatroom({ numeric: dialect === "numeric" });
     this.clock = new VirtualClock(() => this.#room.now, (ms) => {
@@ -103,7 +103,7 @@ const basePort = 20_000;
 const roundingMs = 0.0006;
 
 /** The platform of `ovid grade --simulated` for labs: Ovid's own servers in a simulated world. */
-export class SimulatedLab implements Platform {
+export class SimulatedLab implements ServerPlatform {
   readonly #labs: OwnLabs;
   /**
    * Created when the first server starts, since its arguments say how many servers there may be.

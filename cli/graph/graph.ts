@@ -6,10 +6,10 @@ import type { Draft } from "../../core/config/draft.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { isPartOf } from "../../core/grid/parts.ts";
-import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { type Command, exitCodes, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { graphMermaid } from "./mermaid.ts";
-import { graphOf, type GridGraph, type Spread } from "./model.ts";
+import { type Distribution, graphOf, type GridGraph } from "./model.ts";
 import { graphSvg, pictureLimits, tooLargeToDraw } from "./svg.ts";
 import { readGridOptions, refused } from "../grid/file.ts";
 
@@ -48,14 +48,14 @@ An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxe
   },
 };
 
-function draw(graph: GridGraph, path: string, call: Call): Promise<string> {
+function draw(graph: GridGraph, path: string, call: ParsedArguments): Promise<string> {
   const why = tooLargeToDraw(graph);
   if (why === undefined) return graphSvg(graph, basename(path));
   const grouped = call.has("expand") ? "leave out --expand, or " : "";
   throw new UsageError(`Cannot draw ${JSON.stringify(path)}: ${why}; ${grouped}use --mermaid`);
 }
 
-async function readGraph(path: string, call: Call): Promise<GridGraph> {
+async function readGraph(path: string, call: ParsedArguments): Promise<GridGraph> {
   // Drawing opens no connections, so any addresses are allowed.
   const options = { ...readGridOptions(call), insecure: true, runPlugins: false };
   const { grid, draft, problems } = await inspectGrid(path, options);
@@ -69,7 +69,7 @@ async function readGraph(path: string, call: Call): Promise<GridGraph> {
  */
 function graphAsWritten(grid: Grid, draft: Draft): GridGraph {
   const agents = new Map(grid.agents);
-  const spreads = new Map<AgentId, Spread>();
+  const spreads = new Map<AgentId, Distribution>();
   for (const { id, type = "", boxes = [], routes, shard } of draft.agents.values()) {
     if (boxes.length === 0) continue;
     for (const part of grid.agents.keys()) if (isPartOf(part, id)) agents.delete(part);

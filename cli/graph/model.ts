@@ -32,14 +32,14 @@ export interface GraphHub {
 }
 
 /** How an agent with `boxes` is spread over them. */
-export interface Spread {
+export interface Distribution {
   /** On how many boxes the agent is replicated. */
   readonly replicas?: number;
   readonly shard?: Sharding;
 }
 
 /** An agent as a picture shows it. */
-export interface GraphAgent extends Spread {
+export interface GraphAgent extends Distribution {
   readonly id: AgentId;
   readonly type: string;
 }
@@ -76,7 +76,7 @@ interface Naming {
 }
 
 /** @param spreads The replication and sharding of each agent that stands for several parts. */
-export function graphOf(grid: Grid, spreads?: ReadonlyMap<AgentId, Spread>): GridGraph {
+export function graphOf(grid: Grid, spreads?: ReadonlyMap<AgentId, Distribution>): GridGraph {
   const namings = [...grid.agents.values()].flatMap((entry) => namingsOf(entry, grid));
   const hubs: GraphHub[] = [];
   const links: GraphLink[] = [];

@@ -6,7 +6,7 @@ import type { ElkExtendedEdge, ElkNode, ElkPoint } from "elkjs";
 import { shorten } from "../../sim/report/diagram/mermaid.ts";
 
 /** A rectangle, from the upper left corner of the picture. */
-export interface Area {
+export interface Rectangle {
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -17,14 +17,14 @@ export interface Area {
 export interface DrawnLink {
   readonly link: GraphLink;
   readonly points: readonly ElkPoint[];
-  readonly labels: readonly { readonly text: string; readonly area: Area }[];
+  readonly labels: readonly { readonly text: string; readonly area: Rectangle }[];
 }
 
 export interface GraphLayout {
   readonly width: number;
   readonly height: number;
   /** The area of each box, agent and hub, keyed by {@linkcode nodeName}. */
-  readonly areas: ReadonlyMap<string, Area>;
+  readonly areas: ReadonlyMap<string, Rectangle>;
   readonly links: readonly DrawnLink[];
 }
 
@@ -215,7 +215,7 @@ function labelsOf({ label, back = label }: GraphLink) {
 
 const nodesIn = (node: ElkNode): ElkNode[] => [node, ...(node.children ?? []).flatMap(nodesIn)];
 
-function areaOf({ x = 0, y = 0, width = 0, height = 0 }: Partial<Area> = {}): Area {
+function areaOf({ x = 0, y = 0, width = 0, height = 0 }: Partial<Rectangle> = {}): Rectangle {
   return { x, y, width, height };
 }
 
@@ -288,7 +288,7 @@ function agentLines(agent: GraphAgent, layout: GraphLayout): string {
 }
 
 /** A frame, or a stack of them that fills the area. */
-function frames({ x, y, width, height }: Area, depth: number): string {
+function frames({ x, y, width, height }: Rectangle, depth: number): string {
   return (depth === 0 ? [0] : [depth, depth / 2, 0]).map((behind) => {
     const area = {
       x: x + behind,
@@ -367,7 +367,7 @@ function text(content: string, x: number, y: number, style: string): string {
   return `<text x="${round(x)}" y="${round(y)}" ${style}>${escapeXml(content)}</text>`;
 }
 
-function placeOf({ x, y, width, height }: Area): string {
+function placeOf({ x, y, width, height }: Rectangle): string {
   return `x="${round(x)}" y="${round(y)}" width="${round(width)}" height="${round(height)}"`;
 }
 

@@ -6,7 +6,7 @@ import { openAsClient } from "../../admin/keys/security.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
 import type { Transport } from "../../transport/transport.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { readClientAddresses, shiftedAddress } from "./addresses.ts";
 
@@ -27,7 +27,7 @@ export interface GridAccess {
  */
 export async function accessAs(
   role: "client" | "operator",
-  call: Call,
+  call: ParsedArguments,
   grid: Grid,
 ): Promise<GridAccess> {
   const addresses = readClientAddresses(call, grid);

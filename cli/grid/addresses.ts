@@ -5,7 +5,7 @@ import { findBox, type ReachOptions, validateAddress } from "../../admin/address
 import { readBox } from "../../core/config/address.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import type { BoxId } from "../../core/id.ts";
-import { badValue, type Call, type Flags, UsageError } from "../shell/command.ts";
+import { badValue, type Flags, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
 
 /** The flags of every subcommand that dials boxes. */
@@ -29,7 +29,7 @@ export const clientFlags: Flags = {
  * that other machines can reach unless the grid has certificates or `--insecure` is given.
  */
 export function readAddresses(
-  call: Call,
+  call: ParsedArguments,
   { boxes, security }: Pick<Grid, "boxes" | "security">,
 ): ReadonlyMap<BoxId, string> {
   const addresses = new Map(boxes.map((box) => [box, shiftedAddress(call, box)]));
@@ -52,7 +52,7 @@ export function readAddresses(
  * misspelled.
  */
 export function readClientAddresses(
-  call: Call,
+  call: ParsedArguments,
   grid: Pick<Grid, "boxes" | "security">,
 ): ReadonlyMap<BoxId, string> {
   const named = boxesOfAt(call);
@@ -60,12 +60,12 @@ export function readClientAddresses(
   return readAddresses(call, namesAll ? { ...grid, boxes: named } : grid);
 }
 
-export function readPortOffset(call: Call): number {
+export function readPortOffset(call: ParsedArguments): number {
   return call.integer("port-offset", 0, 65_535) ?? 0;
 }
 
 /** A box's address plus --port-offset, for a box that only a later version of the grid has. */
-export function shiftedAddress(call: Call, box: BoxId): string {
+export function shiftedAddress(call: ParsedArguments, box: BoxId): string {
   const offset = readPortOffset(call);
   const colon = box.lastIndexOf(":");
   const port = Number(box.slice(colon + 1)) + offset;
@@ -76,7 +76,10 @@ export function shiftedAddress(call: Call, box: BoxId): string {
 }
 
 /** The flags about addresses and certificates, as options of the library. */
-export function readReach(call: Call, grid: Grid): ReachOptions & { identity: string | undefined } {
+export function readReach(
+  call: ParsedArguments,
+  grid: Grid,
+): ReachOptions & { identity: string | undefined } {
   const addresses = [...readClientAddresses(call, grid)];
   const further = new Map(addresses.filter(([box]) => !grid.boxes.includes(box)));
   return {
@@ -88,16 +91,16 @@ export function readReach(call: Call, grid: Grid): ReachOptions & { identity: st
 }
 
 /** Like {@linkcode readReach}, for a grid file that may lack boxes of the running grid. */
-export function readOpenReach(call: Call, grid: Grid): ReachOptions {
+export function readOpenReach(call: ParsedArguments, grid: Grid): ReachOptions {
   return readReach(call, withBoxesOfAt(call, grid));
 }
 
 /** A copy of a grid that also has the boxes that only --at names. */
-export function withBoxesOfAt(call: Call, grid: Grid): Grid {
+export function withBoxesOfAt(call: ParsedArguments, grid: Grid): Grid {
   return { ...grid, boxes: [...new Set([...grid.boxes, ...boxesOfAt(call)])] };
 }
 
-function boxesOfAt(call: Call): BoxId[] {
+function boxesOfAt(call: ParsedArguments): BoxId[] {
   const parts = call.value("at")?.split(",") ?? [];
   return parts.flatMap((part) => readBox(part.split("=", 1).join()).box ?? []);
 }

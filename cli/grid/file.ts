@@ -3,7 +3,7 @@
 import type { LoadGridOptions, ReadGridOptions } from "../../admin/grid_file.ts";
 import { type LoadedGrid, loadGridWith } from "../../admin/load.ts";
 import { printable } from "../../core/text/escape.ts";
-import type { Call, Flags } from "../shell/command.ts";
+import type { Flags, ParsedArguments } from "../shell/command.ts";
 import { asFlag } from "../shell/flag_name.ts";
 import { printError } from "../shell/output.ts";
 import { loadEnvFile } from "./env_file.ts";
@@ -22,7 +22,7 @@ export const gridFlags: Flags = {
     "Allow addresses that other machines can reach; anyone who can connect can act as any agent",
 };
 
-export function readGridOptions(call: Call): LoadGridOptions {
+export function readGridOptions(call: ParsedArguments): LoadGridOptions {
   const folder = call.value("plugins");
   return {
     pluginFolders: folder === undefined ? [] : [folder],
@@ -40,7 +40,7 @@ export function readGridOptions(call: Call): LoadGridOptions {
  */
 export async function requireGrid(
   path: string,
-  call: Call,
+  call: ParsedArguments,
   given: Pick<ReadGridOptions, "text" | "isStored" | "running"> = {},
 ): Promise<LoadedGrid> {
   const options = readGridOptions(call);

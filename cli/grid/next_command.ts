@@ -3,7 +3,7 @@
 
 import { shellLiteral } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
-import { type Call, givenFlags } from "../shell/command.ts";
+import { givenFlags, type ParsedArguments } from "../shell/command.ts";
 
 /**
  * A text as one word of a shell. What a terminal would obey or hide is written as bytes, within
@@ -19,7 +19,7 @@ export function pastable(text: string): string {
 
 /** Another command for the grid of `call`, which reaches its boxes in the same way. */
 export function nextCommand(
-  call: Call,
+  call: ParsedArguments,
   name: string,
   operands: readonly string[],
   flags: readonly string[] = [],
@@ -34,7 +34,7 @@ export function nextCommand(
 }
 
 /** The words that give another command those of `flags` that `call` has, with their values. */
-export function repeatFlags(call: Call, flags: readonly string[]): string[] {
+export function repeatFlags(call: ParsedArguments, flags: readonly string[]): string[] {
   return givenFlags(call, flags).flatMap((flag) =>
     call.has(flag) ? `--${flag}` : call.values(flag).flatMap((value) => [`--${flag}`, value])
   );

@@ -2,7 +2,7 @@
 
 import { type SandboxLimits, sandboxLimits } from "../../box/isolation/sandbox/limits.ts";
 import type { SandboxOptions } from "../../box/isolation/sandbox/type.ts";
-import { type Call, exitCodes, type Flags, passFlags } from "../shell/command.ts";
+import { exitCodes, type Flags, type ParsedArguments, passFlags } from "../shell/command.ts";
 import { childDebugger } from "../../box/debugger.ts";
 import { selfCommand } from "../shell/self.ts";
 
@@ -15,7 +15,7 @@ export const sandboxFlags: Flags = {
 const besideHeapMegabytes = 256;
 
 export function readSandbox(
-  call: Pick<Call, "has" | "integer">,
+  call: Pick<ParsedArguments, "has" | "integer">,
 ): SandboxOptions & { readonly all: boolean } {
   const stepMs = call.integer("sandbox-ms", 1, 3_600_000) ?? sandboxLimits.stepMs;
   const limits = { ...sandboxLimits, stepMs };
@@ -23,7 +23,7 @@ export function readSandbox(
 }
 
 /** The flags that pass these options on to another `ovid box`. */
-export function passSandbox(call: Call): string[] {
+export function passSandbox(call: ParsedArguments): string[] {
   return passFlags(call, ["sandbox", "sandbox-ms"]);
 }
 

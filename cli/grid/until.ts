@@ -1,7 +1,7 @@
 // How the commands that read a backup choose its point.
 
 import type { OpenBackupOptions } from "../../admin/backup/open.ts";
-import type { Call, Flags } from "../shell/command.ts";
+import type { Flags, ParsedArguments } from "../shell/command.ts";
 import { untilStopped } from "../shell/files.ts";
 import { printError } from "../shell/output.ts";
 import { readMoment } from "../shell/times.ts";
@@ -11,7 +11,8 @@ export const untilFlag: Flags = {
     "Of a continuous backup, use the last point up to a time: 2027-01-05T14:30:00Z, or 5m (ago)",
 };
 
-export const readUntil = (call: Call): Date | undefined => readMoment(call, "until", Date.now());
+export const readUntil = (call: ParsedArguments): Date | undefined =>
+  readMoment(call, "until", Date.now());
 
 /**
  * Calls `read` with the folder of a backup's point. If it was unpacked, even a signal removes it.

@@ -1,7 +1,7 @@
 // The column STATUS of `ovid status`: a phrase for each finding and each own field of an agent.
 
 import type { ReportedAgent } from "../../box/status_report.ts";
-import type { Findings } from "../../core/host/findings.ts";
+import type { AgentFindings } from "../../core/host/findings.ts";
 import { pastable } from "../grid/next_command.ts";
 import { countPending } from "./pending.ts";
 import { countRuns } from "./runs.ts";
@@ -13,7 +13,7 @@ interface Subject extends ReportedAgent {
 }
 
 /** The findings, and the agent's own fields as one more entry. */
-type Values = Required<Findings> & Pick<ReportedAgent, "own">;
+type Values = Required<AgentFindings> & Pick<ReportedAgent, "own">;
 
 /** For a finding that another phrase or line tells, or that only the box needs. */
 const elsewhere = (): string[] => [];
@@ -88,7 +88,7 @@ function describeLeader(leader: string, { agent, findings, positions }: Subject)
 }
 
 /** @param fields The index fields that are being built; undefined if the box does not name them. */
-function describeWaitingLists(fields: Findings["indexing"]): string {
+function describeWaitingLists(fields: AgentFindings["indexing"]): string {
   if (fields === undefined) return "";
   if (fields.length === 0) return "; no list waits";
   const names = fields.includes("*")

@@ -12,9 +12,9 @@ import { loadEnvFile } from "../grid/env_file.ts";
 import { gridFlags, requireGrid } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
 import { repeatFlags } from "../grid/next_command.ts";
-import { type Call, type Command, exitCodes, UsageError } from "../shell/command.ts";
+import { type Command, exitCodes, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { muteAgents, print, printError } from "../shell/output.ts";
-import { Progress } from "../shell/progress.ts";
+import { ProgressLine } from "../shell/progress.ts";
 import { leave, onStopSignals } from "../shell/signals.ts";
 import { askYesOrNo } from "../shell/terminal.ts";
 
@@ -54,7 +54,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
     const isJson = call.has("json");
     const say = isJson ? printError : print;
     let plan: GridPlan | undefined;
-    const line = new Progress();
+    const line = new ProgressLine();
     let hasKeys = false;
     let hasProposed = false;
     function onProgress(step: ApplyStep): void {
@@ -112,7 +112,7 @@ Without certificates, run this on the machine of the boxes. With them, the clien
 
 function describePlan(
   step: Extract<ApplyStep, { type: "planned" }>,
-  call: Call,
+  call: ParsedArguments,
   hasKeys: boolean,
 ): string {
   const { from = call.operands[0], plan: { changes, stages, start, deletes } } = step;

@@ -1,12 +1,16 @@
 // What `ovid compact` prints about activities that have given up. It names no key, since a key may
 // be the very text that was to be erased.
 
-import { type FailureCount, type Verdict, verdicts } from "../../core/contract/compaction.ts";
+import {
+  type CompactionVerdict,
+  type FailureCount,
+  verdicts,
+} from "../../core/contract/compaction.ts";
 import { printable } from "../../core/text/escape.ts";
 import { nextCommand } from "../grid/next_command.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 
-const reasons: Readonly<Record<Verdict, string>> = {
+const reasons: Readonly<Record<CompactionVerdict, string>> = {
   erased: "abandoned when the entity was deleted",
   outlives: "begun by the step that deleted the entity, or by work that went on after it",
   inUse: "of a deleted entity whose key is in use again",
@@ -24,7 +28,10 @@ function linesOf(heading: string, failures: readonly FailureCount[]): string[] {
 }
 
 /** The lines about the failures that were erased and kept, with commands for the kept ones. */
-export function describeFailures(call: Call, failures: readonly FailureCount[]): string[] {
+export function describeFailures(
+  call: ParsedArguments,
+  failures: readonly FailureCount[],
+): string[] {
   const erased = failures.filter(({ verdict }) => verdict === "erased");
   const kept = failures.filter(({ verdict }) => verdict !== "erased");
   const [first, second] = new Set(kept.map(({ agent }) => agent));

@@ -25,10 +25,10 @@ import { runningVersionOf } from "../grid/later.ts";
 import { pastable } from "../grid/next_command.ts";
 import { inBackup, readUntil, untilFlag } from "../grid/until.ts";
 import {
-  type Call,
   type Command,
   exitCodes,
   flagsIn,
+  type ParsedArguments,
   refuseFlags,
   unknownWord,
   UsageError,
@@ -90,7 +90,11 @@ certificates, the right to control. An entity that cannot be read is named on st
   },
 };
 
-function dumpRunning(loaded: LoadedGrid, agent: DumpedAgent, call: Call): Promise<number> {
+function dumpRunning(
+  loaded: LoadedGrid,
+  agent: DumpedAgent,
+  call: ParsedArguments,
+): Promise<number> {
   const options = { ...readReach(call, loaded.grid), only: agent.entry.id, onProgress: printError };
   return withDraft({ dir: tmpdir(), prefix: "ovid-dump-" }, async (draft, signal) => {
     const folder = join(draft, "data");

@@ -8,7 +8,7 @@ import { nameVersion } from "../../core/grid/change.ts";
 import { clientFlags, readOpenReach } from "../grid/addresses.ts";
 import { gridFlags, readGridOptions } from "../grid/file.ts";
 import { inBackup, readUntil, untilFlag } from "../grid/until.ts";
-import { type Call, type Command, exitCodes, refuseFlags } from "../shell/command.ts";
+import { type Command, exitCodes, type ParsedArguments, refuseFlags } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
 
 export const command: Command = {
@@ -47,7 +47,7 @@ must have the right to control.`,
   },
 };
 
-async function running(path: string, call: Call) {
+async function running(path: string, call: ParsedArguments) {
   const file = await checkGridFile("ask", path, readGridOptions(call));
   const found = await findRunningGrid(file, readOpenReach(call, file.grid));
   return { ...found, where: found.isUp ? "the grid runs" : "no box is up, and the data have" };

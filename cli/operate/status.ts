@@ -20,20 +20,26 @@ import {
   type StatusAnswer,
   willLink,
 } from "../../admin/ask_status.ts";
-import { type Call, type Command, exitCodes, refuseFlags, UsageError } from "../shell/command.ts";
+import {
+  type Command,
+  exitCodes,
+  type ParsedArguments,
+  refuseFlags,
+  UsageError,
+} from "../shell/command.ts";
 import { inspectGrid } from "../../admin/grid_file.ts";
 import { gridFlags, readGridOptions, refused } from "../grid/file.ts";
 import { nextCommand } from "../grid/next_command.ts";
 import { requireBox } from "../grid/boxes.ts";
 import { warnOfExpiry } from "../grid/security.ts";
-import { Interruption } from "../shell/signals.ts";
+import { InterruptListener } from "../shell/signals.ts";
 import { printOn } from "../shell/terminal.ts";
 import { print, printError } from "../shell/output.ts";
 import { describeAgent } from "./agent_phrases.ts";
 import { tableOfBoxes } from "./box_columns.ts";
 import { describeBackup, lastBackupIn } from "./last_backup.ts";
-import { type Look, lookAt } from "./running_grid.ts";
-import { type Reported, reportsIn, WholeStatus } from "./whole_status.ts";
+import { type GridObservation, lookAt } from "./running_grid.ts";
+import { type AgentOnBox, reportsIn, WholeStatus } from "./whole_status.ts";
 import { type LineOf, listPending, pointToWork } from "./pending.ts";
 import { describeAnswer, lacksAt, throwingIn, troublesAt, troublesOf } from "./troubles.ts";
 import { pointToFailedRuns } from "./runs.ts";
@@ -122,13 +128,13 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
     }
     const look = () => lookAt(access, box, withSecret);
     const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
-    const show = (seen: Look) =>
+    const show = (seen: GridObservation) =>
       call.has("json") ? asJson(seen, lineOf) : asText(seen, lineOf, call.has("parts"));
     if (!call.has("watch")) {
       // With --wait, a throwing handler or a duplicate is excused: the script may be rolling out
       // its fix.
       const excused = waitMs > 0 && !call.has("strict") ? ["throwing", "duplicate"] : [];
-      const isFine = ({ answers, grid }: Look) =>
+      const isFine = ({ answers, grid }: GridObservation) =>
         troublesOf(answers, grid).every(({ kind }) => excused.includes(kind)) &&
         (!call.has("strict") || warningsOf(answers, grid, lineOf).length === 0);
       const seen = await lookUntil(isFine, waitMs, look);
@@ -136,7 +142,7 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
       return isFine(seen) ? exitCodes.fine : exitCodes.failure;
     }
     refuseFlags(call, ["wait"], "with --watch, which looks until Ctrl-C");
-    const interruption = new Interruption();
+    const interruption = new InterruptListener();
     using _listening = interruption.listen();
     while (interruption.code === undefined) {
       const seen = await look();
@@ -149,7 +155,7 @@ JOURNAL and STORES are the sizes of its data, and FREE is the room that is left 
 };
 
 async function probe(
-  call: Call,
+  call: ParsedArguments,
   { grid, transport, addressOf, withSecret }: GridAccess & Pick<AskStatusOptions, "withSecret">,
   box: BoxId | undefined,
   waitMs: number,
@@ -205,7 +211,7 @@ function upgradesAt(status: BoxStatus, grid: Pick<Grid, "agents">): Words[] {
   });
 }
 
-export function asJson({ answers, grid }: Look, lineOf: LineOf): string {
+export function asJson({ answers, grid }: GridObservation, lineOf: LineOf): string {
   const backup = lastBackupIn(answers);
   return answers.map((answer) => {
     const troubles = [...troublesAt(answer).map((words) => textOf(words)), ...throwingIn([answer])];
@@ -221,12 +227,12 @@ export function asJson({ answers, grid }: Look, lineOf: LineOf): string {
 }
 
 /** The output of `ovid status` without --json. */
-export function asText(look: Look, lineOf: LineOf, showsParts: boolean): string {
+export function asText(look: GridObservation, lineOf: LineOf, showsParts: boolean): string {
   const { answers, grid } = look;
   const boxes = answers.flatMap((each) => "fault" in each ? [] : { ...each.status, box: each.box });
   const reports = reportsIn(answers);
   const positions = new Map(reports.map(({ agent, findings }) => [agent, findings.position]));
-  const phrasesOf = (report: Reported) => describeAgent(report, positions);
+  const phrasesOf = (report: AgentOnBox) => describeAgent(report, positions);
   const shownGrid = showsParts ? noAgents : grid;
   const whole = new WholeStatus(shownGrid, answers);
   const agents = [

@@ -24,7 +24,7 @@ export function lacksAt(answer: StatusAnswer): string[] {
   return [`${answer.box} needs more boxes before it can serve ${lacks.join(", ")}`];
 }
 
-export interface Trouble {
+export interface GridTrouble {
   /**
    * - `box`: a box is down, cut off, not ready, or needs an operator.
    * - `group`: a group has no member.
@@ -39,18 +39,18 @@ export interface Trouble {
 export function troublesOf(
   answers: readonly StatusAnswer[],
   grid: Pick<Grid, "agents">,
-): Trouble[] {
+): GridTrouble[] {
   const down = new Set<string>(answers.filter((answer) => "fault" in answer).map(({ box }) => box));
   const whole = new WholeStatus(grid, answers);
   const ofBoxes = answers.flatMap((answer) => troublesAt(answer, down));
   return [
-    ...ofBoxes.map((words): Trouble => ({ kind: "box", text: whole.textOf(words) })),
-    ...memberlessGroupsIn(answers).map((words): Trouble => ({
+    ...ofBoxes.map((words): GridTrouble => ({ kind: "box", text: whole.textOf(words) })),
+    ...memberlessGroupsIn(answers).map((words): GridTrouble => ({
       kind: "group",
       text: whole.textOf(words),
     })),
-    ...throwingIn(answers).map((text): Trouble => ({ kind: "throwing", text })),
-    ...duplicatesIn(answers).map((text): Trouble => ({ kind: "duplicate", text })),
+    ...throwingIn(answers).map((text): GridTrouble => ({ kind: "throwing", text })),
+    ...duplicatesIn(answers).map((text): GridTrouble => ({ kind: "duplicate", text })),
   ];
 }
 

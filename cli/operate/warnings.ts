@@ -5,7 +5,7 @@
 import type { StatusAnswer } from "../../admin/ask_status.ts";
 import { type ReportedAgent, textOf, wordsOf } from "../../box/status_report.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
-import type { Findings } from "../../core/host/findings.ts";
+import type { AgentFindings } from "../../core/host/findings.ts";
 import { count } from "../../core/text/wording.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { describeGroup, groupOf, shardIn } from "../../core/grid/parts.ts";
@@ -118,7 +118,7 @@ function warnOfAgent(agent: string, parts: readonly ReportedAgent[], lineOf: Lin
       });
     }
   };
-  const sum = (read: (findings: Findings) => number | undefined) =>
+  const sum = (read: (findings: AgentFindings) => number | undefined) =>
     parts.reduce((total, { findings }) => total + (read(findings) ?? 0), 0);
   const stuck = sum(({ pending }) => pending?.stuck);
   // Each stuck run is also one item of failing work.

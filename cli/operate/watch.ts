@@ -13,7 +13,7 @@ import { nextCommand } from "../grid/next_command.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { passSandbox, sandboxFlags } from "../grid/sandbox.ts";
 import { follow } from "./watch_events.ts";
-import { Inspector } from "./watch_inspector.ts";
+import { GridInspector } from "./watch_inspector.ts";
 import { BoxSupervisor } from "./watch_supervisor.ts";
 import { accessAs } from "../grid/access.ts";
 
@@ -70,7 +70,7 @@ this command. Such a box ends together with this command.`,
     });
     await using supervisor = new BoxSupervisor(path, call);
     const lineOf = (name: string, ...operands: string[]) => nextCommand(call, name, operands);
-    await using inspector = new Inspector({ ...access, lineOf, mayControl });
+    await using inspector = new GridInspector({ ...access, lineOf, mayControl });
     const token = crypto.randomUUID();
     return await servePages(call, `/${token}/`, async (request) => {
       const { method, url } = request;

@@ -3,16 +3,16 @@
 import type { AgentClient } from "../../client/agent_client.ts";
 import type { Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
-import type { Answers } from "../../web/watch/protocol.ts";
-import type { Question } from "../../web/watch/question.ts";
+import type { WatchAnswers } from "../../web/watch/protocol.ts";
+import type { WatchQuestion } from "../../web/watch/question.ts";
 import { userName } from "../shell/user_name.ts";
 import { parseFields, previewCorrection, writeCorrection } from "./correction.ts";
 
 /** @throws {Error} if the correction is refused, or the entity has changed since its preview. */
 export async function correctFromPage(
   client: AgentClient,
-  question: Question & { type: "preview" | "correct" },
-): Promise<Answers["preview" | "correct"]> {
+  question: WatchQuestion & { type: "preview" | "correct" },
+): Promise<WatchAnswers["preview" | "correct"]> {
   const { key } = question;
   let set: Json;
   try {

@@ -2,7 +2,7 @@
 // while a page reads the stream.
 
 import { processSpace } from "../../box/telemetry/tracing.ts";
-import type { Told } from "../../web/viewer/live.ts";
+import type { LiveEvent } from "../../web/viewer/live.ts";
 import { readTraced } from "./trace.ts";
 import type { BoxSupervisor } from "./watch_supervisor.ts";
 import { OperatorLink } from "../../admin/operator_link.ts";
@@ -19,7 +19,7 @@ export function follow(
   const encoder = new TextEncoder();
   const closing = new AsyncDisposableStack();
   const begin = (controller: ReadableStreamDefaultController<Uint8Array>) => {
-    const tell = (told: Told) => {
+    const tell = (told: LiveEvent) => {
       if (closing.disposed) return;
       controller.enqueue(encoder.encode(`data: ${JSON.stringify(told)}\n\n`));
       // If the page has disconnected, `enqueue` has just cancelled the stream.

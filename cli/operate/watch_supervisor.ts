@@ -3,9 +3,9 @@
 import type { StartedBox } from "../../box/devices/processes.ts";
 import { messageOf } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
-import type { Told } from "../../web/viewer/live.ts";
+import type { LiveEvent } from "../../web/viewer/live.ts";
 import { starterOf } from "../box/child_box.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { systemHas } from "../../box/system.ts";
 
 const signals = { kill: "SIGKILL", pause: "SIGSTOP", resume: "SIGCONT" } as const;
@@ -17,9 +17,9 @@ export class BoxSupervisor implements AsyncDisposable {
   readonly #processes = new Map<BoxId, number>();
   readonly #paused = new Set<BoxId>();
   readonly #started = new Map<BoxId, StartedBox>();
-  readonly #followers = new Set<(told: Told) => void>();
+  readonly #followers = new Set<(told: LiveEvent) => void>();
 
-  constructor(path: string, call: Call) {
+  constructor(path: string, call: ParsedArguments) {
     this.#starter = starterOf(path, call);
   }
 
@@ -35,7 +35,7 @@ export class BoxSupervisor implements AsyncDisposable {
   }
 
   /** Reports the boxes that are paused, and then each later pause and resumption. */
-  follow(tell: (told: Told) => void): Disposable {
+  follow(tell: (told: LiveEvent) => void): Disposable {
     this.#followers.add(tell);
     for (const box of this.#paused) tell({ kind: "pause", box, at: Date.now() });
     return { [Symbol.dispose]: () => this.#followers.delete(tell) };

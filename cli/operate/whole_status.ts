@@ -14,9 +14,9 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import { describeGroup, groupOf, roleOf } from "../../core/grid/parts.ts";
 
 /** What a box says of one of its agents. */
-export type Reported = ReportedAgent & { readonly box: string };
+export type AgentOnBox = ReportedAgent & { readonly box: string };
 
-export const reportsIn = (answers: readonly StatusAnswer[]): Reported[] =>
+export const reportsIn = (answers: readonly StatusAnswer[]): AgentOnBox[] =>
   answers.flatMap(({ box, ...answer }) =>
     "fault" in answer ? [] : answer.status.report.agents.map((each) => ({ box, ...each }))
   );
@@ -26,7 +26,7 @@ export class WholeStatus {
   readonly #entries: ReadonlyMap<string, AgentEntry>;
   readonly #whole: WholeAgents;
   readonly #answers: readonly StatusAnswer[];
-  readonly #reported: readonly Reported[];
+  readonly #reported: readonly AgentOnBox[];
 
   constructor(grid: Pick<Grid, "agents">, answers: readonly StatusAnswer[]) {
     this.#entries = grid.agents;
@@ -49,7 +49,7 @@ export class WholeStatus {
    *
    * @param phrasesOf The words for what an agent says of itself.
    */
-  rows(phrasesOf: (reported: Reported) => string[]): string[][] {
+  rows(phrasesOf: (reported: AgentOnBox) => string[]): string[][] {
     const replicas = this.#entries.values().filter(({ type }) => roleOf(type) === "replica");
     return [...Map.groupBy(replicas, ({ id }) => groupOf(id))].flatMap(([group, all]) => {
       const asked = all.filter(({ box }) => this.#answers.some((answer) => answer.box === box));
@@ -77,7 +77,7 @@ export class WholeStatus {
   #describeReplicas(
     asked: readonly AgentEntry[],
     isAll: boolean,
-    leader: Reported | undefined,
+    leader: AgentOnBox | undefined,
   ): string {
     const conditions = asked.map((replica) => [replica.box, this.#troubleOf(replica, leader)]);
     if (!isAll) {
@@ -90,7 +90,7 @@ export class WholeStatus {
   }
 
   /** Why a replica is not up to date; undefined if it is. */
-  #troubleOf({ id, box }: AgentEntry, leader: Reported | undefined): string | undefined {
+  #troubleOf({ id, box }: AgentEntry, leader: AgentOnBox | undefined): string | undefined {
     const answer = this.#answers.find((each) => each.box === box);
     if (answer !== undefined && "fault" in answer) return "is down";
     if (answer?.status.disk !== undefined) return `has a ${answer.status.disk} disk`;
@@ -121,7 +121,7 @@ export class WholeStatus {
     return role === "executor" ? asGroup(groupOf(id)) : byId(mention);
   }
 
-  #reportOf(agent: string): Reported | undefined {
+  #reportOf(agent: string): AgentOnBox | undefined {
     return this.#reported.find((each) => each.agent === agent);
   }
 }

@@ -6,9 +6,9 @@ import { inColumns } from "../../core/text/wording.ts";
 import { type Schema, toJsonSchema } from "../../core/schema/schema.ts";
 import {
   BadGridError,
-  type Call,
   type Command,
   exitCodes,
+  type ParsedArguments,
   unknownWord,
   UsageError,
 } from "../shell/command.ts";
@@ -199,7 +199,7 @@ export interface KnownAgent {
  */
 export async function findAgents(
   grid: string | undefined,
-  call: Pick<Call, "has" | "value" | "integer">,
+  call: Pick<ParsedArguments, "has" | "value" | "integer">,
 ) {
   const found = new Map<string, KnownAgent>();
   for (const [name, definition] of builtIns) found.set(name, { name, definition, file: undefined });

@@ -13,13 +13,13 @@ import { quote } from "../../core/text/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { resolve } from "@std/path";
 import { readGridOptions } from "../grid/file.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 
 /** The problems of the grid's activities, and the modules that were compiled but not run. */
 export async function checkActivities(
   path: string,
   { draft, source: file, lookUp, loaded }: GridFile,
-  call: Call,
+  call: ParsedArguments,
   { runModules, allSandboxed }: { readonly runModules: boolean; readonly allSandboxed: boolean },
 ): Promise<{ problems: Problem[]; notRun: string[] }> {
   const source = withOwners(file, draft);

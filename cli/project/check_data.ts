@@ -6,7 +6,12 @@ import { FieldCheck } from "../../agents/field_check.ts";
 import { loadOffline, openStates, type StoredData } from "../../agents/stored_states.ts";
 import { readConfigAgent, relationOf } from "../../agents/config_agent/on_box.ts";
 import { describeVersion } from "../../admin/change/stored_version.ts";
-import { configAgentOn, fingerprintOf, type Progress, standingBy } from "../../core/grid/change.ts";
+import {
+  type ChangeProgress,
+  configAgentOn,
+  fingerprintOf,
+  standingBy,
+} from "../../core/grid/change.ts";
 import { realFiles } from "../../box/journal/files.ts";
 import { readData } from "../../box/journal/recovery.ts";
 import { readManifest, requireOwn, requireUndivided } from "../../box/journal/manifest.ts";
@@ -141,7 +146,7 @@ export async function checkData(
  * Throws if the data belong to another version of the grid, which a box would run instead of this
  * file.
  */
-function requireVersion(grid: Grid, progress: Progress | undefined): void {
+function requireVersion(grid: Grid, progress: ChangeProgress | undefined): void {
   if (progress === undefined || progress.stage === standingBy) return;
   const relation = relationOf(fingerprintOf(grid), progress);
   if (relation === "current" || relation === "edited") return;

@@ -1,6 +1,6 @@
 // The warnings of `ovid check` about the few names that a message or its fields cannot have.
 
-import type { Finding } from "../../core/config/field.ts";
+import type { ProblemDescription } from "../../core/config/field.ts";
 import type { AgentShape } from "../../core/config/shape.ts";
 import { quote } from "../../core/text/wording.ts";
 import { fieldsOf } from "../../core/data/record.ts";
@@ -12,7 +12,7 @@ const isReserved = (name: string): boolean => name.startsWith("ovid.");
  * Checks the names in requests, queries and their answers. Other messages are skipped, since Ovid's
  * own agents use reserved names for them.
  */
-export function unusableNames(type: string, shape: AgentShape): Finding[] {
+export function unusableNames(type: string, shape: AgentShape): ProblemDescription[] {
   const served = Object.entries({ ...shape.requests, ...shape.queries }).flat();
   return Object.entries(shape.protocol ?? {}).filter(([name]) => served.includes(name))
     .flatMap(([name, schema]) =>

@@ -32,7 +32,7 @@ import type { Tell } from "../../admin/progress.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { AnswerCheck } from "./check_answers.ts";
 import type { EntityCheck } from "./check_entities.ts";
-import type { States, StoredData } from "../../agents/stored_states.ts";
+import type { StoredData, StoredStates } from "../../agents/stored_states.ts";
 import { isLocked } from "../../box/journal/data_lock.ts";
 
 /**
@@ -102,7 +102,7 @@ export function checkIndex(
 /** @throws {Error} if the code cannot read or index an entity, or the store is damaged. */
 export function checkRows(
   { stores: [data], replicaStore, entry }: AgentInstance,
-  entities: States,
+  entities: StoredStates,
   check: EntityCheck,
   tell: Tell,
   answers?: AnswerCheck,

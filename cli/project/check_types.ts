@@ -3,7 +3,7 @@
 
 import { dirname, join, toFileUrl } from "@std/path";
 import { foldersAbove, isFolder } from "../../box/if_there.ts";
-import type { Fields, Projects } from "../../box/plugins/project.ts";
+import type { JsonFields, Projects } from "../../box/plugins/project.ts";
 import { Resolver } from "../../box/plugins/resolver.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
@@ -64,7 +64,7 @@ function configText(projects: Projects, file: string, scripts: readonly string[]
 }
 
 /** The options for JSX and decorators with which these scripts and their imports run. */
-function syntaxOptions(scripts: readonly string[]): Fields {
+function syntaxOptions(scripts: readonly string[]): JsonFields {
   const resolver = new Resolver();
   const files = new Set(scripts.flatMap((script) => [...resolver.ownFiles(script).keys()]));
   const options = [...files].flatMap((file) =>
@@ -77,7 +77,7 @@ function syntaxOptions(scripts: readonly string[]): Fields {
  * An import map for the `paths` of the project's tsconfig.json. An import map can express only a
  * trailing `*`, and one target for each pattern.
  */
-function aliasMap(projects: Projects, file: string): Fields {
+function aliasMap(projects: Projects, file: string): JsonFields {
   const entries = Array.from(
     projects.tsconfig(file)?.paths ?? [],
     ([pattern, [place = "/"]]) =>
@@ -93,7 +93,7 @@ function absolute(target: unknown, config: string): unknown {
 }
 
 /** An import map from the dependencies of a project to the versions that it has installed. */
-function installedVersions(projects: Projects, file: string): Fields {
+function installedVersions(projects: Projects, file: string): JsonFields {
   const names = projects.above(file, "package.json").flatMap((each) => projects.dependencies(each));
   return Object.fromEntries(names.flatMap((name) => {
     const folder = projects.installed(name, file);

@@ -3,7 +3,7 @@
 
 import { dirname, join, resolve } from "@std/path";
 import { exists, foldersAbove } from "../../box/if_there.ts";
-import { type Fields, Projects } from "../../box/plugins/project.ts";
+import { type JsonFields, Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { UsageError } from "../shell/command.ts";
 
@@ -24,12 +24,12 @@ export interface HostProject {
   /** Whether the project's package.json makes Node take each .ts file for CommonJS. */
   readonly isCommonJs: boolean;
   /** The version range of each package that the project depends on. */
-  readonly packages: Fields;
+  readonly packages: JsonFields;
   /**
    * `packages`, plus those of the workspace's root, whose commands and types the project can use.
    */
-  readonly tools: Fields;
-  readonly scripts: Fields;
+  readonly tools: JsonFields;
+  readonly scripts: JsonFields;
 }
 
 /**
@@ -82,7 +82,7 @@ export function readHostProject(service: string): HostProject {
   };
 }
 
-function packagesOf({ dependencies, devDependencies }: Fields): Fields {
+function packagesOf({ dependencies, devDependencies }: JsonFields): JsonFields {
   return { ...fieldsOf(devDependencies), ...fieldsOf(dependencies) };
 }
 
@@ -97,7 +97,7 @@ function workspaceRootOf(manifest: string, projects: Projects): string | undefin
   );
 }
 
-function managerOf(root: string, { packageManager }: Fields): PackageManager {
+function managerOf(root: string, { packageManager }: JsonFields): PackageManager {
   const named = managerFiles.values().find((name) => String(packageManager).startsWith(`${name}@`));
   return named ?? [...managerFiles].find(([name]) => exists(join(root, name)))?.[1] ?? "npm";
 }

@@ -4,9 +4,9 @@ import { basename, dirname, fromFileUrl, isAbsolute, join, relative, resolve } f
 import { shellWord } from "../../core/text/wording.ts";
 import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
 import {
-  type Call,
   type Command,
   exitCodes,
+  type ParsedArguments,
   refuseFlags,
   unknownWord,
   UsageError,
@@ -113,7 +113,7 @@ function sharedFiles(needsConfig: boolean): NewFile[] {
   return needsConfig ? [schema, editor, ["deno.json", configText()]] : [schema];
 }
 
-async function newAgent(name: string, call: Call): Promise<string[]> {
+async function newAgent(name: string, call: ParsedArguments): Promise<string[]> {
   refuseFlags(call, ["agents"], "for an agent. It applies only to a lab");
   refuseFlags(call, ["add"], "for an agent. It applies only to a service");
   const template = call.has("text") ? templates.text : templates.typed;
@@ -227,7 +227,7 @@ Existing files are never overwritten: exit code 2.`,
   },
 };
 
-async function newService(path: string, call: Call): Promise<string[]> {
+async function newService(path: string, call: ParsedArguments): Promise<string[]> {
   refuseFlags(call, ["text", "agents"], "for a service");
   const folder = isAbsolute(path) ? path : join(call.value("into") ?? ".", path);
   if (exists(join(folder, "package.json"))) {
@@ -258,7 +258,7 @@ function requireServiceName(name: string): void {
   }
 }
 
-async function newLab(name: string, call: Call): Promise<string[]> {
+async function newLab(name: string, call: ParsedArguments): Promise<string[]> {
   refuseFlags(call, ["add"], "for a lab. It applies only to a service");
   refuseFlags(call, ["text"], "for a lab. It applies only to an agent");
   const folder = isAbsolute(name) ? name : join(call.value("into") ?? ".", name);

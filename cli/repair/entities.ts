@@ -11,15 +11,15 @@ import {
 } from "../../core/messages/list_steps.ts";
 import { pastable, repeatFlags } from "../grid/next_command.ts";
 import { shortError } from "../operate/pending.ts";
-import { type Call, type Command, exitCodes, givenFlags } from "../shell/command.ts";
+import { type Command, exitCodes, givenFlags, type ParsedArguments } from "../shell/command.ts";
 import { print, printError } from "../shell/output.ts";
-import { Progress } from "../shell/progress.ts";
+import { ProgressLine } from "../shell/progress.ts";
 import { describeStrayCharacters, readEntityQuery } from "./entity_query.ts";
 import {
   exampleShop,
-  type Inspector,
   inspectorFlags,
   openInspector,
+  type OperatorClient,
   pagingFlags,
 } from "./inspector.ts";
 import { withDates } from "../../core/text/index_time.ts";
@@ -76,7 +76,7 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
     const isCount = call.has("count") || call.value("count-by") !== undefined;
     const verb = isCount ? "count" : "list";
     await using inspector = await openInspector(call, `${verb} the entities of`);
-    const progress = new Progress();
+    const progress = new ProgressLine();
     const report = (count: number) =>
       progress.show(() =>
         `${count} ${isCount ? "counted" : "found"} after ${progress.seconds.toFixed(0)} s`
@@ -99,14 +99,14 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
   },
 };
 
-function warnOfStrayCharacters(call: Call): void {
+function warnOfStrayCharacters(call: ParsedArguments): void {
   const hint = describeStrayCharacters(call.values("where"));
   if (hint !== undefined) printError(`warning: ${hint}`);
 }
 
 async function countLines(
-  { agent, ask }: Inspector,
-  call: Call,
+  { agent, ask }: OperatorClient,
+  call: ParsedArguments,
   { where, asText, limit }: ListQuery,
   report: (count: number) => void,
 ): Promise<string[]> {
@@ -129,7 +129,11 @@ async function countLines(
   ];
 }
 
-function listLines({ agent, lineOf }: Inspector, call: Call, page: Page<EntitySummary>): string[] {
+function listLines(
+  { agent, lineOf }: OperatorClient,
+  call: ParsedArguments,
+  page: Page<EntitySummary>,
+): string[] {
   const { items, failed = [], next } = page;
   if (items.length + failed.length === 0) warnOfStrayCharacters(call);
   if (call.has("json")) return [JSON.stringify({ entities: items, failed: page.failed, next })];

@@ -11,7 +11,7 @@ import {
   textOperators,
   whereOf,
 } from "../../core/messages/list_text.ts";
-import { type Call, UsageError } from "../shell/command.ts";
+import { type ParsedArguments, UsageError } from "../shell/command.ts";
 import { readPaging } from "./inspector.ts";
 
 const signs: Record<keyof Operators, string> = {
@@ -23,7 +23,7 @@ const signs: Record<keyof Operators, string> = {
   startsWith: "^=",
 };
 
-export function readEntityQuery(call: Call): ListQuery {
+export function readEntityQuery(call: ParsedArguments): ListQuery {
   const order = call.value("order-by");
   const asked = call.value("ask");
   const conditions = call.values("where").map(parseCondition);

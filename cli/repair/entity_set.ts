@@ -6,14 +6,14 @@ import { type CorrectionPreview, correctionTexts } from "../../core/messages/ins
 import { printable, printableLines } from "../../core/text/escape.ts";
 import { pastable } from "../grid/next_command.ts";
 import { parseFields, previewCorrection, writeCorrection } from "../operate/correction.ts";
-import { type Call, exitCodes, UsageError } from "../shell/command.ts";
+import { exitCodes, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { print } from "../shell/output.ts";
 import { askYesOrNo } from "../shell/terminal.ts";
 import { userName } from "../shell/user_name.ts";
 import { openInspector } from "./inspector.ts";
 
 /** Runs `--set`, and returns the exit code. */
-export async function setFields(call: Call, key: string, text: string): Promise<number> {
+export async function setFields(call: ParsedArguments, key: string, text: string): Promise<number> {
   const set = readFields(text);
   await using inspector = await openInspector(call, "correct an entity of");
   const { stamp, ...preview } = await previewCorrection(inspector.ask, key, set);

@@ -1,7 +1,7 @@
 // Pending work, as the terminal shows it.
 
 import { nextCommand } from "../grid/next_command.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { inColumns, quote } from "../../core/text/wording.ts";
 import {
   type ActivityHold,
@@ -13,7 +13,7 @@ import {
 import { describeBlocked, describeReach } from "../../core/messages/work_wording.ts";
 import { pastable } from "../grid/next_command.ts";
 import { nameWork, shortError } from "../operate/pending.ts";
-import type { Inspector } from "./inspector.ts";
+import type { OperatorClient } from "./inspector.ts";
 
 const statusWords = {
   waiting: "waiting",
@@ -32,7 +32,7 @@ export function timeOf(at: number): string {
 }
 
 /** A hold on an activity, and the commands that change it. */
-export function describeHold(hold: ActivityHold, lineOf: Inspector["lineOf"]): string[] {
+export function describeHold(hold: ActivityHold, lineOf: OperatorClient["lineOf"]): string[] {
   const { name, since, pending, shards } = hold;
   const extent = `since ${timeOf(since)}${describeReach(hold)}`;
   const held = `Activity ${name} has been held ${extent}, with ${pending} pending`;
@@ -46,7 +46,7 @@ export function describeHold(hold: ActivityHold, lineOf: Inspector["lineOf"]): s
 }
 
 /** Describes blocked queues, with the commands that end the holds that block them. */
-export function describeQueues(blocked: BlockedWork, { agent, lineOf }: Inspector): string[] {
+export function describeQueues(blocked: BlockedWork, { agent, lineOf }: OperatorClient): string[] {
   const held = blocked.behind === "held" ? blocked.queues : [];
   return [
     `Agent ${agent} has ${describeBlocked(blocked)}`,
@@ -59,7 +59,7 @@ export function describeQueues(blocked: BlockedWork, { agent, lineOf }: Inspecto
 export const describeWaiting = (limit: ActivityLimit): string =>
   `Activity ${limit.name} has ${limit.waiting} waiting for its limit, ${describeLimit(limit)}`;
 
-export const toEndHold = (lineOf: Inspector["lineOf"], name: string): string =>
+export const toEndHold = (lineOf: OperatorClient["lineOf"], name: string): string =>
   `No attempt starts until you end the hold: ${lineOf("work", ["release"], ["--all", name])}`;
 
 /** The beginning of the last error, and where it was thrown. */
@@ -99,5 +99,5 @@ export function describeWork(work: WorkView): string[] {
 }
 
 /** Says that a restore holds all activities, and how to end that. */
-export const toEndRestoreHold = (call: Call): string =>
+export const toEndRestoreHold = (call: ParsedArguments): string =>
   `A restore holds all activities. To release them: ${nextCommand(call, "release", [])}`;

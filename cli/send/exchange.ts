@@ -11,7 +11,7 @@ import { printable } from "../../core/text/escape.ts";
 import { failureSender, readFailure } from "../../core/messages/failure.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { backoffMs, clientRetryMs, requestTag } from "../../core/messages/retry.ts";
-import { type Operator, operatorHello } from "../../core/messages/operator.ts";
+import { operatorHello, type OperatorIdentity } from "../../core/messages/operator.ts";
 import { readServed } from "../../core/messages/served.ts";
 import {
   answeredNumberOf,
@@ -20,7 +20,7 @@ import {
   withoutTags,
 } from "../../core/contract/tags.ts";
 import { greet } from "../../admin/operator_link.ts";
-import { type Place, readMoves } from "../../core/messages/moves.ts";
+import { type AgentLocation, readMoves } from "../../core/messages/moves.ts";
 import { UsageError } from "../shell/command.ts";
 import type { GridAccess } from "../grid/access.ts";
 import { adviceIfClosed } from "./closed.ts";
@@ -33,10 +33,10 @@ const backoff = { retryMs: clientRetryMs, retryMsMax: 2000 };
  */
 const slowMs = 900;
 
-export interface Question extends GridAccess {
+export interface QuestionToSend extends GridAccess {
   readonly id: AgentId;
   readonly client: AgentId;
-  readonly operator: Operator | undefined;
+  readonly operator: OperatorIdentity | undefined;
   /** The boxes on which the grid file has the agent. */
   readonly homes: readonly BoxId[];
   readonly message: AnyMessage;
@@ -61,7 +61,7 @@ export interface Reply {
   readonly served: Served;
 }
 
-type RepeatedQuestion = Question & { readonly kind: "request" | "query" };
+type RepeatedQuestion = QuestionToSend & { readonly kind: "request" | "query" };
 
 /** Sends the message through the links that are up, and settles the answer. */
 interface Sender extends Pick<BoxLinksOptions, "receive" | "up" | "down"> {
@@ -75,7 +75,7 @@ interface Sender extends Pick<BoxLinksOptions, "receive" | "up" | "down"> {
 type Answer = PromiseWithResolvers<AnyMessage>;
 
 /** Sends the message, and returns the answer. */
-export async function exchange(question: Question): Promise<Reply> {
+export async function exchange(question: QuestionToSend): Promise<Reply> {
   const { id, path, grid, client, transport, homes, addressOf, timeoutMs } = question;
   const answer: Answer = Promise.withResolvers();
   const startedAt = performance.now();
@@ -131,8 +131,8 @@ export async function exchange(question: Question): Promise<Reply> {
 
 /** Asks the grid file's other boxes where the agent has moved. */
 async function askOtherBoxes(
-  { id, grid, transport, homes, addressOf, timeoutMs }: Question,
-  learn: (place: Place) => void,
+  { id, grid, transport, homes, addressOf, timeoutMs }: QuestionToSend,
+  learn: (place: AgentLocation) => void,
 ): Promise<void> {
   const others = grid.boxes.filter((box) => !homes.includes(box)).map(addressOf);
   await Promise.allSettled(others.map(async (address) => {
@@ -142,7 +142,7 @@ async function askOtherBoxes(
 }
 
 /** Chooses how to send the message; undefined if it must not be sent. */
-function senderFor(question: Question, served: Served, answer: Answer): Sender | undefined {
+function senderFor(question: QuestionToSend, served: Served, answer: Answer): Sender | undefined {
   const { id, key, message: { type } } = question;
   const kind = kindOf(type, served);
   if (key !== undefined && kind !== "request") {
@@ -155,7 +155,7 @@ function senderFor(question: Question, served: Served, answer: Answer): Sender |
 }
 
 /** Sends the message once, since the agent may not expect duplicates from a person. */
-function sendOnce({ id, client, message }: Question, answer: Answer): Sender {
+function sendOnce({ id, client, message }: QuestionToSend, answer: Answer): Sender {
   const perhapsDone =
     `The message may have had an effect; to repeat it as the same client, use --as ${client}`;
   let used: BoxLink | undefined;

@@ -16,7 +16,7 @@ import { bodyFor } from "../../core/schema/fields/message.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { printable } from "../../core/text/escape.ts";
 import { unknownWord, UsageError } from "../shell/command.ts";
-import type { Question } from "./exchange.ts";
+import type { QuestionToSend } from "./exchange.ts";
 
 export function readMessage(text: string, source: string): AnyMessage {
   const advice = `Write JSON such as '{"type":"add","amount":2}'`;
@@ -38,7 +38,7 @@ export function readMessage(text: string, source: string): AnyMessage {
  * the error instead, since the agent may have answered that request under an earlier schema.
  */
 export function checkMessage(
-  { text, message, key }: Pick<Question, "message" | "key"> & { readonly text: string },
+  { text, message, key }: Pick<QuestionToSend, "message" | "key"> & { readonly text: string },
   agent: string,
   definition: AgentDefinition,
 ): UsageError | undefined {

@@ -5,10 +5,10 @@ import type { TextCondition } from "../../core/messages/list_text.ts";
 import { parseCondition } from "../repair/entity_query.ts";
 
 /** The values of `--where`, as they were given. */
-export type Where = readonly string[];
+export type WhereArguments = readonly string[];
 
 /** Whether `wide` matches every entity that `narrow` matches. */
-export function covers(wide: Where, narrow: Where): boolean {
+export function covers(wide: WhereArguments, narrow: WhereArguments): boolean {
   return wide.map(parseCondition).every((condition) => {
     const [field, operator] = condition;
     const values = valuesOf(narrow, field);
@@ -20,8 +20,8 @@ export function covers(wide: Where, narrow: Where): boolean {
 }
 
 /** Whether two lists of conditions ask for different values of a field, or for disjoint ranges. */
-export function areApart(a: Where, b: Where): boolean {
-  const isBelow = (low: Where, high: Where): boolean =>
+export function areApart(a: WhereArguments, b: WhereArguments): boolean {
+  const isBelow = (low: WhereArguments, high: WhereArguments): boolean =>
     low.map(parseCondition).some(([field, operator, value]) =>
       (operator === "lt" || operator === "lte") &&
       high.map(parseCondition).some((each) =>
@@ -36,10 +36,10 @@ export function areApart(a: Where, b: Where): boolean {
 }
 
 /** Whether one list of conditions is a subset of the other. */
-export const areNested = (a: Where, b: Where): boolean =>
+export const areNested = (a: WhereArguments, b: WhereArguments): boolean =>
   a.every((each) => b.includes(each)) || b.every((each) => a.includes(each));
 
-const valuesOf = (where: Where, field: string): string[] =>
+const valuesOf = (where: WhereArguments, field: string): string[] =>
   where.map(parseCondition).flatMap(([name, operator, value]) =>
     name === field && operator === "in" ? [value] : []
   );

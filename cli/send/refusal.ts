@@ -12,7 +12,7 @@ import {
 import { printable } from "../../core/text/escape.ts";
 import { repairType } from "../../core/workflow/protocol.ts";
 import { nextCommand, repeatFlags } from "../grid/next_command.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 
 /**
  * The refusal in a run's answer to a request of this type; undefined if the run has accepted it.
@@ -28,7 +28,11 @@ export function refusalOfRun(type: string, answer: AnyMessage): RepairRefusal | 
 }
 
 /** @param key The run's key. Without it, the commands have the `--where` of `call`. */
-export function describeRefusal(refusal: RepairRefusal, call: Call, key?: unknown): string[] {
+export function describeRefusal(
+  refusal: RepairRefusal,
+  call: ParsedArguments,
+  key?: unknown,
+): string[] {
   const [, agent = ""] = call.operands;
   // A refusal is a stored answer, so `--key` and `--as` would only fetch it again.
   const flags = repeatFlags(call, ["where", "operator", "timeout"]);

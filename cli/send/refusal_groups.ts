@@ -4,7 +4,7 @@
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { plural } from "../../core/text/wording.ts";
 import { pastable } from "../grid/next_command.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { describeRefusal } from "./refusal.ts";
 
 /** How many groups with choices are shown, as many without choices, and how many keys of each. */
@@ -39,7 +39,7 @@ export class RefusalGroups {
   }
 
   /** @param sent How many runs the request went to. */
-  describe(call: Call, sent: number): string[] {
+  describe(call: ParsedArguments, sent: number): string[] {
     const lines = this.list().flatMap((group) => [
       "",
       headingOf(group),

@@ -1,12 +1,12 @@
 import { assert, assertEquals } from "@std/assert";
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
-import { type Call, parseCall } from "../shell/command.ts";
+import { parseCall, type ParsedArguments } from "../shell/command.ts";
 import { describeRefusal, refusalOfRun } from "./refusal.ts";
 import { shownMax } from "./refusal_groups.ts";
 import { command } from "./send.ts";
-import { Tally } from "./tally.ts";
+import { OutcomeTally } from "./tally.ts";
 
-function callWith(...flags: string[]): Call {
+function callWith(...flags: string[]): ParsedArguments {
   const call = parseCall(command, ["my grid.json", "checkout", "{}", ...flags]);
   assert(call);
   return call;
@@ -49,7 +49,7 @@ Deno.test("describeRefusal() gives commands for the same boxes, without the used
 });
 
 Deno.test("Tally shows one refusal for each set of choices, and failures beside them", () => {
-  const tally = new Tally();
+  const tally = new OutcomeTally();
   tally.addRefusal("x", refusalOf("issue", "0"));
   for (let at = 0; at < 200; at++) tally.addRefusal(`o${at}`, refusalOf("charge", `${at}`));
   tally.addProblem({ key: "y", outcome: "failed", why: "it threw" });
@@ -74,7 +74,7 @@ Deno.test("Tally shows one refusal for each set of choices, and failures beside 
 });
 
 Deno.test("Tally limits the refusals without choices, which crowd out no others", () => {
-  const tally = new Tally();
+  const tally = new OutcomeTally();
   for (let at = 0; at < shownMax.groups + 2; at++) {
     tally.addRefusal(`o${at}`, { error: `Cannot repair the run: ${at}`, choices: [] });
   }

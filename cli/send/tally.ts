@@ -4,7 +4,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { RepairRefusal } from "../../core/contract/repair_choices.ts";
 import { printable } from "../../core/text/escape.ts";
 import { pastable } from "../grid/next_command.ts";
-import type { Call } from "../shell/command.ts";
+import type { ParsedArguments } from "../shell/command.ts";
 import { AnswerCounts } from "./answer_counts.ts";
 import { RefusalGroups } from "./refusal_groups.ts";
 
@@ -15,21 +15,24 @@ export const problemsMax = 20;
  * An entity whose request did not succeed. `refused` means that a run has refused it, and
  * `unknown` that the request may have had an effect.
  */
-export type Problem = {
+export type UnsuccessfulRequest = {
   readonly key: string;
   readonly outcome: "refused" | "failed" | "unknown";
   readonly why: string;
 };
 
-export class Tally {
+export class OutcomeTally {
   readonly counts = { done: 0, refused: 0, failed: 0, unknown: 0 };
   /** How many of the runs that are done have answered with each status. */
   readonly statuses: Record<string, number> = {};
   /** The first `problemsMax` problems, of any kind. */
-  readonly problems: Problem[] = [];
+  readonly problems: UnsuccessfulRequest[] = [];
   readonly refusals: RefusalGroups = new RefusalGroups();
   /** The problems that are not in `refusals`: the first of them, and their number. */
-  readonly #others: { readonly first: Problem[]; count: number } = { first: [], count: 0 };
+  readonly #others: { readonly first: UnsuccessfulRequest[]; count: number } = {
+    first: [],
+    count: 0,
+  };
 
   /**
    * @param answers Counts the answers of the requests that are done.
@@ -44,7 +47,7 @@ export class Tally {
     if (status !== undefined) this.statuses[status] = (this.statuses[status] ?? 0) + 1;
   }
 
-  addProblem(problem: Problem): void {
+  addProblem(problem: UnsuccessfulRequest): void {
     this.#count(problem);
     if (this.#others.count++ < problemsMax) this.#others.first.push(problem);
   }
@@ -55,7 +58,7 @@ export class Tally {
     this.refusals.add(key, refusal);
   }
 
-  #count(problem: Problem): void {
+  #count(problem: UnsuccessfulRequest): void {
     this.counts[problem.outcome]++;
     if (this.problems.length < problemsMax) this.problems.push(problem);
   }
@@ -68,7 +71,7 @@ export class Tally {
   }
 
   /** The lines below the summary. */
-  details(call: Call): string[] {
+  details(call: ParsedArguments): string[] {
     const { done, refused, failed, unknown } = this.counts;
     const { first, count } = this.#others;
     const unnamed = count - first.length;

@@ -87,14 +87,14 @@ export interface Command {
   readonly repeatable?: readonly string[];
   /** Whether the last value of any other repeated flag counts, as in a program that it imitates. */
   readonly takesLastValue?: boolean;
-  run(call: Call): Promise<number>;
+  run(call: ParsedArguments): Promise<number>;
 }
 
 /** What a subcommand accepts. */
 export type Usage = Omit<Command, "doc" | "examples" | "words" | "run">;
 
 /** The operands and flags that the user gave to a subcommand. */
-export interface Call {
+export interface ParsedArguments {
   readonly operands: readonly string[];
   /** Whether a flag without value was given. */
   has(flag: string): boolean;
@@ -185,7 +185,7 @@ const common: Flags = { "--help": "Show this help" };
  *
  * @throws {UsageError} for an unknown flag, a missing value, or too many operands.
  */
-export function parseCall(command: Usage, args: readonly string[]): Call | undefined {
+export function parseCall(command: Usage, args: readonly string[]): ParsedArguments | undefined {
   const flags = flagsIn({ ...command.flags, ...common });
   const aliases: Readonly<Record<string, string>> = { h: "help", ...command.aliases };
   const unknown: string[] = [];
@@ -392,17 +392,17 @@ export const verdictCodes = {
 } as const;
 
 /** The members of `flags` that `call` has, with or without a value. */
-export const givenFlags = (call: Call, flags: readonly string[]): string[] =>
+export const givenFlags = (call: ParsedArguments, flags: readonly string[]): string[] =>
   flags.filter((flag) => call.has(flag) || call.value(flag) !== undefined);
 
 /** The arguments that give a child process those of `flags` that `call` has. */
-export const passFlags = (call: Call, flags: readonly string[]): string[] =>
+export const passFlags = (call: ParsedArguments, flags: readonly string[]): string[] =>
   givenFlags(call, flags).map((flag) =>
     call.has(flag) ? `--${flag}` : `--${flag}=${call.value(flag)}`
   );
 
 /** Throws "Cannot use --FLAG `where`" for the first of `flags` that the user has given. */
-export function refuseFlags(call: Call, flags: readonly string[], where: string): void {
+export function refuseFlags(call: ParsedArguments, flags: readonly string[], where: string): void {
   const [flag] = givenFlags(call, flags);
   if (flag !== undefined) throw new UsageError(`Cannot use --${flag} ${where}`);
 }

@@ -61,7 +61,7 @@ export interface GuardedCommand {
   end(graceMs: number, urgent?: AbortSignal): Promise<void>;
 }
 
-export interface GuardOptions {
+export interface GuardedCommandOptions {
   /** Variables to add to the command's environment. */
   readonly env: Readonly<Record<string, string>>;
   /** How long this program may be suspended before the command is killed. */
@@ -78,7 +78,7 @@ export interface GuardOptions {
 export function startGuarded(
   program: string,
   args: readonly string[],
-  { env, silenceMs, foreground = false }: GuardOptions,
+  { env, silenceMs, foreground = false }: GuardedCommandOptions,
 ): GuardedCommand {
   if (!isProgram(program)) {
     throw new UsageError(`Cannot run ${JSON.stringify(program)}: there is no such program`);

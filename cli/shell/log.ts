@@ -7,7 +7,7 @@ import { dirname } from "@std/path";
 import type { BoxLog } from "../../box/box_options.ts";
 import { messageOf } from "../../core/error.ts";
 import { printable, printableEntry } from "../../core/text/escape.ts";
-import { badValue, type Call, type Flags } from "./command.ts";
+import { badValue, type Flags, type ParsedArguments } from "./command.ts";
 import { withoutSystemCalls } from "./files.ts";
 import { printRaw } from "./output.ts";
 import { writeOwnerOnly } from "../../box/owner_only.ts";
@@ -31,7 +31,7 @@ export const logFormatFlag: Flags = {
 };
 
 /** The format from the flag or the environment. */
-export function readLogFormat(call: Call): LogFormat {
+export function readLogFormat(call: ParsedArguments): LogFormat {
   const given = call.value("log-format");
   const format = given ?? (Deno.env.get("OVID_LOG_FORMAT") || "text");
   if (format === "text" || format === "json") return format;

@@ -4,7 +4,7 @@ import { validateCaller } from "../../core/contract/http_guard.ts";
 import { messageOf } from "../../core/error.ts";
 import { escapeXml } from "../../core/text/xml.ts";
 import { addressError } from "../../transport/address.ts";
-import type { Call, Flags } from "./command.ts";
+import type { Flags, ParsedArguments } from "./command.ts";
 import { onStopSignals } from "./signals.ts";
 import { print } from "./output.ts";
 
@@ -12,7 +12,7 @@ export const pageFlag: Flags = { "--port N": "Port of the page; default: any tha
 
 /** Answers requests on loopback, until the program is told to end. Prints the address of `path`. */
 export async function servePages(
-  call: Call,
+  call: ParsedArguments,
   path: string,
   answer: (request: Request) => Response | Promise<Response>,
 ): Promise<number> {

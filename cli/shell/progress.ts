@@ -3,7 +3,7 @@
 import { printable } from "../../core/text/escape.ts";
 
 /** A line that is overwritten in place on a terminal. */
-export class Progress {
+export class ProgressLine {
   readonly #start = performance.now();
   readonly #shown = Deno.stderr.isTerminal();
   #shownAt = 0;

@@ -58,7 +58,7 @@ function ignoresHangup(): boolean {
 }
 
 /** Lets a signal interrupt a long search, so that the search can still report what it has found. */
-export class Interruption {
+export class InterruptListener {
   /** The signal's exit code; undefined until a signal arrives. */
   code: number | undefined;
   readonly #stop = new AbortController();

@@ -1,6 +1,6 @@
 // Parses flags whose values are durations or points in time.
 
-import { badValue, type Call, UsageError } from "./command.ts";
+import { badValue, type ParsedArguments, UsageError } from "./command.ts";
 
 const unitMs: Readonly<Record<string, number>> = {
   ms: 1,
@@ -19,7 +19,10 @@ function parseDuration(text: string, defaultUnit = ""): number {
 }
 
 /** Reads a flag's duration, given in milliseconds or with a unit. */
-export function readDuration(call: Pick<Call, "value">, flag: string): number | undefined {
+export function readDuration(
+  call: Pick<ParsedArguments, "value">,
+  flag: string,
+): number | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
   const ms = parseDuration(text, "ms");
@@ -28,7 +31,10 @@ export function readDuration(call: Pick<Call, "value">, flag: string): number | 
 }
 
 /** Reads for how long backup points are kept. It needs a unit, since a guess would delete points. */
-export function readKeepTime(call: Pick<Call, "value">, flag: string): number | undefined {
+export function readKeepTime(
+  call: Pick<ParsedArguments, "value">,
+  flag: string,
+): number | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
   const ms = parseDuration(text);
@@ -39,7 +45,7 @@ export function readKeepTime(call: Pick<Call, "value">, flag: string): number | 
 const momentPattern =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/;
 
-export interface Moment {
+export interface ParsedTime {
   /** Milliseconds since 1970. A text without a zone is read as UTC. */
   readonly at: number;
   /** The smallest unit that the text has, from a day to a millisecond. */
@@ -50,7 +56,7 @@ export interface Moment {
 }
 
 /** Reads a date as in RFC 3339, whose time and zone may be missing; undefined for other text. */
-export function parseMoment(text: string): Moment | undefined {
+export function parseMoment(text: string): ParsedTime | undefined {
   const [, day, minute, second, fraction = "", zone] =
     momentPattern.exec(text.trim().toUpperCase()) ?? [];
   const local = `${day}T${minute ?? "00:00"}${second ?? ":00"}`;
@@ -74,7 +80,7 @@ export function parseMoment(text: string): Moment | undefined {
  * `nowMs` must have a unit, since a bare number could be a year or a Unix time.
  */
 export function readMoment(
-  call: Pick<Call, "value">,
+  call: Pick<ParsedArguments, "value">,
   flag: string,
   nowMs: number,
 ): Date | undefined {

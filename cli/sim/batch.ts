@@ -3,7 +3,7 @@
 
 import { messageOf } from "../../core/error.ts";
 import { checkDeterminism, confirmFailure, judgeSeed } from "../../sim/search/determinism.ts";
-import { Coverage, type Moment, type Trial } from "../../sim/search/guide.ts";
+import { MomentCollector, type RunMoment, type SeedTrial } from "../../sim/search/guide.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
 import type { Result } from "../../sim/search/run.ts";
 import { isFailure } from "../../sim/report/summary.ts";
@@ -12,7 +12,7 @@ import type { Hits } from "../../sim/simulate/lines/line_coverage.ts";
 import { formatScript } from "../../sim/faults/script.ts";
 import { readingPackages } from "../../sim/world/simulated_machine.ts";
 import { KeptReadCheck } from "./kept_reads.ts";
-import { type Batch, trialOf } from "./trial.ts";
+import { type SeedBatch, trialOf } from "./trial.ts";
 import { mayStartWorkers, serveJobs, WorkerProcess } from "./worker.ts";
 
 /** How many unanswered seeds a process is given: enough that it never waits for the next one. */
@@ -23,15 +23,15 @@ const confirmedMax = 10;
 
 /** A result with its coverage: the moments for a guided search, and the source lines reached. */
 type CoveredResult = Result & {
-  readonly moments?: readonly Moment[];
+  readonly moments?: readonly RunMoment[];
   readonly hits?: Hits;
   /** Whether a package has read the simulated machine in the process of the run. */
   readonly hasReads?: boolean;
 };
 
-type Runner = (trial: Trial) => Promise<CoveredResult | undefined>;
+type Runner = (trial: SeedTrial) => Promise<CoveredResult | undefined>;
 
-function runOne(batch: Batch, trial: Trial): CoveredResult {
+function runOne(batch: SeedBatch, trial: SeedTrial): CoveredResult {
   const { lines } = batch;
   const result = lines === undefined
     ? runTrial(batch, trial)
@@ -39,17 +39,20 @@ function runOne(batch: Batch, trial: Trial): CoveredResult {
   return readingPackages.size > 0 ? { ...result, hasReads: true } : result;
 }
 
-function runTrial({ scenario, twice, guide }: Batch, { seed, changes }: Trial): CoveredResult {
+function runTrial(
+  { scenario, twice, guide }: SeedBatch,
+  { seed, changes }: SeedTrial,
+): CoveredResult {
   const run = twice ? checkDeterminism : judgeSeed;
   if (guide === undefined) return run(scenario, seed, { changes });
-  const coverage = new Coverage();
+  const coverage = new MomentCollector();
   const result = run(scenario, seed, { changes, observer: coverage.see });
   const script = formatScript(changes.script ?? []);
   return { ...result, ...script === "" ? {} : { script }, moments: coverage.moments };
 }
 
 /** Runs the seeds of a batch and passes on each result as it arrives, in any order. */
-export async function runBatch(batch: Batch, show: (result: Result) => void): Promise<void> {
+export async function runBatch(batch: SeedBatch, show: (result: Result) => void): Promise<void> {
   const { interruption, jobs, untilFailure } = batch;
   let failures = 0;
   await using keptReads = new KeptReadCheck(batch);
@@ -68,7 +71,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
   };
   const isWanted = (result: Result) => untilFailure && isFailure(result);
   if (jobs === 1 || batch.runsMax === 1) {
-    const runHere = async (trial: Trial) => {
+    const runHere = async (trial: SeedTrial) => {
       await interruption.look();
       return interruption.signal.aborted ? undefined : runOne(batch, trial);
     };
@@ -86,7 +89,7 @@ export async function runBatch(batch: Batch, show: (result: Result) => void): Pr
 }
 
 /** Runs a failed seed again in a fresh process, like a user who reproduces the failure. */
-async function confirm(batch: Batch, failed: Result): Promise<Result> {
+async function confirm(batch: SeedBatch, failed: Result): Promise<Result> {
   if (failed.verdict === "determinism" || !mayStartWorkers()) return failed;
   await using worker = startWorker({ ...batch, twice: true });
   const covered = await runnerOf(worker)(trialOf(batch, failed));
@@ -95,7 +98,7 @@ async function confirm(batch: Batch, failed: Result): Promise<Result> {
   return confirmFailure(failed, again);
 }
 
-function startWorker(batch: Batch): WorkerProcess<string, CoveredResult> {
+function startWorker(batch: SeedBatch): WorkerProcess<string, CoveredResult> {
   const { changes, twice, guide, lines, interruption } = batch;
   const flags = [
     ...formatChanges(changes),
@@ -106,13 +109,14 @@ function startWorker(batch: Batch): WorkerProcess<string, CoveredResult> {
   return new WorkerProcess(batch, flags, interruption.signal);
 }
 
-const runnerOf = (worker: WorkerProcess<string, CoveredResult>) => ({ seed, changes }: Trial) => {
-  const job = `${seed} ${formatScript(changes.script ?? [])}`.trim();
-  return worker.ask(job, `Cannot run seed ${job}: a process of the batch`);
-};
+const runnerOf =
+  (worker: WorkerProcess<string, CoveredResult>) => ({ seed, changes }: SeedTrial) => {
+    const job = `${seed} ${formatScript(changes.script ?? [])}`.trim();
+    return worker.ask(job, `Cannot run seed ${job}: a process of the batch`);
+  };
 
 /** The main loop of a worker process. Each job is a seed, optionally followed by a script. */
-export function serveSeeds(batch: Batch): Promise<void> {
+export function serveSeeds(batch: SeedBatch): Promise<void> {
   return serveJobs((job: string): CoveredResult => {
     try {
       const [seed = "", script] = job.split(" ");

@@ -15,9 +15,9 @@ import {
 import {
   badValue,
   blameUser,
-  type Call,
   type Flags,
   givenByUser,
+  type ParsedArguments,
   readChoice,
   unknownWord,
   UsageError,
@@ -41,7 +41,7 @@ export const changeFlags: Flags = {
  * @throws {UsageError} if there is no such scenario.
  * @throws {BadGridError} if a grid cannot be simulated.
  */
-export async function findScenario(name: string, call: Call): Promise<Scenario> {
+export async function findScenario(name: string, call: ParsedArguments): Promise<Scenario> {
   const builtIn = builtInScenarios.get(name) ?? caseScenarios.get(name);
   if (builtIn !== undefined) return builtIn;
   if (name.endsWith(".json")) {
@@ -103,7 +103,7 @@ async function importModule(name: string) {
  *
  * @throws {UsageError} if they are invalid.
  */
-export function readChanges(call: Call): Changes {
+export function readChanges(call: ParsedArguments): Changes {
   const sizes = call.value("set")?.split(",").map((part): [string, number] => {
     const [, name, number] = /^([^=]+)=(\d{1,9})$/.exec(part) ?? [];
     if (name === undefined) throw badValue("--set", part, "NAME=NUMBER");

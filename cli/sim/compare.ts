@@ -1,14 +1,20 @@
 // `ovid sim compare`: a table of what protocols cost, with the same clients and the same faults.
 
 import { seedAfter } from "../../core/random.ts";
-import { comparedScenario, type Steps, stepsOf } from "../../sim/scenarios/group/compare.ts";
+import { comparedScenario, type CriticalPath, stepsOf } from "../../sim/scenarios/group/compare.ts";
 import { comparable } from "../../sim/scenarios/registry.ts";
 import { measure, type Measured } from "../../sim/search/measure.ts";
 import { type Changes, makePlan } from "../../sim/search/plan.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
-import { type Call, drawSeed, exitCodes, readSeed, UsageError } from "../shell/command.ts";
+import {
+  drawSeed,
+  exitCodes,
+  type ParsedArguments,
+  readSeed,
+  UsageError,
+} from "../shell/command.ts";
 import { findScenario, findVariant, readChanges, requirePlan } from "./call.ts";
-import { Progress } from "../shell/progress.ts";
+import { ProgressLine } from "../shell/progress.ts";
 import { print } from "../shell/output.ts";
 import { slashed } from "../../box/system.ts";
 
@@ -16,10 +22,10 @@ interface Compared {
   readonly name: string;
   readonly scenario: Scenario;
   /** The message delays and syncs of one operation. Only replicas have them, and grids do not. */
-  readonly steps?: Steps;
+  readonly steps?: CriticalPath;
 }
 
-type Column = Measured & Partial<Steps>;
+type Column = Measured & Partial<CriticalPath>;
 
 type Row = [what: string, cell: (column: Column) => string | number | undefined];
 
@@ -32,7 +38,7 @@ function withoutSharedFolders(paths: readonly string[]): string[] {
   return parts.map((each) => each.join("/"));
 }
 
-export async function runComparison(call: Call): Promise<number> {
+export async function runComparison(call: ParsedArguments): Promise<number> {
   const [, ...names] = call.operands;
   if (names.length === 0) {
     throw new UsageError("There is nothing to compare. Name some protocols or grid files");
@@ -45,7 +51,7 @@ export async function runComparison(call: Call): Promise<number> {
   for (const name of names) compared.push(await findCompared(name, call));
   requireAlike(compared);
   for (const { scenario } of compared) requirePlan(scenario, first, changes);
-  const progress = new Progress();
+  const progress = new ProgressLine();
   const columns = compared.map(({ name, scenario, steps }): Column => {
     const seeds = Iterator.from(Array(runs).keys()).map((index) => {
       progress.show(() => `${name}: ${index} of ${runs} seeds`);
@@ -71,7 +77,7 @@ export async function runComparison(call: Call): Promise<number> {
   return columns.every(({ verdict }) => verdict === "fine") ? exitCodes.fine : exitCodes.failure;
 }
 
-async function findCompared(name: string, call: Call): Promise<Compared> {
+async function findCompared(name: string, call: ParsedArguments): Promise<Compared> {
   const replica = comparable.get(name) ?? await findVariant(name);
   if (replica === undefined) return { name, scenario: await findScenario(name, call) };
   return { name, scenario: comparedScenario(name, replica), steps: stepsOf(replica) };

@@ -3,8 +3,8 @@
 
 import { formatCount, plural } from "../../core/text/wording.ts";
 import {
-  type Bounds,
   type Exploration,
+  type ExplorationBounds,
   exploring,
   type Subject,
 } from "../../sim/explore/explore.ts";
@@ -12,19 +12,19 @@ import { subjects } from "../../sim/scenarios/registry.ts";
 import { simulationLimits } from "../../core/config/simulation.ts";
 import { gridSubject } from "../../sim/explore/grid.ts";
 import {
-  type Call,
   type Command,
   exitCodes,
   givenByUser,
   givenFlags,
+  type ParsedArguments,
   unknownWord,
   UsageError,
   verdictCodes,
 } from "../shell/command.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { writeOutput } from "../shell/files.ts";
-import { Interruption } from "../shell/signals.ts";
-import { Progress } from "../shell/progress.ts";
+import { InterruptListener } from "../shell/signals.ts";
+import { ProgressLine } from "../shell/progress.ts";
 import { muteAgents, print } from "../shell/output.ts";
 import { loadWatched, readSimulatedGrid, runPluginsFlag } from "./grid_scenario.ts";
 
@@ -84,12 +84,12 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
     const hasFaultFlags =
       givenFlags(call, ["losses", "timers", "crashes", "draws", "reorder"]).length > 0;
     const rounds = [...hasFaultFlags ? [] : subject.rounds ?? [], {}];
-    const interruption = new Interruption();
+    const interruption = new InterruptListener();
     let hasDrawn = false;
     for (const [index, round] of rounds.entries()) {
       if (round.draws !== undefined && !hasDrawn) continue;
       const bounds = { ...readBounds(subject, call), ...round };
-      const progress = new Progress();
+      const progress = new ProgressLine();
       const found = await search(subject, bounds, progress, interruption);
       const { violation } = found;
       hasDrawn ||= found.hasDrawn;
@@ -122,9 +122,9 @@ Exit codes: 0 nothing found, 10 something can happen that must never happen, 2 w
 /** Explores until the search ends or a signal interrupts it. */
 async function search(
   subject: Subject,
-  bounds: Bounds,
-  progress: Progress,
-  interruption: Interruption,
+  bounds: ExplorationBounds,
+  progress: ProgressLine,
+  interruption: InterruptListener,
 ): Promise<Exploration> {
   using _listening = interruption.listen();
   using _silence = muteAgents();
@@ -144,7 +144,7 @@ async function search(
 }
 
 /** @throws {UsageError} if there is no such scenario, or a grid cannot be explored. */
-async function findSubject(name: string, call: Call): Promise<Subject> {
+async function findSubject(name: string, call: ParsedArguments): Promise<Subject> {
   const clients = call.integer("clients", 1, simulationLimits.clientsMax);
   const requests = call.integer("requests", 1, simulationLimits.requestsMax);
   if (name.endsWith(".json")) {
@@ -164,7 +164,7 @@ async function findSubject(name: string, call: Call): Promise<Subject> {
   return subject;
 }
 
-function readBounds({ bounds }: Subject, call: Call): Bounds {
+function readBounds({ bounds }: Subject, call: ParsedArguments): ExplorationBounds {
   return {
     losses: call.integer("losses", 0, countMax) ?? bounds.losses,
     timers: call.integer("timers", 0, countMax) ?? bounds.timers,
@@ -176,7 +176,7 @@ function readBounds({ bounds }: Subject, call: Call): Bounds {
   };
 }
 
-function describeFaults({ losses, timers, crashes, draws = 0 }: Bounds): string {
+function describeFaults({ losses, timers, crashes, draws = 0 }: ExplorationBounds): string {
   return [
     plural(losses, "loss", "losses"),
     plural(timers, "timer"),
@@ -188,7 +188,7 @@ function describeFaults({ losses, timers, crashes, draws = 0 }: Bounds): string 
 
 function describe(
   { name }: Subject,
-  bounds: Bounds,
+  bounds: ExplorationBounds,
   { states, depth, complete, violation }: Exploration,
   seconds: number,
   stopCode: number | undefined,

@@ -5,7 +5,7 @@ import type { GridSimulation } from "../../sim/grid/scenario.ts";
 import { guardHandlers } from "../../sim/world/ambient.ts";
 import { readGridOptions } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
-import type { Call, Flags } from "../shell/command.ts";
+import type { Flags, ParsedArguments } from "../shell/command.ts";
 import {
   loadSimulation,
   readSimulatedFile,
@@ -32,7 +32,7 @@ export function makeDeterministic(): void {
 /** Reads a grid file whose agents are to be simulated, with its plugins. */
 export async function readSimulatedGrid(
   path: string,
-  call: Call,
+  call: ParsedArguments,
   rewriter?: Rewriter,
 ): Promise<SimulatedFile> {
   makeDeterministic();
@@ -40,12 +40,12 @@ export async function readSimulatedGrid(
 }
 
 /** Refuses a grid that asks for a sandbox, before another grid can run the same plugins. */
-export async function requireNoSandbox(path: string, call: Call): Promise<void> {
+export async function requireNoSandbox(path: string, call: ParsedArguments): Promise<void> {
   const options = { ...readOptions(call), runPlugins: false };
   refuseSandboxes(path, await inspectGrid(path, { ...options, warn: undefined }), options);
 }
 
-function readOptions(call: Call): ReadGridOptions {
+function readOptions(call: ParsedArguments): ReadGridOptions {
   return { ...readGridOptions(call), sandbox: call.has("run-plugins") ? "ignored" : undefined };
 }
 

@@ -6,10 +6,10 @@
 import { type OtherRun, runOnOtherMachine, withKeptReads } from "../../sim/search/kept_reads.ts";
 import { formatScript } from "../../sim/faults/script.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
-import type { Trial } from "../../sim/search/guide.ts";
+import type { SeedTrial } from "../../sim/search/guide.ts";
 import type { Result } from "../../sim/search/run.ts";
-import { type Machine, otherMachineOf } from "../../sim/world/simulated_machine.ts";
-import { type Batch, trialOf } from "./trial.ts";
+import { type MachineTraits, otherMachineOf } from "../../sim/world/simulated_machine.ts";
+import { type SeedBatch, trialOf } from "./trial.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
 
 /** How many runs of a batch are checked. */
@@ -22,18 +22,18 @@ interface Job {
 }
 
 export class KeptReadCheck implements AsyncDisposable {
-  readonly #batch: Batch;
-  readonly #workers = new Map<Machine, WorkerProcess<Job, OtherRun>>();
+  readonly #batch: SeedBatch;
+  readonly #workers = new Map<MachineTraits, WorkerProcess<Job, OtherRun>>();
   #checked = 0;
 
-  constructor(batch: Batch) {
+  constructor(batch: SeedBatch) {
     this.#batch = batch;
   }
 
   /**
    * Repeats a passing run on the other machine. Returns its result, or a failure if they differ.
    */
-  async judge(result: Result, trial: Trial): Promise<Result> {
+  async judge(result: Result, trial: SeedTrial): Promise<Result> {
     if (this.#checked++ >= checkedMax) return result;
     const batch = this.#batch;
     const flags = [...formatChanges(batch.changes), "--other-machine"];
@@ -53,7 +53,7 @@ export class KeptReadCheck implements AsyncDisposable {
 }
 
 /** The main loop of a worker that runs each seed only on its other simulated machine. */
-export function workOnOtherMachine(batch: Batch): Promise<void> {
+export function workOnOtherMachine(batch: SeedBatch): Promise<void> {
   return serveJobs((job: Job) =>
     runOnOtherMachine(batch.scenario, trialOf(batch, job), job.eventsMax)
   );

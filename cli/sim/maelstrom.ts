@@ -3,17 +3,23 @@
 import { count, inColumns } from "../../core/text/wording.ts";
 import { printable, printableLines } from "../../core/text/escape.ts";
 import { NodeError } from "../../master/maelstrom/cluster.ts";
-import { findingSvg, Recording } from "../../master/maelstrom/picture.ts";
-import { type Report, run } from "../../master/maelstrom/run.ts";
+import { findingSvg, NetworkRecorder } from "../../master/maelstrom/picture.ts";
+import { type MaelstromReport, run } from "../../master/maelstrom/run.ts";
 import { fateOf } from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
 import { History, historyLines } from "../../sim/checker/history.ts";
-import { type Call, type Command, exitCodes, UsageError, verdictCodes } from "../shell/command.ts";
+import {
+  type Command,
+  exitCodes,
+  type ParsedArguments,
+  UsageError,
+  verdictCodes,
+} from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
-import { Progress } from "../shell/progress.ts";
-import { Interruption } from "../shell/signals.ts";
+import { ProgressLine } from "../shell/progress.ts";
+import { InterruptListener } from "../shell/signals.ts";
 import { NodeLogs } from "./maelstrom_logs.ts";
-import { flags, logDirDefault, type Options, readOptions } from "./maelstrom_options.ts";
+import { flags, logDirDefault, type MaelstromOptions, readOptions } from "./maelstrom_options.ts";
 import { describeVerdict } from "../../sim/report/report.ts";
 import { print, printError } from "../shell/output.ts";
 import { requireUnix } from "../../box/system.ts";
@@ -53,7 +59,7 @@ ended or broke the protocol, or the history is too hard to judge, 2 wrong usage.
     requireUnix("run Maelstrom's workloads");
     const options = await readOptions(call);
     const testCount = call.integer("test-count", 1, 1_000_000) ?? 1;
-    const stop = new Interruption();
+    const stop = new InterruptListener();
     using _listening = stop.listen();
     for (let test = 1; test <= testCount; test++) {
       if (testCount > 1 && !call.has("json")) {
@@ -68,11 +74,15 @@ ended or broke the protocol, or the history is too hard to judge, 2 wrong usage.
 };
 
 /** Runs one test, prints its report, writes its files, and returns the exit code. */
-async function runTest(call: Call, options: Options, signal: AbortSignal): Promise<number> {
+async function runTest(
+  call: ParsedArguments,
+  options: MaelstromOptions,
+  signal: AbortSignal,
+): Promise<number> {
   const isJson = call.has("json");
   const diagram = call.value("diagram");
   const historyFile = call.value("history");
-  const recording = new Recording();
+  const recording = new NetworkRecorder();
   const observe = diagram === undefined ? undefined : recording.add.bind(recording);
   const history = new History();
   using logs = openLogs(call.value("log-dir"), options.ids);
@@ -80,7 +90,7 @@ async function runTest(call: Call, options: Options, signal: AbortSignal): Promi
     logs?.add(node, line);
     if (call.has("log-stderr")) printError(`${node}: ${printableLines(line)}`);
   };
-  let outcome: Report | NodeError | undefined;
+  let outcome: MaelstromReport | NodeError | undefined;
   try {
     const logsToStderr = ["log-stderr", "log-net-send", "log-net-recv"].some(call.has);
     using _progress = logsToStderr ? undefined : showProgress(history, options);
@@ -113,8 +123,8 @@ function openLogs(dir: string | undefined, nodes: readonly string[]): NodeLogs |
   }
 }
 
-function showProgress(history: History, { timeLimitMs }: Options): Disposable {
-  const progress = new Progress();
+function showProgress(history: History, { timeLimitMs }: MaelstromOptions): Disposable {
+  const progress = new ProgressLine();
   const text = () => {
     const seconds = Math.floor(progress.seconds);
     const limit = timeLimitMs / 1000;
@@ -140,13 +150,13 @@ function formatFault({ message, node, log }: NodeError, isJson: boolean): string
   return [`BROKEN: ${printable(message)}`, ...lines.map(printableLines)].join("\n");
 }
 
-function countFates({ calls }: Report) {
+function countFates({ calls }: MaelstromReport) {
   const fates = { done: 0, refused: 0, unknown: 0 };
   for (const call of calls) fates[fateOf(call)]++;
   return fates;
 }
 
-function formatJson(report: Report): string {
+function formatJson(report: MaelstromReport): string {
   const { finding, partitions, kills, pauses, operations, messages, lost } = report;
   return printable(JSON.stringify({
     verdict: finding?.kind ?? "fine",
@@ -164,7 +174,7 @@ function formatJson(report: Report): string {
   }));
 }
 
-function formatReport(report: Report, { nodeCount }: Options): string {
+function formatReport(report: MaelstromReport, { nodeCount }: MaelstromOptions): string {
   const { finding, calls, partitions, kills, pauses, operations, messages, lost } = report;
   const { done, refused, unknown } = countFates(report);
   const share = operations === 0 ? "" : `, ${(messages / operations).toFixed(1)} per operation`;

@@ -4,9 +4,9 @@ import { resolve } from "@std/path";
 import { quote } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { numberedIds } from "../../master/maelstrom/cluster.ts";
-import type { Message } from "../../master/maelstrom/message.ts";
+import type { MaelstromMessage } from "../../master/maelstrom/message.ts";
 import { latencyDistributions } from "../../master/maelstrom/network.ts";
-import type { RunOptions } from "../../master/maelstrom/run.ts";
+import type { MaelstromRunOptions } from "../../master/maelstrom/run.ts";
 import { makeServices } from "../../master/maelstrom/services.ts";
 import {
   arrange,
@@ -17,10 +17,10 @@ import {
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
 import { whyNotRunnable } from "../../master/foreign.ts";
 import {
-  type Call,
   type Flags,
   flagsIn,
   givenFlags,
+  type ParsedArguments,
   readChoice,
   UsageError,
 } from "../shell/command.ts";
@@ -94,10 +94,12 @@ const usedBy: Readonly<Record<string, RegExp>> = {
   "max-writes-per-key": /^(txn-|kafka$)/,
 };
 
-export type Options = Omit<RunOptions, "signal" | "onLog"> & { readonly ids: readonly string[] };
+export type MaelstromOptions = Omit<MaelstromRunOptions, "signal" | "onLog"> & {
+  readonly ids: readonly string[];
+};
 
 /** @throws {UsageError} if a flag has a wrong value, or the program cannot be run. */
-export async function readOptions(call: Call): Promise<Options> {
+export async function readOptions(call: ParsedArguments): Promise<MaelstromOptions> {
   const name = readChoice("workload", call.value("workload") ?? "lin-kv", [...workloads.keys()]);
   const workload = workloads.get(name);
   const bin = call.value("bin");
@@ -107,9 +109,9 @@ export async function readOptions(call: Call): Promise<Options> {
   const ids = await readIds(call);
   const shape = readChoice("topology", call.value("topology") ?? "grid", topologies);
   const distribution = call.value("latency-dist") ?? "constant";
-  const show = (verb: string) => (message: Message) =>
+  const show = (verb: string) => (message: MaelstromMessage) =>
     printError(`${verb} ${printable(JSON.stringify(message))}`);
-  const options: Options = {
+  const options: MaelstromOptions = {
     workload,
     command: programAt(bin),
     args: call.operands,
@@ -142,7 +144,11 @@ function warnIgnored(flag: string, where: string): void {
   printError(`ovid: warning: --${flag} has no effect ${where}`);
 }
 
-function warnOfIdleFlags(call: Call, workload: string, { latency }: Options): void {
+function warnOfIdleFlags(
+  call: ParsedArguments,
+  workload: string,
+  { latency }: MaelstromOptions,
+): void {
   const warn = (flags: readonly string[], where: string) =>
     givenFlags(call, flags).forEach((flag) => warnIgnored(flag, where));
   const unused = Object.keys(usedBy).filter((flag) => !usedBy[flag]?.test(workload));
@@ -154,7 +160,12 @@ function warnOfIdleFlags(call: Call, workload: string, { latency }: Options): vo
 }
 
 /** The value of a flag as a number that may have a fraction. */
-function decimal(call: Call, flag: string, min: number, max: number): number | undefined {
+function decimal(
+  call: ParsedArguments,
+  flag: string,
+  min: number,
+  max: number,
+): number | undefined {
   const text = call.value(flag);
   if (text === undefined) return undefined;
   const number = /^[\d.]+(e[+-]?\d+)?$/i.test(text) ? Number(text) : NaN;
@@ -167,7 +178,7 @@ function listIn(text: string | undefined): string[] {
   return text?.split(",").map((item) => item.trim()) ?? [];
 }
 
-async function readIds(call: Call): Promise<readonly string[]> {
+async function readIds(call: ParsedArguments): Promise<readonly string[]> {
   const nodeCount = call.integer("node-count", 1, nodesMax);
   const [file, ...lists] = ["nodes-file", "nodes", "node"].map((flag) => call.value(flag));
   if (nodeCount !== undefined || [file, ...lists].every((given) => given === undefined)) {
@@ -189,7 +200,7 @@ async function readIds(call: Call): Promise<readonly string[]> {
   return ids;
 }
 
-function readFaults(call: Call, nodeCount: number) {
+function readFaults(call: ParsedArguments, nodeCount: number) {
   const chosen = new Set(
     listIn(call.value("nemesis")).map((name) => readChoice("nemesis", name, faults)),
   );
@@ -203,7 +214,7 @@ function readFaults(call: Call, nodeCount: number) {
   return { partitionMs, killMs, pauseMs };
 }
 
-function readTxnOptions(call: Call): TxnOptions {
+function readTxnOptions(call: ParsedArguments): TxnOptions {
   const names = listIn(call.value("consistency-models")).map((name) =>
     readChoice("consistency-models", name, [...models.keys()])
   );

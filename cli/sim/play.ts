@@ -3,14 +3,14 @@
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import { importsForPage } from "../../box/plugins/bundled_imports.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
-import { type Call, type Command, exitCodes, readSeed } from "../shell/command.ts";
+import { type Command, exitCodes, type ParsedArguments, readSeed } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";
 import { answerPage, pageFlag, servePages } from "../shell/page_server.ts";
 import { findScenario } from "./call.ts";
 import { resolve, toFileUrl } from "@std/path";
 import { findBelow } from "../../box/start/loader.ts";
 import { encodeData } from "../../core/data/data.ts";
-import type { Show } from "../../web/viewer/play.ts";
+import type { Exhibit } from "../../web/viewer/play.ts";
 import { print } from "../shell/output.ts";
 import { loadSimulation } from "../../sim/simulate/load.ts";
 import { readSimulatedGrid, runPluginsFlag } from "./grid_scenario.ts";
@@ -52,7 +52,7 @@ Without SEED, the only faults are yours. With SEED, the run also has the faults 
   },
 };
 
-async function pageOf(call: Call): Promise<string> {
+async function pageOf(call: ParsedArguments): Promise<string> {
   const [name = "", seed] = call.operands;
   const start = seed === undefined ? {} : { start: `${name}/${readSeed(seed)}&faults` };
   return htmlPage({
@@ -63,7 +63,7 @@ async function pageOf(call: Call): Promise<string> {
 }
 
 /** Serves the page. Each request rebuilds it from the current files. */
-async function serve(call: Call, page: () => Promise<string>): Promise<number> {
+async function serve(call: ParsedArguments, page: () => Promise<string>): Promise<number> {
   // Pages are built one at a time: they share a bundler, which stops when any build finishes.
   let last: Promise<unknown> = Promise.resolve();
   return await servePages(call, "/", async ({ url }) => {
@@ -75,14 +75,17 @@ async function serve(call: Call, page: () => Promise<string>): Promise<number> {
 }
 
 /** A built-in name, grid file or module to play, with optional settings for its page. */
-export type Shown = Pick<Show, "name"> & Partial<Omit<Show, "scenario">>;
+export type ExhibitRequest = Pick<Exhibit, "name"> & Partial<Omit<Exhibit, "scenario">>;
 
 /**
  * Bundles the browser script that plays the given scenarios.
  *
  * @throws {BadGridError} if a grid cannot be simulated.
  */
-export async function playProgram(shown: readonly Shown[], call: Call): Promise<string> {
+export async function playProgram(
+  shown: readonly ExhibitRequest[],
+  call: ParsedArguments,
+): Promise<string> {
   const source = new ScriptImports();
   const shows: string[] = [];
   for (const { name, ...settings } of shown) {
@@ -96,8 +99,8 @@ export async function playProgram(shown: readonly Shown[], call: Call): Promise<
   return await bundleForBrowser(program, [importsForPage(source.usersFiles)]);
 }
 
-/** The source of an expression that builds the `Show` for `name` in the browser. */
-async function showOf(name: string, call: Call, source: ScriptImports): Promise<string> {
+/** The source of an expression that builds the `Exhibit` for `name` in the browser. */
+async function showOf(name: string, call: ParsedArguments, source: ScriptImports): Promise<string> {
   const shows = new URL("./shows.ts", import.meta.url);
   const quoted = JSON.stringify(name);
   if (builtInScenarios.has(name) || caseScenarios.has(name)) {

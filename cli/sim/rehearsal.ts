@@ -5,12 +5,16 @@ import { placedLike } from "../../core/config/change/placed.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { checkSimulation } from "../../sim/grid/check.ts";
 import { type Rehearsal, rehearsalOf } from "../../sim/rehearsal/upgrade/scenario.ts";
-import type { Applied, Origin, Upgraded } from "../../sim/report/repeat_command.ts";
+import type {
+  ChangeBaseline,
+  RehearsalBaseline,
+  UpgradeBaseline,
+} from "../../sim/report/repeat_command.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import type { GridFile } from "../../admin/grid_file.ts";
 import { refused } from "../grid/file.ts";
 import { HandlerWatch } from "../grid/handler_watch.ts";
-import { BadGridError, badValue, type Call, UsageError } from "../shell/command.ts";
+import { BadGridError, badValue, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { loadWatched, readSimulatedGrid, requireNoSandbox } from "./grid_scenario.ts";
 import { printError } from "../shell/output.ts";
 import { codeOf, loadRehearsed, type SimulatedFile } from "../../sim/simulate/load.ts";
@@ -24,7 +28,11 @@ import { requireRightCode } from "../../admin/code_check.ts";
  * @throws {UsageError} if one of them is no grid file, or a lost box is not one that leaves.
  * @throws {BadGridError} if one of them has mistakes, or the one cannot follow the other.
  */
-export async function loadRehearsal(path: string, origin: Origin, call: Call): Promise<Scenario> {
+export async function loadRehearsal(
+  path: string,
+  origin: RehearsalBaseline,
+  call: ParsedArguments,
+): Promise<Scenario> {
   const { from, flag, article, noun } = "from" in origin
     ? { from: origin.from, flag: "--from", article: "an", noun: "upgrade" }
     : { from: origin.to, flag: "--apply-to", article: "a", noun: "change" };
@@ -53,7 +61,7 @@ export async function loadRehearsal(path: string, origin: Origin, call: Call): P
 async function loadChange(
   before: SimulatedFile,
   after: SimulatedFile,
-  applied: Applied,
+  applied: ChangeBaseline,
 ): Promise<Rehearsal> {
   const [old, next] = await loadRehearsed(before, after, { watch: new HandlerWatch() });
   await requireRightCode("simulate", after.path, after);
@@ -71,7 +79,7 @@ async function loadChange(
 async function loadUpgrade(
   before: SimulatedFile,
   after: SimulatedFile,
-  { acceptedLosses }: Upgraded,
+  { acceptedLosses }: UpgradeBaseline,
 ): Promise<Rehearsal> {
   const watch = new HandlerWatch();
   const next = await loadWatched(after, watch);

@@ -1,4 +1,4 @@
-// Builds the `Show` of each scenario that `ovid play` offers. This module runs in the browser, in
+// Builds the `Exhibit` of each scenario that `ovid play` offers. This module runs in the browser, in
 // the program that cli/sim/play.ts puts together.
 
 import { builtIns } from "../../agents/registry.ts";
@@ -9,7 +9,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { hints } from "../../sim/scenarios/hints.ts";
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
-import type { Show } from "../../web/viewer/play.ts";
+import type { Exhibit } from "../../web/viewer/play.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Invariant } from "../../sim/checks/invariant.ts";
 import type { Model } from "../../sim/checker/model.ts";
@@ -19,14 +19,14 @@ import type { ScriptedClient } from "../../sim/workload/scripted_client.ts";
 import type { Workload } from "../../sim/workload/workload.ts";
 
 /** The show of a built-in scenario, or of a case. */
-export function builtInShow(name: string): Show[] {
+export function builtInShow(name: string): Exhibit[] {
   const scenario = builtInScenarios.get(name) ?? caseScenarios.get(name);
   return scenario === undefined
     ? []
     : [{ ...scenarioShow(name, scenario), showsInternals: true, ...hints[name] }];
 }
 
-export function scenarioShow(name: string, scenario: Scenario): Show {
+export function scenarioShow(name: string, scenario: Scenario): Exhibit {
   return { name, title: scenario.name, hint: scenario.doc, scenario };
 }
 
@@ -47,7 +47,7 @@ export interface GridParts {
   readonly invariants: { readonly [path: string]: Invariant };
 }
 
-export function gridShow(path: string, { types, invariants, ...parts }: GridParts): Show {
+export function gridShow(path: string, { types, invariants, ...parts }: GridParts): Exhibit {
   const grid = decodeData(parts.grid) as unknown as Grid;
   const definitions = withParts(new Map([...builtIns, ...Object.entries(types)]), grid);
   const named = Object.entries(invariants).map(([name, invariant]) => ({ name, invariant }));

@@ -2,8 +2,13 @@
 // candidates. The search repeats the remaining ones in order, so its result does not depend on the
 // number of workers.
 
-import { type Candidate, keepingGrids, type Screen, screenOne } from "../../sim/search/shrink.ts";
-import type { Batch } from "./trial.ts";
+import {
+  type CandidateScreener,
+  keepingGrids,
+  screenOne,
+  type ShrinkCandidate,
+} from "../../sim/search/shrink.ts";
+import type { SeedBatch } from "./trial.ts";
 import { serveJobs, WorkerProcess } from "./worker.ts";
 
 /** How long the search runs before it starts workers, which would only slow a short one down. */
@@ -17,17 +22,17 @@ const shareMs = 100;
 
 const errorPrefix = "Cannot shrink: a process of the search";
 
-type Screener = WorkerProcess<readonly Candidate[], boolean[]>;
+type Screener = WorkerProcess<readonly ShrinkCandidate[], boolean[]>;
 
-export class ShrinkPool implements Screen, AsyncDisposable {
-  readonly #batch: Batch;
+export class ShrinkPool implements CandidateScreener, AsyncDisposable {
+  readonly #batch: SeedBatch;
   readonly #processes: Screener[] = [];
   /** The processes that have loaded the scenario. */
   readonly #ready: Screener[] = [];
   readonly #startedAt = performance.now();
   #share = 1;
 
-  constructor(batch: Batch) {
+  constructor(batch: SeedBatch) {
     this.#batch = { ...batch, scenario: keepingGrids(batch.scenario) };
   }
 
@@ -35,7 +40,7 @@ export class ShrinkPool implements Screen, AsyncDisposable {
     return this.#share * (1 + this.#ready.length);
   }
 
-  async screen(candidates: readonly Candidate[]): Promise<boolean[]> {
+  async screen(candidates: readonly ShrinkCandidate[]): Promise<boolean[]> {
     const { scenario, jobs, interruption } = this.#batch;
     const began = performance.now();
     while (began - this.#startedAt > workersAfterMs && this.#processes.length < jobs - 1) {
@@ -67,7 +72,9 @@ export class ShrinkPool implements Screen, AsyncDisposable {
  * The main loop of a worker of the pool. It says for each candidate whether the search should run
  * it.
  */
-export function screenForPool(batch: Batch): Promise<void> {
+export function screenForPool(batch: SeedBatch): Promise<void> {
   const scenario = keepingGrids(batch.scenario);
-  return serveJobs((share: readonly Candidate[]) => share.map((each) => screenOne(scenario, each)));
+  return serveJobs((share: readonly ShrinkCandidate[]) =>
+    share.map((each) => screenOne(scenario, each))
+  );
 }

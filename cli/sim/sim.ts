@@ -4,25 +4,25 @@ import { join, resolve } from "@std/path";
 import { formatCount, inColumns, plural } from "../../core/text/wording.ts";
 import { messageOf } from "../../core/error.ts";
 import { decodeSavedText } from "../../core/config/saved_text.ts";
-import type { Reported } from "../../web/viewer/page.ts";
+import type { ReportedRun } from "../../web/viewer/page.ts";
 import { historyLines } from "../../sim/checker/history.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import { diagramEventsMaxDefault } from "../../sim/report/diagram/layout.ts";
 import { ownEventsOf } from "../../sim/report/own_story.ts";
-import { Guide, type Trial } from "../../sim/search/guide.ts";
+import { Guide, type SeedTrial } from "../../sim/search/guide.ts";
 import { mermaidText } from "../../sim/report/diagram/mermaid.ts";
 import { formatEvent, formatMs, type WorldEvent } from "../../sim/world/event.ts";
-import { type Origin, repeatCommand } from "../../sim/report/repeat_command.ts";
+import { type RehearsalBaseline, repeatCommand } from "../../sim/report/repeat_command.ts";
 import { findInevitable } from "../../sim/search/inevitable.ts";
 import { type Result, runScenario } from "../../sim/search/run.ts";
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
 import { shrink, type Shrunk, shrunkStoryLines } from "../../sim/search/shrink.ts";
 import { isFailure, sometimesRunsMin, Summary } from "../../sim/report/summary.ts";
 import {
-  type Call,
   type Command,
   drawSeed,
   exitCodes,
+  type ParsedArguments,
   readSeed,
   refuseFlags,
   UsageError,
@@ -31,21 +31,21 @@ import {
 import { writeOutput } from "../shell/files.ts";
 import { runBatch, serveSeeds } from "./batch.ts";
 import { workOnOtherMachine } from "./kept_reads.ts";
-import { type Batch, trialOf } from "./trial.ts";
+import { type SeedBatch, trialOf } from "./trial.ts";
 import { changeFlags, findScenario, readChanges, requirePlan } from "./call.ts";
-import { Interruption } from "../shell/signals.ts";
+import { InterruptListener } from "../shell/signals.ts";
 import {
-  type CountOptions,
   formatFailure,
   formatHeadline,
   formatMissed,
   formatRun,
   formatSummary,
   formatUnjudged,
+  type SummaryCountOptions,
   tellDates,
   tellFailure,
 } from "../../sim/report/report.ts";
-import { Progress } from "../shell/progress.ts";
+import { ProgressLine } from "../shell/progress.ts";
 import { screenForPool, ShrinkPool } from "./shrink_pool.ts";
 import { RunRecorder } from "./passed_run.ts";
 import { runPluginsFlag } from "./grid_scenario.ts";
@@ -184,7 +184,7 @@ reached what it should, or with --fail-on-untested something is untested, 2 wron
   },
 };
 
-function readOrigin(call: Call): Origin | undefined {
+function readOrigin(call: ParsedArguments): RehearsalBaseline | undefined {
   const from = call.value("from");
   const to = call.value("apply-to");
   if (from === undefined) refuseFlags(call, ["accept-loss"], "without --from OLD_GRID");
@@ -198,14 +198,14 @@ function readOrigin(call: Call): Origin | undefined {
 
 /** Builds the batch from the flags that say how many seeds run, and how. */
 function readBatch(
-  call: Call,
-  subject: Pick<Batch, "scenario" | "name" | "from" | "first" | "lines">,
-): Batch {
+  call: ParsedArguments,
+  subject: Pick<SeedBatch, "scenario" | "name" | "from" | "first" | "lines">,
+): SeedBatch {
   const { scenario, first } = subject;
   const runs = call.integer("runs", 1, 1_000_000_000);
   const seconds = call.integer("seconds", 1, 1_000_000);
   const jobs = call.integer("jobs", 1, 256) ?? navigator.hardwareConcurrency;
-  const interruption = new Interruption();
+  const interruption = new InterruptListener();
   const changes = readChanges(call);
   return {
     ...subject,
@@ -222,9 +222,9 @@ function readBatch(
   };
 }
 
-const showsAllCounts = (call: Call): boolean => call.has("counts") || call.has("parts");
+const showsAllCounts = (call: ParsedArguments): boolean => call.has("counts") || call.has("parts");
 
-function countOptions({ scenario }: Batch, call: Call): CountOptions {
+function countOptions({ scenario }: SeedBatch, call: ParsedArguments): SummaryCountOptions {
   return { scenario, askForAll: showsAllCounts(call) ? undefined : "add --counts" };
 }
 
@@ -262,7 +262,7 @@ async function quietly<T>(act: () => T | Promise<T>): Promise<T> {
 const formatQuietly = (...args: Parameters<typeof formatFailure>): Promise<string> =>
   quietly(() => formatFailure(...args));
 
-async function runSeed(batch: Batch, call: Call): Promise<number> {
+async function runSeed(batch: SeedBatch, call: ParsedArguments): Promise<number> {
   const { first: seed, changes } = batch;
   const trial = { seed, changes };
   const mermaid = call.has("mermaid");
@@ -300,7 +300,11 @@ async function runSeed(batch: Batch, call: Call): Promise<number> {
   return verdictCodes[result.verdict];
 }
 
-async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined): Promise<number> {
+async function runSeeds(
+  batch: SeedBatch,
+  call: ParsedArguments,
+  untested: Untested | undefined,
+): Promise<number> {
   const { scenario, name, from, first, guide } = batch;
   const changesOf = (result: Result) => trialOf(batch, result).changes;
   const oneRunFlags = ["trace", "history", "against", "mermaid"];
@@ -308,7 +312,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
   const json = call.has("json");
   if (!json) print(`seed ${first} and up`);
   const summary = new Summary(scenario);
-  const progress = new Progress();
+  const progress = new ProgressLine();
   const show = (result: Result) => {
     summary.add(result);
     if (json) print(formatJson(result));
@@ -365,7 +369,7 @@ async function runSeeds(batch: Batch, call: Call, untested: Untested | undefined
 
 /** Shrinks a failure and prints the result. Returns undefined if there is nothing to shrink. */
 async function shrinkAndPrint(
-  batch: Batch,
+  batch: SeedBatch,
   failed: Result,
   say: (text: string) => void,
 ): Promise<Shrunk | undefined> {
@@ -376,7 +380,7 @@ async function shrinkAndPrint(
     say(`\nThere is nothing to shrink: the run is ${why}`);
     return undefined;
   }
-  const progress = new Progress();
+  const progress = new ProgressLine();
   const found = (best: Shrunk) => {
     progress.end();
     const command = repeatCommand(batch.name, String(best.seed), best.changes, batch.from);
@@ -406,10 +410,14 @@ async function shrinkAndPrint(
 }
 
 /** Whether drawings show the parts of agents with `boxes`. Built-in scenarios test those parts. */
-const drawsParts = ({ name, showsParts = false }: Batch) =>
+const drawsParts = ({ name, showsParts = false }: SeedBatch) =>
   showsParts || builtInScenarios.has(name);
 
-async function draw(call: Call, batch: Batch, { seed, changes }: Trial): Promise<void> {
+async function draw(
+  call: ParsedArguments,
+  batch: SeedBatch,
+  { seed, changes }: SeedTrial,
+): Promise<void> {
   const path = call.value("diagram");
   if (path === undefined && !call.has("mermaid")) return;
   const { scenario } = batch;
@@ -434,7 +442,7 @@ async function draw(call: Call, batch: Batch, { seed, changes }: Trial): Promise
 }
 
 /** Reads the trace of an earlier run, for --against. */
-async function readEarlierRun(path: string): Promise<Reported> {
+async function readEarlierRun(path: string): Promise<ReportedRun> {
   const { readTrace } = await import("../../web/viewer/replay.ts");
   try {
     return { trace: readTrace(decodeSavedText(await Deno.readFile(path), path)), command: path };
@@ -446,8 +454,8 @@ async function readEarlierRun(path: string): Promise<Reported> {
 /** Writes the page of --report. Its modules load on demand, since few runs need them. */
 async function writeReport(
   path: string,
-  batch: Batch,
-  { seed, changes }: Trial,
+  batch: SeedBatch,
+  { seed, changes }: SeedTrial,
   { findsInevitable = false, against, isShrunk = false }: {
     /** Whether the run is a shrunk one, whose story may be longer. */
     readonly isShrunk?: boolean;
@@ -471,7 +479,7 @@ async function writeReport(
   let trace = traceRun(scenario, seed, changes);
   let other = against === undefined ? undefined : await readEarlierRun(against);
   if (trace.head.verdict === "safety" && findsInevitable) {
-    const progress = new Progress();
+    const progress = new ProgressLine();
     let runs = 0;
     const tried = () => progress.show(() => `when it became inevitable, ${++runs} runs`);
     const moments = momentsUntilFailure(readRun(trace, command));
@@ -499,7 +507,10 @@ async function writeReport(
 }
 
 /** Writes the files of --trace and --history. */
-async function writeRecords({ scenario, first: seed, changes }: Batch, call: Call): Promise<void> {
+async function writeRecords(
+  { scenario, first: seed, changes }: SeedBatch,
+  call: ParsedArguments,
+): Promise<void> {
   const trace = call.value("trace");
   if (trace?.endsWith(".jsonl")) {
     const { traceLines, traceRun } = await import("../../web/viewer/trace.ts");

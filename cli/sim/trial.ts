@@ -1,16 +1,16 @@
 // The settings of a batch, and the trial that they define for each seed.
 
 import { parseScript } from "../../sim/faults/script.ts";
-import type { Named } from "../../sim/report/report.ts";
-import type { Trial } from "../../sim/search/guide.ts";
+import type { NamedScenario } from "../../sim/report/report.ts";
+import type { SeedTrial } from "../../sim/search/guide.ts";
 import type { Changes } from "../../sim/search/plan.ts";
 import type { Seeds } from "../../sim/search/seeds.ts";
 import type { LineCoverage } from "../../sim/simulate/lines/line_coverage.ts";
 import { readSeed } from "../shell/command.ts";
-import type { Interruption } from "../shell/signals.ts";
+import type { InterruptListener } from "../shell/signals.ts";
 
 /** Which seeds to run, and how. */
-export interface Batch extends Named, Seeds {
+export interface SeedBatch extends NamedScenario, Seeds {
   /** Whether to start no more seeds after a failure. */
   readonly untilFailure: boolean;
   readonly jobs: number;
@@ -22,14 +22,14 @@ export interface Batch extends Named, Seeds {
   /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
   readonly lines?: LineCoverage | undefined;
   /** Ends the batch early. */
-  readonly interruption: Interruption;
+  readonly interruption: InterruptListener;
 }
 
 /** The trial for a seed of the batch, with the script that a guided search has added, if any. */
 export function trialOf(
-  { changes }: Batch,
+  { changes }: SeedBatch,
   { seed, script = "" }: { readonly seed: string; readonly script?: string | undefined },
-): Trial {
+): SeedTrial {
   return {
     seed: readSeed(seed),
     changes: script === "" ? changes : { ...changes, script: parseScript(script) },

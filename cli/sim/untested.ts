@@ -1,10 +1,10 @@
 // Counts the lines that a batch of a grid file reaches, and reads --fail-on-untested.
 
-import type { Origin } from "../../sim/report/repeat_command.ts";
+import type { RehearsalBaseline } from "../../sim/report/repeat_command.ts";
 import type { Summary } from "../../sim/report/summary.ts";
 import { type Demand, untestedKinds } from "../../sim/simulate/options.ts";
 import type { Untested } from "../../sim/simulate/untested.ts";
-import { type Call, unknownWord, UsageError } from "../shell/command.ts";
+import { type ParsedArguments, unknownWord, UsageError } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
 
@@ -16,8 +16,8 @@ import { loadWatched, readSimulatedGrid } from "./grid_scenario.ts";
  */
 export async function loadUntested(
   name: string,
-  from: Origin | undefined,
-  call: Call,
+  from: RehearsalBaseline | undefined,
+  call: ParsedArguments,
 ): Promise<Untested | undefined> {
   const demand = readDemand(call);
   const refuse = (why: string) => new UsageError(`Cannot use --fail-on-untested${why}`);
@@ -48,13 +48,17 @@ export async function loadUntested(
 }
 
 /** Prints what is untested under --fail-on-untested, and returns whether anything is. */
-export function reportUntested(untested: Untested, { isReached }: Summary, call: Call): boolean {
+export function reportUntested(
+  untested: Untested,
+  { isReached }: Summary,
+  call: ParsedArguments,
+): boolean {
   const objection = untested.objection(readDemand(call), isReached, "--accept-untested");
   if (objection !== undefined) printError(`ovid: the runs ${objection}`);
   return objection !== undefined;
 }
 
-function readDemand(call: Call): Demand {
+function readDemand(call: ParsedArguments): Demand {
   const word = call.value("fail-on-untested");
   const accepted = call.values("accept-untested").flatMap((list) => list.split(/,\s*/));
   const kinds = untestedKinds.filter((kind) => word === "all" || word === kind);

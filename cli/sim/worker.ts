@@ -5,7 +5,7 @@ import { originArguments } from "../../sim/report/repeat_command.ts";
 import { selfCommand } from "../shell/self.ts";
 import { isStopCode } from "../shell/signals.ts";
 import { readLines, standardInput } from "../shell/terminal.ts";
-import type { Batch } from "./trial.ts";
+import type { SeedBatch } from "./trial.ts";
 
 /** Begins each answer of a worker, to tell it from the lines that its agents print. */
 const answerPrefix = "ovid answers ";
@@ -28,7 +28,7 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
   readonly #signal: AbortSignal;
 
   constructor(
-    { name, from, runsPlugins }: Pick<Batch, "name" | "from" | "runsPlugins">,
+    { name, from, runsPlugins }: Pick<SeedBatch, "name" | "from" | "runsPlugins">,
     flags: readonly string[],
     interrupted: AbortSignal,
   ) {

@@ -7,7 +7,7 @@ import { gridLimits } from "./form.ts";
 import { oneOf, type Path, perhaps, show } from "../text/wording.ts";
 
 /** What a problem says, without its place. The fields are those of `Problem`. */
-export interface Finding {
+export interface ProblemDescription {
   readonly found: string;
   readonly wanted: string;
   readonly hint?: string | undefined;
@@ -15,11 +15,11 @@ export interface Finding {
 }
 
 /** A finding that no other value would mend, with a sentence on what to do. */
-export function withAdvice(found: string, hint: string): Finding {
+export function withAdvice(found: string, hint: string): ProblemDescription {
   return { found, wanted: "", hint };
 }
 
-export type ReportAt = (path: Path, offset: number, finding: Finding) => void;
+export type ReportAt = (path: Path, offset: number, finding: ProblemDescription) => void;
 
 /** Where a value stands in an object or an array. */
 interface Slot {
@@ -73,11 +73,11 @@ export class Field {
     return this.#byKey.get(key);
   }
 
-  report(finding: Finding): undefined {
+  report(finding: ProblemDescription): undefined {
     this.reportAt(this.path, this.offset, finding);
   }
 
-  reportKey(finding: Finding): undefined {
+  reportKey(finding: ProblemDescription): undefined {
     this.reportAt(this.path, this.keyOffset, finding);
   }
 

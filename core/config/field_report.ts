@@ -1,12 +1,12 @@
 // The text that says what a deploy will do to the stored fields of an agent.
 
 import { printable } from "../text/escape.ts";
-import type { FieldChange, FieldReport } from "../schema/field_check/tally.ts";
+import type { FieldImpact, FieldReport } from "../schema/field_check/tally.ts";
 import { omissionAdvice } from "../schema/updates/upgrade_errors.ts";
 import { plural, quote, shellWord } from "../text/wording.ts";
 
 /** What happens, said of one entity and of several. */
-const effects: Readonly<Record<FieldChange["kind"], readonly [string, string]>> = {
+const effects: Readonly<Record<FieldImpact["kind"], readonly [string, string]>> = {
   default: ["gains the default", "gain the default"],
   lost: ["loses its value", "lose their values"],
   overwritten: ["loses its value to upgrade()", "lose their values to upgrade()"],
@@ -35,7 +35,7 @@ export function describeFields(
 
 function adviceFor(
   agent: string,
-  { kind, path, detail, renamedTo = [] }: FieldChange,
+  { kind, path, detail, renamedTo = [] }: FieldImpact,
   option: string,
 ): string {
   const convert = "Convert it in upgrade(), under a higher version than the data have";

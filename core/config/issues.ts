@@ -8,9 +8,9 @@ import {
   toJsonSchema,
   validate,
 } from "../schema/schema.ts";
-import type { Report } from "./problem.ts";
+import type { ProblemReporter } from "./problem.ts";
 import { count, oneOf, type Path, perhaps, show } from "../text/wording.ts";
-import type { Finding } from "./field.ts";
+import type { ProblemDescription } from "./field.ts";
 import { alternativesOf } from "./shape.ts";
 
 /**
@@ -23,7 +23,7 @@ export function readBy<T>(
   value: unknown,
   owner: string,
   path: Path,
-  report: Report,
+  report: ProblemReporter,
 ): T | undefined {
   const verdict = validate(schema, value);
   if (verdict.ok) return verdict.value;
@@ -43,7 +43,7 @@ export function readBy<T>(
   return undefined;
 }
 
-function findingOf(issue: SchemaIssue, value: unknown): Finding {
+function findingOf(issue: SchemaIssue, value: unknown): ProblemDescription {
   const options = listIn(issue, "options").concat(listIn(issue, "values"));
   const isSecret = stepsOf(issue).at(-1) === "token" && typeof value === "string";
   const shown = isSecret ? `a text of ${count(value.length, "character")}` : show(value);

@@ -2,11 +2,11 @@ import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import { readJson } from "./json.ts";
 import { type Path, showPath } from "../text/wording.ts";
-import type { Field, Finding } from "./field.ts";
+import type { Field, ProblemDescription } from "./field.ts";
 import { describeFinding } from "./problem.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
-type Fault = Finding & { path: Path; offset: number };
+type Fault = ProblemDescription & { path: Path; offset: number };
 
 function read(text: string, depthMax = 128): { root: Field | undefined; faults: Fault[] } {
   const faults: Fault[] = [];

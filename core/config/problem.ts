@@ -4,7 +4,7 @@
 import { countBefore } from "../data/binary_search.ts";
 import { gridLimits } from "./form.ts";
 import { count, type Path, showPath } from "../text/wording.ts";
-import type { Field, Finding } from "./field.ts";
+import type { Field, ProblemDescription } from "./field.ts";
 
 /** A position in a grid file. */
 export interface Place {
@@ -70,7 +70,7 @@ export function describeProblem(problem: Problem): string {
 }
 
 /** The text of a problem that follows its path. */
-export function describeFinding({ found, wanted, hint = "" }: Finding): string {
+export function describeFinding({ found, wanted, hint = "" }: ProblemDescription): string {
   const fault = wanted === "" ? found : `${found}, expected ${wanted}`;
   // A hint may be the error of a plugin, with several lines.
   const line = hint.trim().replace(/\s*[\r\n]\s*/g, " ");
@@ -85,7 +85,11 @@ export function compareProblems(a: Problem, b: Problem): number {
 }
 
 /** Reports a problem of the value at `path` of a grid, or of its key. */
-export type Report = (path: Path, finding: Finding, part?: "key" | "value") => void;
+export type ProblemReporter = (
+  path: Path,
+  finding: ProblemDescription,
+  part?: "key" | "value",
+) => void;
 
 /** Collects the problems of a file. Beyond a limit, it only counts them. */
 export class Problems {
@@ -96,13 +100,17 @@ export class Problems {
 
   constructor(readonly file: string) {}
 
-  add(place: Place, { hint, ...finding }: Finding, severity: Problem["severity"] = "error"): void {
+  add(
+    place: Place,
+    { hint, ...finding }: ProblemDescription,
+    severity: Problem["severity"] = "error",
+  ): void {
     this.failed ||= severity === "error";
     if (this.#told.length >= gridLimits.problemsMax) this.#untold++;
     else this.#told.push({ ...place, severity, ...finding, ...hint !== undefined && { hint } });
   }
 
-  warn(place: Place, finding: Finding): void {
+  warn(place: Place, finding: ProblemDescription): void {
     this.add(place, finding, "warning");
   }
 

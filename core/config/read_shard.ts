@@ -8,11 +8,11 @@ import { gridLimits } from "./form.ts";
 import { plural, quote, show } from "../text/wording.ts";
 import {
   type Field,
-  type Finding,
   integerSchema,
   isBetween,
   type JsonSchema,
   objectOf,
+  type ProblemDescription,
   ref,
   withAdvice,
 } from "./field.ts";
@@ -50,7 +50,7 @@ export function readShard(field: Field, agent: Field): Sharding | undefined {
     isBetween(into, 1, gridLimits.shardsMax) && Object.keys(others).length === 0;
   if (!isRight) return field.refuse(wantedShard);
   const plain = { by, into };
-  const refuse = (key: string, finding: Finding) => {
+  const refuse = (key: string, finding: ProblemDescription) => {
     field.get(key)?.report(finding);
     return plain;
   };
@@ -105,7 +105,7 @@ function readPlacement(
   boxes: readonly BoxId[],
   into: number,
   copies: number,
-): ShardPlacement | Finding {
+): ShardPlacement | ProblemDescription {
   const hint = 'Without "placement", ovid apply chooses one';
   if (!Array.isArray(value) || value.length !== into) {
     const found = Array.isArray(value)

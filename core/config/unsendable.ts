@@ -6,9 +6,9 @@ import { isSchema } from "../definitions/define.ts";
 import { declaredSchemaOf } from "../schema/schema.ts";
 import { printable } from "../text/escape.ts";
 import { quote } from "../text/wording.ts";
-import type { Finding } from "./field.ts";
+import type { ProblemDescription } from "./field.ts";
 import type { AgentShape, Unsendable } from "./shape.ts";
-import type { Member, SchemaNode } from "../schema/node.ts";
+import type { SchemaMember, SchemaNode } from "../schema/node.ts";
 import { nodeOf, partsOf, resolved } from "../schema/node_of.ts";
 
 /** How many parts are named for one type of agent, and how many characters of each text. */
@@ -24,7 +24,7 @@ const jsonForms: ReadonlyMap<string, string> = new Map([
   ["Set", "Use an array"],
 ]);
 
-export function unsendableFindings(type: string, shape: AgentShape): Finding[] {
+export function unsendableFindings(type: string, shape: AgentShape): ProblemDescription[] {
   return unsendableIn(shape).map(({ path, kind, isOptional }) => ({
     found: printable(`is ${quote(type)}, whose ${path} has the type ${kind}, which cannot be sent`),
     wanted: "",
@@ -94,7 +94,7 @@ function findingsOf(node: SchemaNode, within: Search): readonly Unsendable[] {
       path: step + each.path,
       isOptional: isOptional || mayBeMissing || each.isOptional,
     }));
-  const inMember = (step: string, { schema, ifMissing }: Member) =>
+  const inMember = (step: string, { schema, ifMissing }: SchemaMember) =>
     below(step, [schema], ifMissing !== "refuse" && ifMissing !== "parse");
   switch (node.kind) {
     case "bigint":

@@ -20,13 +20,13 @@ export const compactionPhases = ["expire", "mark", "catchUp", "truncate"] as con
  */
 export const verdicts = ["erased", "outlives", "inUse", "unknown", "notAbandoned"] as const;
 
-export type Verdict = typeof verdicts[number];
+export type CompactionVerdict = typeof verdicts[number];
 
 /** How many given-up activities of one name have one verdict, in one shard of an agent. */
 export interface FailureCount {
   readonly agent: string;
   readonly name: string;
-  readonly verdict: Verdict;
+  readonly verdict: CompactionVerdict;
   readonly count: number;
 }
 

@@ -12,7 +12,7 @@ export interface AllowedCallers {
   readonly origins?: readonly string[];
 }
 
-export interface GuardOptions {
+export interface HostGuardOptions {
   /**
    * Takes only the names and origins that are listed, as a gateway does. Otherwise a port also takes the names that no
    * foreign page can have, requests of its own pages, and links to them.
@@ -38,7 +38,7 @@ export function isLoopbackName(hostname: string): boolean {
 export function validateCaller(
   headers: RequestHeaders,
   allowed: AllowedCallers,
-  { onlyListed = false }: GuardOptions = {},
+  { onlyListed = false }: HostGuardOptions = {},
 ): string | undefined {
   const { host = "", origin, "sec-fetch-site": site } = headers;
   if (!isAllowedHost(host, allowed, onlyListed)) {

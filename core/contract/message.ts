@@ -26,7 +26,7 @@ export type Received<P extends Protocol, K extends keyof P> =
  *
  * @internal
  */
-export type Written<P extends Protocol, K extends keyof P> = [
+export type MessageAsWritten<P extends Protocol, K extends keyof P> = [
   { readonly type: K } & Body<InferInput<P[K]>>,
 ][0];
 
@@ -37,7 +37,7 @@ export type Written<P extends Protocol, K extends keyof P> = [
  * @internal
  */
 export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] extends
-  [InferInput<P[K]>] ? { readonly type: K } & Body<Infer<P[K]>> : Written<P, K>;
+  [InferInput<P[K]>] ? { readonly type: K } & Body<Infer<P[K]>> : MessageAsWritten<P, K>;
 
 /**
  * Any message of a protocol but plain text, as its sender writes it.
@@ -46,8 +46,8 @@ export type Complete<P extends Protocol, K extends keyof P> = [Infer<P[K]>] exte
  */
 export type WrittenMessage<P extends Protocol> = {
   [K in keyof P & string]: K extends "text"
-    ? keyof Infer<P[K]> extends keyof Text ? never : Written<P, K>
-    : Written<P, K>;
+    ? keyof Infer<P[K]> extends keyof Text ? never : MessageAsWritten<P, K>
+    : MessageAsWritten<P, K>;
 }[keyof P & string];
 
 /**
@@ -99,8 +99,8 @@ export type AnswerByType<P extends Protocol, Ans> = {
 
 /** A question as an agent writes it. If its schema has a number `id`, that may be left out, and is filled in. */
 export type Question<P extends Protocol, Q extends keyof P> = Q extends Numbered<P>
-  ? WithoutId<Written<P, Q>> & { readonly id?: number }
-  : Q extends keyof P ? Written<P, Q>
+  ? WithoutId<MessageAsWritten<P, Q>> & { readonly id?: number }
+  : Q extends keyof P ? MessageAsWritten<P, Q>
   : never;
 
 /** An answer as an agent writes it: its `id` is filled in. */

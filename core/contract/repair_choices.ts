@@ -5,7 +5,7 @@
 export type StepNames = readonly (number | string)[];
 
 /** The time by which a run decides after it has stood still: the present, or that of its latest event. */
-export type Clock = "present" | "earlier";
+export type RepairClock = "present" | "earlier";
 
 /** The fields of `workflow.repair`, without the run's key. */
 export type RepairChoice = {
@@ -13,7 +13,7 @@ export type RepairChoice = {
   readonly redo?: StepNames;
   /** For the number or name of a kept step, which of the code's calls of that name it is. */
   readonly pair?: Readonly<Record<string, number>>;
-  readonly clock?: Clock;
+  readonly clock?: RepairClock;
 };
 
 /** `error` has one line that begins with {@linkcode commandStart} for each of `choices`, in order. */

@@ -3,13 +3,13 @@
 //
 // Small values are written at once. A large Map is written in slices. Before an entry changes, or is handed to code
 // that could change it, the capture writes that entry first. That is enough for a tree, where an entry is
-// reached only through its Map. A state that may share objects is written from its `Past`, in the order of the text.
+// reached only through its Map. A state that may share objects is written from its `PastState`, in the order of the text.
 // The elements of a large array, Set or object are copied at once, since nothing can guard them, and written in slices.
 // Strings are never copied.
 
 import { isObject } from "./record.ts";
 import { guardMap, isFreeMap, releaseMap } from "./capture_guard.ts";
-import { Past } from "./capture_past.ts";
+import { PastState } from "./capture_past.ts";
 import { dataDepthMax, encodeData, encodePart, isPlainObject } from "./data.ts";
 import { isKeptShared } from "./sharing.ts";
 import { countDown } from "./slices.ts";
@@ -241,13 +241,13 @@ class SharingState {
   readonly #state: object;
   readonly #depth: number;
   readonly #slicing: Slicing;
-  readonly #past: Past;
+  readonly #past: PastState;
 
   constructor(state: object, depth: number, slicing: Slicing) {
     this.#state = state;
     this.#depth = depth;
     this.#slicing = slicing;
-    this.#past = new Past(state, slicing.entriesMin);
+    this.#past = new PastState(state, slicing.entriesMin);
   }
 
   /** Take the pieces of each part before the next part. */

@@ -15,7 +15,7 @@ export interface PastMap {
 }
 
 /** A state as it was, while its owner goes on changing it. */
-export class Past {
+export class PastState {
   /** Writes objects as they were. */
   readonly sharing: Sharing = new Sharing((value) => this.#contentOf(value));
   readonly #copies = new Map<object, object>();

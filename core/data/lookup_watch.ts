@@ -2,7 +2,7 @@
 // the size of the state. A Proxy would also see indexes and loops, but it slows each search and cannot be cloned.
 
 import { isObject } from "./record.ts";
-import type { Watch } from "./watch.ts";
+import type { MutationWatch } from "./watch.ts";
 
 /** For each kind of collection, the methods that return an item, and those that may change it and keep its size. */
 const methods = {
@@ -16,7 +16,7 @@ const limits = { items: 32, parts: 1000 };
 /** Gives collections methods of their own, until `release`. They are not enumerable, so no copy sees them. */
 export class LookupWatch {
   /** Undefined while the collections may change. */
-  #watch: Watch | undefined;
+  #watch: MutationWatch | undefined;
   #items: object[] = [];
   readonly #hooked = new Map<object, PropertyDescriptorMap>();
   readonly #hooks: Partial<Record<keyof typeof methods, PropertyDescriptorMap>> = {};
@@ -33,7 +33,7 @@ export class LookupWatch {
   }
 
   /** Adds the items to a watch, both those that were looked up before and those that follow. */
-  resume(watch: Watch): void {
+  resume(watch: MutationWatch): void {
     this.#watch = watch;
     for (const item of this.#items) watch.addDeep(item, limits.parts);
   }

@@ -4,7 +4,7 @@
 
 import { copyData, type Data, dataDepthMax, decodePart } from "./data.ts";
 import { addItem, itemsIn } from "./copy.ts";
-import { link, linkAtOnce, type Reading } from "./sharing.ts";
+import { type DecodingState, link, linkAtOnce } from "./sharing.ts";
 import { messageOf } from "../error.ts";
 import { stringEnd } from "./json.ts";
 
@@ -21,7 +21,7 @@ interface Open {
 }
 
 /** The progress of reading some data. It can make several copies, which share only their strings. */
-export interface DataReader extends Reading {
+export interface DataReader extends DecodingState {
   /** From the outermost to the innermost. The first is a list around the data. */
   readonly open: Open[];
   /** The beginning of the next item. */
@@ -170,7 +170,11 @@ function opened(start: Open["start"], key: string, length: number): Open {
 }
 
 /** Some items of a collection, as one of the same kind; bytes as a list. */
-function decodeItems({ start }: Pick<Open, "start">, items: string, reading: Reading): Collection {
+function decodeItems(
+  { start }: Pick<Open, "start">,
+  items: string,
+  reading: DecodingState,
+): Collection {
   const kind = start === "{" ? '{"$object":{' : start === '{"$bytes":[' ? "[" : start;
   return decodePart(kind + items + ends[kind], reading) as Collection;
 }

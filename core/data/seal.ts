@@ -3,7 +3,7 @@
 
 import { dateAt, type Fields } from "./data.ts";
 import { isObject } from "./record.ts";
-import { Watch } from "./watch.ts";
+import { MutationWatch } from "./watch.ts";
 
 /**
  * Arrays of these lengths are watched. V8 searches a frozen array several times more slowly, which costs about 25 ns
@@ -31,13 +31,13 @@ const dateMethods = refusing(
 );
 
 /** Freezes plain data without cycles at any depth. Returns a watch of the parts that are left unprotected by that. */
-export function seal(value: object): Watch {
-  const watch = new Watch();
+export function seal(value: object): MutationWatch {
+  const watch = new MutationWatch();
   sealInto(watch, value);
   return watch;
 }
 
-function sealInto(watch: Watch, value: object): void {
+function sealInto(watch: MutationWatch, value: object): void {
   if (Array.isArray(value)) {
     for (const element of value) if (isObject(element)) sealInto(watch, element);
     const { least, most } = watchedLengths;

@@ -59,7 +59,7 @@ export class Reference {
 }
 
 /** What a reader remembers of its text. */
-export interface Reading {
+export interface DecodingState {
   /** Whether the data needs {@linkcode link}. */
   hasReferences?: boolean;
 }

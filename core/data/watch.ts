@@ -6,14 +6,14 @@
 import type { Fields } from "./data.ts";
 import { isObject } from "./record.ts";
 
-export interface Change {
+export interface Mutation {
   readonly object: object;
   /** The key of the changed part, if the object is an array or a plain one. */
   readonly key: string | number | undefined;
 }
 
 /** Objects, and what each held when it was added. */
-export class Watch {
+export class MutationWatch {
   /** For each object: itself, the index at which the next one begins, and its keys and values. */
   #slots: unknown[] = [];
   /** How many slots are in use. */
@@ -94,7 +94,7 @@ export class Watch {
   }
 
   /** The first object that has changed. */
-  findChange(): Change | undefined {
+  findChange(): Mutation | undefined {
     const slots = this.#slots;
     for (let at = 0, end = 0; at < this.#length; at = end) {
       const object = slots[at] as object;

@@ -11,7 +11,7 @@
 
 import type { AnyMessage, AskOptions, Done } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
-import { causeOfFailure, endsQuestion, type Failure } from "../messages/failure.ts";
+import { causeOfFailure, endsQuestion, type QuestionFailure } from "../messages/failure.ts";
 import { retryMsMinOf } from "../messages/bulk.ts";
 import type { AgentId } from "../id.ts";
 import {
@@ -29,7 +29,7 @@ import {
   jitter,
   newSession,
   requestTag,
-  type Session,
+  type RequestWindow,
 } from "../messages/retry.ts";
 import {
   fewQuestions,
@@ -86,7 +86,7 @@ interface Serving extends Served {
   askedForEntity?: number[];
 }
 
-interface Questions extends Session<Map<number, Question>> {
+interface Questions extends RequestWindow<Map<number, Question>> {
   /** Set by the first question with an identity, where the session begins for receivers. */
   name?: string;
   /** Set once many questions were open at a time. */
@@ -112,8 +112,8 @@ interface AskingContext {
   armTimer(timer: string, ms: number | readonly [number, number], key: string): void;
   disarmTimer(timer: string, key: string): void;
   takeDurableAnswer(number: number, answer: AnyMessage): { readonly result: unknown } | undefined;
-  takeDurableFailure(failure: Failure): unknown;
-  passRefusal(failure: Failure): void;
+  takeDurableFailure(failure: QuestionFailure): unknown;
+  passRefusal(failure: QuestionFailure): void;
   takeDurableReceipt(receipt: AnyMessage): void;
   /** Whether a message names an entity of another shard. */
   isForOtherShard(message: AnyMessage): boolean;
@@ -400,7 +400,7 @@ function takeNews(
   ctx: AskingContext,
 ): Done {
   if (news.type === receiptType) return takeReceipt(questionsOf(state), news, ctx);
-  const failure = news as AnyMessage & Failure;
+  const failure = news as AnyMessage & QuestionFailure;
   const { asked, why } = failure;
   const { open, losses } = questionsOf(state);
   const question = open.get(asked);
@@ -423,7 +423,7 @@ function takeNews(
 export function failureHandlerOf(
   { onFailure, onTimeout }: AgentDefinition,
   type: string,
-  failure: Failure,
+  failure: QuestionFailure,
 ): NonNullable<AgentDefinition["onFailure"]>[string] | undefined {
   return ownValue(onFailure, type) ??
     (endsQuestion(failure) ? ownValue(onTimeout, type) : undefined);

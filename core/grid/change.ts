@@ -25,7 +25,7 @@ export type GridVersion = {
 };
 
 /** What the boxes agree on. */
-export type Change = {
+export type AgreedChange = {
   /** The number of the version that it leads to. A grid that was never changed has version 0. */
   readonly number: number;
   /** Tells it from another change with the same number. */
@@ -46,8 +46,8 @@ export type Change = {
 };
 
 /** How far the latest change has come, as far as one box knows. */
-export type Progress = {
-  readonly change: Change;
+export type ChangeProgress = {
+  readonly change: AgreedChange;
   /** An index into its stages, their number once it is finished, or {@linkcode standingBy}. */
   readonly stage: number;
   /** The tasks of that stage that are done. */
@@ -57,14 +57,15 @@ export type Progress = {
 /** The stage of a new box before the change is agreed. It runs no agent of the grid. */
 export const standingBy = -1;
 
-export const isFinished = ({ change, stage }: Progress): boolean => stage === change.stages.length;
+export const isFinished = ({ change, stage }: ChangeProgress): boolean =>
+  stage === change.stages.length;
 
 /** The boxes of both versions. They stay linked until the next change, so that a box that has left hears of it. */
-export const boxesOfChange = ({ from, to }: Change): BoxId[] =>
+export const boxesOfChange = ({ from, to }: AgreedChange): BoxId[] =>
   [...new Set([...from.boxes, ...to.boxes])] as BoxId[];
 
 /** The boxes that only the new version has. */
-export const addedBy = ({ from, to }: Pick<Change, "from" | "to">): string[] =>
+export const addedBy = ({ from, to }: Pick<AgreedChange, "from" | "to">): string[] =>
   to.boxes.filter((box) => !from.boxes.includes(box));
 
 /** The longest text of a version, in characters. Two of them travel in one message, as JSON within JSON. */
@@ -118,7 +119,7 @@ export const entering = (box: string): string => `enter ${box}`;
 export const isEntering = (task: string): boolean => task.startsWith(entering(""));
 
 /** The tasks that a stage waits for, in words. */
-export function waitedFor({ change, stage, done }: Progress): string[] {
+export function waitedFor({ change, stage, done }: ChangeProgress): string[] {
   const open = change.stages[stage]?.tasks.filter((task) => !done.includes(task)) ?? [];
   return open.map((task) => isEntering(task) ? `box ${task.slice(entering("").length)}` : task);
 }

@@ -18,7 +18,7 @@ import type { Sharding } from "./shard.ts";
 export type Consensus = "vr" | "paxos";
 
 /** What a part does. */
-export type Role =
+export type PartRole =
   | "executor"
   | "replica"
   | "proxy"
@@ -37,7 +37,7 @@ export interface ReplicaPart {
   readonly founders: number;
 }
 
-type Kind = Exclude<Role, "replica"> | Consensus;
+type Kind = Exclude<PartRole, "replica"> | Consensus;
 
 /** How the type of each kind of part ends. Some suffixes are earlier names of their parts. */
 const suffixes: { readonly [kind in Kind]: string } = {
@@ -72,11 +72,11 @@ export function withWholeType(type: string, other: string): string {
 
 /** The role of each type that was asked for, or null. A simulation asks for all agents after most events. */
 // deno-lint-ignore ovid/pure -- A role follows from its type alone, so this cache cannot influence a result.
-const roles = new Map<string, Role | null>();
+const roles = new Map<string, PartRole | null>();
 const rolesMax = 1000;
 
 /** What parts of a type do; undefined for other types. */
-export function roleOf(type: string): Role | undefined {
+export function roleOf(type: string): PartRole | undefined {
   const known = roles.get(type);
   if (known !== undefined) return known ?? undefined;
   const kind = kinds.get(typePattern.exec(type)?.[0]);

@@ -3,7 +3,7 @@
 // the next executor would run those activities again. Real and simulated boxes share this code.
 
 import type { Host } from "./host.ts";
-import type { Attempts } from "./step.ts";
+import type { RunningAttempts } from "./step.ts";
 
 /**
  * The fields of an executor's state that draining reads: its inner host and its uncommitted steps.
@@ -40,7 +40,7 @@ export const pauseMs = 2000;
  * attempts have ended, or the drain that began at `since` has timed out.
  */
 export function drainAttempts(
-  attempts: Attempts,
+  attempts: RunningAttempts,
   since: number,
   { now }: { readonly now: number },
 ): boolean {

@@ -8,7 +8,7 @@ import type { SweepFindings } from "./store/keyed_data.ts";
 import type { PendingStatus } from "./work/pending_status.ts";
 
 /** Ovid's findings about one agent. Each is missing where it does not apply. */
-export type Findings = ReplicaFindings & SweepFindings & {
+export type AgentFindings = ReplicaFindings & SweepFindings & {
   /** Whether it can do its work. A user's `status` sets this with its field `ready`. */
   readonly ready?: boolean;
   /** What it needs before it can serve, in words. Unlike `ready`, it may depend on other boxes. */
@@ -65,11 +65,11 @@ type ReplicaFindings = {
 export type AgentReport = {
   /** The agent's own fields. Ovid shows them, and draws no conclusion from them. */
   readonly own: AgentStatus;
-  readonly findings: Findings;
+  readonly findings: AgentFindings;
 };
 
 /** The name of each finding in the flat form. A new one gets a name that begins with `ovid.`. */
-export const flatNames: { readonly [name in keyof Findings]-?: string } = {
+export const flatNames: { readonly [name in keyof AgentFindings]-?: string } = {
   ready: "ready",
   needs: "ovid.awaits",
   statusError: "fault",
@@ -106,7 +106,7 @@ export const flatNames: { readonly [name in keyof Findings]-?: string } = {
 /** The flat form of a report: one object, in which a finding replaces an own field of its name. */
 export function flatten({ own, findings }: AgentReport): AgentStatus {
   const fields = Object.entries(findings)
-    .map(([name, value]) => [flatNames[name as keyof Findings], value]);
+    .map(([name, value]) => [flatNames[name as keyof AgentFindings], value]);
   return { ...own, ...Object.fromEntries(fields) };
 }
 

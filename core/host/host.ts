@@ -8,7 +8,7 @@ import { type Capture, finish, type Slicing } from "../data/capture.ts";
 import { AgentInstance } from "./handlers/instance.ts";
 import type { RecordingContext } from "./handlers/context.ts";
 import type { AgentDefinition } from "../definitions/define.ts";
-import { Effects, type HostCounters } from "./handlers/effects.ts";
+import { EffectRecorder, type HostCounters } from "./handlers/effects.ts";
 import type { Budget } from "./budget.ts";
 import { restartFromDisk } from "./handlers/faults.ts";
 import { Dispatcher, type Item } from "./scheduling/dispatcher.ts";
@@ -63,7 +63,7 @@ export class Host {
   meter: MailMeter | undefined;
   readonly #dispatcher: Dispatcher;
   readonly #scheduler: Scheduler;
-  readonly #effects: Effects;
+  readonly #effects: EffectRecorder;
   readonly #queue = new Queue<Item>();
   /** The cached value of {@linkcode stored}; undefined when it must be computed again. */
   #stored: Map<KeyedData, AgentId> | undefined;
@@ -75,7 +75,7 @@ export class Host {
    */
   constructor(options: HostOptions) {
     this.box = options.box;
-    this.#effects = new Effects(options, {
+    this.#effects = new EffectRecorder(options, {
       counters: this.counters,
       instanceOf: (agent) => this.instanceOf(agent),
       readAlone: (replica, operation) => this.#dispatcher.readAlone(replica, operation),

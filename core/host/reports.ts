@@ -28,7 +28,7 @@ export const reportLimits = {
   valuesPerSecond: 20_000,
 };
 
-export interface Report {
+export interface AbandonedReport {
   /** The request's id in the command `ovid work`. */
   readonly id: string;
   readonly caller: Caller;
@@ -47,21 +47,21 @@ export class Reports {
   readonly passedOn: Set<string> = new Set();
   /** Caches the field counts of objects that were too large to search, since counting is slow. */
   readonly fieldCounts: WeakMap<object, number> = new WeakMap();
-  readonly #byId = new Map<string, Report>();
+  readonly #byId = new Map<string, AbandonedReport>();
   #budget = { left: 0, endsAt: -Infinity };
 
-  get(id: string): Report | undefined {
+  get(id: string): AbandonedReport | undefined {
     return this.#byId.get(id);
   }
 
-  add(found: Omit<Report, "since" | "seenAt">, wallNow: number): void {
+  add(found: Omit<AbandonedReport, "since" | "seenAt">, wallNow: number): void {
     const earlier = this.#byId.get(found.id);
     if (earlier === undefined && this.#byId.size >= reportLimits.count) return;
     this.#byId.set(found.id, { ...found, since: earlier?.since ?? wallNow, seenAt: wallNow });
   }
 
   /** Drops the reports of requests that are answered or no longer retried, and returns the rest. */
-  current(wallNow: number, isWaiting: (caller: Caller) => boolean): Report[] {
+  current(wallNow: number, isWaiting: (caller: Caller) => boolean): AbandonedReport[] {
     for (const { id, caller, seenAt } of this.#byId.values()) {
       if (seenAt + reportLimits.keptMs < wallNow || !isWaiting(caller)) this.#byId.delete(id);
     }

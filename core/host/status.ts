@@ -4,7 +4,7 @@
 import { pureCall, withinLimit } from "../contract/time_limit.ts";
 import { copyJson } from "../data/data.ts";
 import { messageOf } from "../error.ts";
-import type { AgentReport, Findings, StatusFunction } from "./findings.ts";
+import type { AgentFindings, AgentReport, StatusFunction } from "./findings.ts";
 import { countSubscribers, type EventStep } from "./subscriber_table.ts";
 import { heldBackAgents } from "./requests/confirmation.ts";
 import { pendingStatusOf } from "./work/pending_status.ts";
@@ -14,7 +14,7 @@ import { baseOf } from "./store/overlay.ts";
 
 /** The report of an agent. This may be called outside a handler. */
 export function reportOf(step: EventStep): AgentReport {
-  let ofHost: Findings = {};
+  let ofHost: AgentFindings = {};
   try {
     ofHost = findingsOfHost(step);
     const { own, findings } = askAgent(step);
@@ -37,7 +37,7 @@ function askAgent(step: EventStep): AgentReport {
   });
 }
 
-function findingsOfHost(step: EventStep): Findings {
+function findingsOfHost(step: EventStep): AgentFindings {
   const { definition, data } = step.instance;
   const pending = pendingStatusOf(step);
   const runs = runsByStatus(step);

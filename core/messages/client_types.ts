@@ -5,12 +5,12 @@ import type {
   AnyMessage,
   Complete,
   DirectMessage,
+  MessageAsWritten,
   Nothing,
   Numbered,
   Protocol,
-  Question as Worded,
+  Question,
   Received,
-  Written,
 } from "../contract/agent.ts";
 
 /**
@@ -53,8 +53,8 @@ export type Askable<P extends Protocol> = string extends keyof P ? string
 /** A question of type `K` for an agent with protocol `P`, without the `id` that the client fills in. */
 export type AgentQuestion<P extends Protocol, K extends string> = string extends keyof P
   ? AnyMessage
-  : K extends keyof Declared<P> ? Worded<P, K>
-  : Omit<Written<P, K>, "id">;
+  : K extends keyof Declared<P> ? Question<P, K>
+  : Omit<MessageAsWritten<P, K>, "id">;
 
 /**
  * What an agent with protocol `P` answers to a question of type `K`: the type that it declares for a request or a query,

@@ -6,7 +6,7 @@ import { isCount, receiptType, requestField, type RequestTag } from "../contract
 import { fieldsOf } from "../data/record.ts";
 
 /** The limits of one copy of a request. They are durations, since the clocks of two machines may differ. */
-export interface Deadline {
+export interface RequestDeadline {
   /** The time until its sender gives up. */
   readonly leftMs: number;
   /** The longest wait that its sender prefers to a refusal, once a burst is over; default: all of `leftMs`. */
@@ -23,7 +23,7 @@ export const burstMs = 1000;
 export type QueuedRange = readonly [first: number, last: number];
 
 /** The limits in a tag. They are its last element: its options, or a fifth one, since options are part of a session's name. */
-export function deadlineIn(tag: RequestTag | undefined): Deadline | undefined {
+export function deadlineIn(tag: RequestTag | undefined): RequestDeadline | undefined {
   if (tag === undefined || tag.length === 3) return undefined;
   const { leftMs, queueMs, report } = fieldsOf(tag.at(-1));
   // A sender does not count a copy that carries a report, so it would take its refusal for that of another copy.
@@ -37,7 +37,7 @@ export function wholeMs(ms: number): number {
 }
 
 /** A copy of a request with these limits. Its tag must have options or limits already. */
-export function withDeadline(message: AnyMessage, deadline: Deadline): AnyMessage {
+export function withDeadline(message: AnyMessage, deadline: RequestDeadline): AnyMessage {
   const tag = message[requestField] as RequestTag;
   const last = { ...fieldsOf(tag.at(-1)), ...deadline, leftMs: wholeMs(deadline.leftMs) };
   return { ...message, [requestField]: [...tag.slice(0, -1), last] };

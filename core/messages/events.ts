@@ -26,9 +26,9 @@ export type Missed = { readonly type: "ovid.missed" };
 export const missed: Missed = Object.freeze({ type: "ovid.missed" });
 
 /** Why an agent has refused a subscription. `noKeys`: it has no `keyedBy`. `full`: it has too many subscribers. */
-export type Refusal = "noKeys" | "full";
+export type SubscriptionRefusal = "noKeys" | "full";
 
-export function describeRefusal(agent: string, why: Refusal): string {
+export function describeRefusal(agent: string, why: SubscriptionRefusal): string {
   return why === "noKeys"
     ? `${agent} has no keyedBy, so its events have no keys: subscribe without a key`
     : `${agent} has ${eventLimits.subscribers} subscribers, and takes no more`;

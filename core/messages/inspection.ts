@@ -126,7 +126,7 @@ export interface Inspections {
 
 /** The fields of each result. A page may be short, or empty, though it has a `next`: each step of a host is bounded. */
 export interface Results {
-  "ovid.list": Page<Asked & { readonly key: string; readonly index: IndexedFields }>;
+  "ovid.list": Page<ItemAnswer & { readonly key: string; readonly index: IndexedFields }>;
   /** What was counted since the question's `resume`. If the shards have changed, the count is restarted instead. */
   "ovid.count": {
     readonly count: number;
@@ -224,7 +224,7 @@ export type FailedEntity = {
 };
 
 /** With `ask`, an item has one of these. */
-export type Asked = { readonly answer?: Json; readonly error?: Omit<FailedEntity, "key"> };
+export type ItemAnswer = { readonly answer?: Json; readonly error?: Omit<FailedEntity, "key"> };
 
 /** The first place that a count has not covered. A relay takes the shards one after another. */
 export type CountPlace = {
@@ -237,7 +237,7 @@ export type CountPlace = {
   readonly window?: number;
 };
 
-export type EntitySummary = Asked & {
+export type EntitySummary = ItemAnswer & {
   readonly key: string;
   /** Missing if the agent has no `index`. */
   readonly index?: IndexedFields;

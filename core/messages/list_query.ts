@@ -14,10 +14,10 @@ export const boundOperators = ["gt", "gte", "lt", "lte"] as const;
 export const rangeOperators = [...boundOperators, "startsWith"] as const;
 
 /** @internal */
-export type Bounds<Bound> = { readonly [Operator in "gt" | "gte" | "lt" | "lte"]?: Bound };
+export type RangeBounds<Bound> = { readonly [Operator in "gt" | "gte" | "lt" | "lte"]?: Bound };
 
 /** A value must satisfy all operators. A bound finds only values of its own type. */
-export type Operators = Bounds<string | number> & {
+export type Operators = RangeBounds<string | number> & {
   readonly in?: readonly IndexValue[];
   readonly startsWith?: string;
 };

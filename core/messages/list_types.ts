@@ -4,7 +4,7 @@ import type { AnyMessage, Protocol, Question } from "../contract/agent.ts";
 import type { IndexFields } from "../contract/index_fields.ts";
 import type { EntityList, FailedEntity, Paging } from "./inspection.ts";
 import type { AgentAnswer, Declared, ProtocolOf } from "./client_types.ts";
-import type { Bounds } from "./list_query.ts";
+import type { RangeBounds } from "./list_query.ts";
 
 /**
  * A type that a definition carries. An untyped protocol has every key, and carries nothing.
@@ -47,8 +47,8 @@ export type ValueOf<Index, F> = Index extends unknown
   : never;
 
 /** @internal */
-type RangeOf<Value> = Value extends string ? Bounds<string> & { readonly startsWith?: string }
-  : Value extends number ? Bounds<number>
+type RangeOf<Value> = Value extends string ? RangeBounds<string> & { readonly startsWith?: string }
+  : Value extends number ? RangeBounds<number>
   : never;
 
 /** @internal */

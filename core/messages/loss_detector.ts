@@ -75,13 +75,13 @@ export interface LossDetector {
 }
 
 /** The part of a handler's context that a detector needs. */
-export interface Timers {
+export interface TimerContext {
   readonly now: number;
   armTimer(timer: string, ms: number, key: string): void;
 }
 
 /** A copy of a question that has just been sent. */
-export interface Sent extends Pick<Watched, "flow" | "tries" | "waitMsMin"> {
+export interface SentCopy extends Pick<Watched, "flow" | "tries" | "waitMsMin"> {
   readonly number: number;
   readonly retryMs: number;
   /** See {@linkcode Flow.repeatsAll}; default false. */
@@ -95,14 +95,19 @@ export function newLossDetector(timer: string): LossDetector {
 }
 
 /** Begins to watch a question. Returns false if there is no room, so that the caller must repeat it. */
-export function watch(detector: LossDetector, ctx: Timers, sent: Sent): boolean {
+export function watch(detector: LossDetector, ctx: TimerContext, sent: SentCopy): boolean {
   if (detector.watched.size >= watchedMax) return false;
   add(detector, ctx, sent, false);
   return true;
 }
 
 /** Has {@linkcode takeDue} return a question whose answer is known to be lost, and then forget it. */
-export function noteLost(detector: LossDetector, ctx: Timers, to: string, number: number): void {
+export function noteLost(
+  detector: LossDetector,
+  ctx: TimerContext,
+  to: string,
+  number: number,
+): void {
   add(
     detector,
     ctx,
@@ -111,7 +116,7 @@ export function noteLost(detector: LossDetector, ctx: Timers, to: string, number
   );
 }
 
-function add(detector: LossDetector, ctx: Timers, sent: Sent, isLost: boolean): void {
+function add(detector: LossDetector, ctx: TimerContext, sent: SentCopy, isLost: boolean): void {
   const { number, retryMs, tries, waitMsMin, repeatsAll = false } = sent;
   unwatch(detector, number);
   const name = `${sent.flow} ${retryMs}${repeatsAll ? " all" : ""}`;
@@ -158,7 +163,7 @@ export function unwatch({ flows, watched }: LossDetector, number: number): void 
 }
 
 /** Takes note of a question's reply. The question stays watched, since its handler may be undone. */
-export function noteReply(detector: LossDetector, ctx: Timers, number: number): void {
+export function noteReply(detector: LossDetector, ctx: TimerContext, number: number): void {
   const question = detector.watched.get(number);
   const flow = question && detector.flows.get(question.flow);
   if (question === undefined || flow === undefined) return;
@@ -175,7 +180,7 @@ export function noteReply(detector: LossDetector, ctx: Timers, number: number): 
 }
 
 /** Handles a flow's timer. Returns the numbers of the questions that the caller must send again. */
-export function takeDue(detector: LossDetector, ctx: Timers, name: string): number[] {
+export function takeDue(detector: LossDetector, ctx: TimerContext, name: string): number[] {
   const flow = detector.flows.get(name);
   if (flow === undefined) return [];
   const { now } = ctx;
@@ -259,7 +264,13 @@ function silenceEnd(flow: Flow): number {
   return flow.silentSince + Math.max(backoffMs(flow, flow.silences), slowMs);
 }
 
-function wakeBy({ timer }: LossDetector, ctx: Timers, name: string, flow: Flow, at: number): void {
+function wakeBy(
+  { timer }: LossDetector,
+  ctx: TimerContext,
+  name: string,
+  flow: Flow,
+  at: number,
+): void {
   flow.wakeAt = Math.min(flow.wakeAt, Math.max(at, flow.pausedUntil));
   ctx.armTimer(timer, Math.min(Math.max(0, Math.ceil(flow.wakeAt - ctx.now)), timerMsMax), name);
 }

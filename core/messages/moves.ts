@@ -7,7 +7,7 @@ import { fieldsOf } from "../data/record.ts";
 export const movedType = "ovid.moved";
 
 /** An agent that a client can talk to. */
-export type Place = {
+export type AgentLocation = {
   readonly agent: string;
   readonly box: string;
   /** The address at which the other boxes reach that box. */
@@ -23,7 +23,7 @@ export type Moves = {
   readonly stage: number;
   /** Whether the client's mail reaches an agent through this box. */
   readonly isHere: boolean;
-  readonly places: readonly Place[];
+  readonly places: readonly AgentLocation[];
 };
 
 /** Undefined if the field is missing or malformed. */

@@ -5,7 +5,7 @@ import type { Json } from "../data/data.ts";
 import { fieldsOf } from "../data/record.ts";
 
 /** A box takes the messages of such a client only if it has an operator's rights, and logs them. */
-export type Operator = {
+export type OperatorIdentity = {
   /** The user's name, which is logged unless a certificate proves one. */
   readonly name: string;
   /** Whether it may send every request and query, and not only the repairs of runs, whatever `fromClients` says. */
@@ -13,11 +13,11 @@ export type Operator = {
 };
 
 /** The fields of an operator's hello. */
-export function operatorHello(operator: Operator): Record<string, Json> {
+export function operatorHello(operator: OperatorIdentity): Record<string, Json> {
   return { repairs: true, operator };
 }
 
-export function operatorIn(hello: unknown): Operator | undefined {
+export function operatorIn(hello: unknown): OperatorIdentity | undefined {
   const { name, sendsAll } = fieldsOf(fieldsOf(hello).operator);
   return typeof name === "string" ? { name, sendsAll: sendsAll === true } : undefined;
 }

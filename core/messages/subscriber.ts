@@ -13,11 +13,11 @@ import {
   eventProtocol,
   eventType,
   missed,
-  type Refusal,
   type Subscribe,
   type Subscribed,
   subscribedType,
   subscribeType,
+  type SubscriptionRefusal,
 } from "./events.ts";
 import { validate } from "../schema/schema.ts";
 import { shardOf } from "../grid/shard.ts";
@@ -50,7 +50,7 @@ export interface SubscriberPorts {
   /** An event, or `missed`. With shards, some may come before `started`. */
   deliver(topic: Topic, event: AnyMessage): void;
   /** The topic has not started, and is no longer wanted. */
-  refused(topic: Topic, why: Refusal): void;
+  refused(topic: Topic, why: SubscriptionRefusal): void;
 }
 
 /** What a subscriber knows of one shard. */
@@ -248,7 +248,7 @@ function hold(subscriber: Subscriber, source: Source, topic: Topic, ports: Subsc
 function refuse(
   subscriber: Subscriber,
   topics: readonly Topic[],
-  why: Refusal,
+  why: SubscriptionRefusal,
   ports: SubscriberPorts,
 ): void {
   for (const topic of topics) {

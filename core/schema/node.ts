@@ -13,7 +13,7 @@ export const accepts = (schema: unknown, value: unknown): boolean =>
   validate(schema as Schema<unknown>, value).ok;
 
 /** A field of an object, or an item of a tuple. */
-export interface Member {
+export interface SchemaMember {
   readonly schema: unknown;
   /** What the library does if the member is missing. `parse` runs its schema on undefined. */
   readonly ifMissing: "refuse" | "accept" | "parse" | { readonly default: unknown };
@@ -29,7 +29,7 @@ export interface IndexSignature {
 
 export interface ObjectNode {
   readonly kind: "object";
-  readonly fields: ReadonlyMap<string, Member>;
+  readonly fields: ReadonlyMap<string, SchemaMember>;
   readonly signatures: readonly IndexSignature[];
   /** What the library does with any other field. */
   readonly rest: "drop" | "keep" | "refuse";
@@ -40,7 +40,7 @@ export interface ObjectNode {
 /** An array, or a tuple. */
 export interface ArrayNode {
   readonly kind: "array";
-  readonly items: readonly Member[];
+  readonly items: readonly SchemaMember[];
   /** The schema of the elements after `items`; undefined if there may be none. */
   readonly element: unknown;
   /** The schemas of the items that follow those elements. */
@@ -111,7 +111,7 @@ export function lazyOf(getter: () => unknown): Form {
 /** @param catchall The schema of all other fields, if there is one. */
 export function objectOf<S>(
   shape: Readonly<Record<string, S>>,
-  memberOf: (schema: S) => Member,
+  memberOf: (schema: S) => SchemaMember,
   rest: ObjectNode["rest"],
   catchall?: unknown,
 ): ObjectNode {

@@ -6,10 +6,10 @@ import {
   instanceOf,
   lazyOf,
   leafOf,
-  type Member,
   type ObjectNode,
   type Parser,
   parserOf,
+  type SchemaMember,
   type SchemaNode,
 } from "./node.ts";
 
@@ -103,7 +103,7 @@ function morphOf(node: Node): SchemaNode {
   };
 }
 
-function memberOf({ kind, inner }: Property): Member {
+function memberOf({ kind, inner }: Property): SchemaMember {
   if ("default" in inner) return { schema: inner.value, ifMissing: { default: inner.default } };
   return { schema: inner.value, ifMissing: kind === "optional" ? "accept" : "refuse" };
 }
@@ -124,9 +124,12 @@ function objectOf({ props, index = [], undeclared = "ignore" }: Structure): Obje
 function arrayOf(sequence: Sequence): ArrayNode {
   const { prefix = [], defaultables = [], optionals = [], variadic, postfix } = sequence;
   const items = [
-    ...prefix.map((schema): Member => ({ schema, ifMissing: "refuse" })),
-    ...defaultables.map(([schema, given]): Member => ({ schema, ifMissing: { default: given } })),
-    ...optionals.map((schema): Member => ({ schema, ifMissing: "accept" })),
+    ...prefix.map((schema): SchemaMember => ({ schema, ifMissing: "refuse" })),
+    ...defaultables.map(([schema, given]): SchemaMember => ({
+      schema,
+      ifMissing: { default: given },
+    })),
+    ...optionals.map((schema): SchemaMember => ({ schema, ifMissing: "accept" })),
   ];
   return { kind: "array", items, element: variadic, lastItems: postfix };
 }

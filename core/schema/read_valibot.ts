@@ -6,11 +6,11 @@ import {
   instanceOf,
   lazyOf,
   leafOf,
-  type Member,
   objectOf,
   type Parser,
   parserOf,
   recordOf,
+  type SchemaMember,
   type SchemaNode,
   wrapperOf,
 } from "./node.ts";
@@ -147,7 +147,7 @@ function formOf(schema: Valibot): SchemaNode {
 }
 
 /** An object of valibot runs no schema for a missing optional field, and runs it on the default if there is one. */
-function memberOf(schema: Valibot): Member {
+function memberOf(schema: Valibot): SchemaMember {
   if (!["optional", "exact_optional", "nullish"].includes(schema.type)) {
     return { schema, ifMissing: "parse" };
   }

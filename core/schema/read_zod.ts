@@ -5,12 +5,12 @@ import {
   instanceOf,
   lazyOf,
   leafOf,
-  type Member,
   type ObjectNode,
   objectOf,
   type Parser,
   parserOf,
   recordOf,
+  type SchemaMember,
   type SchemaNode,
   wrapperOf,
 } from "./node.ts";
@@ -117,7 +117,7 @@ function formOf({ _zod: internals }: Zod): SchemaNode {
 }
 
 /** Only a schema that zod lets be missing has a default: `z.coerce.string()` would make "undefined" of it. */
-function memberOf(schema: Zod): Member {
+function memberOf(schema: Zod): SchemaMember {
   const { optin, def } = schema._zod;
   const mayBeMissing = optin !== undefined || ["catch", "any", "unknown"].includes(def.type);
   return { schema, ifMissing: mayBeMissing ? "parse" : "refuse" };

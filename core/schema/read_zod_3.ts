@@ -4,11 +4,11 @@ import { anything } from "./schema.ts";
 import {
   lazyOf,
   leafOf,
-  type Member,
   objectOf,
   type Parser,
   parserOf,
   recordOf,
+  type SchemaMember,
   type SchemaNode,
   wrapperOf,
 } from "./node.ts";
@@ -111,7 +111,7 @@ function formOf(def: Definition): SchemaNode {
   }
 }
 
-function memberOf(schema: Zod): Member {
+function memberOf(schema: Zod): SchemaMember {
   return { schema, ifMissing: schema._def.coerce ? "refuse" : "parse" };
 }
 

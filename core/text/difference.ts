@@ -4,7 +4,7 @@ import { type Path, showPath } from "./wording.ts";
 import { encodeData, isPlainObject } from "../data/data.ts";
 
 /** The first place at which two states differ, and what each has there. */
-export interface Difference {
+export interface StateDifference {
   readonly place: string;
   readonly first: string;
   readonly second: string;
@@ -25,7 +25,7 @@ export function differenceOf(
   first: unknown,
   second: unknown,
   path: Path = [],
-): Difference | undefined {
+): StateDifference | undefined {
   const left = partsOf(first);
   const right = partsOf(second);
   if (left === undefined || right === undefined || left.kind !== right.kind) {

@@ -2,7 +2,7 @@
 
 import type { RunContext } from "./context.ts";
 import { answerOf } from "./protocol.ts";
-import type { Run, Waiter } from "./run.ts";
+import type { Run, WaiterKind } from "./run.ts";
 
 export function refuseOtherInput({ status }: Run, ctx: RunContext, request: string): void {
   const why = `the key ${JSON.stringify(ctx.key)} has a run with another input`;
@@ -10,7 +10,7 @@ export function refuseOtherInput({ status }: Run, ctx: RunContext, request: stri
   ctx.refuse("keyReused", `${why}, whose status is ${status}. ${advice}`, request);
 }
 
-export function answerWaiter(run: Run, ctx: RunContext, waiter: Waiter, request: string): void {
+export function answerWaiter(run: Run, ctx: RunContext, waiter: WaiterKind, request: string): void {
   if (run.otherInputs?.includes(request)) refuseOtherInput(run, ctx, request);
   else ctx.answer(answerOf(run, waiter), request);
 }

@@ -5,8 +5,8 @@
 // while that step was under way, and then the undo runs.
 
 import type { Workflow } from "./flow.ts";
-import type { Matching, Request } from "./matcher.ts";
-import { type Preview, preview } from "./preview.ts";
+import type { Matching, RequestedStep } from "./matcher.ts";
+import { preview, type ReplayPreview } from "./preview.ts";
 import { isWait, nameOfStep, type Run } from "./run.ts";
 import { withCancelFirst } from "./set_aside.ts";
 
@@ -29,11 +29,11 @@ export function mustCancelFirst(
     taken.isSupersetOf(takenIn(inOrder)) && !taken.isDisjointFrom(stopped);
 }
 
-const takenIn = ({ certain, awaited, later }: Preview): Set<string> =>
+const takenIn = ({ certain, awaited, later }: ReplayPreview): Set<string> =>
   effectsOf([...certain.filter(({ number }) => awaited.has(number)), ...later]);
 
 /** The steps among these that would have an effect, by their names and arguments. */
-function effectsOf(requests: readonly Request[]): Set<string> {
+function effectsOf(requests: readonly RequestedStep[]): Set<string> {
   const live = requests.filter(({ command, earlier, isRedone }) =>
     !isWait(command) && (earlier === undefined || isRedone)
   );

@@ -6,7 +6,7 @@ import { nowOf, type RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
 import { noticeNote } from "./notices.ts";
 import { setAside } from "./repair.ts";
-import { type Plan, planRepair, repeatsOf } from "./repair_plan.ts";
+import { planRepair, type RepairPlan, repeatsOf } from "./repair_plan.ts";
 import { nameOfStep, type Run, type RunStep } from "./run.ts";
 import { matters } from "./set_aside.ts";
 import type { Divergence } from "./stuck.ts";
@@ -19,7 +19,7 @@ export function forceRepair(workflow: Workflow, run: Run, ctx: RunContext): void
 }
 
 /** Logs the steps that a run under a forced repair is about to take a second time. */
-export function logRepeats({ repair }: Run, ctx: RunContext, { preview }: Plan): void {
+export function logRepeats({ repair }: Run, ctx: RunContext, { preview }: RepairPlan): void {
   if (!repair?.isForced) return;
   const why = "a repair runs it again, with a new idempotency key";
   logSteps(ctx, repeatsOf(preview).map(({ command }) => command), why);

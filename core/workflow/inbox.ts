@@ -14,7 +14,7 @@ interface Channel {
 
 const nextOrder = (channel?: Channel): number => channel?.signals[channel.taken]?.[0] ?? Infinity;
 
-export class Inbox {
+export class SignalInbox {
   readonly #channels = new Map<string, Channel>();
   #count = 0;
 

@@ -14,8 +14,8 @@ import {
   type SetAsideStep,
 } from "./run.ts";
 import { idOf } from "./set_aside.ts";
-import { type Command, digestUnderKey, setChildKey } from "./tasks.ts";
-import type { Wait } from "./waits.ts";
+import { digestUnderKey, setChildKey, type StepCommand } from "./tasks.ts";
+import type { BegunWait } from "./waits.ts";
 
 /** The exceptions that a plan makes, by the ids of set-aside steps; see repair_plan.ts. */
 export interface Matching {
@@ -26,9 +26,9 @@ export interface Matching {
 }
 
 /** A step that the code has asked for, and that is not recorded yet. */
-export interface Request {
+export interface RequestedStep {
   readonly number: number;
-  readonly command: Command;
+  readonly command: StepCommand;
   /** Which of the code's calls of this name it is, counted from 1. */
   readonly call: number;
   /** The set-aside step that it stands for; undefined if it is new. */
@@ -45,7 +45,7 @@ const byOrder = ([a, first]: Due, [b, second]: Due): number => a.order - b.order
 
 export class Matcher {
   /** The steps that are not recorded yet, by their numbers. */
-  readonly requests = new Map<number, Request>();
+  readonly requests = new Map<number, RequestedStep>();
   /** The set-aside steps that no step stands for yet. */
   readonly unmatched: Set<SetAsideStep>;
   /** The steps that take over an earlier end, by their numbers. */
@@ -85,7 +85,7 @@ export class Matcher {
   }
 
   /** Whether a set-aside step of the same kind and name is unmatched. */
-  hasAlike(command: Command): boolean {
+  hasAlike(command: StepCommand): boolean {
     return this.#first(nameOfStep(command)) !== undefined;
   }
 
@@ -95,7 +95,7 @@ export class Matcher {
    *
    * @param previous The number of the step that its task ended last; or -1.
    */
-  begin(number: number, command: Command, previous: number): boolean {
+  begin(number: number, command: StepCommand, previous: number): boolean {
     this.#ids[number] = idOf(this.#run, number);
     this.#anchors[number] = this.#anchors[previous] ?? -1;
     if (command.kind === "sleep") this.#sleeps.add(number);
@@ -110,7 +110,7 @@ export class Matcher {
   }
 
   /** Like {@linkcode begin}, for a wait whose rival is known. */
-  beginWait(wait: Wait): boolean {
+  beginWait(wait: BegunWait): boolean {
     return this.#match(wait.number, wait.command, () => this.#findWait(wait));
   }
 
@@ -127,7 +127,7 @@ export class Matcher {
     return (end.event as readonly unknown[]).with(2, step) as unknown as typeof end.event;
   }
 
-  #match(number: number, command: Command, find: () => SetAsideStep | undefined): boolean {
+  #match(number: number, command: StepCommand, find: () => SetAsideStep | undefined): boolean {
     const recorded = this.#run.steps[number];
     const earlier = recorded ? undefined : find() ?? this.#findLoose(command);
     const known = recorded ?? earlier;
@@ -142,7 +142,7 @@ export class Matcher {
   }
 
   /** Lets a step stand for a set-aside one. Returns whether it runs again. */
-  #take(number: number, command: Command, earlier: SetAsideStep): boolean {
+  #take(number: number, command: StepCommand, earlier: SetAsideStep): boolean {
     const isRedone = earlier.verdict === "redo" ||
       this.#matching?.restarted.has(earlier.id) === true;
     this.unmatched.delete(earlier);
@@ -156,7 +156,7 @@ export class Matcher {
    * Steps that followed each other keep their order. Those that ran together may now begin in any
    * order, so the one with the most similar input is taken.
    */
-  #findLoose(command: Command): SetAsideStep | undefined {
+  #findLoose(command: StepCommand): SetAsideStep | undefined {
     const key = `${nameOfStep(command)} loose`;
     const first = this.#first(key, (step) => canEnd(step, command));
     if (first === undefined || isWait(command)) return first;
@@ -171,7 +171,7 @@ export class Matcher {
     return best.step;
   }
 
-  #findEqual(command: Command): SetAsideStep | undefined {
+  #findEqual(command: StepCommand): SetAsideStep | undefined {
     const name = nameOfStep(command);
     const equal = this.#first(`${name} with ${command.digest}`);
     if (equal !== undefined || !command.hasDefaultKey) return equal;
@@ -179,7 +179,7 @@ export class Matcher {
     return this.#first(name, (step) => step.digest === digestUnderKey(command, childKeyOf(step)));
   }
 
-  #findWait({ number, command, previous, rival, at }: Wait): SetAsideStep | undefined {
+  #findWait({ number, command, previous, rival, at }: BegunWait): SetAsideStep | undefined {
     const isSignal = command.kind === "signal";
     const find = (place: string, id: number | undefined) =>
       this.#first(
@@ -209,7 +209,7 @@ export class Matcher {
   }
 
   /** A child keeps its key through a repair, and a new child must not get the key of an old one. */
-  #chooseKey(command: Command, known: string | undefined): void {
+  #chooseKey(command: StepCommand, known: string | undefined): void {
     let key = known ?? command.detail;
     while (known === undefined && this.#childKeys.has(key)) key += "+";
     this.#childKeys.add(key);
@@ -251,11 +251,15 @@ function identityOf(step: SetAsideStep): string {
 }
 
 /** A wait without a timeout cannot stand for one that has timed out, unless that one is redone. */
-const canEnd = ({ kind, end, verdict }: SetAsideStep, { ms }: Command): boolean =>
+const canEnd = ({ kind, end, verdict }: SetAsideStep, { ms }: StepCommand): boolean =>
   kind !== "signal" || end?.[0] !== "timed out" || ms !== undefined || verdict === "redo";
 
 /** Whether two sleeps are equally long, or end at the same time. */
-function hasSameTime({ since, dueAt }: SetAsideStep, { ms }: Command, wallNow: number): boolean {
+function hasSameTime(
+  { since, dueAt }: SetAsideStep,
+  { ms }: StepCommand,
+  wallNow: number,
+): boolean {
   if (dueAt === undefined || ms === undefined) return dueAt === ms;
   return dueAt - since === Math.ceil(ms) || Math.max(dueAt, wallNow) === Math.ceil(wallNow + ms);
 }

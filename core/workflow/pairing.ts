@@ -3,19 +3,19 @@
 // call of that name. An operator must then pair the steps with the calls.
 
 import { inputOf } from "./history.ts";
-import { comparedMax, countEqual, type Request } from "./matcher.ts";
-import type { Preview } from "./preview.ts";
+import { comparedMax, countEqual, type RequestedStep } from "./matcher.ts";
+import type { ReplayPreview } from "./preview.ts";
 import { isWait, nameOfStep, type SetAsideStep } from "./run.ts";
 import { matters } from "./set_aside.ts";
 
 /** The steps of one name that have no equal call, and the calls that have no equal step. */
 export interface Unpaired {
   readonly steps: readonly SetAsideStep[];
-  readonly calls: readonly Request[];
+  readonly calls: readonly RequestedStep[];
 }
 
 /** @param toEnd A preview that has gone to the end of the code. */
-export function findUnpaired({ certain, later, unmatched }: Preview): Unpaired[] {
+export function findUnpaired({ certain, later, unmatched }: ReplayPreview): Unpaired[] {
   const changed = [...certain, ...later].filter(({ command, earlier }) =>
     !isWait(command) &&
     (earlier === undefined || (earlier.call === undefined && earlier.digest !== command.digest))
@@ -36,11 +36,11 @@ export function findUnpaired({ certain, later, unmatched }: Preview): Unpaired[]
   );
 }
 
-const likeness = (step: SetAsideStep | undefined, { command }: Request): number =>
+const likeness = (step: SetAsideStep | undefined, { command }: RequestedStep): number =>
   countEqual(step?.input, inputOf(command));
 
 /** Whether a step is more like another call than like its own. */
-function isCrossed(calls: readonly Request[]): boolean {
+function isCrossed(calls: readonly RequestedStep[]): boolean {
   return calls.some((own, at) => {
     const least = likeness(own.earlier, own);
     return calls.slice(Math.max(0, at - comparedMax / 2), at + comparedMax / 2)
@@ -49,7 +49,7 @@ function isCrossed(calls: readonly Request[]): boolean {
 }
 
 /** For each step, the one call that is most like it; undefined if the inputs leave any doubt. */
-export function likeliestCalls({ steps, calls }: Unpaired): Request[] | undefined {
+export function likeliestCalls({ steps, calls }: Unpaired): RequestedStep[] | undefined {
   if (steps.length > comparedMax) return undefined;
   const found = steps.flatMap((step) => {
     const byLikeness = Map.groupBy(calls, (call) => likeness(step, call));

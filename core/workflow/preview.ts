@@ -6,17 +6,17 @@ import { isEqual } from "../data/equal.ts";
 import { unlessThrown } from "../error.ts";
 import { Execution } from "./execution.ts";
 import { StepFailedError, type Workflow } from "./flow.ts";
-import { Matcher, type Matching, type Request } from "./matcher.ts";
+import { Matcher, type Matching, type RequestedStep } from "./matcher.ts";
 import type { Outcome } from "./outcome.ts";
 import { type Ending, isWait, nameOfStep, type Run, type SetAsideStep } from "./run.ts";
 import type { StuckError } from "./stuck.ts";
-import type { Command } from "./tasks.ts";
+import type { StepCommand } from "./tasks.ts";
 import { readStored, sampleValue } from "./values.ts";
 
 /** How many further steps a preview ends with made-up results. The code may loop for ever. */
 const stepsMax = 256;
 
-export interface Preview {
+export interface ReplayPreview {
   /** Why the run would be stuck now, before any result is made up. */
   readonly trouble: StuckError | undefined;
   /** How the run would end now. */
@@ -28,26 +28,26 @@ export interface Preview {
   /** The kind and name of each step that the code would begin now. */
   readonly begins: readonly string[];
   /** In a repaired run, the steps that the code asks for now. */
-  readonly certain: readonly Request[];
+  readonly certain: readonly RequestedStep[];
   /** The numbers of the steps that it then waits for. */
   readonly awaited: ReadonlySet<number>;
   /** The steps that it asks for after those. */
-  readonly later: readonly Request[];
+  readonly later: readonly RequestedStep[];
   readonly unmatched: readonly SetAsideStep[];
   /** The numbers of the cancelled steps that the code now waits for, and that will never end. */
   readonly stalled: readonly number[];
 }
 
 /** Whether the code begins the same steps in two previews, and ends alike. Arguments may differ. */
-export function isSamePath(one: Preview, other: Preview): boolean {
-  const pathOf = ({ trouble, ending, restarts, begins }: Preview) => (
+export function isSamePath(one: ReplayPreview, other: ReplayPreview): boolean {
+  const pathOf = ({ trouble, ending, restarts, begins }: ReplayPreview) => (
     { isStuck: trouble !== undefined, ending, restarts, begins }
   );
   return isEqual(pathOf(one), pathOf(other));
 }
 
 /** Whether a step is new, or does its work again. */
-export const mayFail = ({ command, earlier, isRedone }: Request): boolean =>
+export const mayFail = ({ command, earlier, isRedone }: RequestedStep): boolean =>
   earlier === undefined || (isRedone && !isWait(command));
 
 /**
@@ -60,7 +60,7 @@ export function preview(
   key: string,
   matching: Matching,
   mode?: "failing" | "toEnd",
-): Preview {
+): ReplayPreview {
   const fails = mode === "failing";
   const execution = new Execution(workflow, run, key, { matching });
   let ending: Ending | undefined;
@@ -117,19 +117,23 @@ export function cancelledSteps({ open, matcher }: Execution): number[] {
 }
 
 /** The next step to get a made-up end. Waits come last, since they are often time limits. */
-function nextToEnd({ open, matcher }: Execution): [number, Command] | undefined {
+function nextToEnd({ open, matcher }: Execution): [number, StepCommand] | undefined {
   const live = () => open.entries().filter(([step]) => !matcher?.earlierEnds.has(step));
   // An earlier end is still open only behind a deferred cancel. If it is the time limit of a signal,
   // the code must not count on that signal.
   const isHeld = (step: number) => open.has(step) && matcher?.earlierEnds.get(step)?.event;
-  const mayNeverEnd = (step: number, { kind, ms }: Command) =>
+  const mayNeverEnd = (step: number, { kind, ms }: StepCommand) =>
     kind === "signal" && ms === undefined && (isHeld(step - 1) || isHeld(step + 1));
   return live().find(([, command]) => !isWait(command)) ??
     live().find(([step, command]) => !mayNeverEnd(step, command));
 }
 
 /** A redone step gets its old result, with which the code has come to the later steps before. */
-function madeUpEnd(workflow: Workflow, command: Command, request: Request | undefined): Outcome {
+function madeUpEnd(
+  workflow: Workflow,
+  command: StepCommand,
+  request: RequestedStep | undefined,
+): Outcome {
   const event = request?.earlier?.earlierEnd?.event;
   const old = event?.[0] === "done" ? readStored(workflow, command, event[3], event[4]) : undefined;
   return { ok: true, value: old?.ok ? old.value : sampleValue(workflow, command) };

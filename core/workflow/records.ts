@@ -8,21 +8,21 @@ import { withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import { applyRewind, reuseRewound } from "./legacy/format6_rewind.ts";
 import {
-  type Beginning,
   type Closing,
   type Ending,
   findNotice,
   newRun,
   type Notice,
-  type Repair,
+  type RepairBacklog,
   type Run,
+  type RunBeginning,
   type RunEvent,
   runLimits,
   type RunStatus,
   type RunStep,
   type Spared,
   type StepEnd,
-  type Waiter,
+  type WaiterKind,
 } from "./run.ts";
 import {
   repairedRun,
@@ -36,7 +36,12 @@ import type { Divergence } from "./stuck.ts";
 export type RunRecord =
   | RunEvent
   /** After a restart, `taken` says how many signals of each name the code has consumed. */
-  | readonly [kind: "began", at: number, Beginning, taken: readonly (readonly [string, number])[]]
+  | readonly [
+    kind: "began",
+    at: number,
+    RunBeginning,
+    taken: readonly (readonly [string, number])[],
+  ]
   | readonly [kind: "stepped", at: number, readonly RunStep[], readonly Closing[], isAll: boolean]
   | readonly [kind: "stuck", at: number, error: string, line?: string]
   | readonly [
@@ -62,8 +67,8 @@ export type RunRecord =
   | readonly [kind: "kept", ms: number]
   /** An ended run drops its values. Since format 8. */
   | readonly [kind: "dropped"]
-  | readonly [kind: "waits", Waiter, request: string, hasOtherInput?: true]
-  | readonly [kind: "answered", Waiter, count: number];
+  | readonly [kind: "waits", WaiterKind, request: string, hasOtherInput?: true]
+  | readonly [kind: "answered", WaiterKind, count: number];
 
 const recordKinds: readonly RunRecord[0][] = [
   "stepped",
@@ -261,7 +266,7 @@ function forgetEarlierEnds(run: Run): void {
   for (const step of [...run.steps, ...repairOf(run).steps]) delete step.earlierEnd;
 }
 
-function repairOf({ repair }: Run): Repair {
+function repairOf({ repair }: Run): RepairBacklog {
   assert(repair !== undefined, "the run has been repaired");
   return repair;
 }

@@ -3,15 +3,15 @@
 // to catch up.
 
 import { identityFormat } from "../contract/stored_format.ts";
-import type { Clock } from "../contract/repair_choices.ts";
+import type { RepairClock } from "../contract/repair_choices.ts";
 import type { Json } from "../data/data.ts";
 import { mustCancelFirst } from "./cancel_order.ts";
 import type { Execution } from "./execution.ts";
 import type { Workflow } from "./flow.ts";
 import { inputOf } from "./history.ts";
-import type { Matching, Request } from "./matcher.ts";
+import type { Matching, RequestedStep } from "./matcher.ts";
 import { findUnpaired, type Unpaired } from "./pairing.ts";
-import { cancelledSteps, isSamePath, mayFail, type Preview, preview } from "./preview.ts";
+import { cancelledSteps, isSamePath, mayFail, preview, type ReplayPreview } from "./preview.ts";
 import type { RunRecord } from "./records.ts";
 import { isWait, nameOfStep, type Resumption, type Run, type SetAsideStep } from "./run.ts";
 import { idOf, matters, resumedHistory, wasStarted, withCancelFirst } from "./set_aside.ts";
@@ -27,18 +27,18 @@ export type Reason =
   | "afterRedo"
   | "noResult";
 
-export interface Plan {
+export interface RepairPlan {
   /** The records to append before the code runs. */
   readonly records: readonly RunRecord[];
   readonly matching: Matching;
-  readonly preview: Preview;
+  readonly preview: ReplayPreview;
   /** The steps that an operator must name first, by their ids. */
   readonly doubts: ReadonlyMap<number, Reason>;
   /** The other inputs that the code now gives those steps, where no made-up result is involved. */
   readonly newInputs?: ReadonlyMap<number, Json | undefined>;
   readonly unpaired?: readonly Unpaired[];
   /** Set if an operator must choose the clock first: how the code goes on by each. */
-  readonly paths?: Readonly<Record<Clock, Preview>>;
+  readonly paths?: Readonly<Record<RepairClock, ReplayPreview>>;
 }
 
 /** Whether an execution that has matched only equal steps may have done so wrongly, or too soon. */
@@ -60,8 +60,8 @@ export function planRepair(
   run: Run,
   key: string,
   resumedAt?: number,
-  clock?: Clock,
-): Plan {
+  clock?: RepairClock,
+): RepairPlan {
   const unmoved = planMatching(workflow, run, key, []);
   if (resumedAt === undefined) return withDoubts(workflow, key, unmoved);
   const resumedAfter = (steps: number, at = resumedAt) => {
@@ -97,7 +97,7 @@ export function planRepair(
     : { ...withDoubts(workflow, key, unmoved), paths };
 }
 
-type Draft = Omit<Plan, "doubts"> & { readonly run: Run };
+type Draft = Omit<RepairPlan, "doubts"> & { readonly run: Run };
 
 /** Adds exceptions to the matching, and releases cancels, until a preview calls for no more. */
 function planMatching(workflow: Workflow, given: Run, key: string, records: RunRecord[]): Draft {
@@ -124,7 +124,7 @@ function planMatching(workflow: Workflow, given: Run, key: string, records: RunR
 }
 
 /** The steps that would begin now, although an unnamed step of their name has had its effect. */
-export function repeatsOf({ certain, awaited, unmatched }: Preview): Request[] {
+export function repeatsOf({ certain, awaited, unmatched }: ReplayPreview): RequestedStep[] {
   const hasRun = (step: SetAsideStep) => !isWait(step) && isUnnamed(step);
   const names = new Set(unmatched.filter(hasRun).map(nameOfStep));
   return certain.filter(({ number, command, earlier, isRedone }) =>
@@ -133,10 +133,10 @@ export function repeatsOf({ certain, awaited, unmatched }: Preview): Request[] {
   );
 }
 
-const requestsOf = ({ certain, later }: Preview): Request[] => [...certain, ...later];
+const requestsOf = ({ certain, later }: ReplayPreview): RequestedStep[] => [...certain, ...later];
 
 /** The kinds and names of the new steps. */
-const newNamesOf = (requests: readonly Request[]): Set<string> =>
+const newNamesOf = (requests: readonly RequestedStep[]): Set<string> =>
   new Set(requests.filter(({ earlier }) => !earlier).map(({ command }) => nameOfStep(command)));
 
 /**
@@ -144,7 +144,7 @@ const newNamesOf = (requests: readonly Request[]): Set<string> =>
  * returned, since their results may make the arguments of later steps equal again.
  */
 function nextLoose(
-  seen: Preview,
+  seen: ReplayPreview,
   mayBeLoose: (step: SetAsideStep) => boolean,
   loose: ReadonlySet<number>,
 ): SetAsideStep[] {
@@ -158,7 +158,7 @@ function nextLoose(
  * Tells which unmatched waits a forced repair keeps. It repeats a changed step. But it neither loses a
  * signal nor prolongs a sleep, and a timeout that has led to further steps stays one.
  */
-function keptByForce(seen: Preview): (step: SetAsideStep) => boolean {
+function keptByForce(seen: ReplayPreview): (step: SetAsideStep) => boolean {
   const requests = requestsOf(seen);
   const names = newNamesOf(requests);
   const repeated = new Set(
@@ -178,7 +178,11 @@ function keptByForce(seen: Preview): (step: SetAsideStep) => boolean {
  * Whether the code may get the next deferred cancel. Not if it would then miss a set-aside step,
  * since the run would end without the undo of that step. But a forced repair repeats no step for that.
  */
-function isCancelDue(run: Run, seen: Preview, previewOf: (run: Run) => Preview): boolean {
+function isCancelDue(
+  run: Run,
+  seen: ReplayPreview,
+  previewOf: (run: Run) => ReplayPreview,
+): boolean {
   if (seen.trouble !== undefined || !run.repair?.cancels.length) return false;
   if (run.repair.isForced && repeatsOf(seen).length > 0) return true;
   const unmatched = new Set(seen.unmatched);
@@ -200,7 +204,7 @@ function withCancelRecord(run: Run, [kind]: RunRecord): Run {
 }
 
 /** The stalled steps that are not recorded yet. */
-function stalledOf(seen: Preview): SetAsideStep[] {
+function stalledOf(seen: ReplayPreview): SetAsideStep[] {
   const stalled = new Set(seen.stalled);
   return requestsOf(seen).flatMap(({ number, earlier }) => stalled.has(number) && earlier || []);
 }
@@ -209,12 +213,12 @@ function stalledOf(seen: Preview): SetAsideStep[] {
  * The cancelled steps that begin again without being named. A wait does so together with its rival
  * in a race: alone it would win, and without it the rival would have no time limit.
  */
-function nextRestarted(seen: Preview, isForced: boolean): SetAsideStep[] {
+function nextRestarted(seen: ReplayPreview, isForced: boolean): SetAsideStep[] {
   const requests = requestsOf(seen);
-  const isCancelled = ({ earlier, isRedone }: Request) =>
+  const isCancelled = ({ earlier, isRedone }: RequestedStep) =>
     !isRedone && earlier?.end?.[0] === "cancelled";
   // A run that gets stuck when the rival fails does not come to cancel the sleep.
-  const isUndecided = ({ earlier, isRedone }: Request) =>
+  const isUndecided = ({ earlier, isRedone }: RequestedStep) =>
     !isForced && !isRedone && earlier?.kind === "sleep" &&
     (earlier.end === undefined || earlier.earlierEnd?.isUnhandled === true);
   const limits = requests.flatMap((request, at) => {
@@ -243,7 +247,7 @@ const isUnsettled = (step: SetAsideStep): boolean =>
  */
 const mustComeAgain = (step: SetAsideStep): boolean => isUnnamed(step) || step.isExpected === true;
 
-function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): Plan {
+function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): RepairPlan {
   const seen = plan.preview;
   const doubts = new Map<number, Reason>();
   if (seen.trouble !== undefined) return { ...plan, doubts };
@@ -287,10 +291,10 @@ function withDoubts(workflow: Workflow, key: string, { run, ...plan }: Draft): P
  * result of such a step is equal again then, and needs no name.
  */
 function previewIfKept(
-  first: Preview,
+  first: ReplayPreview,
   { loose: named, restarted }: Matching,
-  previewWith: (matching: Matching) => Preview,
-): Preview & Pick<Matching, "loose"> {
+  previewWith: (matching: Matching) => ReplayPreview,
+): ReplayPreview & Pick<Matching, "loose"> {
   const loose = new Set(named);
   for (let seen = first;; seen = previewWith({ loose, restarted })) {
     const more = nextLoose(seen, isUnsettled, loose);
@@ -300,7 +304,7 @@ function previewIfKept(
 }
 
 /** The unnamed steps whose signals a new wait might take, since the code has put it before them. */
-function* afterNewSignalWaits(requests: readonly Request[]): Generator<SetAsideStep> {
+function* afterNewSignalWaits(requests: readonly RequestedStep[]): Generator<SetAsideStep> {
   const signals = new Set<string>();
   for (const { command, earlier } of requests) {
     if (earlier === undefined && command.kind === "signal") signals.add(command.name);

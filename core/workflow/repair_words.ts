@@ -1,9 +1,9 @@
 // Reads the steps that an operator names in a repair, and words the refusals that ask for names.
 
 import {
-  type Clock,
   commandStart,
   type RepairChoice,
+  type RepairClock,
   type StepNames,
 } from "../contract/repair_choices.ts";
 import type { Json } from "../data/data.ts";
@@ -12,24 +12,27 @@ import type { RunContext } from "./context.ts";
 import type { Workflow } from "./flow.ts";
 import { inputOf } from "./history.ts";
 import { likeliestCalls, type Unpaired } from "./pairing.ts";
-import type { Preview } from "./preview.ts";
+import type { ReplayPreview } from "./preview.ts";
 import { repairType } from "./protocol.ts";
-import type { Plan, Reason } from "./repair_plan.ts";
+import type { Reason, RepairPlan } from "./repair_plan.ts";
 import { isWait, nameOfStep, type Run, type RunStep, type SetAsideStep } from "./run.ts";
 import { listedIds, listedSteps, type Verdicts } from "./set_aside.ts";
 import { divergenceWords, StuckError } from "./stuck.ts";
 import { valuesOf } from "./step_values.ts";
 
 /** The fields of `workflow.repair`. */
-export type Named = {
+export type RepairFields = {
   readonly keep?: StepNames | undefined;
   readonly redo?: StepNames | undefined;
   readonly pair?: RepairChoice["pair"] | undefined;
-  readonly clock?: Clock | undefined;
+  readonly clock?: RepairClock | undefined;
 };
 
 /** Why a repair is refused, and the choices whose commands that text shows. */
-export type Refusal = { readonly refusal: string; readonly choices?: readonly RepairChoice[] };
+export type RefusedRepair = {
+  readonly refusal: string;
+  readonly choices?: readonly RepairChoice[];
+};
 
 /** How many steps a refusal lists, how many that an undo may have undone, and how many characters of a value. */
 const shownMax = { steps: 20, undone: 3, valueLength: 80 };
@@ -50,7 +53,7 @@ const shortNameOf = ({ kind, name }: RunStep): string => name || kind;
 const isRedone = (step: RunStep): boolean => (step as SetAsideStep).verdict === "redone";
 
 /** The steps that an operator has named; or why the names cannot be used. */
-export function readVerdicts(run: Run, named: Named): Verdicts | string {
+export function readVerdicts(run: Run, named: RepairFields): Verdicts | string {
   const { redo = [], pair = {} } = named;
   const paired = Object.entries(pair).map(([step, call]) =>
     [/^\d+$/.test(step) ? Number(step) : step, call] as const
@@ -138,7 +141,7 @@ export interface Refused {
   readonly workflow: Workflow;
   readonly run: Run;
   readonly ctx: Pick<RunContext, "self" | "key">;
-  readonly named: Named;
+  readonly named: RepairFields;
   /** The steps that it would redo, by their indexes in the timeline. */
   readonly redo: readonly number[];
 }
@@ -147,8 +150,8 @@ type Line = string | RepairChoice;
 
 export function describeDoubts(
   refused: Refused,
-  { doubts, newInputs, unpaired = [] }: Plan,
-): Refusal {
+  { doubts, newInputs, unpaired = [] }: RepairPlan,
+): RefusedRepair {
   const found = placed(refused.run, doubts);
   const ids = listedIds(refused.run);
   const these = found.length === 1 ? "this step" : "these steps";
@@ -247,8 +250,11 @@ function pairChoices(refused: Refused, unpaired: readonly Unpaired[]): Line[] {
 }
 
 /** The refusal for a run whose code would decide otherwise by the present time. */
-export function describeClocks(refused: Refused, paths: Readonly<Record<Clock, Preview>>): Refusal {
-  const choiceFor = (clock: Clock, how: string): Line[] => {
+export function describeClocks(
+  refused: Refused,
+  paths: Readonly<Record<RepairClock, ReplayPreview>>,
+): RefusedRepair {
+  const choiceFor = (clock: RepairClock, how: string): Line[] => {
     const { trouble, ending, restarts, begins } = paths[clock];
     if (trouble !== undefined) return [`Deciding ${how} would make it stuck: ${trouble.message}`];
     const output = ending?.status === "done" ? shownValue("output", ending.output) : [];
@@ -269,7 +275,7 @@ export function describeClocks(refused: Refused, paths: Readonly<Record<Clock, P
 }
 
 /** The refusal for a failed run in which the operator has named no step that would reopen it. */
-export function describeFailure(refused: Refused): Refusal {
+export function describeFailure(refused: Refused): RefusedRepair {
   const listed = listedSteps(refused.run);
   const failed = [...refused.run.steps.keys()].filter((at) => listed[at]?.end?.[0] === "failed");
   if (failed.length === 0) {
@@ -290,7 +296,7 @@ export function describeFailure(refused: Refused): Refusal {
 function refusalOf(
   { ctx: { self, key } }: Refused,
   lines: readonly (string | RepairChoice)[],
-): Refusal {
+): RefusedRepair {
   const commandOf = (choice: RepairChoice): string => {
     const message = JSON.stringify({ type: repairType, key, ...choice });
     return `${commandStart}${shellWord(self)} ${shellLiteral(message)}`;

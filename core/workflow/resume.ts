@@ -1,6 +1,6 @@
 // Carries out the plan by which a run goes on that was stuck, or has been repaired.
 
-import type { Clock } from "../contract/repair_choices.ts";
+import type { RepairClock } from "../contract/repair_choices.ts";
 import { decideSpared, hasWaitingCancel } from "./cancel_spares.ts";
 import { nowOf, type RunContext } from "./context.ts";
 import { Execution } from "./execution.ts";
@@ -22,7 +22,7 @@ export function executionByPlan(
   ctx: RunContext,
   known: Execution,
   movesClock: boolean,
-  clock: Clock | undefined,
+  clock: RepairClock | undefined,
 ): Execution {
   if (!movesClock && known.findTrouble() === undefined && !needsPlan(run, known)) return known;
   if (hasWaitingCancel(run)) decideSpared(workflow, run, ctx);

@@ -22,7 +22,7 @@ import {
 import { nameOfStep, type Notice, type RunStep, type Spared } from "./run.ts";
 
 /** What `all`, `race` and `shield` yield. */
-export interface Fork extends Instruction {
+export interface ForkInstruction extends Instruction {
   readonly waitsFor: "all" | "race" | "shield";
   readonly tasks: readonly Task<unknown>[];
 }
@@ -75,14 +75,14 @@ interface Stop {
 }
 
 interface Join {
-  readonly kind: Fork["waitsFor"];
+  readonly kind: ForkInstruction["waitsFor"];
   readonly children: Set<Fiber>;
   /** The outcome so far of the `all`, `race` or `shield`. The first one stops the other tasks. */
   outcome?: Outcome;
 }
 
 /** What a scheduler needs of its execution. */
-export interface Steps {
+export interface StepExecutor {
   /** Whether the current event was recorded in format 4, and must be replayed by its rules. */
   readonly isFormat4: boolean;
   /** What an `all` that fails spares of its other tasks. */
@@ -104,10 +104,10 @@ export interface Steps {
 /** A task with this many waits after a cancellation or restart is reported as ignoring it. */
 const lateWaitsMax = 20;
 
-export class Scheduler {
+export class FiberScheduler {
   /** The outcome of the root task, once it has ended. */
   outcome: Outcome | undefined;
-  readonly #steps: Steps;
+  readonly #steps: StepExecutor;
   readonly #root: Fiber;
   readonly #waiting = new Map<number, Fiber>();
   /**
@@ -119,7 +119,7 @@ export class Scheduler {
   #ready: (readonly [Fiber, Outcome])[] = [];
   #isCancelled = false;
 
-  constructor(task: Task<unknown>, steps: Steps) {
+  constructor(task: Task<unknown>, steps: StepExecutor) {
     this.#steps = steps;
     this.#root = this.#spawn(task, undefined, (outcome) => void (this.outcome = outcome));
   }
@@ -246,7 +246,7 @@ export class Scheduler {
     if (!isSpared) this.#reportIgnoredStop(fiber, instruction);
     if (instruction.waitsFor === "step") {
       this.#waiting.set(fiber.awaited = this.#steps.begin(instruction, fiber.previous), fiber);
-    } else this.#fork(fiber, instruction as Fork);
+    } else this.#fork(fiber, instruction as ForkInstruction);
   }
 
   /** Reports a wait that a restart skipped, unseen by any `catch`. It may have been a cleanup. */
@@ -272,7 +272,7 @@ export class Scheduler {
     this.#steps.notice(notices.stopIgnored());
   }
 
-  #fork(parent: Fiber, { waitsFor: kind, tasks }: Fork): void {
+  #fork(parent: Fiber, { waitsFor: kind, tasks }: ForkInstruction): void {
     const join: Join = parent.awaited = { kind, children: new Set() };
     const values: unknown[] = Array.from(tasks, () => undefined);
     const ended: (readonly [Fiber, Outcome])[] = [];

@@ -8,7 +8,7 @@ import {
   type EarlierEnd,
   isStepEnd,
   isWait,
-  type Repair,
+  type RepairBacklog,
   type Resumption,
   type Run,
   type RunEvent,
@@ -205,7 +205,10 @@ function earlierEndsOf(
 }
 
 /** Completes newly recorded steps with what they take over, and removes that from `repair`. */
-export function takeOverSetAside(repair: Repair, begun: readonly RunStep[]): readonly RunStep[] {
+export function takeOverSetAside(
+  repair: RepairBacklog,
+  begun: readonly RunStep[],
+): readonly RunStep[] {
   if (!begun.some(({ id }) => id !== undefined)) return begun;
   const byId = new Map(
     repair.steps.filter(({ verdict }) => verdict !== "redone").map((step) => [step.id, step]),

@@ -1,12 +1,12 @@
 // Gives each wait a place among the steps of its run. A repair finds the wait again by that place.
 
-import type { Place, RunStep } from "./run.ts";
-import type { Command } from "./tasks.ts";
+import type { RunStep, WaitPosition } from "./run.ts";
+import type { StepCommand } from "./tasks.ts";
 
 /** A sleep or a wait for a signal that the code has begun. All numbers are those of steps. */
-export interface Wait {
+export interface BegunWait {
   readonly number: number;
-  readonly command: Command;
+  readonly command: StepCommand;
   /** The step that its task ended last; or -1. */
   readonly previous: number;
   /** A step that began together with it, as in a race. */
@@ -22,10 +22,10 @@ export interface Wait {
  * @param kindOf The kind of a step that began together with these; undefined for any other.
  */
 export function withRivals(
-  waits: readonly Wait[],
+  waits: readonly BegunWait[],
   kindOf: (step: number) => RunStep["kind"] | undefined,
-): Wait[] {
-  const isSleep = ({ command }: Wait) => Number(command.kind === "sleep");
+): BegunWait[] {
+  const isSleep = ({ command }: BegunWait) => Number(command.kind === "sleep");
   return waits.toSorted((a, b) => isSleep(a) - isSleep(b)).map((wait) => {
     const { number, command } = wait;
     const others = [undefined, "sleep", command.kind];
@@ -34,6 +34,9 @@ export function withRivals(
   });
 }
 
-export function placeOf({ previous, rival }: Wait, idOf: (step: number) => number): Place {
+export function placeOf(
+  { previous, rival }: BegunWait,
+  idOf: (step: number) => number,
+): WaitPosition {
   return rival === undefined ? [idOf(previous)] : [idOf(previous), idOf(rival)];
 }

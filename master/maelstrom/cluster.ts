@@ -3,14 +3,14 @@
 import { oneOf, quote } from "../../core/text/wording.ts";
 import { assert } from "../../core/error.ts";
 import { systemClock } from "../../transport/clock.ts";
-import { type Body, type Message, readableBody } from "./message.ts";
-import { Network, type NetworkOptions } from "./network.ts";
-import { Node, type NodeOptions } from "./node.ts";
-import { makeServices, type Service } from "./services.ts";
+import { type MaelstromBody, type MaelstromMessage, readableBody } from "./message.ts";
+import { NodeNetwork, type NodeNetworkOptions } from "./network.ts";
+import { type NodeOptions, NodeProcess } from "./node.ts";
+import { type MaelstromService, makeServices } from "./services.ts";
 import { Warden } from "./warden.ts";
 
 /** The nodes to start. */
-export interface ClusterOptions extends NetworkOptions, Pick<NodeOptions, "command" | "args"> {
+export interface ClusterOptions extends NodeNetworkOptions, Pick<NodeOptions, "command" | "args"> {
   readonly nodeCount: number;
   /** The names of that many nodes; default n0, n1 and so on. */
   readonly ids?: readonly string[] | undefined;
@@ -41,7 +41,7 @@ const initMsMax = 30_000;
 /** A request that awaits its answer. */
 interface Waiting {
   readonly node: string;
-  readonly end: (reply?: Body) => void;
+  readonly end: (reply?: MaelstromBody) => void;
 }
 
 /** The default names of nodes. */
@@ -49,14 +49,14 @@ export function numberedIds(nodeCount: number): string[] {
   return Array.from({ length: nodeCount }, (_, index) => `n${index}`);
 }
 
-export class Cluster implements AsyncDisposable {
+export class NodeCluster implements AsyncDisposable {
   readonly ids: readonly string[];
-  readonly network: Network;
+  readonly network: NodeNetwork;
   readonly #options: ClusterOptions;
-  readonly #nodes = new Map<string, Node>();
+  readonly #nodes = new Map<string, NodeProcess>();
   /** The nodes that were killed, until they are ready for clients again. */
   readonly #unready = new Set<string>();
-  readonly #services: ReadonlyMap<string, Service>;
+  readonly #services: ReadonlyMap<string, MaelstromService>;
   readonly #warden = new Warden();
   readonly #stop = new AbortController();
   /** Aborts when the run is over: with a {@linkcode NodeError} if a node has made a mistake. */
@@ -70,7 +70,7 @@ export class Cluster implements AsyncDisposable {
     assert(ids.length === nodeCount, "each node has a name");
     this.#options = options;
     this.ids = ids;
-    this.network = new Network(options);
+    this.network = new NodeNetwork(options);
     this.#services = makeServices(random);
     for (const [id, answer] of this.#services) {
       this.network.join(id, "service", ({ src, body }) => {
@@ -85,9 +85,9 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws {NodeError} if a node does not become ready.
    */
-  static async start(options: ClusterOptions): Promise<Cluster> {
+  static async start(options: ClusterOptions): Promise<NodeCluster> {
     const { signal } = options;
-    const cluster = new Cluster(options);
+    const cluster = new NodeCluster(options);
     signal.addEventListener("abort", () => cluster.#abort(signal.reason), { once: true });
     try {
       for (const id of cluster.ids) await cluster.#startNode(id);
@@ -127,16 +127,16 @@ export class Cluster implements AsyncDisposable {
   ask(
     client: string,
     node: string,
-    body: Body,
+    body: MaelstromBody,
     msMax: number,
     isLost = this.#unready.has(node),
-  ): Promise<Body | undefined> {
+  ): Promise<MaelstromBody | undefined> {
     if (this.signal.aborted) return Promise.resolve(undefined);
     const id = (this.#clients.get(client) ?? 0) + 1;
     this.#clients.set(client, id);
     const key = `${client} ${id}`;
     return new Promise((resolve) => {
-      const end = (reply?: Body) => {
+      const end = (reply?: MaelstromBody) => {
         timer.stop();
         this.#waiting.delete(key);
         resolve(reply);
@@ -159,7 +159,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Starts a killed node again, and sends it `init` and then `setup`, before clients reach it. */
-  async restart(id: string, setup: Body | undefined): Promise<void> {
+  async restart(id: string, setup: MaelstromBody | undefined): Promise<void> {
     if (this.signal.aborted) return;
     await this.#startNode(id);
     this.network.note(id, "restarted");
@@ -197,7 +197,7 @@ export class Cluster implements AsyncDisposable {
 
   async #startNode(id: string): Promise<void> {
     const { command, args, onLog } = this.#options;
-    const node = new Node({
+    const node = new NodeProcess({
       command,
       args,
       env: this.#warden.env,
@@ -211,7 +211,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Sends a node a request that it must answer before the run begins. */
-  async prepare(node: string, request: Body, msMax = setupMsMax): Promise<void> {
+  async prepare(node: string, request: MaelstromBody, msMax = setupMsMax): Promise<void> {
     const type = request["type"];
     const reply = await this.ask(this.join(), node, request, msMax, false);
     if (reply === undefined) {
@@ -230,7 +230,7 @@ export class Cluster implements AsyncDisposable {
    *
    * @throws {Error} if the message names an address that does not exist.
    */
-  #send(node: string, message: Message): void {
+  #send(node: string, message: MaelstromMessage): void {
     const { src, dest } = message;
     const unknown = [src, dest].find((id) => !this.network.has(id));
     if (unknown !== undefined) {

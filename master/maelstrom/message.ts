@@ -7,14 +7,14 @@ import { isObject, type JsonObject } from "../../sim/checker/history.ts";
 import { inKeyOrder } from "../../sim/checker/known_models.ts";
 
 /** The body of a message. Between nodes, it may be any object. */
-export type Body = JsonObject;
+export type MaelstromBody = JsonObject;
 
-export interface Message {
+export interface MaelstromMessage {
   /** A serial number that the network assigns. Nodes receive it, but need not send one. */
   readonly id?: number;
   readonly src: string;
   readonly dest: string;
-  readonly body: Body;
+  readonly body: MaelstromBody;
 }
 
 /**
@@ -23,7 +23,7 @@ export interface Message {
  * @throws {SyntaxError} if it is not a message, with what the node did, as in
  * `printed "hello", which is not JSON`.
  */
-export function parseMessage(line: string): Message {
+export function parseMessage(line: string): MaelstromMessage {
   let value: Json;
   try {
     value = parseExactly(line, (digits) => JSON.rawJSON(digits));
@@ -48,7 +48,7 @@ export function parseMessage(line: string): Message {
  * A copy of a body with integers beyond 2^53 as strings, so that rounding cannot make two of them
  * equal.
  */
-export function readableBody(body: Body): Body {
+export function readableBody(body: MaelstromBody): MaelstromBody {
   const value = parseExactly(JSON.stringify(body), String);
   return isObject(value) ? value : body;
 }

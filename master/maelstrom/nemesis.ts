@@ -4,9 +4,9 @@
 import { drawSome } from "../../sim/world/chance.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { pause } from "../../transport/pause.ts";
-import type { Cluster } from "./cluster.ts";
-import type { Body } from "./message.ts";
-import type { Cut } from "./network.ts";
+import type { NodeCluster } from "./cluster.ts";
+import type { MaelstromBody } from "./message.ts";
+import type { CutLink } from "./network.ts";
 
 /**
  * For each kind of fault, its mean duration, which is also the mean time until the next; undefined
@@ -37,7 +37,7 @@ type Fault = () => Promise<() => unknown> | (() => unknown);
 /** The run whose nodes get the faults. */
 interface Target {
   /** The request that a restarted node gets after `init`. */
-  readonly setup: Body | undefined;
+  readonly setup: MaelstromBody | undefined;
   /** Resolves once each client that has begun has finished its first operation. */
   readonly firstOperations: () => Promise<unknown>;
   /** The nemesis aborts this when the time is up, and stops early if other code aborts it. */
@@ -51,7 +51,7 @@ interface Target {
  * kind. For nodes that are slow to answer or to start again, the run goes on beyond its time limit.
  */
 export async function runNemesis(
-  cluster: Cluster,
+  cluster: NodeCluster,
   { setup, firstOperations, timeUp }: Target,
   options: NemesisOptions,
 ): Promise<FaultCounts> {
@@ -104,23 +104,23 @@ export async function runNemesis(
 }
 
 /** Draws a partition of two or more nodes: two sides of any size, or, one time in three, a ring. */
-export function drawCuts(nodes: readonly string[], random: Random): Cut[] {
+export function drawCuts(nodes: readonly string[], random: Random): CutLink[] {
   const order = drawSome(random, nodes, nodes.length);
   // A ring needs four nodes, since in a ring of three each node is next to all others.
   if (nodes.length > 3 && random() < 1 / 3) return ringCuts(order);
   const side = order.splice(0, randomInteger(random, 1, nodes.length - 1));
-  return side.flatMap((a) => order.map((b): Cut => [a, b]));
+  return side.flatMap((a) => order.map((b): CutLink => [a, b]));
 }
 
 /**
  * The cuts that let each node reach only its nearest neighbours in a ring. Each then sees a
  * majority, and no two see the same one.
  */
-export function ringCuts(ring: readonly string[]): Cut[] {
+export function ringCuts(ring: readonly string[]): CutLink[] {
   const reach = Math.ceil(Math.floor(ring.length / 2) / 2);
   return ring.flatMap((a, from) =>
     ring.filter((_, to) => to - from > reach && ring.length - (to - from) > reach)
-      .map((b): Cut => [a, b])
+      .map((b): CutLink => [a, b])
   );
 }
 

@@ -2,10 +2,10 @@ import { assert, assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
 import { numberedIds } from "./cluster.ts";
 import { drawCuts, ringCuts } from "./nemesis.ts";
-import type { Cut } from "./network.ts";
+import type { CutLink } from "./network.ts";
 
 /** For each node, the nodes that it reaches, with itself. */
-function viewsOf(nodes: readonly string[], cuts: readonly Cut[]): string[][] {
+function viewsOf(nodes: readonly string[], cuts: readonly CutLink[]): string[][] {
   return nodes.map((a) =>
     nodes.filter((b) => a === b || !cuts.some((cut) => cut.includes(a) && cut.includes(b)))
   );

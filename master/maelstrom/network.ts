@@ -5,7 +5,7 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Random } from "../../core/random.ts";
 import type { Fate, WorldEvent } from "../../sim/world/event.ts";
 import { type ClockTimer, systemClock } from "../../transport/clock.ts";
-import type { Message } from "./message.ts";
+import type { MaelstromMessage } from "./message.ts";
 
 /** How long messages take: the mean, and the distribution around it. */
 export interface Latency {
@@ -17,7 +17,7 @@ export type LatencyDistribution = typeof latencyDistributions[number];
 
 export const latencyDistributions = ["constant", "uniform", "exponential"] as const;
 
-export interface NetworkOptions {
+export interface NodeNetworkOptions {
   readonly random: Random;
   /** The delay of messages between nodes and services. Clients' messages have no delay. */
   readonly latency: Latency;
@@ -29,13 +29,13 @@ export interface NetworkOptions {
    */
   readonly observe?: ((event: WorldEvent) => void) | undefined;
   /** Called for each message that anybody sends. */
-  readonly onSend?: ((message: Message) => void) | undefined;
+  readonly onSend?: ((message: MaelstromMessage) => void) | undefined;
   /** Called for each message that arrives. */
-  readonly onReceive?: ((message: Message) => void) | undefined;
+  readonly onReceive?: ((message: MaelstromMessage) => void) | undefined;
 }
 
 /** Two nodes that cannot reach each other. */
-export type Cut = readonly [string, string];
+export type CutLink = readonly [string, string];
 
 /** What the nemesis does to a process, and the event of a simulated box for each. */
 const nodeChanges = {
@@ -46,16 +46,16 @@ const nodeChanges = {
 } as const;
 
 /** The kind of participant at an address. */
-export type Role = "node" | "client" | "service";
+export type ParticipantKind = "node" | "client" | "service";
 
 interface Place {
-  readonly role: Role;
-  readonly receive: (message: Message) => void;
+  readonly role: ParticipantKind;
+  readonly receive: (message: MaelstromMessage) => void;
 }
 
 /** A simulated network, which carries messages until it is disposed. */
-export class Network implements Disposable {
-  readonly #options: NetworkOptions;
+export class NodeNetwork implements Disposable {
+  readonly #options: NodeNetworkOptions;
   readonly #places = new Map<string, Place>();
   readonly #timers = new Set<ClockTimer>();
   readonly #startMs = performance.now();
@@ -68,12 +68,12 @@ export class Network implements Disposable {
   /** How many messages between nodes have not arrived. */
   lost = 0;
 
-  constructor(options: NetworkOptions) {
+  constructor(options: NodeNetworkOptions) {
     this.#options = options;
   }
 
   /** Registers an address. From now on, `receive` gets all messages to `id`. */
-  join(id: string, role: Role, receive: (message: Message) => void): void {
+  join(id: string, role: ParticipantKind, receive: (message: MaelstromMessage) => void): void {
     this.#places.set(id, { role, receive });
   }
 
@@ -91,7 +91,7 @@ export class Network implements Disposable {
    * Sends a message between two registered addresses. `sender` differs from `src` if a node
    * forwards another's message.
    */
-  send({ src, dest, body }: Message, sender = src): void {
+  send({ src, dest, body }: MaelstromMessage, sender = src): void {
     const message = { id: ++this.#messages, src, dest, body };
     const sentAtUs = this.nowUs();
     const from = this.#places.get(sender)?.role;
@@ -120,7 +120,7 @@ export class Network implements Disposable {
   /**
    * Partitions the network: messages across the cuts are lost, also those that are on their way.
    */
-  divide(cuts: readonly Cut[]): void {
+  divide(cuts: readonly CutLink[]): void {
     const atUs = this.nowUs();
     for (const [from, to] of cuts.flatMap(([a, b]) => [[a, b], [b, a]])) {
       const link = { from: from as BoxId, to: to as BoxId };
@@ -152,7 +152,7 @@ export class Network implements Disposable {
   }
 
   /** Delivers or drops a message between nodes according to its fate, and reports that. */
-  #end(message: Message, sender: string, sentAtUs: number, fate: Fate): void {
+  #end(message: MaelstromMessage, sender: string, sentAtUs: number, fate: Fate): void {
     if (fate === "delivered") this.#deliver(message);
     else this.lost++;
     const { observe } = this.#options;
@@ -163,7 +163,7 @@ export class Network implements Disposable {
     observe({ kind: "mail", ...link, envelope, sentAtUs, atUs: this.nowUs(), fate });
   }
 
-  #deliver(message: Message): void {
+  #deliver(message: MaelstromMessage): void {
     if (this.#down.has(message.dest)) return;
     this.#options.onReceive?.(message);
     this.#places.get(message.dest)?.receive(message);

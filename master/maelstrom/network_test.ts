@@ -1,9 +1,9 @@
 import { assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import type { Message } from "./message.ts";
-import { Network, type NetworkOptions, type Role } from "./network.ts";
+import type { MaelstromMessage } from "./message.ts";
+import { NodeNetwork, type NodeNetworkOptions, type ParticipantKind } from "./network.ts";
 
-const places: readonly (readonly [string, Role])[] = [
+const places: readonly (readonly [string, ParticipantKind])[] = [
   ["n0", "node"],
   ["n1", "node"],
   ["n2", "node"],
@@ -12,13 +12,13 @@ const places: readonly (readonly [string, Role])[] = [
 ];
 
 /** A network, and who has received what on it, as `n0>n1`. */
-function makeNetwork(options: Partial<NetworkOptions> = {}) {
+function makeNetwork(options: Partial<NodeNetworkOptions> = {}) {
   const received: string[] = [];
   const latency = { meanMs: 0, distribution: "constant" } as const;
-  const network = new Network({ random: seededRandom(1n), latency, loss: 0, ...options });
+  const network = new NodeNetwork({ random: seededRandom(1n), latency, loss: 0, ...options });
   let waiting: (() => void) | undefined;
   for (const [id, role] of places) {
-    network.join(id, role, ({ src, dest }: Message) => {
+    network.join(id, role, ({ src, dest }: MaelstromMessage) => {
       received.push(`${src}>${dest}`);
       waiting?.();
     });

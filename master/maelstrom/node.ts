@@ -4,8 +4,8 @@
 import { minimalEnvironment } from "../environment.ts";
 import { messageOf } from "../../core/error.ts";
 import { count } from "../../core/text/wording.ts";
-import { describeEnd, Output } from "../process.ts";
-import { type Message, parseMessage } from "./message.ts";
+import { describeEnd, OutputStream } from "../process.ts";
+import { type MaelstromMessage, parseMessage } from "./message.ts";
 
 /** How many bytes of its input a node may leave unread before the run fails. */
 export const unreadBytesMax: number = 64 * 1024 * 1024;
@@ -22,20 +22,20 @@ export interface NodeOptions {
    * Called for each message that the node prints. It may throw an error that says what the node did
    * wrong, as in `wrote to "n9"`.
    */
-  readonly onMessage: (message: Message) => void;
+  readonly onMessage: (message: MaelstromMessage) => void;
   /** Called for each line of the node's log, which is its standard error. */
   readonly onLog: (line: string) => void;
   /** Called once if the node ends, or breaks the protocol, as in `ended with code 1`. */
   readonly onProblem: (problem: string) => void;
 }
 
-export class Node {
+export class NodeProcess {
   readonly pid: number;
   readonly #options: NodeOptions;
   readonly #child: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
-  readonly #output: Output;
-  readonly #errors: Output;
+  readonly #output: OutputStream;
+  readonly #errors: OutputStream;
   /** The last lines of the node's log. */
   readonly log: string[] = [];
   #unreadBytes = 0;
@@ -61,8 +61,8 @@ export class Node {
     const onOverflow = (problem: string) => this.#fail(problem);
     const { stdout, stderr } = this.#child;
     const onLine = (line: string) => this.#onLine(line);
-    this.#output = new Output(stdout, { onLine, onOverflow, isUrgent: true });
-    this.#errors = new Output(stderr, { onLine: (line) => this.#keep(line), onOverflow });
+    this.#output = new OutputStream(stdout, { onLine, onOverflow, isUrgent: true });
+    this.#errors = new OutputStream(stderr, { onLine: (line) => this.#keep(line), onOverflow });
     this.#child.status.then(async (exit) => {
       // Wait for the rest of the log, whose last lines say why the node ended.
       await this.#errors.ended();
@@ -71,7 +71,7 @@ export class Node {
   }
 
   /** Writes a message to the node's standard input. */
-  send(message: Message): void {
+  send(message: MaelstromMessage): void {
     // Write each message separately, since some programs assume that each read returns whole lines.
     const bytes = new TextEncoder().encode(`${JSON.stringify(message)}\n`);
     this.#unreadBytes += bytes.length;

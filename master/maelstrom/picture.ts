@@ -5,15 +5,15 @@ import type { Json } from "../../core/data/data.ts";
 import { callsSvg } from "../../sim/checker/clash_svg.ts";
 import { diagramSvg } from "../../sim/report/diagram/svg.ts";
 import type { WorldEvent } from "../../sim/world/event.ts";
-import type { Body } from "./message.ts";
-import { type Finding, nodeOf } from "./workload.ts";
+import type { MaelstromBody } from "./message.ts";
+import { nodeOf, type WorkloadViolation } from "./workload.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
 /** At most this many messages are drawn, the earliest first. */
 const messagesMax = 40;
 
 /** Draws a finding as an SVG document, using the network events of its run. */
-export function findingSvg(finding: Finding, events: readonly WorldEvent[]): string {
+export function findingSvg(finding: WorkloadViolation, events: readonly WorldEvent[]): string {
   const { lines: [title = "", subtitle = ""], clash: [added], clash, others, missing } = finding;
   const way = missing === undefined ? [] : eventsCarrying(missing, events);
   if (way.length > 0) {
@@ -51,7 +51,7 @@ function eventsCarrying(element: Json, events: readonly WorldEvent[]): readonly 
 }
 
 /** A body without the numbers that only identify messages. */
-function contentOf({ msg_id: _id, in_reply_to: _request, ...content }: Body): Json {
+function contentOf({ msg_id: _id, in_reply_to: _request, ...content }: MaelstromBody): Json {
   return content;
 }
 
@@ -67,7 +67,7 @@ function nodesIn(events: readonly WorldEvent[]): string[] {
 }
 
 /** Records a network's first events, up to a total length of JSON. */
-export class Recording {
+export class NetworkRecorder {
   readonly events: WorldEvent[] = [];
   #room: number;
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Recording } from "./picture.ts";
+import { NetworkRecorder } from "./picture.ts";
 
 const message = (atUs: number, length: number) => ({
   kind: "mail",
@@ -10,7 +10,7 @@ const message = (atUs: number, length: number) => ({
 });
 
 Deno.test("Recording keeps the first events up to a total length, however long each is", () => {
-  const recording = new Recording(10_000);
+  const recording = new NetworkRecorder(10_000);
   for (const [atUs, length] of [4000, 4000, 4000, 1, 1].entries()) {
     recording.add(message(atUs, length));
   }

@@ -7,29 +7,29 @@ import type { Json } from "../../core/data/data.ts";
 import { assert } from "../../core/error.ts";
 import { type Call, callsMaxDefault, History } from "../../sim/checker/history.ts";
 import { pause } from "../../transport/pause.ts";
-import { Cluster, type ClusterOptions } from "./cluster.ts";
-import { type Body, errorCodes, isDefinite } from "./message.ts";
+import { type ClusterOptions, NodeCluster } from "./cluster.ts";
+import { errorCodes, isDefinite, type MaelstromBody } from "./message.ts";
 import { type FaultCounts, type NemesisOptions, runNemesis } from "./nemesis.ts";
 import {
   answered,
   asked,
-  type Client,
   clientName,
-  type Context,
   fateOf,
-  type Finding,
   finding,
   type Kind,
+  type MaelstromWorkload,
   nodeOf,
+  type RequestGenerator,
   type Topology,
-  type Trial,
-  type Workload,
+  type WorkloadRun,
+  type WorkloadSettings,
+  type WorkloadViolation,
 } from "./workload.ts";
 
-export interface RunOptions extends ClusterOptions, NemesisOptions {
-  readonly workload: Workload;
+export interface MaelstromRunOptions extends ClusterOptions, NemesisOptions {
+  readonly workload: MaelstromWorkload;
   readonly topology: (nodes: readonly string[]) => Topology;
-  readonly txn?: Context["txn"];
+  readonly txn?: WorkloadSettings["txn"];
   /** How many operations begin per second, if the nodes keep up; 0 for none. */
   readonly rate: number;
   /** The number of concurrent clients. */
@@ -45,11 +45,11 @@ export interface RunOptions extends ClusterOptions, NemesisOptions {
 }
 
 /** The result of a run. */
-export interface Report extends FaultCounts {
+export interface MaelstromReport extends FaultCounts {
   /** The consistency model that was checked, if the workload has a choice. */
   readonly model?: string | undefined;
   /** What is wrong; undefined if nothing was found. */
-  readonly finding: Finding | undefined;
+  readonly finding: WorkloadViolation | undefined;
   /** The calls until the last fault, in the order of invocation. */
   readonly calls: readonly Call[];
   /**
@@ -103,8 +103,8 @@ const overtimeMsMax = 10_000;
  *
  * @throws {NodeError} if a node ends, or breaks the protocol; the signal's reason if that aborts.
  */
-export async function run(options: RunOptions): Promise<Report> {
-  await using cluster = await Cluster.start(options);
+export async function run(options: MaelstromRunOptions): Promise<MaelstromReport> {
+  await using cluster = await NodeCluster.start(options);
   const { random, workload, topology, txn } = options;
   const nodes = cluster.ids;
   const trial = workload.start({ random, nodes, topology: topology(nodes), txn });
@@ -114,9 +114,9 @@ export async function run(options: RunOptions): Promise<Report> {
 }
 
 class Run {
-  readonly #cluster: Cluster;
-  readonly #trial: Trial;
-  readonly #options: RunOptions;
+  readonly #cluster: NodeCluster;
+  readonly #trial: WorkloadRun;
+  readonly #options: MaelstromRunOptions;
   readonly #history: History;
   readonly #callsMax: number;
   #operations = 0;
@@ -125,7 +125,7 @@ class Run {
   #dueMs = 0;
   readonly #firstOperations: Promise<unknown>[] = [];
 
-  constructor(cluster: Cluster, trial: Trial, options: RunOptions) {
+  constructor(cluster: NodeCluster, trial: WorkloadRun, options: MaelstromRunOptions) {
     this.#cluster = cluster;
     this.#trial = trial;
     this.#options = options;
@@ -133,7 +133,7 @@ class Run {
     this.#callsMax = options.callsMax ?? clientCallsMax;
   }
 
-  async report(): Promise<Report> {
+  async report(): Promise<MaelstromReport> {
     const { setup } = this.#trial;
     const { ids, network } = this.#cluster;
     if (setup !== undefined) {
@@ -200,7 +200,7 @@ class Run {
    * Yields the calls of a client of one node. A client that gets no answer is replaced, so that a
    * late answer is not mistaken for the next one.
    */
-  async *#callsAt(node: string, start: () => Client): AsyncGenerator<Call, never> {
+  async *#callsAt(node: string, start: () => RequestGenerator): AsyncGenerator<Call, never> {
     for (;;) {
       const id = this.#cluster.join();
       const client = start();
@@ -215,7 +215,7 @@ class Run {
   }
 
   /** Sends one request, and records it in the history. */
-  async #call(caller: string, node: string, operation: Body) {
+  async #call(caller: string, node: string, operation: MaelstromBody) {
     const { workload: { answerMsMax = answerMsMaxDefault }, latency } = this.#options;
     // Scale the timeout with the latency, so that a slow network does not make every call time out.
     const msMax = Math.max(answerMsMax, 10 * latency.meanMs);
@@ -234,7 +234,7 @@ class Run {
   }
 
   /** Ends the run if an answer does not have the form that the workload prescribes. */
-  #requireAnswer(node: string, request: Body, reply: Body): void {
+  #requireAnswer(node: string, request: MaelstromBody, reply: MaelstromBody): void {
     const type = String(request["type"]);
     const problem = validateReply(reply, type, this.#options.workload.answers[type] ?? {});
     if (problem === undefined) return;
@@ -248,7 +248,10 @@ class Run {
    * Checks the run, and returns what is wrong. A safety violation is reported at once, without
    * waiting for the recovery.
    */
-  async #checkHistory(calls: readonly Call[], faults: FaultCounts): Promise<Finding | undefined> {
+  async #checkHistory(
+    calls: readonly Call[],
+    faults: FaultCounts,
+  ): Promise<WorkloadViolation | undefined> {
     const { final, mustFail } = this.#trial;
     const found = this.#trial.check(calls, []);
     if (found?.kind === "safety") return found;
@@ -284,7 +287,7 @@ class Run {
    * each client reads once, and a wrong answer is final. Only a node that has not answered is asked
    * again, unless the workload polls.
    */
-  async #readFinally(calls: readonly Call[], final: () => Client) {
+  async #readFinally(calls: readonly Call[], final: () => RequestGenerator) {
     const { ids, signal } = this.#cluster;
     const { recoveryMs, clientCount } = this.#options;
     const { pollsAtEnd = false } = this.#trial;
@@ -313,7 +316,7 @@ class Run {
 }
 
 /** Finds a type of request that has never succeeded. */
-function findNeverSucceeded(calls: readonly Call[]): Finding | undefined {
+function findNeverSucceeded(calls: readonly Call[]): WorkloadViolation | undefined {
   for (const [type, some] of Map.groupBy(calls, (call) => asked(call, "type"))) {
     if (some.some((call) => fateOf(call) === "done")) continue;
     if (some.length <= unluckyCallsMax && some.some(isMiss)) continue;
@@ -323,7 +326,7 @@ function findNeverSucceeded(calls: readonly Call[]): Finding | undefined {
 }
 
 /** A finding if less than `share` of the requests have succeeded. */
-function findUnavailable(calls: readonly Call[], share: number): Finding | undefined {
+function findUnavailable(calls: readonly Call[], share: number): WorkloadViolation | undefined {
   const failed = calls.filter((call) => fateOf(call) !== "done");
   if (calls.length - failed.length >= share * calls.length) return undefined;
   const sentence = `${failed.length} of ${calls.length} requests have not succeeded`;
@@ -331,7 +334,10 @@ function findUnavailable(calls: readonly Call[], share: number): Finding | undef
 }
 
 /** Finds a node at which no final read has succeeded. */
-function findUnheard(finals: readonly Call[], heard: ReadonlySet<string>): Finding | undefined {
+function findUnheard(
+  finals: readonly Call[],
+  heard: ReadonlySet<string>,
+): WorkloadViolation | undefined {
   const call = finals.find((each) => !heard.has(nodeOf(each)));
   if (call === undefined) return undefined;
   const what = `No ${asked(call, "type")} has succeeded at ${nodeOf(call)} since the last fault`;
@@ -348,7 +354,7 @@ function isMiss(call: Call): boolean {
 
 /** What is wrong with an answer; undefined if it has the right form. */
 function validateReply(
-  reply: Body,
+  reply: MaelstromBody,
   type: string,
   fields: Readonly<Record<string, Kind>>,
 ): string | undefined {

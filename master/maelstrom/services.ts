@@ -3,14 +3,14 @@
 
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
-import { type Body, errorCodes, identityOf } from "./message.ts";
+import { errorCodes, identityOf, type MaelstromBody } from "./message.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
 /** Answers the request of a node. */
-export type Service = (client: string, request: Body) => Body;
+export type MaelstromService = (client: string, request: MaelstromBody) => MaelstromBody;
 
 /** All services, by the ids at which nodes reach them. */
-export function makeServices(random: Random): ReadonlyMap<string, Service> {
+export function makeServices(random: Random): ReadonlyMap<string, MaelstromService> {
   return new Map([
     ["lin-kv", linearKv()],
     ["seq-kv", sequentialKv(random)],
@@ -21,11 +21,11 @@ export function makeServices(random: Random): ReadonlyMap<string, Service> {
 
 /** A request's reply, and the new value of its key. `value` is undefined if nothing changes. */
 interface KeyEffect {
-  readonly reply: Body;
+  readonly reply: MaelstromBody;
   readonly value?: Json;
 }
 
-function attempt(found: Json | undefined, request: Body): KeyEffect {
+function attempt(found: Json | undefined, request: MaelstromBody): KeyEffect {
   const { type, value = null, from, to = null } = request;
   if (type === "write") return { reply: { type: "write_ok" }, value };
   if (type !== "read" && type !== "cas") {
@@ -47,10 +47,10 @@ function refusal(code: number, text: string): KeyEffect {
   return { reply: { type: "error", code, text } };
 }
 
-const keyOf = ({ key = null }: Body) => identityOf(key);
+const keyOf = ({ key = null }: MaelstromBody) => identityOf(key);
 
 /** A linearizable store: each operation happens at once, on the latest state. */
-function linearKv(): Service {
+function linearKv(): MaelstromService {
   const values = new Map<string, Json>();
   return (_client, request) => {
     const { reply, value } = attempt(values.get(keyOf(request)), request);
@@ -72,7 +72,7 @@ interface Version {
  * last one that its client has seen to the latest. So a client that keeps reading catches up. A
  * change happens on the latest state, which its client has then seen.
  */
-function sequentialKv(random: Random): Service {
+function sequentialKv(random: Random): MaelstromService {
   const versions = new Map<string, Version[]>();
   const seen = new Map<string, number>();
   let latest = 0;
@@ -107,7 +107,7 @@ interface Stamped {
  * A last-write-wins store: two replicas answer independently, and now and then merge each other's
  * later writes. Writes may be lost.
  */
-function lastWriteWinsKv(random: Random): Service {
+function lastWriteWinsKv(random: Random): MaelstromService {
   // `unmerged` has a replica's writes since the last merge, so that a merge need not scan the whole
   // store.
   const entries = () => new Map<string, Stamped>();
@@ -135,7 +135,7 @@ function lastWriteWinsKv(random: Random): Service {
   };
 }
 
-function timestampOracle(): Service {
+function timestampOracle(): MaelstromService {
   let next = 0;
   return (_client, { type }) =>
     type === "ts"

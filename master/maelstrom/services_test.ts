@@ -1,12 +1,15 @@
 import { assert, assertEquals } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import type { Body } from "./message.ts";
+import type { MaelstromBody } from "./message.ts";
 import { makeServices } from "./services.ts";
 
 const seeds = Array.from({ length: 50 }, (_, seed) => BigInt(seed));
 
 /** Asks a fresh service of this name. */
-function service(name: string, seed = 1n): (client: string, request: Body) => Body {
+function service(
+  name: string,
+  seed = 1n,
+): (client: string, request: MaelstromBody) => MaelstromBody {
   const found = makeServices(seededRandom(seed)).get(name);
   assert(found !== undefined);
   return found;

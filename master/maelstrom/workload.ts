@@ -5,9 +5,9 @@ import type { Json } from "../../core/data/data.ts";
 import type { Random } from "../../core/random.ts";
 import { type Call, isObject } from "../../sim/checker/history.ts";
 import { callLine } from "../../sim/checker/linearizable.ts";
-import type { Body } from "./message.ts";
+import type { MaelstromBody } from "./message.ts";
 
-export interface Workload {
+export interface MaelstromWorkload {
   /** What the nodes must do, in one line. */
   readonly doc: string;
   /** The fields that the answer to each type of request must have. */
@@ -17,14 +17,14 @@ export interface Workload {
   /** Whether each request must succeed, unless nodes are killed or paused. */
   readonly isAlwaysAvailable?: boolean;
   /** Prepares a run. */
-  start(context: Context): Trial;
+  start(context: WorkloadSettings): WorkloadRun;
 }
 
 /** The type that a field of an answer must have. */
 export type Kind = "any" | "integer" | "array" | "object";
 
 /** The settings from which a workload starts a run. */
-export interface Context {
+export interface WorkloadSettings {
   readonly random: Random;
   readonly nodes: readonly string[];
   /** The neighbours that each node is told about. */
@@ -36,18 +36,18 @@ export interface Context {
 export type Topology = Readonly<Record<string, readonly string[]>>;
 
 /** One run of a workload. */
-export interface Trial {
+export interface WorkloadRun {
   /** The consistency model that `check` applies, if there is a choice. */
   readonly model?: string;
   /** A request that each node gets before all others. */
-  readonly setup?: Body;
+  readonly setup?: MaelstromBody;
   /** Creates a client that sends requests to one node during the run. */
-  client(): Client;
+  client(): RequestGenerator;
   /**
    * Creates a client for the final reads after the recovery. Only its first answer counts, unless
    * `pollsAtEnd` is true.
    */
-  final?(): Client;
+  final?(): RequestGenerator;
   /**
    * Whether the final clients keep polling until the check finds nothing missing, or time is up.
    */
@@ -65,7 +65,7 @@ export interface Trial {
    * @param calls All calls of the run, in the order of invocation.
    * @param finals The calls of the final clients that have succeeded.
    */
-  check(calls: readonly Call[], finals: readonly Call[]): Finding | undefined;
+  check(calls: readonly Call[], finals: readonly Call[]): WorkloadViolation | undefined;
   /** How long each addition took to reach all nodes, in milliseconds, as far as reads show it. */
   delays?(calls: readonly Call[]): readonly number[];
 }
@@ -74,10 +74,10 @@ export interface Trial {
  * Yields requests one by one, and is given the answer to each. A client that gets no answer is
  * replaced.
  */
-export type Client = Generator<Body, void, Body>;
+export type RequestGenerator = Generator<MaelstromBody, void, MaelstromBody>;
 
 /** What is wrong with a run. */
-export interface Finding {
+export interface WorkloadViolation {
   /** A violation of safety or of liveness, or `unknown` if the check gave up. */
   readonly kind: "safety" | "liveness" | "unknown";
   /** The report: a summary sentence, and then the evidence. */
@@ -92,10 +92,10 @@ export interface Finding {
 
 /** Builds a finding with the calls that show it. */
 export function finding(
-  kind: Finding["kind"],
+  kind: WorkloadViolation["kind"],
   sentence: string,
   clash: readonly Call[] = [],
-): Finding {
+): WorkloadViolation {
   const lines = [sentence, ...clash.map((call) => callLine(call, shorten))];
   return { kind, lines, clash, others: [] };
 }

@@ -4,21 +4,21 @@
  * A fault of one HTTP call. `isServed` says whether the server handles the request before the fault
  * hits.
  */
-export type Fault =
+export type HttpFault =
   | { readonly kind: "lost" | "late"; readonly isServed: boolean }
   | { readonly kind: "status"; readonly isServed: boolean; readonly status: number }
   | { readonly kind: "cut"; readonly isServed: true }
   /** Another attempt runs while this call is in flight. */
   | { readonly kind: "overlap"; readonly isServed: false };
 
-const statuses = (isServed: boolean, ...all: number[]): Fault[] =>
+const statuses = (isServed: boolean, ...all: number[]): HttpFault[] =>
   all.map((status) => ({ kind: "status", isServed, status }));
 
 /**
  * The faults that are also tried in combination. A fault after the server has acted shows the harm
  * best, so those come first.
  */
-export const mainFaults: readonly Fault[] = [
+export const mainFaults: readonly HttpFault[] = [
   { kind: "lost", isServed: true },
   ...statuses(true, 504),
   { kind: "lost", isServed: false },
@@ -27,7 +27,7 @@ export const mainFaults: readonly Fault[] = [
   { kind: "late", isServed: false },
 ];
 
-export const allFaults: readonly Fault[] = [
+export const allFaults: readonly HttpFault[] = [
   ...mainFaults.filter(({ isServed }) => isServed),
   ...statuses(true, 500, 502, 503),
   { kind: "cut", isServed: true },

@@ -4,13 +4,13 @@
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
 import { allFaults, choices, mainFaults } from "./faults.ts";
 import type { ActivitiesSummary, ActivityFunctions } from "./options.ts";
-import { type Options, Server, textOf } from "./server.ts";
+import { MockServer, type MockServerOptions, textOf } from "./server.ts";
 import { divertFetch } from "./surroundings.ts";
-import { type Plan, type Run, Trial } from "./trial.ts";
+import { ActivityTrial, type ActivityUnderTest, type TrialChoices } from "./trial.ts";
 import {
   actsOf,
-  type Expected,
   failure,
+  type FaultFreeOutcome,
   requireDistinct,
   requireOwnKeys,
   requireSound,
@@ -29,7 +29,7 @@ export async function search(
 ): Promise<ActivitiesSummary> {
   const problem = validateCheck(activities, given);
   if (problem !== undefined) throw new TypeError(`Cannot check activities: ${problem}`);
-  const options = given as Options;
+  const options = given as MockServerOptions;
   const { key = "entity-1", agent, durable } = options;
   const summary = { trials: 0, isComplete: true };
   const shared = { activities, key, agent, durable, idempotencyKey: "run-1" };
@@ -47,14 +47,17 @@ export async function search(
   return summary;
 }
 
-const play = (run: Run, options: Options, plan?: Plan) =>
-  new Trial(run, new Server(options), plan).play();
+const play = (run: ActivityUnderTest, options: MockServerOptions, plan?: TrialChoices) =>
+  new ActivityTrial(run, new MockServer(options), plan).play();
 
 /**
  * Checks that the activity calls `fetch`, and ends if nothing fails. These first runs also fill the
  * module's caches, such as that of a token.
  */
-async function requireCalls(runs: readonly Run[], options: Options): Promise<void> {
+async function requireCalls(
+  runs: readonly ActivityUnderTest[],
+  options: MockServerOptions,
+): Promise<void> {
   let hasCalled = false;
   for (const run of runs) {
     const trial = await play(run, options);
@@ -72,17 +75,23 @@ async function requireCalls(runs: readonly Run[], options: Options): Promise<voi
   }
 }
 
-async function expectedOf(run: Run, options: Options): Promise<Expected> {
-  const trials: [Trial, ...Trial[]] = [await play(run, options)];
+async function expectedOf(
+  run: ActivityUnderTest,
+  options: MockServerOptions,
+): Promise<FaultFreeOutcome> {
+  const trials: [ActivityTrial, ...ActivityTrial[]] = [await play(run, options)];
   requireUsable(trials[0]);
   requireOwnKeys(trials[0]);
   for (const overtake of choices(Infinity)) {
     if (trials.push(await play(run, options, { overtake })) > ordersMax) break;
   }
-  return { initial: new Server(options).effects, trials };
+  return { initial: new MockServer(options).effects, trials };
 }
 
-async function tryFaults(run: Run, options: Options): Promise<ActivitiesSummary> {
+async function tryFaults(
+  run: ActivityUnderTest,
+  options: MockServerOptions,
+): Promise<ActivitiesSummary> {
   const expected = await expectedOf(run, options);
   // Try a crash and a repeated attempt first. An activity with a random idempotency key differs in
   // every trial, and this one shows the real harm.
@@ -105,7 +114,11 @@ async function tryFaults(run: Run, options: Options): Promise<ActivitiesSummary>
   return { trials, isComplete: true };
 }
 
-async function trySecondRuns(run: Run, all: readonly Run[], options: Options): Promise<void> {
+async function trySecondRuns(
+  run: ActivityUnderTest,
+  all: readonly ActivityUnderTest[],
+  options: MockServerOptions,
+): Promise<void> {
   const ofEntity = options.oncePerEntity?.includes(run.name) ? [] : all;
   for (const other of [...ofEntity, { ...run, key: `${run.key}2` }]) {
     const next = { ...other, idempotencyKey: "run-2" };
@@ -117,7 +130,7 @@ async function trySecondRuns(run: Run, all: readonly Run[], options: Options): P
     const first = await play(run, options);
     const entity = next.key === run.key ? "the same entity" : "another entity";
     first.server.story.push(`${entity} runs ${next.name}(${textOf(next.input, "ordered")})`);
-    requireDistinct(first, await new Trial(next, first.server).play(), alone);
+    requireDistinct(first, await new ActivityTrial(next, first.server).play(), alone);
   }
 }
 
@@ -125,7 +138,7 @@ function validateCheck(activities: unknown, options: unknown): string | undefine
   const isFunction = (value: unknown) => typeof value === "function";
   const given = fieldsOf(options);
   const inputs = fieldsOf(given.inputs);
-  const rules: { [K in keyof Options]-?: [string, (value: unknown) => boolean] } = {
+  const rules: { [K in keyof MockServerOptions]-?: [string, (value: unknown) => boolean] } = {
     state: ["a function", isFunction],
     serve: ["a function", isFunction],
     inputs: ["the inputs of at least one activity", () => Object.keys(inputs).length > 0],
@@ -156,7 +169,7 @@ function validateCheck(activities: unknown, options: unknown): string | undefine
       return `inputs.${name} is ${textOf(list, "ordered")}, expected a list of at least one input`;
     }
   }
-  const [one, other] = [0, 1].map(() => (options as Options).state());
+  const [one, other] = [0, 1].map(() => (options as MockServerOptions).state());
   if (one instanceof Promise) return "state() returns a promise, expected the state itself";
   const isShared = typeof one === "object" && one !== null && one === other;
   return isShared ? "state() returns the same object each time, expected a new one" : undefined;

@@ -5,7 +5,7 @@ import { messageOf } from "../../core/error.ts";
 import type { ActivityFunctions, CheckActivitiesOptions } from "./options.ts";
 import { redact } from "../../transport/redaction.ts";
 
-export type Options = CheckActivitiesOptions<ActivityFunctions, unknown>;
+export type MockServerOptions = CheckActivitiesOptions<ActivityFunctions, unknown>;
 
 /** A request that the server has handled. */
 export interface Exchange {
@@ -49,14 +49,14 @@ export function textOf(
   return `{${fields.sort().join(", ")}}`;
 }
 
-export class Server {
+export class MockServer {
   readonly state: unknown;
   readonly story: string[] = [];
   /** The server's effects so far, as canonical text: see `CheckActivitiesOptions.effects`. */
   effects: string;
-  readonly #options: Options;
+  readonly #options: MockServerOptions;
 
-  constructor(options: Options) {
+  constructor(options: MockServerOptions) {
     this.#options = options;
     this.state = options.state();
     this.effects = this.#readEffects();

@@ -2,29 +2,29 @@
 
 import type { AttemptOutcome } from "../../core/activities/attempt_outcome.ts";
 import { printable } from "../../core/text/escape.ts";
-import { type Options, textOf } from "./server.ts";
-import { describeOutcome, type Run, type Trial } from "./trial.ts";
+import { type MockServerOptions, textOf } from "./server.ts";
+import { type ActivityTrial, type ActivityUnderTest, describeOutcome } from "./trial.ts";
 import { declarationOf } from "../../core/contract/activity.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { trimResult } from "../../core/schema/trim_result.ts";
 import { withoutSecrets } from "../../transport/redaction.ts";
 
 /** What a run does when nothing fails. */
-export interface Expected {
+export interface FaultFreeOutcome {
   /** The server's effects before the run. */
   readonly initial: string;
   /** The trials without faults: one for each order of the run's concurrent calls. */
-  readonly trials: readonly [Trial, ...Trial[]];
+  readonly trials: readonly [ActivityTrial, ...ActivityTrial[]];
 }
 
 const linesMax = 20;
 const columnsMax = 300;
 
 export function failure(
-  { run, server }: Trial,
+  { run, server }: ActivityTrial,
   what: string,
   cause: string,
-  expected?: Trial,
+  expected?: ActivityTrial,
 ): Error {
   const story = [...server.story];
   const excess = story.length - linesMax;
@@ -51,13 +51,14 @@ export function failure(
   return new Error(lines.map(withoutSecrets).map(printable).join("\n"));
 }
 
-export const actsOf = ({ exchanges }: Trial) => exchanges.filter(({ hasActed }) => hasActed);
+export const actsOf = ({ exchanges }: ActivityTrial) =>
+  exchanges.filter(({ hasActed }) => hasActed);
 
 /**
  * The part of a result that trials must agree on. It omits the wording of a refusal, and the fields
  * that `output` drops.
  */
-function comparedPartOf({ agent, name }: Run, result: AttemptOutcome): string {
+function comparedPartOf({ agent, name }: ActivityUnderTest, result: AttemptOutcome): string {
   if (result.type === "failed") return "refused";
   if (result.unstorable) return "unstorable";
   const schema = agent && declarationOf(agent, name)?.output;
@@ -65,11 +66,15 @@ function comparedPartOf({ agent, name }: Run, result: AttemptOutcome): string {
   return `returns ${textOf(value, "ordered")}`;
 }
 
-const hasResult = ({ run, results }: Trial, result: AttemptOutcome): boolean =>
+const hasResult = ({ run, results }: ActivityTrial, result: AttemptOutcome): boolean =>
   results.some((each) => comparedPartOf(run, each) === comparedPartOf(run, result));
 
 /** @throws {Error} unless the trial has ended with the expected effects, and only true results. */
-export function requireSound(trial: Trial, { initial, trials }: Expected, options: Options): void {
+export function requireSound(
+  trial: ActivityTrial,
+  { initial, trials }: FaultFreeOutcome,
+  options: MockServerOptions,
+): void {
   const { server: { effects, state }, results, run: { name, input } } = trial;
   const [usual] = trials;
   if (trial.stuck !== undefined || results.length === 0) {
@@ -98,7 +103,7 @@ export function requireSound(trial: Trial, { initial, trials }: Expected, option
 }
 
 /** @throws {Error} if a trial without faults has a result that would wait for repair in a box. */
-export function requireUsable(trial: Trial): void {
+export function requireUsable(trial: ActivityTrial): void {
   if (!trial.results.some((result) => result.type === "done" && result.unstorable)) return;
   // Without the definition, nothing tells which fields `output` drops.
   if (trial.run.agent?.activities === undefined) return;
@@ -106,7 +111,7 @@ export function requireUsable(trial: Trial): void {
   throw failure(trial, "returns a result that would wait for repair", cause);
 }
 
-function causeOfRepetition(trial: Trial): string {
+function causeOfRepetition(trial: ActivityTrial): string {
   const acts = actsOf(trial);
   const repeated = acts.filter((act) =>
     acts.some((other) => other !== act && other.target === act.target)
@@ -123,7 +128,10 @@ function causeOfRepetition(trial: Trial): string {
   return "the server does not read the key where it is sent. If it only logs or counts requests, leave that out with `effects`";
 }
 
-function causeOfResult({ faults, hasCrashed, exchanges }: Trial, result: AttemptOutcome): string {
+function causeOfResult(
+  { faults, hasCrashed, exchanges }: ActivityTrial,
+  result: AttemptOutcome,
+): string {
   const fault = faults.at(-1);
   if (fault === undefined && !hasCrashed) {
     return "nothing has failed, so the activity or serve() uses the time, a random number or a variable " +
@@ -148,7 +156,7 @@ function causeOfResult({ faults, hasCrashed, exchanges }: Trial, result: Attempt
  * @throws {Error} if the server has answered a call as a repetition of another call of the same
  *   attempt.
  */
-export function requireOwnKeys(trial: Trial): void {
+export function requireOwnKeys(trial: ActivityTrial): void {
   for (const { key, text, body } of actsOf(trial)) {
     if (key === undefined || body.length === 0) continue;
     const isShared = trial.exchanges.some((other) =>
@@ -170,7 +178,11 @@ export function requireOwnKeys(trial: Trial): void {
  * @param second The trial that has followed `first` on the same server.
  * @param alone The second run on a new server.
  */
-export function requireDistinct(first: Trial, second: Trial, alone: Trial): void {
+export function requireDistinct(
+  first: ActivityTrial,
+  second: ActivityTrial,
+  alone: ActivityTrial,
+): void {
   const keys = actsOf(first).map(({ key }) => key).filter((key) => key !== undefined);
   const sharesKey = second.exchanges.some(({ key, hasActed }) =>
     key !== undefined && !hasActed && keys.includes(key)

@@ -16,7 +16,7 @@ import { anyResult, byAnswer, type Call } from "./history.ts";
 import { isInert, type Model } from "./model.ts";
 import { preparePart } from "./part.ts";
 import { explain } from "./explain.ts";
-import type { Budget, Finding } from "./search.ts";
+import type { CheckerBudget, SearchOutcome } from "./search.ts";
 
 /**
  * What a contradiction relies on besides its own answers:
@@ -50,8 +50,8 @@ const clashLengthWanted = 3;
 export function findClash<S>(
   calls: readonly Call[],
   model: Model<S>,
-  { explained, answers }: Finding,
-  budget: Budget,
+  { explained, answers }: SearchOutcome,
+  budget: CheckerBudget,
   attemptStepsMax: number,
 ): Clash | undefined {
   let best: Clash | undefined;
@@ -83,7 +83,7 @@ function smallestClash<S>(
   calls: readonly Call[],
   model: Model<S>,
   explained: number,
-  budget: Budget,
+  budget: CheckerBudget,
   premise: Exclude<Premise, "nothing">,
 ): Clash {
   const shrinking = new Shrinking(calls, model, budget, premise);
@@ -119,7 +119,7 @@ function latestClash<S>(
   calls: readonly Call[],
   model: Model<S>,
   explained: number,
-  budget: Budget,
+  budget: CheckerBudget,
 ): Clash | undefined {
   if (!calls.every((call) => isInert(call, model) || isDescribedWithoutAnswer(call, model))) return;
   const fromUs = byAnswer(calls)[explained]?.returnUs ?? 0;
@@ -178,14 +178,14 @@ class Shrinking<S> {
    */
   #calls: readonly Call[];
   readonly #model: Model<S>;
-  readonly #budget: Budget;
+  readonly #budget: CheckerBudget;
   readonly #premise: Premise;
   #costMax = Infinity;
 
   constructor(
     calls: readonly Call[],
     model: Model<S>,
-    budget: Budget,
+    budget: CheckerBudget,
     premise: Premise,
   ) {
     this.#calls = calls;
@@ -195,7 +195,7 @@ class Shrinking<S> {
   }
 
   /** Whether there is an explanation if only these answers count. */
-  explain(answers: readonly Call[]): Finding["explained"] {
+  explain(answers: readonly Call[]): SearchOutcome["explained"] {
     if (this.#budget.steps <= 0) return "unknown";
     const weaker = this.#weaken(answers);
     const part = preparePart([...weaker.keys()], this.#model);
@@ -203,7 +203,7 @@ class Shrinking<S> {
     if (isFromAny && !part.isFullyDescribed) return "unknown";
     const steps = Math.min(this.#budget.steps, this.#costMax);
     const budget = { ...this.#budget, steps };
-    let explained: Finding["explained"] = "no";
+    let explained: SearchOutcome["explained"] = "no";
     for (const initial of isFromAny ? part.initialCandidates() : [part.initial]) {
       budget.configurations = this.#budget.configurations;
       ({ explained } = explain({ ...part, initial }, budget));

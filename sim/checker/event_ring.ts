@@ -1,7 +1,7 @@
 // The invocations and returns that a search has not placed yet, as a circular linked list. The
 // search removes steps from it, and restores them when it backtracks.
 
-import { nowhere, type Step } from "./part.ts";
+import { nowhere, type SearchCall } from "./part.ts";
 
 /**
  * Events are identified by their place in time order. The sentinel `end` is before the first and
@@ -13,7 +13,7 @@ export class EventRing {
   readonly #preceding: Int32Array;
   readonly #stepAt: Int32Array;
 
-  constructor(steps: readonly Step[], places: number) {
+  constructor(steps: readonly SearchCall[], places: number) {
     this.end = places;
     this.#following = new Int32Array(places + 1);
     this.#preceding = new Int32Array(places + 1);
@@ -42,14 +42,14 @@ export class EventRing {
   }
 
   /** Removes a step's two events. An iteration that is at its invocation can still continue. */
-  remove({ invokedAt, returnedAt }: Step): void {
+  remove({ invokedAt, returnedAt }: SearchCall): void {
     for (const place of [returnedAt, invokedAt]) {
       this.#join(this.#preceding[place] ?? this.end, this.after(place));
     }
   }
 
   /** Puts back the step that was removed last. */
-  restore({ invokedAt, returnedAt }: Step): void {
+  restore({ invokedAt, returnedAt }: SearchCall): void {
     for (const place of [invokedAt, returnedAt]) {
       this.#following[this.#preceding[place] ?? this.end] = place;
       this.#preceding[this.after(place)] = place;

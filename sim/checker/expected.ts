@@ -4,7 +4,7 @@
 // needs only `apply`, so it works for any model.
 
 import type { Json } from "../../core/data/data.ts";
-import { type Cut, shortenerOf } from "../report/narrative/abbreviations.ts";
+import { shortenerOf, type Truncation } from "../report/narrative/abbreviations.ts";
 import { anyResult, byAnswer, type Call, isObject } from "./history.ts";
 import type { Model } from "./model.ts";
 import { isEqual } from "../../core/data/equal.ts";
@@ -29,7 +29,7 @@ const stepsMaxDefault = 100_000;
 
 /** How many possible answers are listed, and how long each may be. */
 const listedMax = 4;
-const valueCut: Cut = { lengthMax: 120, start: 80, end: 30 };
+const valueCut: Truncation = { lengthMax: 120, start: 80, end: 30 };
 
 /**
  * The first wrong answer of a history that is not linearizable.

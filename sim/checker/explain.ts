@@ -4,8 +4,13 @@
 // counter's sums, and incomplete ("hasty") ones that skip most subsets. An explanation that a hasty
 // search finds is valid; if it finds none, that proves nothing.
 
-import type { Part } from "./part.ts";
-import { type Budget, type Finding, type Haste, Search } from "./search.ts";
+import type { HistoryPart } from "./part.ts";
+import {
+  type CheckerBudget,
+  type Haste,
+  LinearizationSearch,
+  type SearchOutcome,
+} from "./search.ts";
 import { findSummands, hasGap } from "./sums.ts";
 
 /** The share of the remaining steps that each attempt but the last may use. */
@@ -24,18 +29,20 @@ const hastes: readonly Haste[] = [
 ];
 
 /** Searches for an order of the part's steps that explains all answers. */
-export function explain<S>(part: Part<S>, budget: Budget): Finding {
-  const plain = new Search(part, budget);
+export function explain<S>(part: HistoryPart<S>, budget: CheckerBudget): SearchOutcome {
+  const plain = new LinearizationSearch(part, budget);
   if (part.isFullyDescribed) return plain.run();
   const first = plain.run(attemptShare);
   if (first.explained !== "unknown") return first;
   const summands = findSummands(part, plain.outcome, surveyShare * budget.steps);
   if (summands !== undefined && hasGap(summands)) return { ...first, explained: "no" };
-  const thorough = summands === undefined ? plain : new Search(part, budget, { summands });
+  const thorough = summands === undefined
+    ? plain
+    : new LinearizationSearch(part, budget, { summands });
   const second = thorough === plain ? first : thorough.run(attemptShare);
   if (second.explained !== "unknown") return farthest(second, first);
   for (const haste of part.steps.every(({ answered }) => answered) ? [] : hastes) {
-    const hasty = new Search(part, budget, { summands, ...haste });
+    const hasty = new LinearizationSearch(part, budget, { summands, ...haste });
     const found = hasty.run(attemptShare);
     if (found.explained === "yes") return found;
     hasty.forget();
@@ -48,6 +55,6 @@ export function explain<S>(part: Part<S>, budget: Budget): Finding {
  * The last finding, with the higher count of explained answers. A search that prunes by looking
  * ahead stops short of the contradiction, so its own count is too low.
  */
-function farthest(last: Finding, first: Finding): Finding {
+function farthest(last: SearchOutcome, first: SearchOutcome): SearchOutcome {
   return { ...last, answers: Math.max(last.answers, first.answers) };
 }

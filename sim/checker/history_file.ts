@@ -5,7 +5,7 @@ import type { Json } from "../../core/data/data.ts";
 import { printable } from "../../core/text/escape.ts";
 import { type Call, isObject, readCall } from "./history.ts";
 import { type FileHistory, hasLostDigits, pairEvents, readColumns } from "./jepsen.ts";
-import { type Entry, readMaps, type Refuse } from "./maps.ts";
+import { type HistoryMap, readMaps, type Refuse } from "./maps.ts";
 
 /**
  * Reads a history of Jepsen's events, Ovid's calls, or Porcupine's operations.
@@ -34,7 +34,7 @@ export function parseHistoryFile(text: string, name: string): FileHistory {
 }
 
 /** Reads Porcupine's `Operation` records, as Go writes them in JSON. */
-function readOperations(entries: readonly Entry[], refuse: Refuse): FileHistory {
+function readOperations(entries: readonly HistoryMap[], refuse: Refuse): FileHistory {
   const operations = entries.map(({ line, map }) => {
     const { ClientId: client = 0, Input: input, Output: output = null, Call: from, Return: to } =
       map;

@@ -3,7 +3,7 @@
 
 import type { Json } from "../../core/data/data.ts";
 import type { Call, JsonObject } from "./history.ts";
-import { type Entry, excerpt, readValue, type Refuse } from "./maps.ts";
+import { excerpt, type HistoryMap, readValue, type Refuse } from "./maps.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
 /** The calls of a file, in the order of invocation, each with the line in which it begins. */
@@ -27,7 +27,7 @@ const valueNames = ["result", "output", "val", "ret", "return", "values"];
  * certainly did not happen, and is dropped; one that ended with `:info` has no answer. Only the
  * order of the events counts: events in the same microsecond are moved apart.
  */
-export function pairEvents(entries: Iterable<Entry>, refuse: Refuse): FileHistory {
+export function pairEvents(entries: Iterable<HistoryMap>, refuse: Refuse): FileHistory {
   const lines = new Map<Call, number>();
   const open = new Map<string, { readonly call: Call; readonly event: JepsenEvent }>();
   let nowUs = -1;
@@ -145,14 +145,14 @@ const columns =
  * The events of a text that has them in columns: process, type, f and value. Undefined for any
  * other text.
  */
-export function readColumns(text: string, refuse: Refuse): Iterable<Entry> | undefined {
+export function readColumns(text: string, refuse: Refuse): Iterable<HistoryMap> | undefined {
   if (/^\s*(?:[[(]\s*)?(?:#[\w.]+\s*)?\{/.test(text)) return undefined;
   const stamped = text.split("\n").map((row) => row.replace(logger, ""));
   const rows = stamped.map((row) => row.replace(stamp, ""));
   const isEvent = (row: string) => /^\s*(?:\d|:nemesis\b)/.test(row) && columns.test(row);
   if (!rows.some(isEvent)) return undefined;
   const isLog = new RegExp(logger, "m").test(text);
-  return rows.flatMap((row, index): Entry[] => {
+  return rows.flatMap((row, index): HistoryMap[] => {
     const line = index + 1;
     const [, process, type = "", f, rest = ""] = columns.exec(row) ?? [];
     if (process === undefined) {

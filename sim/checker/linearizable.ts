@@ -10,7 +10,7 @@ import { findClash, type Premise } from "./clash.ts";
 import type { Model } from "./model.ts";
 import { preparePart } from "./part.ts";
 import { explain } from "./explain.ts";
-import type { Budget } from "./search.ts";
+import type { CheckerBudget } from "./search.ts";
 import { formatMs } from "../world/event.ts";
 
 /** The limits of a check. */
@@ -120,7 +120,7 @@ export function checkLinearizable<S>(
   };
   let unknown: Verdict | undefined;
   for (const [part, calls] of partsOf(history, model)) {
-    const budget: Budget = { steps: stepsLeft, configurations: configurationsMax };
+    const budget: CheckerBudget = { steps: stepsLeft, configurations: configurationsMax };
     const finding = explain(preparePart(calls, model), budget);
     const cost = stepsLeft - budget.steps;
     stepsLeft = Math.max(budget.steps, 0);

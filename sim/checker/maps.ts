@@ -12,7 +12,7 @@ import { isObject, type JsonObject } from "./history.ts";
 export type Refuse = (line: number, problem: string) => never;
 
 /** A map, and the line in which it begins. */
-export interface Entry {
+export interface HistoryMap {
   readonly line: number;
   readonly map: JsonObject;
   /** The map's source text; undefined unless it was JSON. */
@@ -37,7 +37,7 @@ export function excerpt(text: string): string {
   return JSON.stringify(first.length > 60 ? `${first.slice(0, 60)}...` : first);
 }
 
-export function* readMaps(text: string, refuse: Refuse): Generator<Entry> {
+export function* readMaps(text: string, refuse: Refuse): Generator<HistoryMap> {
   let line = 1;
   let counted = 0;
   const lineAt = (index: number) => {
@@ -78,7 +78,7 @@ export function readValue(text: string, refuse: (problem: string) => never): Jso
   return refuse(`has several values in ${excerpt(text)}; put text in double quotes`);
 }
 
-function readMap(scanner: Scanner, refuse: (problem: string) => never): Omit<Entry, "line"> {
+function readMap(scanner: Scanner, refuse: (problem: string) => never): Omit<HistoryMap, "line"> {
   const isJson = scanner.isJson();
   const text = scanner.form("{", isJson);
   const map = isJson ? parse("JSON", () => readJson(text), refuse) : readEdn(text, refuse);

@@ -131,9 +131,9 @@ const counterCall = (operation: Json): CounterOperation => operation as CounterO
 type Value = string | null;
 
 /** What a model's `apply` returns: the next state, and the result. */
-export type Applied<S> = ReturnType<Model<S>["apply"]>;
+export type ModelTransition<S> = ReturnType<Model<S>["apply"]>;
 
-function applyToValue(found: Value, call: KvOperation): Applied<Value> {
+function applyToValue(found: Value, call: KvOperation): ModelTransition<Value> {
   switch (call.kind) {
     case "get":
       return { state: found, result: { kind: "value", value: found } };
@@ -231,7 +231,7 @@ function amountOf(operation: Json): number {
   return call.kind === "add" ? call.amount : 0;
 }
 
-function addTo(state: number, amount: number): Applied<number> {
+function addTo(state: number, amount: number): ModelTransition<number> {
   const total = state + amount;
   return Number.isSafeInteger(total)
     ? { state: total, result: { kind: "total", total } }

@@ -11,8 +11,8 @@ export const nowhere = -1;
 /** The `returnedAt` of an unanswered call, which is later than all events. */
 export const never = 2 ** 31 - 1;
 
-/** A call as the search sees it. States are identified by their number in {@linkcode States}. */
-export interface Step {
+/** A call as the search sees it. States are identified by their number in {@linkcode StateTable}. */
+export interface SearchCall {
   readonly operation: Json;
   readonly result: Json | undefined;
   readonly answered: boolean;
@@ -42,7 +42,7 @@ export interface Step {
 }
 
 /** States by number: those that a passage names, and those that the search finds. */
-export class States<S> {
+export class StateTable<S> {
   /**
    * The total length of the stored encodings, a measure of memory. `encoded` counts all encodings
    * made, a measure of time.
@@ -97,13 +97,13 @@ export class States<S> {
   }
 }
 
-export interface Part<S> {
+export interface HistoryPart<S> {
   readonly model: Model<S>;
-  readonly states: States<S>;
+  readonly states: StateTable<S>;
   readonly initial: number;
   readonly calls: readonly Call[];
   /** In the order of invocation, without the unanswered calls that cannot matter. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly SearchCall[];
   /** How many places the order of events has. */
   readonly places: number;
   /**
@@ -118,8 +118,8 @@ export interface Part<S> {
   initialCandidates(): readonly number[];
 }
 
-export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S> {
-  const states = new States(model);
+export function preparePart<S>(calls: readonly Call[], model: Model<S>): HistoryPart<S> {
+  const states = new StateTable(model);
   const initial = states.add(model.initial());
   const signatures = new Map<string, number>();
   const drafts = usefulDrafts(calls.map((call) => {
@@ -128,7 +128,7 @@ export function preparePart<S>(calls: readonly Call[], model: Model<S>): Part<S>
   }));
   const useful = drafts.map(({ call }) => call);
   const events = orderEvents(useful);
-  const steps = drafts.map(({ call, passage, inert }, index): Step => {
+  const steps = drafts.map(({ call, passage, inert }, index): SearchCall => {
     const { operation, result, returnUs } = call;
     const { from } = passage;
     const named = onlyIn(passage) ?? barredBy(passage);

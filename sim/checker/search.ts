@@ -20,14 +20,14 @@ import type { Json } from "../../core/data/data.ts";
 import { assert, OvidError } from "../../core/error.ts";
 import { EventRing } from "./event_ring.ts";
 import { anyResult } from "./history.ts";
-import type { Applied, Model } from "./model.ts";
-import { never, nowhere, type Part, type Step } from "./part.ts";
-import { Reach, type Summand, type Transition } from "./sums.ts";
+import type { Model, ModelTransition } from "./model.ts";
+import { type HistoryPart, never, nowhere, type SearchCall } from "./part.ts";
+import { ReachableTotals, type Summand, type Transition } from "./sums.ts";
 import { describeThrown } from "../world/thrown.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
 /** The remaining budget, which the search counts down. */
-export interface Budget {
+export interface CheckerBudget {
   /** How often the search may still look at a step in a configuration. */
   steps: number;
   /**
@@ -37,7 +37,7 @@ export interface Budget {
 }
 
 /** The result of a search. */
-export interface Finding {
+export interface SearchOutcome {
   readonly explained: "yes" | "no" | "unknown";
   /** How many answers, in the order in which they came, the best attempt could explain. */
   readonly answers: number;
@@ -94,12 +94,12 @@ interface Frame {
 }
 
 /** One search for an order of the part's steps that explains all answers. */
-export class Search<S> {
+export class LinearizationSearch<S> {
   readonly #haste: Haste;
-  readonly #reach: Reach | undefined;
-  readonly #part: Part<S>;
-  readonly #steps: readonly Step[];
-  readonly #budget: Budget;
+  readonly #reach: ReachableTotals | undefined;
+  readonly #part: HistoryPart<S>;
+  readonly #steps: readonly SearchCall[];
+  readonly #budget: CheckerBudget;
   readonly #needs: Needs;
   readonly #ring: EventRing;
   readonly #slots: Int32Array;
@@ -130,10 +130,14 @@ export class Search<S> {
   /** How much of the budget's `configurations` the entries of `#seen` have used up. */
   #remembered = 0;
 
-  constructor(part: Part<S>, budget: Budget, { summands, ...haste }: SearchOptions = {}) {
+  constructor(
+    part: HistoryPart<S>,
+    budget: CheckerBudget,
+    { summands, ...haste }: SearchOptions = {},
+  ) {
     const { steps, places } = part;
     this.#haste = haste;
-    this.#reach = summands && new Reach(summands);
+    this.#reach = summands && new ReachableTotals(summands);
     this.#part = part;
     this.#steps = steps;
     this.#budget = budget;
@@ -175,7 +179,7 @@ export class Search<S> {
    * Searches with this share of the remaining budget. After "unknown", another call resumes the
    * search.
    */
-  run(share = 1): Finding {
+  run(share = 1): SearchOutcome {
     const budget = this.#budget;
     const stepsKept = (1 - share) * Math.max(0, budget.steps);
     const configurationsKept = (1 - Math.sqrt(share)) * Math.max(0, budget.configurations);
@@ -205,7 +209,7 @@ export class Search<S> {
     this.#remembered = 0;
   }
 
-  #conclude(explained: Finding["explained"]): Finding {
+  #conclude(explained: SearchOutcome["explained"]): SearchOutcome {
     const end = explained === "yes" ? never : this.#farthestReturn;
     return { explained, answers: this.#steps.filter((step) => step.returnedAt < end).length };
   }
@@ -225,7 +229,7 @@ export class Search<S> {
     return false;
   }
 
-  #stepOf(index: number): Step {
+  #stepOf(index: number): SearchCall {
     const step = this.#steps[index];
     assert(step !== undefined, "the search speaks of steps of its part");
     return step;
@@ -290,7 +294,7 @@ export class Search<S> {
   };
 
   /** @param keepsMisfit Whether the next state is wanted even if the result does not fit. */
-  #apply(step: Step, state: number, keepsWrongResult: boolean): ReturnType<Transition> {
+  #apply(step: SearchCall, state: number, keepsWrongResult: boolean): ReturnType<Transition> {
     const { model, states } = this.#part;
     const present = states.get(state);
     assert(present !== undefined, "a state that was reached is known");
@@ -336,7 +340,7 @@ export class Search<S> {
     return true;
   }
 
-  #isAvailable(step: Step): boolean {
+  #isAvailable(step: SearchCall): boolean {
     return step.awaits.every((other) =>
       this.#isPlaced[other] === 1 || !this.#stepOf(other).answered
     );
@@ -456,7 +460,7 @@ export class Search<S> {
    * The place by which a step should be in the order: its own return, or that of a read of its
    * state.
    */
-  #deadlineOf({ to, returnedAt }: Step): number {
+  #deadlineOf({ to, returnedAt }: SearchCall): number {
     return Math.min(returnedAt, this.#ready.get(to)?.returnedAt ?? never);
   }
 
@@ -477,7 +481,7 @@ export class Search<S> {
   }
 
   /**
-   * @param missed The result of {@linkcode Search.#missedStates}, if the model's passages allow
+   * @param missed The result of {@linkcode LinearizationSearch.#missedStates}, if the model's passages allow
    * one.
    */
   #isOffered(index: number, missed?: ReadonlySet<number>): boolean {
@@ -502,7 +506,7 @@ export class Search<S> {
    * can prevent that.
    */
   #withoutEquivalents(indexes: readonly number[]): number[] {
-    const firsts = new Map<number, Step>();
+    const firsts = new Map<number, SearchCall>();
     return indexes.filter((index) => {
       const step = this.#stepOf(index);
       const signature = this.#needs.isOverwritten(step) ? nowhere : step.signature;
@@ -540,7 +544,7 @@ class Needs {
   #vague = 0;
   #allExcluders = 0;
 
-  constructor(part: Part<unknown>) {
+  constructor(part: HistoryPart<unknown>) {
     const { size } = part.states;
     this.#answeredRequirers = new Int32Array(size);
     this.#leavers = new Int32Array(size);
@@ -551,7 +555,7 @@ class Needs {
   }
 
   /** Adds a step with 1, removes it with -1. */
-  count(step: Step, by: 1 | -1): void {
+  count(step: SearchCall, by: 1 | -1): void {
     const { from, named, to, answered, inert } = step;
     if (from === "only") {
       add(this.#requirers, named, by);
@@ -583,7 +587,7 @@ class Needs {
    * Whether `step` must not leave `state`, because a later step requires that state and too few
    * steps can produce it again.
    */
-  forbidLeaving(state: number, step: Step): boolean {
+  forbidLeaving(state: number, step: SearchCall): boolean {
     const mine = step.answered && step.from === "only" && step.named === state ? 1 : 0;
     const producers = (this.#producers[state] ?? 0) + this.#anyProducers -
       (step.to === nowhere ? 1 : 0);
@@ -605,7 +609,7 @@ class Needs {
    * Whether the step is possible in all states, and only `ready` read-only steps require the state
    * that it produces. If those are placed right after it, nothing needs that state any more.
    */
-  isOverwritten(step: Step, ready = 0): boolean {
+  isOverwritten(step: SearchCall, ready = 0): boolean {
     return step.from === "any" && step.to !== nowhere && this.#vague === 0 &&
       (this.#requirers[step.to] ?? 0) === ready && (this.#excluders[step.to] ?? 0) === 0;
   }
@@ -635,7 +639,7 @@ function add(counts: Int32Array, index: number, by: number): void {
  * Calls the model's `apply`, and blames the model for any error, which would otherwise look like
  * one of the system under test.
  */
-function applyModel<S>(model: Model<S>, state: S, operation: Json): Applied<S> {
+function applyModel<S>(model: Model<S>, state: S, operation: Json): ModelTransition<S> {
   try {
     return model.apply(state, operation);
   } catch (error) {

@@ -2,7 +2,7 @@
 // an answer reveals the total. Which unanswered calls have happened is then a subset-sum problem. A
 // search that ignores this tries every subset even after it has passed a total that it needs.
 
-import type { Part, Step } from "./part.ts";
+import type { HistoryPart, SearchCall } from "./part.ts";
 
 /** What a step adds, and the least and the greatest total in which it can have its result. */
 export interface Summand {
@@ -12,7 +12,7 @@ export interface Summand {
 }
 
 /** Gives the state after a step, and whether the step's result fits the state before it. */
-export type Transition = (step: Step, state: number) => { next: number; fits: boolean };
+export type Transition = (step: SearchCall, state: number) => { next: number; fits: boolean };
 
 /** The limit on the number of subset sums that are computed. */
 const totalsMax = 20_000;
@@ -25,7 +25,7 @@ const totalsMax = 20_000;
  * @param triesMax How often `outcome` may be called.
  */
 export function findSummands<S>(
-  part: Part<S>,
+  part: HistoryPart<S>,
   outcome: Transition,
   triesMax: number,
 ): Summand[] | undefined {
@@ -37,7 +37,7 @@ export function findSummands<S>(
   const amounts = new Map(
     Array.from(kinds, ([kind, step]) => [kind, totalOf(outcome(step, initial).next) - start]),
   );
-  const amountOf = ({ signature }: Step) => amounts.get(signature) ?? NaN;
+  const amountOf = ({ signature }: SearchCall) => amounts.get(signature) ?? NaN;
   const reach = steps.reduce((sum, step) => sum + Math.abs(amountOf(step)), Math.abs(start));
   if (!Number.isSafeInteger(reach) || ![...amounts.values()].every(Number.isInteger)) return;
   if (model.isSum === true && steps.every(({ answered, from }) => !answered || from !== "some")) {
@@ -122,7 +122,7 @@ const lackOf = ({ leaving, arriving, looking }: Visits): number =>
   Math.max(0, Math.max(leaving, Math.sign(looking)) - arriving);
 
 /** Tracks a counter's total during a search, and which totals the coming events can still reach. */
-export class Reach {
+export class ReachableTotals {
   #total = 0;
   /** By total, the visits of the unplaced steps. */
   readonly #visits = new Map<number, Visits>();

@@ -18,7 +18,7 @@ import type { StandIn } from "../world/devices/stand_in.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import { outsideHandlers } from "../../core/in_handlers.ts";
-import type { Finding } from "../world/failure.ts";
+import type { FailureCause } from "../world/failure.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 
 /** An agent as an invariant sees it. */
@@ -211,10 +211,10 @@ export class InvariantWatch {
    */
   sinceOf: (entry: AgentEntry) => number = () => 0;
   /** The invariant that was broken, or not true yet, at the last check. */
-  broken: Finding | undefined;
+  broken: FailureCause | undefined;
   readonly #world: Watched;
   readonly #grid: Grid;
-  readonly #violated: (finding: Finding) => never;
+  readonly #violated: (finding: FailureCause) => never;
   readonly #tracked: readonly Tracked[];
   /** Undefined without invariants. */
   readonly #changes: StateChanges | undefined;
@@ -254,7 +254,7 @@ export class InvariantWatch {
   constructor(
     world: Watched,
     invariants: readonly NamedInvariant[],
-    violated: (finding: Finding) => never,
+    violated: (finding: FailureCause) => never,
     grid: Grid = world.grid,
     memories?: readonly unknown[],
   ) {

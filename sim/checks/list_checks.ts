@@ -17,18 +17,18 @@ import { shardOf } from "../../core/grid/shard.ts";
 import type { Filter, Ordering } from "../../core/messages/list_query.ts";
 import type { CountProgress } from "../../core/messages/list_steps.ts";
 import { compareListed, type Listed, matches } from "./plain_list.ts";
-import type { Runner } from "./work_checks.ts";
+import type { LocatedAgent } from "./work_checks.ts";
 
 /** The index fields that the entities of an agent or a shard had at one moment. */
-export interface Sample {
-  readonly runner: Runner;
+export interface IndexSample {
+  readonly runner: LocatedAgent;
   readonly fields: ReadonlyMap<string, IndexedFields>;
 }
 
 /** A query for a list or a count that is under way, with the samples to check it against. */
-export interface Reading {
+export interface OpenListQuery {
   readonly query: Filter & { readonly orderBy?: Ordering; readonly by?: string };
-  readonly samples: Sample[];
+  readonly samples: IndexSample[];
   /** The records that any box has appended since the query began. */
   readonly records: string[];
 }
@@ -39,12 +39,12 @@ export interface Reading {
  */
 const unindexed: IndexedFields = {};
 
-const isUnindexed = (key: string, { samples }: Reading): boolean =>
+const isUnindexed = (key: string, { samples }: OpenListQuery): boolean =>
   samples.some(({ fields }) => fields.get(key) === unindexed);
 
 const quote = JSON.stringify;
 
-export function sampleOf(runner: Runner): Sample {
+export function sampleOf(runner: LocatedAgent): IndexSample {
   const fields = new Map<string, IndexedFields>();
   for (const [key, durable] of fieldsOf(runner.state).durable as Entities) {
     try {
@@ -60,7 +60,10 @@ export function sampleOf(runner: Runner): Sample {
 }
 
 /** What is wrong with a whole list; undefined if nothing is. */
-export function validateList(reading: Reading, entities: readonly Listed[]): string | undefined {
+export function validateList(
+  reading: OpenListQuery,
+  entities: readonly Listed[],
+): string | undefined {
   const { query, records } = reading;
   const odd = entities.find((entity, at) => {
     const before = entities[at - 1];
@@ -85,7 +88,7 @@ export function validateList(reading: Reading, entities: readonly Listed[]): str
 }
 
 /** What is wrong with a whole count; undefined if nothing is. */
-export function validateCount(reading: Reading, progress: CountProgress): string | undefined {
+export function validateCount(reading: OpenListQuery, progress: CountProgress): string | undefined {
   const { query: { by }, records, samples } = reading;
   // Without `by`, all entities are counted under the value null.
   const found = by === undefined ? new Map([[null, progress.count]]) : progress.counts;
@@ -116,7 +119,7 @@ export function validateCount(reading: Reading, progress: CountProgress): string
 }
 
 /** Names two entities that have the same value in a field; undefined if all values differ. */
-export function validateUnique({ fields }: Sample, field: string): string | undefined {
+export function validateUnique({ fields }: IndexSample, field: string): string | undefined {
   const holders = new Map<IndexValue, string>();
   for (const [key, own] of fields) {
     for (const value of valuesOf(own, field)) {
@@ -127,19 +130,19 @@ export function validateUnique({ fields }: Sample, field: string): string | unde
   }
 }
 
-function keysIn({ samples }: Reading): Set<string> {
+function keysIn({ samples }: OpenListQuery): Set<string> {
   return new Set(samples.flatMap(({ fields }) => [...fields.keys()]));
 }
 
 /**
  * The fields of an entity in each sample of its shard; undefined where the filter does not find it.
  */
-function statesOf(key: string, { samples, query }: Reading): (IndexedFields | undefined)[] {
+function statesOf(key: string, { samples, query }: OpenListQuery): (IndexedFields | undefined)[] {
   return samples.filter(({ runner }) => owns(runner, key)).map(({ fields }) => fields.get(key))
     .map((fields) => fields && matches(fields, query) ? fields : undefined);
 }
 
-function owns({ name, agent }: Runner, key: string): boolean {
+function owns({ name, agent }: LocatedAgent, key: string): boolean {
   const { shard = 0, into = 1 } = shardIn(name, agent) ?? {};
   return shardOf(key, into) === shard;
 }

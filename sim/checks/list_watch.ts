@@ -11,8 +11,8 @@ import { advanceCount, beginCount } from "../../core/messages/list_steps.ts";
 import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import type { Stage } from "../search/scenario.ts";
 import {
-  type Reading,
-  type Sample,
+  type IndexSample,
+  type OpenListQuery,
   sampleOf,
   validateCount,
   validateList,
@@ -20,16 +20,16 @@ import {
 } from "./list_checks.ts";
 import type { Listed } from "./plain_list.ts";
 import { StateChanges } from "./state_changes.ts";
-import type { Runner } from "./work_checks.ts";
+import type { LocatedAgent } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
 
 /** The longest pause between two lists. */
 const pauseMsMax = 800;
 
-const fieldsIn = (samples: readonly Sample[]): IndexedFields[] =>
+const fieldsIn = (samples: readonly IndexSample[]): IndexedFields[] =>
   samples.flatMap(({ fields }) => [...fields.values()]);
 
-function uncommittedKeysOf({ host, isCommitted }: Runner): string[] {
+function uncommittedKeysOf({ host, isCommitted }: LocatedAgent): string[] {
   if (host === undefined || isCommitted) return [];
   return host.agents.flatMap((
     id,
@@ -41,7 +41,7 @@ function drawQuery(
   random: Random,
   all: readonly IndexedFields[],
   sortable: readonly string[],
-): Reading["query"] {
+): OpenListQuery["query"] {
   const where: Record<string, IndexValue | Operators> = {};
   for (const [field, own] of Object.entries(pick(random, all) ?? {})) {
     if (own === undefined || random() >= 0.5) continue;
@@ -63,20 +63,20 @@ function drawQuery(
 export class ListWatch {
   readonly agent: string;
   readonly #stage: Stage<string>;
-  readonly #runners: () => readonly Runner[];
+  readonly #runners: () => readonly LocatedAgent[];
   readonly #random: Random;
   readonly #unique: readonly string[];
   readonly #changes: StateChanges;
   /** The value of `StateChanges.states` at the last call of `look`. */
   #sampledAt: number | undefined;
-  #reading: Reading | undefined;
+  #reading: OpenListQuery | undefined;
   #phase: "faults" | "healed" | "finished" = "faults";
 
   /** @param definitions The agent's definitions in all grids of the run. */
   constructor(
     stage: Stage<string>,
     agent: string,
-    runners: () => readonly Runner[],
+    runners: () => readonly LocatedAgent[],
     definitions: readonly AgentDefinition[],
   ) {
     this.agent = agent;
@@ -153,7 +153,7 @@ export class ListWatch {
     this.#ask("list", { ...query, limit }, takePage);
   }
 
-  #count(where: Reading["query"]["where"], isLast: boolean): void {
+  #count(where: OpenListQuery["query"]["where"], isLast: boolean): void {
     const random = this.#random;
     const samples = this.#sample();
     const by = pick(random, [undefined, ...Object.keys(pick(random, fieldsIn(samples)) ?? {})]);
@@ -170,7 +170,7 @@ export class ListWatch {
   }
 
   /** Samples all shards, and checks their unique fields. */
-  #sample(): Sample[] {
+  #sample(): IndexSample[] {
     const samples = this.#runners().map(sampleOf);
     for (const field of this.#unique) {
       const problem = samples.map((sample) => validateUnique(sample, field)).find(Boolean);

@@ -4,7 +4,7 @@
 
 import type { World } from "../world/world.ts";
 import type { NamedInvariant, View } from "./invariant.ts";
-import type { Runner } from "./work_checks.ts";
+import type { LocatedAgent } from "./work_checks.ts";
 import { waitsOf } from "./work_waits.ts";
 
 /**
@@ -14,7 +14,7 @@ import { waitsOf } from "./work_waits.ts";
 export function beforeOverdue(
   invariants: readonly NamedInvariant[],
   world: World,
-  runners: () => readonly Runner[],
+  runners: () => readonly LocatedAgent[],
 ): NamedInvariant[] {
   return invariants.map(({ name, invariant }) => {
     const { always } = invariant;
@@ -34,7 +34,7 @@ export function beforeOverdue(
 }
 
 /** The time of day at which the first alarm or timer is due, by the clock of its box. */
-function firstDue(world: World, runners: readonly Runner[]): number {
+function firstDue(world: World, runners: readonly LocatedAgent[]): number {
   return runners.flatMap((runner) => waitsOf(runner, world))
     .filter(({ kind }) => kind === "alarm" || kind === "timer")
     .map(({ runner, inMs }) => world.timeOfDay(runner.box).agreed + inMs)

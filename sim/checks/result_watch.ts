@@ -10,7 +10,7 @@ import type { WorldEvent } from "../world/event.ts";
 import { shortId } from "../world/service_words.ts";
 import { placesOf, runningAt } from "../world/workflow_runs.ts";
 import { watchSyncs } from "./state_changes.ts";
-import { pendingIn, type Runner } from "./work_checks.ts";
+import { type LocatedAgent, pendingIn } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { unusableNote } from "../../core/host/work/unusable_result.ts";
@@ -67,7 +67,7 @@ export class ResultWatch {
   }
 
   /** @param runnersOf Returns all shards of an agent, or none if any shard is not running. */
-  conclude(runnersOf: (agent: string) => readonly Runner[]): void {
+  conclude(runnersOf: (agent: string) => readonly LocatedAgent[]): void {
     for (const [id, { agent, name }] of this.#awaited) {
       const runners = runnersOf(agent);
       if (runners.length === 0 || runners.flatMap(pendingIn).some(([each]) => each === id)) {

@@ -20,12 +20,12 @@ import { waitAfterThrowMs } from "../../core/host/work/work.ts";
 import { describeGroup } from "../../core/grid/parts.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import { describeWork } from "../world/service_words.ts";
-import type { Running } from "../world/workflow_runs.ts";
+import type { RunningAgent } from "../world/workflow_runs.ts";
 import type { World } from "../world/world.ts";
 import { brokenPromise, type RunFailure } from "../world/failure.ts";
 
 /** A running agent or shard, with its present box. */
-export interface Runner extends Running {
+export interface LocatedAgent extends RunningAgent {
   /** The agent's name in the grid file. `name` is the name of the shard. */
   readonly agent: string;
   readonly name: string;
@@ -44,7 +44,7 @@ interface LongWait {
   overSince?: number;
 }
 
-export function pendingIn({ state }: Runner): [id: string, work: Work][] {
+export function pendingIn({ state }: LocatedAgent): [id: string, work: Work][] {
   // Bypass the Map's own `entries`, which a snapshot intercepts: see `workIn`.
   const all: Iterable<[string, Work]> = Map.prototype.entries.call(
     ledgerOf(state)?.work ?? new Map(),
@@ -52,30 +52,30 @@ export function pendingIn({ state }: Runner): [id: string, work: Work][] {
   return [...all].filter(([, work]) => !work.isGivenUp && !isMarker(work));
 }
 
-function activitiesOf(runner: Runner): [id: string, work: Activity][] {
+function activitiesOf(runner: LocatedAgent): [id: string, work: Activity][] {
   return pendingIn(runner).filter((each): each is [string, Activity] =>
     each[1].kind === "activity"
   );
 }
 
-function attemptsOf(runner: Runner): Timer[] {
+function attemptsOf(runner: LocatedAgent): Timer[] {
   return runner.timers().filter(({ name }) => name === attemptTimer);
 }
 
 /**
  * The timer for the next start that `perSecond` allows; undefined if the activity need not wait.
  */
-export function rateTimerOf(runner: Runner, activity: string): Timer | undefined {
+export function rateTimerOf(runner: LocatedAgent, activity: string): Timer | undefined {
   return runner.timers().find(({ name, key }) => name === rateTimer && key === activity);
 }
 
-function broken({ name }: Runner, work: Activity, what: string): RunFailure {
+function broken({ name }: LocatedAgent, work: Activity, what: string): RunFailure {
   const where = `in ${describeGroup(name)}, ${describeWork(work)}`;
   return brokenPromise(`${where} ${what}`);
 }
 
 /** @throws {OvidError} if an attempt runs although `onResult` has had a result. */
-export function checkResultsKept(runner: Runner): void {
+export function checkResultsKept(runner: LocatedAgent): void {
   for (const [id, work] of activitiesOf(runner)) {
     // Only the stored error distinguishes a throw in `onResult` from a failed attempt.
     const hadResult = work.error?.startsWith(handlerThrewPrefix);
@@ -88,7 +88,7 @@ export function checkResultsKept(runner: Runner): void {
  * @throws {OvidError} if an attempt runs although its activity is not among the first `concurrency`
  * in its queue.
  */
-export function checkQueues(runner: Runner): void {
+export function checkQueues(runner: LocatedAgent): void {
   for (const [name, { queue }] of Object.entries(runner.definition.activities ?? {})) {
     if (queue === undefined) continue;
     const { concurrency = 1 } = queue;
@@ -109,7 +109,7 @@ export function checkQueues(runner: Runner): void {
 }
 
 /** The longest wait before a retry, including jitter. */
-function limitOf({ definition }: Runner, work: Activity): number {
+function limitOf({ definition }: LocatedAgent, work: Activity): number {
   if (isPostponed(work)) return waitAfterThrowMs(Infinity);
   return activityBackoffMsMax(definition, work.name);
 }
@@ -132,7 +132,7 @@ export class RetryWatch {
    *
    * @throws {OvidError} if an activity has waited too long.
    */
-  check(runners: readonly Runner[]): number {
+  check(runners: readonly LocatedAgent[]): number {
     const world = this.#world;
     const before = this.#waits;
     this.#waits = new Map();

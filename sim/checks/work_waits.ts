@@ -9,11 +9,11 @@ import type { AgentRemark } from "../world/service_words.ts";
 import { remarkOn } from "../world/transcript.ts";
 import type { World } from "../world/world.ts";
 import { isRetention } from "../world/workflow_runs.ts";
-import { pendingIn, type Runner } from "./work_checks.ts";
+import { type LocatedAgent, pendingIn } from "./work_checks.ts";
 
 /** Something that an agent waits for. */
-export interface Wait {
-  readonly runner: Runner;
+export interface AwaitedWork {
+  readonly runner: LocatedAgent;
   readonly kind: "activity" | "alarm" | "question" | "timer" | "request";
   /** Unique among the waits of one runner and kind. A question's id is its number. */
   readonly id: string;
@@ -32,10 +32,10 @@ interface PlainQuestion {
   readonly scope?: { readonly key?: string };
 }
 
-export const keyOf = ({ runner, kind, id }: Wait): string => `${runner.name} ${kind} ${id}`;
+export const keyOf = ({ runner, kind, id }: AwaitedWork): string => `${runner.name} ${kind} ${id}`;
 
 /** Describes a wait, such as `the alarm expire of key1`. */
-export function describeWait({ kind, name, entity, isDurable }: Wait): string {
+export function describeWait({ kind, name, entity, isDurable }: AwaitedWork): string {
   if (kind === "request") return "the answer to a request";
   const sort = kind !== "question" ? "" : isDurable ? "durable " : "plain ";
   return `the ${sort}${kind} ${name}${entity === undefined ? "" : ` of ${entity}`}`;
@@ -46,11 +46,11 @@ export function remark(world: World, box: string, about: AgentRemark): void {
   remarkOn(world, box, `${about.agent}: ${about.words}`, about);
 }
 
-export function waitsOf(runner: Runner, world: World): Wait[] {
+export function waitsOf(runner: LocatedAgent, world: World): AwaitedWork[] {
   const wallNow = world.timeOfDay(runner.box).agreed;
   const stored = pendingIn(runner).filter(([, work]) => !isRetention(runner, work)).map((
     [id, work],
-  ): Wait => ({
+  ): AwaitedWork => ({
     runner,
     kind: work.kind,
     id: work.kind === "question" ? String(work.number) : id,
@@ -62,11 +62,11 @@ export function waitsOf(runner: Runner, world: World): Wait[] {
   return [...stored, ...volatileOf(runner, world), ...requestsOf(runner)];
 }
 
-function volatileOf(runner: Runner, world: World): Wait[] {
+function volatileOf(runner: LocatedAgent, world: World): AwaitedWork[] {
   const { timers: names = [], keyedBy } = runner.definition ?? {};
   const now = world.clock(runner.box).now(world.nowUs);
   const timers = runner.timers();
-  const waits: Wait[] = [];
+  const waits: AwaitedWork[] = [];
   for (const { name, key, at } of timers) {
     if (!names.includes(name) || /^(ask|ovid)\./.test(name)) continue;
     const entity = keyedBy && key && parseTimerKey(key)[0];
@@ -85,9 +85,9 @@ function volatileOf(runner: Runner, world: World): Wait[] {
 }
 
 /** The requests that have taken effect, and have no answer yet. */
-function requestsOf(runner: Runner): Wait[] {
+function requestsOf(runner: LocatedAgent): AwaitedWork[] {
   const table = ledgerOf(runner.state)?.answers;
-  const waits: Wait[] = [];
+  const waits: AwaitedWork[] = [];
   for (const sessions of table === undefined ? [] : [table.sessions.recent, table.peers]) {
     // Bypass the Maps' own `entries`, which a snapshot intercepts: see `workIn`.
     for (const [session, { answers }] of Map.prototype.entries.call(sessions)) {

@@ -8,7 +8,7 @@ import { divergenceWords } from "../../core/workflow/stuck.ts";
 import type { Stage } from "../search/scenario.ts";
 import { inHandlers, muted } from "../world/ambient.ts";
 import { linesOfRun, openRunsOf } from "../world/workflow_runs.ts";
-import type { Runner } from "./work_checks.ts";
+import type { LocatedAgent } from "./work_checks.ts";
 import { failRun } from "../world/failure.ts";
 
 /** A run with more steps than this counts as a loop. */
@@ -37,7 +37,7 @@ export class StuckWatch {
   /**
    * Replays the open runs, since one that still waits may not have run under the present code yet.
    */
-  conclude(runners: readonly Runner[]): void {
+  conclude(runners: readonly LocatedAgent[]): void {
     for (const runner of runners) {
       for (const [key, run] of openRunsOf(runner)) {
         const error = muted(() => inHandlers(() => runner.definition.verify?.(run, key, {})));
@@ -60,7 +60,9 @@ export class StuckWatch {
  * Returns a predicate: whether a piece of work is a question that an open run, such as a child
  * workflow, will answer when it ends.
  */
-export function awaitsRunAmong(runners: readonly Runner[]): (asker: Runner, work: Work) => boolean {
+export function awaitsRunAmong(
+  runners: readonly LocatedAgent[],
+): (asker: LocatedAgent, work: Work) => boolean {
   let callers: ReadonlySet<string> | undefined;
   return ({ agent }, work) => {
     if (work.kind !== "question" || work.result !== undefined) return false;
@@ -76,7 +78,7 @@ export function awaitsRunAmong(runners: readonly Runner[]): (asker: Runner, work
  * Whether an open run has restarted, or has many steps. Then there may never be a moment without
  * work.
  */
-export function hasLoop(runners: readonly Runner[]): boolean {
+export function hasLoop(runners: readonly LocatedAgent[]): boolean {
   return runners.flatMap(openRunsOf).some(([, { since, history: [start], steps }]) =>
     start?.[1] !== since || steps.length > loopSteps
   );

@@ -19,13 +19,13 @@ import {
   ExploredBox,
   nothing,
 } from "./state.ts";
-import { Trace } from "./trace.ts";
+import { TraceRecorder } from "./trace.ts";
 import {
   budgets,
-  type Choice,
   choicesOf,
+  type ExploredPacket,
   GridState,
-  type Packet,
+  type NextTransition,
   type Seen,
 } from "./grid_state.ts";
 import { definitionsOf } from "../world/definitions.ts";
@@ -33,7 +33,7 @@ import type { WorldOptions } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
 /** How far to explore. */
-export interface Bounds {
+export interface ExplorationBounds {
   /** How many messages may be lost, timers may fire and boxes may crash on a path. */
   readonly losses: number;
   readonly timers: number;
@@ -90,9 +90,9 @@ export interface Subject<S = unknown> {
   readonly victims: readonly string[];
   /** What to type once all boxes have started: a line for each of some agents. */
   readonly lines: readonly (readonly [agent: string, text: string])[];
-  readonly bounds: Bounds;
+  readonly bounds: ExplorationBounds;
   /** Smaller bounds to explore first, since a search within them soon ends; default: none. */
-  readonly rounds?: readonly Partial<Bounds>[];
+  readonly rounds?: readonly Partial<ExplorationBounds>[];
   /** Whether the judge looks at all boxes, and not only at the one that has taken a step. */
   readonly looksAtAll?: boolean;
   /** The judge's initial memory. It is part of every explored state, so keep it small. */
@@ -150,11 +150,11 @@ class Violation extends Error {
 }
 
 /** A transition of the search: an event in the network or a box, or an external act. */
-type Move = Choice | { readonly kind: "act"; readonly act: Act<unknown> };
+type Move = NextTransition | { readonly kind: "act"; readonly act: Act<unknown> };
 
 /** The cached effects of a box's step, which are the same in every state of the grid. */
 interface Effects {
-  readonly sends: readonly { readonly link: number; readonly packet: Packet }[];
+  readonly sends: readonly { readonly link: number; readonly packet: ExploredPacket }[];
   /** The judge's memory after the step, keyed by the memory and box states that the judge saw. */
   readonly judged: Map<number | string, Seen>;
 }
@@ -170,7 +170,7 @@ interface Cursor {
 const budgetMax = 2 ** 31 - 1;
 
 /** How far a search has come. */
-export type Progress = Pick<Exploration, "states" | "depth">;
+export type ExplorationProgress = Pick<Exploration, "states" | "depth">;
 
 /**
  * Explores everything that can happen to `subject`. Messages from one box to another arrive in
@@ -182,31 +182,31 @@ export type Progress = Pick<Exploration, "states" | "depth">;
  */
 export function exploring(
   subject: Subject,
-  changes: Partial<Bounds> = {},
-): Generator<Progress, Exploration, boolean> {
+  changes: Partial<ExplorationBounds> = {},
+): Generator<ExplorationProgress, Exploration, boolean> {
   return new Explorer(subject, { ...subject.bounds, ...changes }).run();
 }
 
 class Explorer {
   readonly #subject: Subject;
-  readonly #bounds: Bounds;
+  readonly #bounds: ExplorationBounds;
   readonly #ids: readonly BoxId[];
   readonly #boxes: readonly ExploredBox[];
   readonly #gridState: GridState;
   /** Interns inputs: each distinct message and typed line gets a number. */
   readonly #inputs = new Map<string, number>();
-  readonly #packets: Packet[] = [];
+  readonly #packets: ExploredPacket[] = [];
   /** The cached effects, by the index of a box and the id of its step. */
   readonly #effects: readonly Effects[][];
   /** For each state but the first, its predecessor. `#transitions` has the move from there. */
   readonly #predecessors = [0];
   readonly #transitions = [0];
-  #trace: Trace | undefined;
+  #trace: TraceRecorder | undefined;
   /** Whether agents have ever drawn a random number. `#hasDrawn` says so for the latest move. */
   #hasEverDrawn = false;
   #hasDrawn = false;
 
-  constructor(subject: Subject, bounds: Bounds) {
+  constructor(subject: Subject, bounds: ExplorationBounds) {
     const { grid, laterGrid = grid, clocks } = subject;
     const definitions = definitionsOf(subject);
     this.#subject = subject;
@@ -219,7 +219,7 @@ class Explorer {
     this.#gridState = new GridState(this.#boxes);
   }
 
-  *run(): Generator<Progress, Exploration, boolean> {
+  *run(): Generator<ExplorationProgress, Exploration, boolean> {
     const { row } = this.#gridState;
     // States are numbered in the order of discovery, so counting up through them is the search's
     // queue.
@@ -386,7 +386,7 @@ class Explorer {
 
   /** A message arrives or is lost. */
   #deliverOrLose(
-    { kind, link, index }: Extract<Choice, { readonly link: number }>,
+    { kind, link, index }: Extract<NextTransition, { readonly link: number }>,
     drawMode: DrawMode,
   ): void {
     const gridState = this.#gridState;
@@ -450,7 +450,7 @@ class Explorer {
     for (let state = cursor.state; state > 0; state = at(this.#predecessors, state)) {
       transitions.unshift(at(this.#transitions, state));
     }
-    const trace = this.#trace = new Trace();
+    const trace = this.#trace = new TraceRecorder();
     try {
       this.#begin();
       for (const transition of transitions) {

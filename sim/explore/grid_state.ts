@@ -3,11 +3,11 @@
 // states are, and a step changes a few numbers in place.
 
 import type { Envelope } from "../../core/messages/envelope.ts";
-import { at, Numbered } from "./numbered.ts";
+import { at, Interner } from "./numbered.ts";
 import type { BoxState, ExploredBox } from "./state.ts";
 
 /** A message between boxes. Equal messages are the same object. */
-export interface Packet {
+export interface ExploredPacket {
   readonly id: number;
   readonly envelope: Envelope;
 }
@@ -24,8 +24,8 @@ export interface Seen {
  */
 interface Queue {
   readonly id: number;
-  readonly packets: readonly Packet[];
-  readonly with: Map<Packet, Queue>;
+  readonly packets: readonly ExploredPacket[];
+  readonly with: Map<ExploredPacket, Queue>;
   /** The queues with one message removed, by that message's index. */
   readonly without: Queue[];
 }
@@ -40,10 +40,10 @@ const boxesPlace = 6;
 /** The state that an exploration is in. To go to another one, copy its row to `row`. */
 export class GridState {
   readonly row: Int32Array;
-  readonly memories = new Numbered<string, Seen>();
+  readonly memories = new Interner<string, Seen>();
   readonly #boxes: readonly ExploredBox[];
-  readonly #queues = new Numbered<string, Queue>();
-  readonly #times = new Numbered<number | undefined, { id: number; us: number | undefined }>();
+  readonly #queues = new Interner<string, Queue>();
+  readonly #times = new Interner<number | undefined, { id: number; us: number | undefined }>();
   readonly #linksPlace: number;
 
   /** A row of zeros has boxes that have never started, empty links, and no shared time. */
@@ -96,7 +96,7 @@ export class GridState {
     return this.#queue(link).packets.length;
   }
 
-  post(link: number, packet: Packet): void {
+  post(link: number, packet: ExploredPacket): void {
     const queue = this.#queue(link);
     const longer = queue.with.get(packet) ??
       queue.with.getOrInsert(packet, this.#queueOf([...queue.packets, packet]));
@@ -104,7 +104,7 @@ export class GridState {
   }
 
   /** Takes a message off its link. */
-  takePacket(link: number, index: number): Packet {
+  takePacket(link: number, index: number): ExploredPacket {
     const { packets, without } = this.#queue(link);
     const shorter = without[index] ??= this.#queueOf(packets.toSpliced(index, 1));
     this.row[this.#linksPlace + link] = shorter.id;
@@ -115,22 +115,26 @@ export class GridState {
     return this.#queues.get(this.row[this.#linksPlace + link]);
   }
 
-  #queueOf(packets: readonly Packet[]): Queue {
+  #queueOf(packets: readonly ExploredPacket[]): Queue {
     const key = packets.map(({ id }) => id).join();
     return this.#queues.intern(key, (id) => ({ id, packets, with: new Map(), without: [] }));
   }
 }
 
 /** Something that may happen next. */
-export type Choice =
+export type NextTransition =
   | { readonly kind: "deliver" | "lose"; readonly link: number; readonly index: number }
   | { readonly kind: "timer" | "crash" | "start"; readonly box: number };
 
 /** Everything that may happen next, if the boxes `victims` may crash. */
-export function choicesOf(state: GridState, victims: readonly string[], reorder = false): Choice[] {
+export function choicesOf(
+  state: GridState,
+  victims: readonly string[],
+  reorder = false,
+): NextTransition[] {
   const { us = 0 } = state;
   const boxes = state.boxes();
-  const choices: Choice[] = [];
+  const choices: NextTransition[] = [];
   for (let link = 0; link < boxes.length ** 2; link++) {
     const length = state.inFlight(link);
     for (let index = 0; index < (reorder ? length : Math.min(1, length)); index++) {

@@ -3,7 +3,7 @@
 import { assert } from "../../core/error.ts";
 
 /** Makes one item for each key, and numbers the items from 0. */
-export class Numbered<K, T> {
+export class Interner<K, T> {
   readonly #byKey = new Map<K, T>();
   readonly #items: T[] = [];
 

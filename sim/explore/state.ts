@@ -20,7 +20,7 @@ import { isCheckNote } from "../../core/host/work_rules.ts";
 import { dueTimer, workTimer } from "../../core/host/work/work.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Clock } from "../world/clock.ts";
-import { Numbered } from "./numbered.ts";
+import { Interner } from "./numbered.ts";
 
 /** An input to a running box. For `timer`, the box's clock advances until the next timer is due. */
 type BoxInput = Input | { readonly kind: "timer" };
@@ -96,7 +96,7 @@ interface Life {
 }
 
 /** What all explored boxes have in common. */
-export interface BoxOptions {
+export interface ExploredBoxOptions {
   readonly grid: Grid;
   /** The grid for every start but the first. */
   readonly laterGrid: Grid;
@@ -139,13 +139,13 @@ export const nothing = {
 
 /** The states of one box that the exploration has needed so far. */
 export class ExploredBox {
-  readonly #options: BoxOptions;
-  readonly #known = new Numbered<string, Known>();
+  readonly #options: ExploredBoxOptions;
+  readonly #known = new Interner<string, Known>();
   /** Numbers the shared times at which the box has taken a step, from 1. */
   readonly #times = new Map<number, number>();
   #steps = 0;
 
-  constructor(box: BoxId, options: BoxOptions) {
+  constructor(box: BoxId, options: ExploredBoxOptions) {
     this.#options = options;
     const images = new Map<AgentId, DurableImage>();
     this.#down({ box, life: 0, now: 0, images, durable: "" });
@@ -274,7 +274,7 @@ class Run {
   /** How many numbers the present step has drawn. */
   #draws = 0;
 
-  constructor({ down, now, drawMode }: Life, { grid, laterGrid, definitions }: BoxOptions) {
+  constructor({ down, now, drawMode }: Life, { grid, laterGrid, definitions }: ExploredBoxOptions) {
     const { box, images } = down;
     this.life = down.life + 1;
     this.now = now;

@@ -8,7 +8,7 @@ import type { BoxStep, DrawMode } from "./state.ts";
 /** An event without its timestamp. */
 type Untimed<E = WorldEvent> = E extends WorldEvent ? Omit<E, "atUs"> : never;
 
-export class Trace {
+export class TraceRecorder {
   readonly lines: string[] = [];
   /** The events for a diagram, in which each step takes a millisecond. */
   readonly events: WorldEvent[] = [];

@@ -10,7 +10,7 @@ import type { Count } from "./injector.ts";
 import { drawLength, type FaultStep } from "./schedule.ts";
 
 /** A moment at which boxes may crash. */
-export interface Aim {
+export interface CrashMoment {
   /** The moment's name as reports print it, such as `a box votes`. */
   readonly at: string;
   /** The box that the moment concerns, which is the likeliest to be crashed. */
@@ -37,7 +37,7 @@ export const isAimed = ({ act }: FaultStep): boolean =>
  */
 export function drawAimed(
   seed: bigint,
-  aims: readonly (readonly Aim[])[],
+  aims: readonly (readonly CrashMoment[])[],
   among: readonly string[],
 ): Omit<FaultStep, "id">[] {
   const random = seededRandom(deriveSeed(seed, "aimed"));

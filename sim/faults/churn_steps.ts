@@ -19,7 +19,7 @@ export interface Quorum {
 }
 
 /** The boxes that run a protocol. */
-export interface Cluster {
+export interface QuorumGroup {
   /** All boxes of the protocol: the voters, and boxes with other roles, such as proposers. */
   readonly servers: readonly string[];
   readonly quorum: Quorum;
@@ -94,7 +94,7 @@ function drawRates(random: Random) {
 }
 
 /** Draws the churn steps of one simulation. */
-export function drawChurn(random: Random, cluster: Cluster): ChurnAct[] {
+export function drawChurn(random: Random, cluster: QuorumGroup): ChurnAct[] {
   const rounds = new Rounds(random, cluster);
   while (rounds.acts.length < stepsMin) rounds.add();
   return rounds.acts;
@@ -105,14 +105,14 @@ type Trouble = Pick<ChurnAct, "hopsMax" | "isOneWay">;
 class Rounds {
   readonly acts: ChurnAct[] = [];
   readonly #random: Random;
-  readonly #cluster: Cluster;
+  readonly #cluster: QuorumGroup;
   readonly #rates: ReturnType<typeof drawRates>;
   /** The intended leader of each round so far, whether or not the protocol elects it. */
   readonly #leaders: string[] = [];
   /** The boxes that probably have the last committed request. Many protocols elect only these. */
   #upToDate: readonly string[];
 
-  constructor(random: Random, cluster: Cluster) {
+  constructor(random: Random, cluster: QuorumGroup) {
     this.#random = random;
     this.#cluster = cluster;
     this.#rates = drawRates(random);

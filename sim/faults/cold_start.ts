@@ -4,7 +4,7 @@
 // a full-size message of entries.
 
 import { viewChangeMsAttr } from "../../agents/group/attrs.ts";
-import type { Entry } from "../../agents/group/protocol.ts";
+import type { GroupEntry } from "../../agents/group/protocol.ts";
 import type { PaxosState } from "../../agents/paxos/state.ts";
 import type { ReplicaState } from "../../agents/vr/state.ts";
 import type { Batch, Envelope } from "../../core/messages/envelope.ts";
@@ -173,7 +173,7 @@ export class ColdStart implements Load {
 
   #entriesIn(value: unknown): number {
     if (typeof value !== "object" || value === null) return 0;
-    if ("command" in value) return Number(this.#heavy.has(nameOf(value as Entry)));
+    if ("command" in value) return Number(this.#heavy.has(nameOf(value as GroupEntry)));
     return Object.values(value).reduce((sum: number, part) => sum + this.#entriesIn(part), 0);
   }
 
@@ -199,9 +199,10 @@ const positionOf = (state: State): number => "commit" in state ? state.commit : 
  * The entries of a replica's log. A Paxos slot holds a batch that fits in one message, so only the
  * batch's first entry is counted.
  */
-function entriesOf(state: State): readonly Entry[] {
-  if ("commit" in state) return state.durable.log as readonly Entry[];
-  return state.durable.log.flatMap((value) => value.slice(0, 1)) as readonly Entry[];
+function entriesOf(state: State): readonly GroupEntry[] {
+  if ("commit" in state) return state.durable.log as readonly GroupEntry[];
+  return state.durable.log.flatMap((value) => value.slice(0, 1)) as readonly GroupEntry[];
 }
 
-const nameOf = ({ client, session, request }: Entry): string => `${client} ${session} ${request}`;
+const nameOf = ({ client, session, request }: GroupEntry): string =>
+  `${client} ${session} ${request}`;

@@ -44,7 +44,7 @@ export interface GridTraits {
 }
 
 /** When runs may have a fault. All the conditions that are given must hold. */
-export interface Conditions {
+export interface FaultConditions {
   /** A condition for every scenario, also for that of a grid file. */
   scenario?(traits: ScenarioTraits): boolean;
   /** A further condition for the scenario of a grid file. */
@@ -63,7 +63,7 @@ export interface FaultBase {
    * does not promise to survive the other.
    */
   readonly needs: readonly FaultKind[];
-  readonly applies: Conditions;
+  readonly applies: FaultConditions;
   /** The share of seeds that have it. `churnShare` stands for the seeds that have churn. */
   readonly share: number | "churnShare";
   /**
@@ -112,6 +112,6 @@ type SwitchedFault = "tornTail" | "straggler" | "coldStart";
 export type ConstantFault = Exclude<FaultKind, ScheduledFault | SwitchedFault>;
 
 /** The entry of one kind of fault. */
-export type Fault<Kind extends FaultKind> = Kind extends ScheduledFault ? Scheduled<Kind>
+export type FaultDefinition<Kind extends FaultKind> = Kind extends ScheduledFault ? Scheduled<Kind>
   : Kind extends ConstantFault ? Constant
   : FaultBase;

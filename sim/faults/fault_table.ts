@@ -7,7 +7,7 @@ import { formatOffset } from "../../core/text/span.ts";
 import { drawDelay } from "../world/chance.ts";
 import { formatMs } from "../world/event.ts";
 import { describeAmbush, describeBusyCrash, describeChurn } from "./act_words.ts";
-import type { Conditions, Fault, GridTraits, ScenarioTraits } from "./fault.ts";
+import type { FaultConditions, FaultDefinition, GridTraits, ScenarioTraits } from "./fault.ts";
 import {
   aimedAtWork,
   atRandomTimes,
@@ -32,14 +32,14 @@ const hasWork = ({ agents }: GridTraits): boolean =>
 const hasOperableWork = ({ agents }: GridTraits): boolean =>
   agents.some(({ activities, asks, requests }) => activities ?? (asks && requests));
 
-const always: Conditions = {};
-const withStandIns: Conditions = { scenario: ({ hasStandIns }) => hasStandIns };
-const inChanges: Conditions = { scenario: ({ isChange }) => isChange };
+const always: FaultConditions = {};
+const withStandIns: FaultConditions = { scenario: ({ hasStandIns }) => hasStandIns };
+const inChanges: FaultConditions = { scenario: ({ isChange }) => isChange };
 // In a rehearsal, the only undamaged replicas may be those that cannot run the agent.
-const withStores: Conditions = {
+const withStores: FaultConditions = {
   scenario: ({ hasStores, isUpgrade, isChange }) => hasStores && !isUpgrade && !isChange,
 };
-const onRequest = (kind: "cancelWork" | "resolveWork"): Conditions => ({
+const onRequest = (kind: "cancelWork" | "resolveWork"): FaultConditions => ({
   grid: (grid) => hasOperableWork(grid) && grid.settings.adds?.includes(kind) === true,
 });
 
@@ -52,7 +52,7 @@ const onAttempts = { share: 1 / 2, besideChurn: true, isCalm: true, severity: pe
 const byOperator = { share: 1 / 2, besideChurn: true, isCalm: true, rank: 4 };
 const fromWrongFile = { share: 1 / 2, besideChurn: true, isCalm: false, rank: 0, lasts: false };
 
-export const faultTable: { readonly [Kind in FaultKind]: Fault<Kind> } = {
+export const faultTable: { readonly [Kind in FaultKind]: FaultDefinition<Kind> } = {
   loss: {
     does: "drops 1 to 20 % of messages between boxes",
     needs: [],

@@ -7,7 +7,12 @@ import { fieldsOf, ownValue } from "../../core/data/record.ts";
 import { agentId, type BoxId } from "../../core/id.ts";
 import type { Draft } from "../../core/config/draft.ts";
 import { readBy } from "../../core/config/issues.ts";
-import { type Problem, Problems, type Report, type Source } from "../../core/config/problem.ts";
+import {
+  type Problem,
+  type ProblemReporter,
+  Problems,
+  type Source,
+} from "../../core/config/problem.ts";
 import { type AgentShape, fieldNamesOf, type LookUp } from "../../core/config/shape.ts";
 import {
   drawnHoles,
@@ -40,7 +45,7 @@ export interface CheckedSimulation {
 export function checkSimulation(draft: Draft, source: Source, lookUp: LookUp): CheckedSimulation {
   const problems = new Problems(source.file);
   if (draft.simulation === undefined) return { simulation: undefined, problems: [] };
-  const report: Report = (path, finding, part) =>
+  const report: ProblemReporter = (path, finding, part) =>
     problems.add(source.locate([root, ...path], part), finding);
   const checking = { draft, lookUp, report };
   const read = readBy(simulationSchema, draft.simulation, "a simulation", [], report);
@@ -58,7 +63,7 @@ interface Checking {
   readonly draft: Draft;
   readonly lookUp: LookUp;
   /** Reports a problem. Its path is relative to the key "simulation". */
-  readonly report: Report;
+  readonly report: ProblemReporter;
 }
 
 function checkWorkload(simulation: Simulation, checking: Checking): void {

@@ -8,7 +8,7 @@ import type { GeneratedSettings, Simulation } from "../../core/config/simulation
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import { answeredNumberOf } from "../../core/contract/tags.ts";
-import type { Program } from "../world/definitions.ts";
+import type { GridProgram } from "../world/definitions.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import { effectMark, offersIn } from "../workload/generated.ts";
 import { waitingMark } from "../workload/open_requests.ts";
@@ -18,7 +18,7 @@ import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
 import type { RunRecord } from "../../core/workflow/records.ts";
 import { nameOfStep, type Run } from "../../core/workflow/run.ts";
 
-interface Simulated extends Program {
+interface Simulated extends GridProgram {
   readonly simulation: Simulation;
 }
 
@@ -28,7 +28,7 @@ const markOf = (handler: string) => `handler.${handler}`;
 const stepMark = (workflow: string, step: string) => `workflow.${workflow}.${step}`;
 
 /** Counts the calls of the user's handlers, and the seeds that reach each step of a workflow. */
-export class Coverage {
+export class HandlerCoverage {
   /** The grid's definitions, with the user's handlers wrapped so that their calls are counted. */
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
   /** Counts a mark in the current run. */

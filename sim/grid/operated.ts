@@ -22,7 +22,7 @@ import { requireQuestionOrder } from "../checks/question_order.ts";
 import { requireUsableResults, ResultWatch } from "../checks/result_watch.ts";
 import { OwnershipWatch } from "../checks/ownership.ts";
 import { RevivalWatch } from "../checks/revivals.ts";
-import { checkQueues, type Runner } from "../checks/work_checks.ts";
+import { checkQueues, type LocatedAgent } from "../checks/work_checks.ts";
 import { failRun } from "../world/failure.ts";
 import { WorkAims } from "./work_aims.ts";
 import { WorkFaults } from "./work_faults.ts";
@@ -178,7 +178,11 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
   };
 }
 
-function watchInvariants(stage: Stage<string>, options: OperatedOptions, runners: () => Runner[]) {
+function watchInvariants(
+  stage: Stage<string>,
+  options: OperatedOptions,
+  runners: () => LocatedAgent[],
+) {
   const { world } = stage;
   const { invariants, grid, shown, sinceOf } = options;
   const patient = world.staging ? invariants : beforeOverdue(invariants, world, runners);

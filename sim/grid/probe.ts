@@ -7,8 +7,8 @@ import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { majorityOf } from "../../core/grid/majority.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { Cluster } from "../faults/churn_steps.ts";
-import { octaveOf, type Protocol } from "../search/protocol.ts";
+import type { QuorumGroup } from "../faults/churn_steps.ts";
+import { octaveOf, type ProtocolProfile } from "../search/protocol.ts";
 import { runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
 import { muted } from "../world/ambient.ts";
@@ -42,7 +42,7 @@ export function probeProtocol(
   workload: Workload,
   grid: Grid,
   agents: TimedAgents,
-): Omit<Protocol, "hasOwnLiveness"> {
+): Omit<ProtocolProfile, "hasOwnLiveness"> {
   /** For each kind of timer, the longest length in each octave. */
   const timers = new Map<string, Map<number, number>>();
   const talking = new Set<string>();
@@ -106,7 +106,7 @@ function clusterOf(
   grid: Grid,
   talking: ReadonlySet<string>,
   victims: readonly string[],
-): Cluster | undefined {
+): QuorumGroup | undefined {
   const [voters] = [...peersIn(grid)].filter(([type]) => talking.has(type))
     .map(([, ids]) => [...new Set(ids.flatMap((id) => grid.agents.get(id as AgentId)?.box ?? []))])
     .sort((a, b) => b.length - a.length);

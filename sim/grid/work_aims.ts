@@ -10,11 +10,11 @@ import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Aiming, Crashes } from "../faults/injector.ts";
 import type { AimedAct } from "../faults/schedule.ts";
 import type { Stage } from "../search/scenario.ts";
-import type { Attempt, Trouble } from "../world/devices/activities.ts";
+import type { PrescribedOutcome, SimulatedAttempt } from "../world/devices/activities.ts";
 import type { Mail } from "../world/event.ts";
 import type { PendingWatch } from "../workload/pending.ts";
 import { type FaultScript, type Letter, WorkDelay } from "./work_delays.ts";
-import { describeWait, keyOf, remark, type Wait, waitsOf } from "../checks/work_waits.ts";
+import { type AwaitedWork, describeWait, keyOf, remark, waitsOf } from "../checks/work_waits.ts";
 
 /** A fault that is armed, and has not triggered yet. */
 interface Armed {
@@ -30,12 +30,12 @@ interface Armed {
  * The probability that a fault hits the first work of a category. Later work of that category has a
  * third of it, so that rare categories are hit too.
  */
-function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: Wait): number {
+function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: AwaitedWork): number {
   if (fault === "busyCrash") return kind === "activity" || !isDurable ? 0.75 : 0.25;
   return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
 }
 
-const categoryOf = ({ kind, name, runner }: Wait) => `${kind} ${name} in ${runner.agent}`;
+const categoryOf = ({ kind, name, runner }: AwaitedWork) => `${kind} ${name} in ${runner.agent}`;
 
 export interface WorkAimsOptions {
   /** The `asks` of each agent whose work the faults may hit. */
@@ -137,17 +137,17 @@ export class WorkAims implements Aiming {
    * Whether a crash may hit this work now. One during a plain question is allowed even after the
    * faults, since an agent may reach the state that asks it only then.
    */
-  #mayCrash({ kind, isDurable }: Wait): boolean {
+  #mayCrash({ kind, isDurable }: AwaitedWork): boolean {
     return this.#healedAt === Infinity || this.#options.survivesLateCrashes ||
       (kind === "question" && !isDurable);
   }
 
-  #waits(isWanted = (agent: string) => this.#options.asks.has(agent)): Wait[] {
+  #waits(isWanted = (agent: string) => this.#options.asks.has(agent)): AwaitedWork[] {
     return this.#pending.runners().filter(({ agent }) => isWanted(agent))
       .flatMap((runner) => waitsOf(runner, this.#stage.world));
   }
 
-  #remark({ runner: { agent, box }, entity: key }: Wait, words: string): void {
+  #remark({ runner: { agent, box }, entity: key }: AwaitedWork, words: string): void {
     remark(this.#stage.world, box, { agent, key, words });
   }
 
@@ -160,7 +160,7 @@ export class WorkAims implements Aiming {
    * Returns an armed fault of this kind that decides to hit this work. Each fault decides only once
    * for each piece of work.
    */
-  #choose(kind: AimedFault, wait: Wait): Armed | undefined {
+  #choose(kind: AimedFault, wait: AwaitedWork): Armed | undefined {
     const key = keyOf(wait);
     const category = categoryOf(wait);
     for (const armed of this.#armed) {
@@ -175,13 +175,14 @@ export class WorkAims implements Aiming {
     return undefined;
   }
 
-  #crash(armed: Armed, wait: Wait): void {
+  #crash(armed: Armed, wait: AwaitedWork): void {
     const { world, count } = this.#stage;
     const { random, crashes } = armed;
     const { box } = wait.runner;
     if (!crashes.victims.has(box)) return;
     const kill = () => {
-      const isPending = (each: Wait) => keyOf(each) === keyOf(wait) && each.runner.box === box;
+      const isPending = (each: AwaitedWork) =>
+        keyOf(each) === keyOf(wait) && each.runner.box === box;
       if (!this.#mayCrash(wait) || !this.#waits().some(isPending) || !this.#armed.delete(armed)) {
         return;
       }
@@ -209,7 +210,7 @@ export class WorkAims implements Aiming {
     if (!trySchedule()) this.#waitingCrashes.push(trySchedule);
   }
 
-  #onAttempt(attempt: Attempt, hasFault: boolean): Trouble | undefined {
+  #onAttempt(attempt: SimulatedAttempt, hasFault: boolean): PrescribedOutcome | undefined {
     // Skip an attempt that already has a fault, since a run has few attempts, and the other faults
     // must get their share.
     if (
@@ -247,7 +248,11 @@ export class WorkAims implements Aiming {
     return this.#running?.holds?.(letter, release) ?? false;
   }
 
-  #begin(armed: Armed | undefined, wait: Wait, scriptOf: (delay: WorkDelay) => FaultScript): void {
+  #begin(
+    armed: Armed | undefined,
+    wait: AwaitedWork,
+    scriptOf: (delay: WorkDelay) => FaultScript,
+  ): void {
     if (armed === undefined) return;
     const { world, count } = this.#stage;
     this.#armed.delete(armed);

@@ -7,10 +7,10 @@ import { attemptTimer } from "../../core/host/work/activities.ts";
 import { activityBackoffMs } from "../../core/host/work/activity_backoff.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import { formatSpan } from "../../core/text/span.ts";
-import type { Attempt, Trouble } from "../world/devices/activities.ts";
+import type { PrescribedOutcome, SimulatedAttempt } from "../world/devices/activities.ts";
 import type { World } from "../world/world.ts";
 import { rateTimerOf } from "../checks/work_checks.ts";
-import { describeWait, keyOf, type Wait } from "../checks/work_waits.ts";
+import { type AwaitedWork, describeWait, keyOf } from "../checks/work_waits.ts";
 
 /**
  * A coroutine that carries out one fault. It yields the milliseconds to sleep. Its code up to the
@@ -30,7 +30,7 @@ export interface DelayOptions {
   readonly world: World;
   readonly random: Random;
   /** Everything that the running agents wait for: activities, questions, alarms and timers. */
-  waits(): Wait[];
+  waits(): AwaitedWork[];
   /** Whether every agent of the service is running, and has committed its steps. */
   isWhole(): boolean;
   /** When the other faults ended; Infinity until they have. */
@@ -70,17 +70,17 @@ export class WorkDelay {
    * Returns how an attempt that begins now fails or hangs; undefined if this fault does not affect
    * it.
    */
-  troubleOf: ((attempt: Attempt) => Trouble | undefined) | undefined;
+  troubleOf: ((attempt: SimulatedAttempt) => PrescribedOutcome | undefined) | undefined;
   /** Returns whether this fault delays a message. If so, it calls `release` later. */
   holds: ((letter: Letter, release: () => void) => boolean) | undefined;
-  readonly #target: Wait;
+  readonly #target: AwaitedWork;
   readonly #options: DelayOptions;
   readonly #held: (() => void)[] = [];
   readonly #since: number;
   #stops = 0;
   #isOver = false;
 
-  constructor(target: Wait, options: DelayOptions) {
+  constructor(target: AwaitedWork, options: DelayOptions) {
     this.#target = target;
     this.#options = options;
     this.#since = options.world.wallNow;
@@ -90,7 +90,7 @@ export class WorkDelay {
    * The fault `outage`: a stand-in fails or hangs until the activity has no attempts left. In most
    * outages, the first attempt has its effect before that.
    */
-  *outage(first: Attempt): FaultScript {
+  *outage(first: SimulatedAttempt): FaultScript {
     const { random, remark } = this.#options;
     const { runner: { definition = {} }, name } = this.#target;
     const attempts = optionOf(definition, name, "attempts");
@@ -121,7 +121,7 @@ export class WorkDelay {
     if (attempts > attemptsMax) yield* this.#skipFor(this.#drawSpan());
     else {
       const isShortened = () => latest >= simulatedAttemptsMax && latest < attempts - 2;
-      const nextAttemptMs = (waits: readonly Wait[]) => this.#nextAttemptMs(waits);
+      const nextAttemptMs = (waits: readonly AwaitedWork[]) => this.#nextAttemptMs(waits);
       yield* this.#skipWhile(
         (waits) => isShortened() ? undefined : nextAttemptMs(waits),
         2 * attempts,
@@ -167,11 +167,11 @@ export class WorkDelay {
   }
 
   /** The fault `alarmRace`: an alarm comes due while an activity runs, or just after its result. */
-  *alarmRace(alarm: Wait): FaultScript {
+  *alarmRace(alarm: AwaitedWork): FaultScript {
     const { random, remark } = this.#options;
     const isDuring = random() < 0.5;
     const acts = random() < 0.5;
-    const hold: Trouble["hold"] = (resume) => this.#hold(resume);
+    const hold: PrescribedOutcome["hold"] = (resume) => this.#hold(resume);
     if (isDuring) {
       this.troubleOf = ({ start }) => start.id === this.#target.id ? { acts, hold } : undefined;
     }
@@ -216,7 +216,7 @@ export class WorkDelay {
    * The time until the activity's running attempt times out, or its next one starts; undefined if
    * the activity has ended.
    */
-  #nextAttemptMs(waits: readonly Wait[]): number | undefined {
+  #nextAttemptMs(waits: readonly AwaitedWork[]): number | undefined {
     const { world } = this.#options;
     const wait = waits.find((each) => keyOf(each) === keyOf(this.#target));
     if (wait === undefined) return undefined;
@@ -247,7 +247,7 @@ export class WorkDelay {
   }
 
   /** Skips time until `wait` is due, and waits for its handler to run. */
-  #skipUntilDue(wait: Wait): FaultScript {
+  #skipUntilDue(wait: AwaitedWork): FaultScript {
     return this.#skipWhile((waits) => waits.find((each) => keyOf(each) === keyOf(wait))?.inMs, 1);
   }
 
@@ -259,7 +259,7 @@ export class WorkDelay {
    *   timer does not count.
    */
   *#skipWhile(
-    nextSkipMs: (waits: readonly Wait[]) => number | undefined,
+    nextSkipMs: (waits: readonly AwaitedWork[]) => number | undefined,
     skipsLeft: number,
   ): FaultScript {
     const { world, isWhole, healedAt } = this.#options;
@@ -280,7 +280,7 @@ export class WorkDelay {
   }
 }
 
-const isTimed = ({ kind }: Wait): boolean => kind === "alarm" || kind === "timer";
+const isTimed = ({ kind }: AwaitedWork): boolean => kind === "alarm" || kind === "timer";
 
-const isStop = ({ kind, inMs }: Wait): boolean =>
+const isStop = ({ kind, inMs }: AwaitedWork): boolean =>
   kind === "alarm" || (kind === "timer" && inMs >= timerMsMin);

@@ -10,7 +10,7 @@ import type { WorkAction } from "../../core/messages/inspection.ts";
 import { deriveSeed, pick, type Random, seededRandom } from "../../core/random.ts";
 import type { Stage } from "../search/scenario.ts";
 import { playAttempt, type StandIns } from "../world/devices/stand_in.ts";
-import { pendingIn, type Runner } from "../checks/work_checks.ts";
+import { type LocatedAgent, pendingIn } from "../checks/work_checks.ts";
 
 const actions = {
   retryWork: "retry",
@@ -23,7 +23,7 @@ const actions = {
 const pollMs = 100;
 
 interface Target {
-  readonly runner: Runner;
+  readonly runner: LocatedAgent;
   readonly id: string;
   readonly work: Work;
 }
@@ -39,7 +39,7 @@ function isTarget(kind: WorkFault, { runner: { definition }, work }: Target): bo
 
 export class WorkFaults {
   readonly #stage: Stage<string>;
-  readonly #runners: () => readonly Runner[];
+  readonly #runners: () => readonly LocatedAgent[];
   readonly #standIns: StandIns;
   readonly #random: Random;
   /**
@@ -54,7 +54,7 @@ export class WorkFaults {
   #mayHold = false;
   #isHealed = false;
 
-  constructor(stage: Stage<string>, runners: () => readonly Runner[], standIns: StandIns) {
+  constructor(stage: Stage<string>, runners: () => readonly LocatedAgent[], standIns: StandIns) {
     const { world } = this.#stage = stage;
     this.#runners = runners;
     this.#standIns = standIns;

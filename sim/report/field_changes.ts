@@ -7,7 +7,7 @@ import type { AgentId } from "../../core/id.ts";
 import type { World } from "../world/world.ts";
 
 /** The fields that one handler has changed, with their new values. */
-export interface FieldChange {
+export interface ChangedFields {
   readonly kind: "fields";
   readonly atUs: number;
   readonly agent: AgentId;
@@ -15,7 +15,7 @@ export interface FieldChange {
 }
 
 /** Calls `onChange` after each handler that has changed a field whose value is not an object. */
-export function watchFields(world: World, onChange: (change: FieldChange) => void): void {
+export function watchFields(world: World, onChange: (change: ChangedFields) => void): void {
   const latest = new Map<AgentId, Map<string, unknown>>();
   const simpleFields = (agent: AgentId) => {
     const all = Object.entries(ownState(world.inspect(agent)?.state ?? {}));

@@ -22,9 +22,9 @@ import { askerType } from "../world/plain_grid.ts";
 import { describeRecord } from "../world/service_words.ts";
 import { boxNamerOf } from "./box_names.ts";
 import { clippedText, describeLinks, timedLine } from "./event_lines.ts";
-import type { FieldChange } from "./field_changes.ts";
+import type { ChangedFields } from "./field_changes.ts";
 
-export type StoryEvent = WorldEvent | FieldChange;
+export type StoryEvent = WorldEvent | ChangedFields;
 
 interface Line {
   readonly event: StoryEvent;
@@ -128,7 +128,7 @@ class Lines {
     return last?.agent === agent && last.event.atUs === atUs ? last : undefined;
   }
 
-  #addFields(change: FieldChange): void {
+  #addFields(change: ChangedFields): void {
     const { agent, atUs, fields } = change;
     if (this.#clients.has(agent)) return;
     const line = this.#causeOf(agent, atUs) ?? this.#add(change, `${agent} runs a handler`, agent);

@@ -5,7 +5,7 @@ import { faultNames } from "../../core/config/fault_kinds.ts";
 import { shellWord } from "../../core/text/wording.ts";
 import { formatScript } from "../faults/script.ts";
 import type { Changes } from "../search/plan.ts";
-import type { Verdict } from "../search/run.ts";
+import type { RunVerdict } from "../search/run.ts";
 
 /** The flags of `ovid sim` for these changes. */
 export function formatChanges({ sizes = {}, without = [], steps, script = [] }: Changes): string[] {
@@ -20,14 +20,14 @@ export function formatChanges({ sizes = {}, without = [], steps, script = [] }: 
 }
 
 /** The running grid that another one is applied to, in the rehearsal of a change. */
-export interface Applied {
+export interface ChangeBaseline {
   readonly to: string;
   readonly lost: readonly string[];
   readonly isIdle: boolean;
 }
 
 /** The grid that an upgrade begins with, and the fields whose values it may lose. */
-export interface Upgraded {
+export interface UpgradeBaseline {
   readonly from: string;
   readonly acceptedLosses: readonly string[];
 }
@@ -35,10 +35,10 @@ export interface Upgraded {
 export const acceptLossFlag = "--accept-loss";
 
 /** What a rehearsal begins with: the old grid of an upgrade, or that of a change. */
-export type Origin = Upgraded | Applied;
+export type RehearsalBaseline = UpgradeBaseline | ChangeBaseline;
 
 /** The arguments of `ovid sim` that name the origin of a rehearsal. */
-export function originArguments(from: Origin | undefined): string[] {
+export function originArguments(from: RehearsalBaseline | undefined): string[] {
   if (from === undefined) return [];
   if ("from" in from) {
     return ["--from", from.from, ...from.acceptedLosses.flatMap((loss) => [acceptLossFlag, loss])];
@@ -48,7 +48,12 @@ export function originArguments(from: Origin | undefined): string[] {
   return ["--apply-to", to, ...flags];
 }
 
-export function repeatCommand(name: string, seed: string, changes: Changes, from?: Origin): string {
+export function repeatCommand(
+  name: string,
+  seed: string,
+  changes: Changes,
+  from?: RehearsalBaseline,
+): string {
   const old = originArguments(from).map(shellWord);
   return ["ovid", "sim", shellWord(name), seed, ...old, ...formatChanges(changes)].join(" ");
 }
@@ -57,6 +62,6 @@ export function repeatCommand(name: string, seed: string, changes: Changes, from
  * The command that says more about a failure than `command` does. A run that is not deterministic
  * cannot be shrunk.
  */
-export function diagnosisCommand(command: string, verdict: Verdict): string {
+export function diagnosisCommand(command: string, verdict: RunVerdict): string {
   return `${command} ${verdict === "determinism" ? "--check-determinism" : "--shrink"}`;
 }

@@ -5,14 +5,14 @@ import { type Changes, makePlan } from "../search/plan.ts";
 import type { WorldEvent } from "../world/event.ts";
 import { applyNote, enteredNote } from "../world/service_words.ts";
 import { formatDate } from "../world/start_date.ts";
-import { diagnosisCommand, type Origin, repeatCommand } from "./repeat_command.ts";
+import { diagnosisCommand, type RehearsalBaseline, repeatCommand } from "./repeat_command.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { formatCount, inColumns, plural } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { formatUpgrade } from "../faults/rollout.ts";
 import { formatStep } from "../faults/step_words.ts";
-import { type Cut, nameCut, shortenerOf } from "./narrative/abbreviations.ts";
-import type { Entity } from "./narrative/entry.ts";
+import { nameCut, shortenerOf, type Truncation } from "./narrative/abbreviations.ts";
+import type { NarratedEntity } from "./narrative/entry.ts";
 import { withoutInternals } from "./narrative/workflow_ends.ts";
 import { ownEventsOf } from "./own_story.ts";
 import { type ServiceStory, serviceStoryOf } from "./service_story.ts";
@@ -25,18 +25,18 @@ import { describeSeverity } from "./severity.ts";
 import type { Summary } from "./summary.ts";
 
 /** A scenario, and how the command that repeats a run names it. */
-export interface Named {
+export interface NamedScenario {
   readonly scenario: Scenario;
   readonly name: string;
   /** The old grid of a rehearsal. */
-  readonly from?: Origin | undefined;
+  readonly from?: RehearsalBaseline | undefined;
   /** Whether stories show the parts of agents with `boxes`; default false. */
   readonly showsParts?: boolean;
 }
 
 /** How many states a failure shows, and how long the line of each may be. */
 const statesMax = 12;
-const stateCut: Cut = { lengthMax: 300, start: 170, end: 120, gap: " … " };
+const stateCut: Truncation = { lengthMax: 300, start: 170, end: 120, gap: " … " };
 
 /**
  * The target size of a service's failure report. `otherLines` are blank, or say how to repeat the
@@ -51,7 +51,11 @@ const screen = { lines: 23, columns: 100 };
 const stepsMax = 30;
 
 /** The options that the scenario derived from the seed. */
-function formatOptions({ scenario, showsParts }: Named, seed: bigint, changes: Changes): string {
+function formatOptions(
+  { scenario, showsParts }: NamedScenario,
+  seed: bigint,
+  changes: Changes,
+): string {
   const { sizes, profile, schedule, upgrades, safetyMs } = makePlan(scenario, seed, changes);
   const { network: { latency, loss, duplicate, reorder }, disk, driftPpm } = profile;
   const listed = showsParts || schedule.length <= stepsMax
@@ -96,7 +100,7 @@ export function headingOf({ verdict, finding }: Pick<Result, "verdict" | "findin
 
 /** A failure in one line, and the command that reproduces it. */
 export function formatHeadline(
-  { name, from }: Omit<Named, "scenario">,
+  { name, from }: Omit<NamedScenario, "scenario">,
   { seed, verdict, failure }: Result,
   changes: Changes,
 ): string {
@@ -164,7 +168,7 @@ export interface FailureOptions {
 
 /** Formats a failure, its story and the command that reproduces it. This may repeat the run. */
 export function formatFailure(
-  named: Named,
+  named: NamedScenario,
   result: Result,
   changes: Changes,
   { isShrunk, call, told = tellFailure(named, result, changes) }: FailureOptions = {},
@@ -185,7 +189,7 @@ export function formatFailure(
  * The head and the story of a failure. For a grid this repeats the run, unless `showsParts` is set.
  */
 export function tellFailure(
-  named: Named,
+  named: NamedScenario,
   result: Result,
   changes: Changes,
 ): ToldFailure {
@@ -238,7 +242,7 @@ function stateRows(states: readonly [string, unknown][], service: ServiceStory):
     .map((text, index) => [`    ${printable(shortNames[index] ?? "")}`, text]);
 }
 
-const stateNameOf = ({ agent, key }: Entity): string =>
+const stateNameOf = ({ agent, key }: NarratedEntity): string =>
   key === undefined ? agent : `${agent} ${key}`;
 
 /**
@@ -246,7 +250,7 @@ const stateNameOf = ({ agent, key }: Entity): string =>
  * stand-ins did for them. Without a focus, all states, with one of each agent and stand-in first,
  * since the list may be truncated.
  */
-function namesToShow(names: readonly string[], focus: readonly Entity[]): string[] {
+function namesToShow(names: readonly string[], focus: readonly NarratedEntity[]): string[] {
   const own = names.filter((name) => focus.map(stateNameOf).includes(name));
   if (own.length > 0) return own;
   const byAgent = [...Map.groupBy(names, (name) => name.split(" ", 1)[0]).values()];
@@ -254,7 +258,7 @@ function namesToShow(names: readonly string[], focus: readonly Entity[]): string
 }
 
 /** Which counts a summary has. */
-export interface CountOptions {
+export interface SummaryCountOptions {
   readonly scenario: Scenario;
   /** How to ask for all counts, such as a flag. Without it, all are shown. */
   readonly askForAll?: string | undefined;
@@ -281,7 +285,7 @@ const ofProtocols =
 function countTable(
   rows: readonly CountRow[],
   headings: readonly string[],
-  { scenario: { sometimes = [] }, askForAll }: CountOptions,
+  { scenario: { sometimes = [] }, askForAll }: SummaryCountOptions,
   otherLines: number,
 ): string[] {
   const rowsMax = screen.lines - otherLines;
@@ -334,7 +338,10 @@ export function formatRun(
 /**
  * The end of a verdict's line, which lists the requests that were never sent, and so not tested.
  */
-function formatUnsent({ scenario }: CountOptions, isReached: (mark: string) => boolean): string {
+function formatUnsent(
+  { scenario }: SummaryCountOptions,
+  isReached: (mark: string) => boolean,
+): string {
   const unsent = scenario.unsent?.(isReached) ?? [];
   return unsent.length === 0 ? "" : `; never sent: ${unsent.join(", ")}`;
 }
@@ -365,7 +372,7 @@ export function formatUnjudged(runs: number, commands: readonly string[]): strin
 export function formatSummary(
   summary: Summary,
   seconds: number,
-  options: CountOptions,
+  options: SummaryCountOptions,
   moments?: number,
 ): string {
   const { runs, events, virtualMs, verdicts, tallies, unreached, missed } = summary;

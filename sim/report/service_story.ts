@@ -7,11 +7,11 @@ import type { Code } from "../world/upgrade.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Call } from "../checker/history.ts";
 import { abbreviatorOf } from "./narrative/abbreviations.ts";
-import { type Entity, type Entry, nameOf } from "./narrative/entry.ts";
+import { nameOf, type NarratedEntity, type StoryEntry } from "./narrative/entry.ts";
 import { focusOf, type InvariantReads, type Lapse } from "./narrative/focus.ts";
 import { entryAt, Log } from "./narrative/log.ts";
 import { recordOutages } from "./narrative/outages.ts";
-import { Recorder, type Recording } from "./narrative/recorder.ts";
+import { type RecordedStory, Recorder } from "./narrative/recorder.ts";
 import { partsOf, tell } from "./narrative/tell.ts";
 import { type Tracer, tracing } from "./narrative/traced.ts";
 import type { RunEnd } from "./narrative/workflow_ends.ts";
@@ -27,9 +27,9 @@ export interface ServiceStory {
    */
   readonly standsAlone: boolean;
   /** The entities that the failure is about; empty if it points to none. */
-  readonly focus: readonly Entity[];
+  readonly focus: readonly NarratedEntity[];
   /** What is known of the runs of workflows beside their states. */
-  readonly runEnds: ReadonlyMap<Entity, RunEnd>;
+  readonly runEnds: ReadonlyMap<NarratedEntity, RunEnd>;
   /** Shortens the ids and the long strings in a state of the result, as the story does. */
   readonly abbreviate: (text: string) => string;
   /** Returns the story's title and lines, if possible no more than `room`. */
@@ -114,7 +114,7 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   const standsAlone = stages === undefined && agents.values().some((each) => each["~isService"]);
   if (!standsAlone && stages === undefined && whole.names.size === 0) return undefined;
   let recorder: Recorder | undefined;
-  let recording: Recording = { entries: [], runEnds: new Map() };
+  let recording: RecordedStory = { entries: [], runEnds: new Map() };
   let clash: readonly Call[] = [];
   const reads: InvariantReads = { entities: [], looksEarly: false };
   const tracer: Tracer = (call, run) => recorder ? recorder.trace(call, run) : run(() => {});
@@ -129,7 +129,7 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
       [clash, recording, recorder] = [calls, recorder?.conclude() ?? recording, undefined],
   });
   const typeOf = (agent: string): string => agents.get(agent)?.type ?? agent;
-  const wasRead = ({ agent, key }: Entity) =>
+  const wasRead = ({ agent, key }: NarratedEntity) =>
     reads.entities.some((read) => read.key === key && read.type === typeOf(agent));
   const isTold = recording.entries.some(({ kind }) => standsAlone || kind === "step");
   return isTold ? { again, ...recording, clash, wasRead, typeOf, standsAlone } : undefined;
@@ -181,7 +181,11 @@ function traced(
  * The steps that a failure points to: those whose error or unanswered request it quotes, that ran
  * the handler it blames, or that served these calls.
  */
-function stepsOf(entries: readonly Entry[], calls: readonly Call[], result: Result): Entry[] {
+function stepsOf(
+  entries: readonly StoryEntry[],
+  calls: readonly Call[],
+  result: Result,
+): StoryEntry[] {
   const { failure = "", finding: { culprit } = {} } = result;
   const isNamed = (text: string | undefined) => text !== undefined && failure.includes(text);
   const named = entries.findLast(({ thrown }) => isNamed(thrown)) ??
@@ -201,7 +205,7 @@ function stepsOf(entries: readonly Entry[], calls: readonly Call[], result: Resu
   });
 }
 
-function addLastHeldRemark(entries: Entry[], atUs: number): void {
+function addLastHeldRemark(entries: StoryEntry[], atUs: number): void {
   const index = entries.findLastIndex((entry) => entry.atUs < atUs);
   const { skippedMs } = entries[index] ?? {};
   if (skippedMs === undefined) return;

@@ -5,10 +5,10 @@ import { inColumns } from "../../core/text/wording.ts";
 import { fieldsOf, isObject } from "../../core/data/record.ts";
 import { printable } from "../../core/text/escape.ts";
 import { timersField } from "../checks/shown_states.ts";
-import { abbreviatorOf, type Cut, shortenerOf } from "./narrative/abbreviations.ts";
+import { abbreviatorOf, shortenerOf, type Truncation } from "./narrative/abbreviations.ts";
 
 const columnsMax = 90;
-const fieldCut: Cut = { lengthMax: 500, start: 200, end: 280, gap: " … " };
+const fieldCut: Truncation = { lengthMax: 500, start: 200, end: 280, gap: " … " };
 
 /**
  * The lines of these states, which are JSON. The first line of each has its name, and the last its

@@ -1,7 +1,7 @@
 // The results of many runs of a scenario: how many failed and how, and how often each mark (a named
 // counter) was reached.
 
-import type { Result, Verdict } from "../search/run.ts";
+import type { Result, RunVerdict } from "../search/run.ts";
 import { RunningHash } from "../world/running_hash.ts";
 import type { Scenario } from "../search/scenario.ts";
 
@@ -47,14 +47,14 @@ export interface Unreached {
 }
 
 /** How often a mark was counted, and in how many runs. */
-export interface Tally {
+export interface MarkTally {
   count: number;
   runs: number;
 }
 
 /** Adds up results, in any order. */
 export class Summary {
-  readonly verdicts: Record<Verdict, number> = {
+  readonly verdicts: Record<RunVerdict, number> = {
     fine: 0,
     safety: 0,
     liveness: 0,
@@ -63,7 +63,7 @@ export class Summary {
   };
   readonly #failures: Result[] = [];
   readonly #scenario: Scenario;
-  readonly #tallies = new Map<string, Tally>();
+  readonly #tallies = new Map<string, MarkTally>();
   readonly #hashes: [seed: bigint, hash: string][] = [];
   events = 0;
   virtualMs = 0;
@@ -98,7 +98,7 @@ export class Summary {
   }
 
   /** The tally of each mark, sorted by name. */
-  get tallies(): ReadonlyMap<string, Readonly<Tally>> {
+  get tallies(): ReadonlyMap<string, Readonly<MarkTally>> {
     return new Map([...this.#tallies].sort(([a], [b]) => a < b ? -1 : 1));
   }
 

@@ -5,21 +5,21 @@ import type { World } from "../world/world.ts";
 import { RunFailure, timedOut } from "../world/failure.ts";
 
 /** A condition that must become true within `withinMs` of virtual time. */
-export interface Condition {
+export interface AwaitedCondition {
   readonly what: string;
   readonly withinMs: number;
   readonly reached: () => boolean;
 }
 
 /** A script, which resumes when the condition that it has yielded becomes true. */
-export type Steps = Generator<Condition, void, void>;
+export type ScenarioScript = Generator<AwaitedCondition, void, void>;
 
 /**
  * Runs the steps, polling each one's condition every `everyMs` of virtual time.
  *
  * @returns A function that tells whether all steps are done.
  */
-export function runSteps(world: World, everyMs: number, steps: Steps): () => boolean {
+export function runSteps(world: World, everyMs: number, steps: ScenarioScript): () => boolean {
   let ended = false;
   const next = () => {
     const { value: awaited } = steps.next();
@@ -38,6 +38,6 @@ export function runSteps(world: World, everyMs: number, steps: Steps): () => boo
 }
 
 /** The failure for a condition that has not become true in time. */
-export function late({ what, withinMs }: Condition): RunFailure {
+export function late({ what, withinMs }: AwaitedCondition): RunFailure {
   return new RunFailure("liveness", timedOut(withinMs, what));
 }

@@ -9,7 +9,7 @@ import {
   moduleCause as cause,
   withDifference,
 } from "./run_difference.ts";
-import { type Result, type RunOptions, runScenario } from "./run.ts";
+import { type Result, runScenario, type SeedRunOptions } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 
@@ -17,7 +17,7 @@ import type { WorldEvent } from "../world/event.ts";
  * Runs a scenario once, and again on another simulated machine if a package has read the clock or
  * the like.
  */
-export function judgeSeed(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
+export function judgeSeed(scenario: Scenario, seed: bigint, options: SeedRunOptions = {}): Result {
   return checkPackageReads(scenario, seed, options, () => runScenario(scenario, seed, options));
 }
 
@@ -28,12 +28,12 @@ export function judgeSeed(scenario: Scenario, seed: bigint, options: RunOptions 
 export function checkDeterminism(
   scenario: Scenario,
   seed: bigint,
-  options: RunOptions = {},
+  options: SeedRunOptions = {},
 ): Result {
   return checkPackageReads(scenario, seed, options, () => runTwice(scenario, seed, options));
 }
 
-function runTwice(scenario: Scenario, seed: bigint, options: RunOptions): Result {
+function runTwice(scenario: Scenario, seed: bigint, options: SeedRunOptions): Result {
   const first = record(scenario, seed, options);
   const second = record(scenario, seed, { ...options, observer() {} });
   const { result } = first;
@@ -50,7 +50,7 @@ function runTwice(scenario: Scenario, seed: bigint, options: RunOptions): Result
   return asUnrepeatable(result, `Two runs with equal events end differently\n${cause}`);
 }
 
-function record(scenario: Scenario, seed: bigint, options: RunOptions) {
+function record(scenario: Scenario, seed: bigint, options: SeedRunOptions) {
   const { events, add } = eventRecorder();
   function observer(event: WorldEvent): void {
     add(event);

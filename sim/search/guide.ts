@@ -10,13 +10,13 @@ import type { Scenario } from "./scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 
 /** The seed and the changes that define one run. */
-export interface Trial {
+export interface SeedTrial {
   readonly seed: bigint;
   readonly changes: Changes;
 }
 
 /** Something that happened on a box: a start, a note, a record or a message. */
-export interface Moment {
+export interface RunMoment {
   /**
    * The event's label, preceded by those of the box's two latest notes or starts. Moments of
    * different runs count as the same if their names are equal.
@@ -38,11 +38,11 @@ interface Past {
 }
 
 /** Collects the moments of a run, each the first time that it happens. */
-export class Coverage {
-  readonly #moments = new Map<string, Moment>();
+export class MomentCollector {
+  readonly #moments = new Map<string, RunMoment>();
   readonly #pasts = new Map<string, Past>();
 
-  get moments(): Moment[] {
+  get moments(): RunMoment[] {
     return [...this.#moments.values()];
   }
 
@@ -76,7 +76,7 @@ function labelOf(event: WorldEvent): string | undefined {
 interface Target {
   runs: number;
   /** One run that has reached the moment at a time when a fault may be injected. */
-  example?: { readonly trial: Trial; readonly moment: Moment };
+  example?: { readonly trial: SeedTrial; readonly moment: RunMoment };
 }
 
 /** Bounds the memory if an agent puts data into the names of its notes. */
@@ -106,7 +106,7 @@ export class Guide {
   readonly #yields = { fresh: 1, aimed: 1 };
 
   /** @param first The first run of the search. Its seed decides the guide's choices. */
-  constructor(scenario: Scenario, first: Trial) {
+  constructor(scenario: Scenario, first: SeedTrial) {
     this.#scenario = scenario;
     this.#random = seededRandom(deriveSeed(first.seed, "guide"));
     this.#ownSteps = first.changes.script?.length ?? 0;
@@ -121,7 +121,7 @@ export class Guide {
    * Records the moments of a run that passed. Aiming at a failed run would only find its failure
    * again.
    */
-  learn(trial: Trial, moments: readonly Moment[]): void {
+  learn(trial: SeedTrial, moments: readonly RunMoment[]): void {
     const { safetyMs } = makePlan(this.#scenario, trial.seed, trial.changes);
     const { calmMs = calmMsDefault } = this.#scenario;
     const steps = (trial.changes.script?.length ?? 0) - this.#ownSteps;
@@ -144,7 +144,7 @@ export class Guide {
    * Returns the next run with an aimed fault, or undefined if a new seed should run. The kind of
    * run that has lately found more moments is chosen more often.
    */
-  next(): Trial | undefined {
+  next(): SeedTrial | undefined {
     const random = this.#random;
     const { fresh, aimed } = this.#yields;
     // The small constants give both kinds an equal share once neither finds anything.
@@ -184,7 +184,7 @@ export class Guide {
 }
 
 /** The faults that may hit the box of a moment, or the sender of its latest message. */
-function actsAt({ box, peer }: Moment): FaultAct[] {
+function actsAt({ box, peer }: RunMoment): FaultAct[] {
   const own: FaultAct[] = [
     { kind: "kill", box },
     { kind: "powerCut", box },

@@ -1,18 +1,18 @@
 import { assert, assertEquals } from "@std/assert";
 import deepBug from "../../tests/sim/deep_bug.ts";
-import { Coverage, Guide, type Trial } from "./guide.ts";
+import { Guide, MomentCollector, type SeedTrial } from "./guide.ts";
 import { type Changes, makePlan, requireScript } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import { formatScript, parseScript } from "../faults/script.ts";
 import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
 /** The runs of a guided search, and whether each has failed. */
-function* search(runs: number, changes: Changes = {}): Generator<Trial & { failed: boolean }> {
+function* search(runs: number, changes: Changes = {}): Generator<SeedTrial & { failed: boolean }> {
   let seed = 1n;
   const guide = new Guide(deepBug, { seed, changes });
   for (let run = 0; run < runs; run++) {
     const trial = guide.next() ?? { seed: seed++, changes };
-    const coverage = new Coverage();
+    const coverage = new MomentCollector();
     const options = { changes: trial.changes, observer: coverage.see };
     const failed = runScenario(deepBug, trial.seed, options).verdict !== "fine";
     if (!failed) guide.learn(trial, coverage.moments);

@@ -2,7 +2,7 @@
 // choices follow. The events there are often closer to the bug than the answer that reveals it.
 
 import { deriveSeed } from "../../core/random.ts";
-import type { Changes, Fork } from "./plan.ts";
+import type { Changes, SeedFork } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -24,7 +24,7 @@ export interface Inevitable {
   /** In virtual microseconds. */
   readonly atUs: number;
   /** The latest fork with which a replay passed; undefined if every replay failed. */
-  readonly spared: Fork | undefined;
+  readonly spared: SeedFork | undefined;
   /** The failure rates at the moments that were tried, from the start of the run to the failure. */
   readonly odds: readonly Odds[];
 }
@@ -46,7 +46,7 @@ export async function findInevitable(
 ): Promise<Inevitable> {
   const last = moments.length - 1;
   const shares = new Map([[last, 1]]);
-  let spared: Fork | undefined;
+  let spared: SeedFork | undefined;
   async function shareAt(index: number): Promise<number> {
     const atUs = moments[index] ?? 0;
     let failed = 0;

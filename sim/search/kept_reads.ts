@@ -1,7 +1,7 @@
 // Finds values that a package reads once and caches, such as the locale. It compares a run with the
 // same run in a second process, whose packages have only ever seen another simulated machine.
 
-import type { Trial } from "./guide.ts";
+import type { SeedTrial } from "./guide.ts";
 import type { Result } from "./run.ts";
 import { moduleCause, type RecordedEvent, withDifference } from "./run_difference.ts";
 import type { Scenario } from "./scenario.ts";
@@ -24,7 +24,11 @@ export interface OtherRun {
   readonly kept: readonly PlacedRead[];
 }
 
-export function runOnOtherMachine(scenario: Scenario, trial: Trial, eventsMax: number): OtherRun {
+export function runOnOtherMachine(
+  scenario: Scenario,
+  trial: SeedTrial,
+  eventsMax: number,
+): OtherRun {
   const machine = otherMachineOf(trial.seed);
   const frames = new Set<string>();
   const events = eventsOf(scenario, trial, eventsMax, {
@@ -41,7 +45,7 @@ export function runOnOtherMachine(scenario: Scenario, trial: Trial, eventsMax: n
  */
 export async function withKeptReads(
   scenario: Scenario,
-  trial: Trial,
+  trial: SeedTrial,
   result: Result,
   runThere: () => Promise<OtherRun | undefined>,
 ): Promise<Result> {

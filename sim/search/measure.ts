@@ -4,7 +4,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Call } from "../checker/history.ts";
 import type { Changes } from "./plan.ts";
-import { runScenario, type Verdict } from "./run.ts";
+import { runScenario, type RunVerdict } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** The latencies of answers: `medianMs` is the median, and `slowMs` the 99th percentile. */
@@ -17,7 +17,7 @@ export interface Waits {
 /** The totals over the measured runs. */
 export interface Measured {
   /** The verdict of the first run that failed; `fine` if none did. */
-  readonly verdict: Verdict;
+  readonly verdict: RunVerdict;
   /** The seeds that failed. */
   readonly failed: readonly string[];
   readonly answered: number;
@@ -46,7 +46,7 @@ export function measure(
   changes: Changes = {},
 ): Measured {
   const types = new Map<string, number>();
-  const failures: { readonly verdict: Verdict; readonly seed: string }[] = [];
+  const failures: { readonly verdict: RunVerdict; readonly seed: string }[] = [];
   const waitsMs: { readonly kind: string; readonly ms: number }[] = [];
   const outagesMs: number[] = [];
   let unanswered = 0;

@@ -2,22 +2,22 @@
 // what an agent stores or sends. So a run with such reads is repeated on another simulated machine.
 // If the two differ, further runs vary one read at a time, to find the one that matters.
 
-import { type Result, type RunOptions, runScenario } from "./run.ts";
+import { type Result, runScenario, type SeedRunOptions } from "./run.ts";
 import {
-  type Difference,
   eventRecorder,
   firstDifference,
   moduleCause,
   type RecordedEvent,
+  type RunDifference,
   withDifference,
 } from "./run_difference.ts";
-import type { Trial } from "./guide.ts";
+import type { SeedTrial } from "./guide.ts";
 import type { Scenario } from "./scenario.ts";
 import { muted } from "../world/ambient.ts";
 import { stackBelow } from "../world/call_site.ts";
 import { RunFailure } from "../world/failure.ts";
 import {
-  type Machine,
+  type MachineTraits,
   otherMachineOf,
   type PackageRead,
   readingPackages,
@@ -50,7 +50,7 @@ const firstReads = new WeakMap<Scenario, Map<string, PlacedRead>>();
 export function checkPackageReads(
   scenario: Scenario,
   seed: bigint,
-  { changes = {} }: RunOptions,
+  { changes = {} }: SeedRunOptions,
   run: () => Result,
 ): Result {
   const result = runFirst(scenario, run);
@@ -89,7 +89,11 @@ function noteRead(scenario: Scenario, read: PackageRead): void {
  * Calls `act` with `choose` picking the machine for each read, and records the reads in
  * `firstReads`.
  */
-function onMachine<T>(scenario: Scenario, choose: (read: PackageRead) => Machine, act: () => T): T {
+function onMachine<T>(
+  scenario: Scenario,
+  choose: (read: PackageRead) => MachineTraits,
+  act: () => T,
+): T {
   return withChooser((read) => {
     noteRead(scenario, read);
     return choose(read);
@@ -117,7 +121,7 @@ const eventLimitReached = new RunFailure("unknown", {
 interface Variation {
   readonly timeZone?: string;
   /** Picks the machine that answers a read. `at` is the number of events before the read. */
-  choose(read: PackageRead, at: number): Machine;
+  choose(read: PackageRead, at: number): MachineTraits;
   /** Called for each read of the local time. `at` is the number of events before the read. */
   onLocalTime?(read: PackageRead, at: number): void;
 }
@@ -128,7 +132,7 @@ interface Variation {
  */
 export function eventsOf(
   scenario: Scenario,
-  { seed, changes }: Trial,
+  { seed, changes }: SeedTrial,
   eventsMax: number,
   { timeZone, choose, onLocalTime }: Variation,
 ): RecordedEvent[] {
@@ -156,7 +160,7 @@ export function eventsOf(
 export function differenceIn(
   first: readonly RecordedEvent[],
   second: readonly RecordedEvent[],
-): Difference | undefined {
+): RunDifference | undefined {
   const difference = firstDifference(first, second);
   return difference?.first && difference.second && difference;
 }
@@ -165,7 +169,7 @@ export function differenceIn(
  * Returns the failure for a run whose hash differs on the other machine; undefined if only its
  * notes differ.
  */
-function blame(scenario: Scenario, trial: Trial, result: Result): Result | undefined {
+function blame(scenario: Scenario, trial: SeedTrial, result: Result): Result | undefined {
   const other = otherMachineOf(trial.seed);
   const run = (variation: Variation) => eventsOf(scenario, trial, result.events, variation);
   const usual = run({ choose: () => usualMachine });
@@ -187,7 +191,7 @@ function blame(scenario: Scenario, trial: Trial, result: Result): Result | undef
  */
 function findCulprits(
   scenario: Scenario,
-  trial: Trial,
+  trial: SeedTrial,
   usual: readonly RecordedEvent[],
 ): PlacedRead[] {
   const other = otherMachineOf(trial.seed);

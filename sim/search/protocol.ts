@@ -2,14 +2,14 @@
 // protocol's slow timers fire, and in some the clients' requests race.
 
 import { deriveSeed, seededRandom } from "../../core/random.ts";
-import type { Cluster } from "../faults/churn_steps.ts";
+import type { QuorumGroup } from "../faults/churn_steps.ts";
 
 /**
  * What a probe has learned of a protocol.
  *
  * @internal
  */
-export interface Protocol {
+export interface ProtocolProfile {
   /** The durations of the protocol's timers, in any order. */
   readonly timersMs: readonly number[];
   /** How many events a run without faults has in a virtual millisecond. */
@@ -18,7 +18,7 @@ export interface Protocol {
    * The boxes of the peers, which are agents of one type that talk to each other; undefined if the
    * protocol has no peers.
    */
-  readonly peers: Cluster | undefined;
+  readonly peers: QuorumGroup | undefined;
   /** The types of the messages that the peers send each other. */
   readonly peerTypes: readonly string[];
   /** Whether its grid sets `livenessMs`. */
@@ -51,7 +51,7 @@ const livenessPerTimer = 20;
  * The timers that runs are lengthened for, the longest first. A timer that would take too many
  * events is omitted.
  */
-function followedTimers({ timersMs, eventsPerMs }: Protocol): number[] {
+function followedTimers({ timersMs, eventsPerMs }: ProtocolProfile): number[] {
   const isFollowed = (ms: number) =>
     ms > usualTimerMs && ms * faultsPerTimer * eventsPerMs <= faultEventsMax;
   const longestFirst = timersMs.filter(isFollowed).sort((a, b) => b - a);
@@ -66,7 +66,7 @@ function followedTimers({ timersMs, eventsPerMs }: Protocol): number[] {
 export const octaveOf = (ms: number): number => 32 - Math.clz32(ms);
 
 /** Draws the factor by which a seed's fault phase and timeouts are lengthened; at least 1. */
-export function drawTimeScale(protocol: Protocol | undefined, seed: bigint): number {
+export function drawTimeScale(protocol: ProtocolProfile | undefined, seed: bigint): number {
   if (protocol === undefined) return 1;
   const random = seededRandom(deriveSeed(seed, "time scale"));
   const timerMs = followedTimers(protocol).find((ms) => {
@@ -77,7 +77,7 @@ export function drawTimeScale(protocol: Protocol | undefined, seed: bigint): num
 }
 
 /** The least time that any run of a protocol waits for liveness. */
-export function livenessMsMin(protocol: Protocol | undefined): number {
+export function livenessMsMin(protocol: ProtocolProfile | undefined): number {
   if (protocol === undefined || protocol.hasOwnLiveness) return 0;
   return Math.ceil(livenessPerTimer * (followedTimers(protocol)[0] ?? 0));
 }
@@ -89,6 +89,6 @@ export const peerChurnShare = 1 / 3;
  * Whether all clients of a seed ask for one key at once. A quarter of the seeds do, if the protocol
  * has peers.
  */
-export function hasRaces(protocol: Protocol | undefined, seed: bigint): boolean {
+export function hasRaces(protocol: ProtocolProfile | undefined, seed: bigint): boolean {
   return protocol?.peers !== undefined && seededRandom(deriveSeed(seed, "races"))() < 1 / 4;
 }

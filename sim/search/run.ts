@@ -25,8 +25,8 @@ import {
   exposureOf,
   livenessMsDefault,
   makePlan,
-  type Plan,
   programOf,
+  type RunPlan,
 } from "./plan.ts";
 import {
   type CheckLimits,
@@ -52,14 +52,14 @@ import { sameVersionAdvice } from "../world/upgrade.ts";
 import { type RunUntilOptions, World } from "../world/world.ts";
 import type { Mail, WorldEvent } from "../world/event.ts";
 import { StepChecks } from "../checks/purity/step_checks.ts";
-import { failRun, type Finding, RunFailure, timedOut } from "../world/failure.ts";
+import { failRun, type FailureCause, RunFailure, timedOut } from "../world/failure.ts";
 
 /**
  * How a run ended. `safety`: something that must never happen did. `liveness`: something that must
  * happen did not. `determinism`: a second run differed, or the run depends on more than its seed.
  * `unknown`: its history is too hard to judge.
  */
-export type Verdict = "fine" | RunFailure["verdict"];
+export type RunVerdict = "fine" | RunFailure["verdict"];
 
 /** Limits for the linearizability check, which keep it well below a second for each run. */
 const checkLimits: CheckLimits = {
@@ -77,7 +77,7 @@ export interface Result {
    * faults to the seed.
    */
   readonly script?: string;
-  readonly verdict: Verdict;
+  readonly verdict: RunVerdict;
   readonly events: number;
   readonly virtualMs: number;
   /** The wall-clock times at which the run began and ended, if the scenario has a `date`. */
@@ -92,7 +92,7 @@ export interface Result {
   /** What was wrong, in a line or a few; undefined if the run was fine. */
   readonly failure?: string;
   /** The failure as data; undefined if the run was fine, or if two runs differ. */
-  readonly finding?: Finding | undefined;
+  readonly finding?: FailureCause | undefined;
   /**
    * What should have happened, in words that complete "expected", such as `total to be at least 6`.
    * It is set for a wrong answer, a broken invariant, and anything that never finished.
@@ -121,7 +121,7 @@ const eventsPerLine = 8;
 /** The most messages in flight that a failure shows. It shows the latest. */
 const flyingMax = 10;
 
-export interface RunOptions {
+export interface SeedRunOptions {
   readonly changes?: Changes;
   readonly observer?: Observer;
   /** Called with the world before anything happens. */
@@ -182,7 +182,11 @@ const verdicts: ReadonlyMap<string, RunFailure["verdict"]> = new Map([
 /**
  * Runs a scenario once. The same scenario, seed and changes give the same result, on every machine.
  */
-export function runScenario(scenario: Scenario, seed: bigint, options: RunOptions = {}): Result {
+export function runScenario(
+  scenario: Scenario,
+  seed: bigint,
+  options: SeedRunOptions = {},
+): Result {
   const plan = makePlan(scenario, seed, options.changes);
   const schedule = plan.schedule.filter(({ act }) => act.kind !== "wrongClock");
   if (scenario.wrongClocks !== "host" || schedule.length === plan.schedule.length) {
@@ -203,7 +207,7 @@ export function runScenario(scenario: Scenario, seed: bigint, options: RunOption
   return runPlan(scenario, plan, trial).failure === tried.failure ? result : tried;
 }
 
-function runPlan(scenario: Scenario, plan: Plan, options: RunOptions): Result {
+function runPlan(scenario: Scenario, plan: RunPlan, options: SeedRunOptions): Result {
   const run = new Run(scenario, plan, options);
   if (options.observer !== undefined) run.world.observe(options.observer);
   const { eventsMax = Infinity } = options;
@@ -253,7 +257,7 @@ class Run {
    */
   flying: readonly Mail[] = [];
   readonly #scenario: Scenario;
-  readonly #plan: Plan;
+  readonly #plan: RunPlan;
   readonly #random: Random;
   readonly #counters = new Map<string, number>();
   /** The replicas that have at some time waited to be admitted to their group. */
@@ -268,7 +272,11 @@ class Run {
   /** The upgrades of boxes. Every story shows them, however long ago they were. */
   readonly #upgrades: WorldEvent[] = [];
 
-  constructor(scenario: Scenario, plan: Plan, { storyLines = 40, brief = false }: RunOptions) {
+  constructor(
+    scenario: Scenario,
+    plan: RunPlan,
+    { storyLines = 40, brief = false }: SeedRunOptions,
+  ) {
     this.#scenario = scenario;
     this.#plan = plan;
     this.storyLines = storyLines;
@@ -300,9 +308,9 @@ class Run {
   }
 
   result(): Result {
-    let verdict: Verdict = "fine";
+    let verdict: RunVerdict = "fine";
     let failure: string | undefined;
-    let finding: Finding | undefined;
+    let finding: FailureCause | undefined;
     try {
       this.#perform();
     } catch (error) {
@@ -339,7 +347,7 @@ class Run {
     };
   }
 
-  #details(verdict: Verdict): Partial<Result> {
+  #details(verdict: RunVerdict): Partial<Result> {
     if (this.#isBrief || (verdict !== "safety" && verdict !== "liveness")) return {};
     if (this.clash.length > 0) return { ...this.#mismatch() };
     const mismatch = verdict === "liveness" ? this.#mismatch() : this.#play?.broken?.()?.mismatch;
@@ -625,7 +633,11 @@ const upgradeAdvice = "The new code raises `version`, so it needs upgrade(durabl
   "which converts the old state";
 
 /** The failure for the note `replicas.differ`. */
-function replicasDiffer(agent: string | undefined, detail: unknown, { upgrades }: Plan): Finding {
+function replicasDiffer(
+  agent: string | undefined,
+  detail: unknown,
+  { upgrades }: RunPlan,
+): FailureCause {
   const cause = upgrades.length === 0
     ? "`apply` must depend on nothing but the state and the record"
     : sameVersionAdvice;

@@ -24,7 +24,7 @@ export function eventRecorder(): { events: RecordedEvent[]; add(event: WorldEven
   return { events, add };
 }
 
-export interface Difference {
+export interface RunDifference {
   /** The index of the first event that differs. */
   readonly at: number;
   readonly who: string;
@@ -36,7 +36,7 @@ export interface Difference {
 export function firstDifference(
   firsts: readonly RecordedEvent[],
   seconds: readonly RecordedEvent[],
-): Difference | undefined {
+): RunDifference | undefined {
   const at = [...firsts, undefined].findIndex((event, at) => event?.hash !== seconds[at]?.hash);
   const first = firsts[at];
   const second = seconds[at];
@@ -55,7 +55,7 @@ export function asUnrepeatable(result: Result, failure: string): Result {
 export function withDifference(
   result: Result,
   failure: string,
-  { first, second }: Difference,
+  { first, second }: RunDifference,
 ): Result {
   return {
     ...asUnrepeatable(result, failure),

@@ -15,7 +15,7 @@ import { makePlan } from "./plan.ts";
 import { runScenario } from "./run.ts";
 import { failRun } from "../world/failure.ts";
 import { defineScenario, type Play, type Scenario, type Stage } from "./scenario.ts";
-import { type Candidate, screenOne, shrink, type ShrinkOptions } from "./shrink.ts";
+import { screenOne, shrink, type ShrinkCandidate, type ShrinkOptions } from "./shrink.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { slow, verySlow } from "../../tests/rigs/slow.ts";
 
@@ -290,7 +290,7 @@ verySlow.test("shrink(): finds the same runs, however many seeds are tried ahead
       return [await shrink(scenario, seed, {}, { ...options, seedsMax: 20, found }), ...all];
     };
     const alone = await search({});
-    const screen = (all: readonly Candidate[]) =>
+    const screen = (all: readonly ShrinkCandidate[]) =>
       Promise.resolve(all.map((each) => screenOne(scenario, each)));
     assertEquals(await search({ screen: { width: 7, screen } }), alone);
     if (alone.length > 2) improved++;

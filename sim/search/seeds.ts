@@ -1,7 +1,7 @@
 // The search through many seeds, for `ovid sim`, `simulate` and the rehearsal of `ovid apply`.
 
 import { seedAfter } from "../../core/random.ts";
-import type { Guide, Trial } from "./guide.ts";
+import type { Guide, SeedTrial } from "./guide.ts";
 import type { Changes } from "./plan.ts";
 
 /** Which seeds to run. */
@@ -19,7 +19,7 @@ export interface Seeds {
 
 interface Search<Answer> extends Seeds {
   /** The functions that run trials, in parallel. One that has been stopped gives undefined. */
-  readonly runners: readonly ((trial: Trial) => Promise<Answer | undefined>)[];
+  readonly runners: readonly ((trial: SeedTrial) => Promise<Answer | undefined>)[];
   /** How many runs each runner has in flight at once; default 1. */
   readonly inFlight?: number;
   /** Whether to start no more runs after this answer. */

@@ -6,13 +6,13 @@
 import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
-import type { Trial } from "./guide.ts";
-import { type Changes, drawSizes, makePlan, type Plan } from "./plan.ts";
+import type { SeedTrial } from "./guide.ts";
+import { type Changes, drawSizes, makePlan, type RunPlan } from "./plan.ts";
 import { type Result, runScenario } from "./run.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** The result of shrinking. Its seed may differ from the given one. */
-export interface Shrunk extends Trial {
+export interface Shrunk extends SeedTrial {
   readonly result: Result;
   /** How many runs it took. */
   readonly runs: number;
@@ -37,11 +37,11 @@ export interface ShrinkOptions {
    * Tries candidates in parallel, which does not change the result; default: they are tried one by
    * one.
    */
-  readonly screen?: Screen;
+  readonly screen?: CandidateScreener;
 }
 
 /** A run of another seed. It is promising if it shows the same bug within `eventsMax` events. */
-export interface Candidate {
+export interface ShrinkCandidate {
   readonly seed: string;
   readonly changes: Pick<Changes, "sizes" | "without">;
   readonly bug: string;
@@ -49,14 +49,14 @@ export interface Candidate {
 }
 
 /** Runs many candidates at once, so that the search can skip the useless ones. */
-export interface Screen {
+export interface CandidateScreener {
   /** How many candidates the next call of `screen` should get. */
   readonly width: number;
   /**
    * Returns whether each candidate may be promising. It gives false only if {@linkcode screenOne}
    * does.
    */
-  screen(candidates: readonly Candidate[]): Promise<boolean[]>;
+  screen(candidates: readonly ShrinkCandidate[]): Promise<boolean[]>;
 }
 
 /** How many events are shown of a shrunk run. */
@@ -84,7 +84,7 @@ export function keepingGrids(scenario: Scenario): Scenario {
 /** Runs a candidate, and returns whether it shows the same bug within its `eventsMax`. */
 export function screenOne(
   scenario: Scenario,
-  { seed, changes, bug, eventsMax }: Candidate,
+  { seed, changes, bug, eventsMax }: ShrinkCandidate,
 ): boolean {
   const result = runScenario(scenario, BigInt(seed), { changes, brief: true, eventsMax });
   return result.events <= eventsMax && bugOf(result) === bug;
@@ -135,7 +135,7 @@ class Shrinker {
   /**
    * Every random number drawn so far; `#drawAt` is the index of the next. The search rewinds past
    * the draws of candidates that it never tries, so that its result does not depend on
-   * `Screen.width`.
+   * `CandidateScreener.width`.
    */
   readonly #drawn: number[] = [];
   #drawAt = 0;
@@ -183,7 +183,7 @@ class Shrinker {
     for (let index = 0; index < seedsMax && this.#mayRun;) {
       const drawAts: number[] = [];
       const length = Math.min(screen?.width ?? 1, seedsMax - index);
-      const candidates = Array.from({ length }, (): Candidate => {
+      const candidates = Array.from({ length }, (): ShrinkCandidate => {
         const seed = BigInt.asUintN(64, best.seed + BigInt(++index));
         const { without = [] } = this.#random() < 0.5 ? best.changes : {};
         const changes = { without, sizes: this.#drawSizes(seed, sizes) };
@@ -219,7 +219,7 @@ class Shrinker {
    * Draws a candidate's sizes. Each is either at most its present value, or the new seed's own,
    * since a smaller size, such as a shorter wait, does not always shorten a run.
    */
-  #drawSizes(seed: bigint, present: Plan["sizes"]): { [name: string]: number } {
+  #drawSizes(seed: bigint, present: RunPlan["sizes"]): { [name: string]: number } {
     const drawn = drawSizes(this.#scenario, seed);
     return mapValues(present, (size, name) => {
       if (this.#random() < 0.5) return drawn[name] ?? size;
@@ -234,7 +234,7 @@ class Shrinker {
     return this.#scenario.sizes[name]?.[0] ?? 0;
   }
 
-  get #plan(): Plan {
+  get #plan(): RunPlan {
     return makePlan(this.#scenario, this.current.seed, this.current.changes);
   }
 

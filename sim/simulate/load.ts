@@ -15,7 +15,7 @@ import { mapValues } from "../../core/data/record.ts";
 import type { Grid } from "../../core/grid/grid.ts";
 import { asInCode } from "../../core/text/option_name.ts";
 import type { GridSimulation } from "../grid/scenario.ts";
-import type { Rehearsed } from "../rehearsal/change/rehearsal.ts";
+import type { RehearsedGrid } from "../rehearsal/change/rehearsal.ts";
 import type { ScriptedClient } from "../workload/scripted_client.ts";
 import { guardHandlers } from "../world/ambient.ts";
 import { type ModuleOptions, readSimulation } from "./simulation_file.ts";
@@ -128,9 +128,9 @@ export async function loadRehearsed(
   old: SimulatedFile,
   next: SimulatedFile,
   options: CodeOptions,
-): Promise<[old: Rehearsed, next: Rehearsed]> {
+): Promise<[old: RehearsedGrid, next: RehearsedGrid]> {
   const hasAny = (old.draft.simulation ?? next.draft.simulation) !== undefined;
-  async function load(file: SimulatedFile): Promise<Rehearsed> {
+  async function load(file: SimulatedFile): Promise<RehearsedGrid> {
     const { draft } = file;
     if (hasAny && draft.simulation === undefined) return { ...codeOf(file, options.watch), draft };
     const { grid, definitions, ...parts } = await loadSimulation(file, options);

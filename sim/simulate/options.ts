@@ -50,7 +50,7 @@ export interface SimulateOptions {
 }
 
 /** The options of `simulate`, checked and with their defaults. */
-export interface Settings {
+export interface SimulateSettings {
   readonly runs: number;
   readonly first: bigint;
   readonly without: readonly FaultKind[];
@@ -81,7 +81,7 @@ const simulateOptions: OptionTable<SimulateOptions> = {
 };
 
 /** @throws {TypeError} for an unknown option, or a value that cannot be used. */
-export function readOptions(options: SimulateOptions): Settings {
+export function readOptions(options: SimulateOptions): SimulateSettings {
   requireOptions("simulate", options, simulateOptions);
   const { runs = 100, seed = 1, without = [], shrink = true, signal } = options;
   if (!Number.isSafeInteger(runs) || runs < 1) refuse("runs", runs, "a whole number, at least 1");

@@ -5,8 +5,8 @@ import { dirname, join } from "@std/path";
 import type { LoadGridOptions } from "../../admin/grid_file.ts";
 import { shellWord } from "../../core/text/wording.ts";
 import { type ChangeRehearsal, rehearsalOfChange } from "../rehearsal/change/rehearsal.ts";
-import { formatFailure, type Named } from "../report/report.ts";
-import type { Trial } from "../search/guide.ts";
+import { formatFailure, type NamedScenario } from "../report/report.ts";
+import type { SeedTrial } from "../search/guide.ts";
 import { judgeSeed } from "../search/determinism.ts";
 import type { Result } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
@@ -15,7 +15,7 @@ import { realNow, searchSeeds } from "../search/seeds.ts";
 import { Stretches } from "./stretches.ts";
 import { openUserModules } from "./user_modules.ts";
 import { type CodeWatch, loadRehearsed, readSimulatedFile } from "./load.ts";
-import type { Rehearsed } from "../../admin/apply/apply.ts";
+import type { RehearsalOutcome } from "../../admin/apply/apply.ts";
 
 export interface RehearseOptions {
   /** No seed starts after this time. Investigating a failure may take as long again. */
@@ -56,7 +56,7 @@ export async function rehearseChange(
   from: string,
   to: string,
   options: RehearseOptions,
-): Promise<Rehearsed> {
+): Promise<RehearsalOutcome> {
   const { load = {}, texts = [], watch, signal, timeMsMax } = options;
   using modules = openUserModules();
   const { importModule } = modules;
@@ -72,7 +72,7 @@ export async function rehearseChange(
   const rehearsal = rehearse(false);
   const search = new Search(options);
   const oldFile = options.isUnfiled ? join(dirname(from), "running.json") : from;
-  const named = ({ scenario, isIdle }: ChangeRehearsal): Named => ({
+  const named = ({ scenario, isIdle }: ChangeRehearsal): NamedScenario => ({
     scenario,
     name: to,
     from: { to: oldFile, lost, isIdle },
@@ -116,7 +116,7 @@ export async function rehearseChange(
 }
 
 interface Failed {
-  readonly named: Named;
+  readonly named: NamedScenario;
   readonly result: Result;
 }
 
@@ -140,12 +140,12 @@ class Search {
    * limits.
    */
   async inTurns(
-    all: readonly Named[],
+    all: readonly NamedScenario[],
     first = "1",
     isExcused = (_: Failed) => false,
   ): Promise<Failed | undefined> {
     const { runsMax = runsDefault, timeMsMax } = this.#options;
-    const runEach = async ({ seed }: Trial) => {
+    const runEach = async ({ seed }: SeedTrial) => {
       for (const named of all) {
         const result = await this.#run(named.scenario, seed);
         if (isFailure(result) && !isExcused({ named, result })) return { named, result };

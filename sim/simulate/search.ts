@@ -9,7 +9,7 @@ import { assert, OvidError } from "../../core/error.ts";
 import { gridScenario, type GridSimulation } from "../grid/scenario.ts";
 import { wrappedList } from "../grid/wrapped_list.ts";
 import { checkDeterminism, confirmFailure, judgeSeed } from "../search/determinism.ts";
-import type { Trial } from "../search/guide.ts";
+import type { SeedTrial } from "../search/guide.ts";
 import type { Changes } from "../search/plan.ts";
 import { repeatCommand } from "../report/repeat_command.ts";
 import { formatFailure, formatMissed, tellFailure } from "../report/report.ts";
@@ -19,7 +19,7 @@ import { searchSeeds } from "../search/seeds.ts";
 import { SimulationError } from "./error.ts";
 import { type GridObject, type GridSource, sourceOfObject } from "./grid_object.ts";
 import { LineCoverage } from "./lines/line_coverage.ts";
-import { readOptions, type Settings, type SimulateOptions } from "./options.ts";
+import { readOptions, type SimulateOptions, type SimulateSettings } from "./options.ts";
 import { Stretches } from "./stretches.ts";
 import { Untested } from "./untested.ts";
 import { openUserModules, type UserModules } from "./user_modules.ts";
@@ -72,7 +72,7 @@ export async function search(
   const changes = { without };
   const summary = new Summary(scenario);
   using stretches = new Stretches({ isMuted: runs > 1 });
-  const run = async ({ seed }: Trial) => {
+  const run = async ({ seed }: SeedTrial) => {
     await stretches.next();
     signal?.throwIfAborted();
     const result = coverage.during(() => judgeSeed(scenario, seed, { changes }));
@@ -152,7 +152,7 @@ function stackWithUrls(error: unknown): string {
 }
 
 /** The call of `simulate` that reproduces a failure of a grid that has no file. */
-function repeatCall(seed: string, { without }: Settings): string {
+function repeatCall(seed: string, { without }: SimulateSettings): string {
   const kinds = faultNames.every((kind) => without.includes(kind)) ? "all" : without;
   const more = kinds.length === 0 ? "" : `, without: ${JSON.stringify(kinds)}`;
   return `simulate(grid, { seed: "${seed}", runs: 1${more} })`;
@@ -165,7 +165,7 @@ function repeatCall(seed: string, { without }: Settings): string {
 async function explain(
   source: GridSource,
   failed: Result,
-  settings: Settings,
+  settings: SimulateSettings,
 ): Promise<SimulationError> {
   const { without, signal } = settings;
   const { path } = source;

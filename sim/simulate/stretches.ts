@@ -3,7 +3,7 @@
 // are restored, and a test runner and other tests can run.
 
 import { turnOfEventLoop } from "../activities/surroundings.ts";
-import type { Trial } from "../search/guide.ts";
+import type { SeedTrial } from "../search/guide.ts";
 import type { Changes } from "../search/plan.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
@@ -51,7 +51,7 @@ export class Stretches implements Disposable {
    */
   async shrink(
     scenario: Scenario,
-    trial: Trial,
+    trial: SeedTrial,
     { msMax, signal }: { readonly msMax: number; readonly signal: AbortSignal | undefined },
   ): Promise<{ result: Result; changes: Changes; isShrunk: boolean }> {
     const endMs = realNow() + msMax;

@@ -8,7 +8,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { failureType } from "../../core/messages/failure.ts";
 import { anyResult } from "../checker/history.ts";
 import type { Play, Stage } from "../search/scenario.ts";
-import type { Program } from "../world/definitions.ts";
+import type { GridProgram } from "../world/definitions.ts";
 import { ownAgentsOf } from "../world/devices/activities.ts";
 import type { Delivery } from "../world/devices/callbacks.ts";
 import type { StandIns } from "../world/devices/stand_in.ts";
@@ -29,7 +29,7 @@ export interface CallbackOptions {
   readonly standIns?: StandIns;
   readonly stackOf?: StackOf;
   /** The grids of a run, the oldest first. */
-  readonly versions: readonly Program[];
+  readonly versions: readonly GridProgram[];
   /**
    * In the rehearsal of an upgrade: whether the upgrade is over. A grid change is over when the
    * faults are.

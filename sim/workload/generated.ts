@@ -3,7 +3,7 @@
 
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import { failureType } from "../../core/messages/failure.ts";
-import type { Program } from "../world/definitions.ts";
+import type { GridProgram } from "../world/definitions.ts";
 import { namesOf, type Offer, offersOf } from "./generated/offers.ts";
 import { GeneratedRequests } from "./generated/requests.ts";
 import type { Play } from "../search/scenario.ts";
@@ -12,7 +12,11 @@ import { askerType } from "../world/plain_grid.ts";
 import type { StackOf } from "../world/thrown.ts";
 import type { World } from "../world/world.ts";
 import { makeAsker } from "./asker.ts";
-import { GeneratedClient, type GeneratedSizes, type Run } from "./generated_client.ts";
+import {
+  GeneratedClient,
+  type GeneratedSizes,
+  type SharedClientState,
+} from "./generated_client.ts";
 import { OpenRequests } from "./open_requests.ts";
 import { askerOn, clientBoxes } from "./request_sender.ts";
 import { Rivals } from "./rivals.ts";
@@ -21,7 +25,7 @@ import { scriptedBoxes, scriptedSizes, withScripted } from "./scripted_play.ts";
 import { ScriptedTargets } from "./scripted_targets.ts";
 import { playOf, type Workload } from "./workload.ts";
 
-interface Version extends Program {
+interface Version extends GridProgram {
   readonly stackOf?: StackOf;
   readonly simulation?: Simulation | undefined;
   /** Only the scripted clients of the last version run. */
@@ -80,7 +84,7 @@ export function generatedWorkload(
         ...definitions.flatMap((each) => scriptedBoxes(each, sizes)),
       ].map((box) => [askerOn(box), { type: askerType, box, isClient: true }])),
     play(stage) {
-      const run: Run = {
+      const run: SharedClientState = {
         stage,
         settings,
         stackOf: versions.at(-1)?.stackOf,

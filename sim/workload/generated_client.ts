@@ -2,14 +2,14 @@
 // decides.
 
 import { randomInteger } from "../../core/random.ts";
-import type { Aim } from "./generated/knowledge.ts";
+import type { RequestTarget } from "./generated/knowledge.ts";
 import type { Offer } from "./generated/offers.ts";
 import type { Stage } from "../search/scenario.ts";
 import { isPresent } from "./open_requests.ts";
 import { askerOn, copiesMax, RequestSender, sendDrawn, type Sending } from "./request_sender.ts";
-import type { Rival } from "./rivals.ts";
+import type { RivalClient } from "./rivals.ts";
 import { paceIn } from "./typist.ts";
-import type { Client } from "./workload.ts";
+import type { WorkloadClient } from "./workload.ts";
 
 export type GeneratedSizes = "clients" | "requests" | "keys";
 
@@ -31,14 +31,14 @@ const burst = { requests: 8, ms: 1000 };
 const raceMsMax = 20;
 
 /** What the clients of a run share. */
-export interface Run extends Sending {
+export interface SharedClientState extends Sending {
   readonly stage: Stage<GeneratedSizes>;
   offers(): readonly Offer[];
 }
 
-export class GeneratedClient implements Client, Rival {
+export class GeneratedClient implements WorkloadClient, RivalClient {
   readonly #sender: RequestSender;
-  readonly #run: Run;
+  readonly #run: SharedClientState;
   readonly #think: () => number;
   /** How many more requests the client makes. */
   #left: number;
@@ -51,7 +51,7 @@ export class GeneratedClient implements Client, Rival {
   /** How many requests around a deadline the client has yet to make. */
   #visits = 0;
 
-  constructor(readonly box: string, run: Run) {
+  constructor(readonly box: string, run: SharedClientState) {
     const { sizes } = run.stage;
     this.#sender = new RequestSender(this.box, run.stage, () => this.#plan());
     this.#run = run;
@@ -80,7 +80,7 @@ export class GeneratedClient implements Client, Rival {
     this.#ask();
   }
 
-  askAt(aim: Aim): boolean {
+  askAt(aim: RequestTarget): boolean {
     if (!this.#sender.isFree) return false;
     this.#extend(1);
     if (this.#left <= 0) return false;
@@ -92,7 +92,7 @@ export class GeneratedClient implements Client, Rival {
    * Schedules requests to an entity before, at and after its deadline. Each is skipped at random,
    * since an earlier one may cancel the deadline.
    */
-  visit(aim: Aim, inMs: number): void {
+  visit(aim: RequestTarget, inMs: number): void {
     const { world, random, sizes } = this.#run.stage;
     const before = [inMs * random(), inMs * random()];
     const at = inMs - raceMsMax * random() * random() * random();
@@ -137,7 +137,7 @@ export class GeneratedClient implements Client, Rival {
     });
   }
 
-  #ask(aim?: Aim): void {
+  #ask(aim?: RequestTarget): void {
     const { stage: { world }, requests, offers } = this.#run;
     this.#plans++;
     this.#left--;

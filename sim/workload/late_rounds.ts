@@ -5,7 +5,7 @@
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import type { Play, Rounds, Stage } from "../search/scenario.ts";
 import type { PendingWatch } from "./pending.ts";
-import type { Wait } from "../checks/work_waits.ts";
+import type { AwaitedWork } from "../checks/work_waits.ts";
 
 const hourMs = 3_600_000;
 
@@ -47,7 +47,7 @@ export class LateRounds implements Rounds {
   #calls: number;
   #visits = 0;
   /** The alarm around which clients ask in the next round. */
-  #alarm: Wait | undefined;
+  #alarm: AwaitedWork | undefined;
   /**
    * How much time had been skipped when the clients last asked; undefined until the first round may
    * begin.
@@ -108,7 +108,7 @@ export class LateRounds implements Rounds {
     this.#options.call?.();
   }
 
-  #visit({ runner: { agent }, entity: key }: Wait): void {
+  #visit({ runner: { agent }, entity: key }: AwaitedWork): void {
     this.#visits--;
     this.#alarm = undefined;
     this.#pending.beginRound();

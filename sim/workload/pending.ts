@@ -17,8 +17,8 @@ import { formatSpan } from "../../core/text/span.ts";
 import { describeWork } from "../world/service_words.ts";
 import type { World } from "../world/world.ts";
 import { isMajority } from "../../core/grid/majority.ts";
-import { checkResultsKept, RetryWatch, type Runner } from "../checks/work_checks.ts";
-import { type Wait, waitsOf } from "../checks/work_waits.ts";
+import { checkResultsKept, type LocatedAgent, RetryWatch } from "../checks/work_checks.ts";
+import { type AwaitedWork, waitsOf } from "../checks/work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
 import { isRetention, runningAt } from "../world/workflow_runs.ts";
 
@@ -61,7 +61,7 @@ const idling = { ms: 5000, skips: 30 };
  */
 const asking = { ms: 6000, share: 3 / 4 };
 
-const workOf = (runner: Runner): Work[] =>
+const workOf = (runner: LocatedAgent): Work[] =>
   [...workIn(ledgerOf(runner.state))].filter((work) => !isRetention(runner, work));
 
 /** Watches the pending work and the timers of one run. */
@@ -72,7 +72,7 @@ export class PendingWatch {
    * Called before each skip once all requests are answered, with the alarm that the skip would
    * reach. Returns true to postpone the skip.
    */
-  holdsSkip = (_alarm: Wait | undefined): boolean => false;
+  holdsSkip = (_alarm: AwaitedWork | undefined): boolean => false;
   readonly #world: World;
   readonly #grid: Grid;
   readonly #livenessMs: number;
@@ -233,7 +233,7 @@ export class PendingWatch {
    * Whether a group has a quorum, but no box runs its agent yet. Invariants could not see that
    * agent.
    */
-  #isElecting(runners: readonly Runner[]): boolean {
+  #isElecting(runners: readonly LocatedAgent[]): boolean {
     const executors = [...this.#grid.agents.values()].filter(({ type, box }) =>
       roleOf(type) === "executor" && this.#core?.includes(box)
     );
@@ -246,7 +246,7 @@ export class PendingWatch {
   }
 
   /** Whether a workflow still loops, a while after all was answered. */
-  #loops(runners: readonly Runner[]): boolean {
+  #loops(runners: readonly LocatedAgent[]): boolean {
     const { now } = this.#world;
     const waitMs = Math.min(draining.ms, this.#livenessMs / 2);
     if (now >= (this.#loopCheckAt ??= now + waitMs)) {
@@ -258,7 +258,7 @@ export class PendingWatch {
   }
 
   /** The work that the run waits for: all of it, except what workflows may keep pending forever. */
-  #awaitedOf(runners: readonly Runner[]): { runner: Runner; work: Work }[] {
+  #awaitedOf(runners: readonly LocatedAgent[]): { runner: LocatedAgent; work: Work }[] {
     const awaitsRun = awaitsRunAmong(runners);
     return runners.flatMap((runner) =>
       workOf(runner).filter((work) =>
@@ -328,12 +328,12 @@ export class PendingWatch {
     this.#movedAt = world.now;
   }
 
-  #wallOf({ box }: Runner): number {
+  #wallOf({ box }: LocatedAgent): number {
     return this.#world.timeOfDay(box).agreed;
   }
 
   /** Whether each service runs on some box, and has committed all of its steps. */
-  #areWhole(runners: readonly Runner[]): boolean {
+  #areWhole(runners: readonly LocatedAgent[]): boolean {
     if (runners.some(({ box }) => this.#world.inboxOf(box).isBehind)) return false;
     const running = new Set(runners.filter((each) => each.isCommitted).map(({ name }) => name));
     return this.#services.isSubsetOf(running);
@@ -342,13 +342,13 @@ export class PendingWatch {
   /**
    * All shards of an agent; none unless each of them runs among the healed boxes, with a quorum.
    */
-  shardsOf(agent: string): Runner[] {
+  shardsOf(agent: string): LocatedAgent[] {
     const own = this.runners().filter((each) => each.agent === agent && this.#canRun(each.name));
     return own.length >= (shardIn(own[0]?.name ?? "", agent)?.into ?? 1) ? own : [];
   }
 
   /** The agents and shards that run now; once the faults are over, on the healed boxes. */
-  runners(): Runner[] {
+  runners(): LocatedAgent[] {
     const runners = this.#runnersOn(this.#core);
     for (const { name, state } of runners.values()) {
       if (ledgerOf(state) !== undefined) this.#services.add(name);
@@ -365,12 +365,12 @@ export class PendingWatch {
   /**
    * Like `runners`, plus those on boxes that stay cut off or paused, which invariants still see.
    */
-  allRunners(): Runner[] {
+  allRunners(): LocatedAgent[] {
     return [...this.#runnersOn(undefined).values()];
   }
 
-  #runnersOn(boxes: readonly string[] | undefined): Map<string, Runner> {
-    const runners = new Map<string, Runner>();
+  #runnersOn(boxes: readonly string[] | undefined): Map<string, LocatedAgent> {
+    const runners = new Map<string, LocatedAgent>();
     for (const entry of this.#grid.agents.values()) {
       const { id, box } = entry;
       const running = boxes?.includes(box) === false ? undefined : runningAt(this.#world, entry);

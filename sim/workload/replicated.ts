@@ -1,9 +1,9 @@
 // Simulates agents with `boxes`, so that they can keep the "simulation" that they had on one box. A
 // disk is lost only while the group can do without it. The members of a group must end with the
 // same state if they have executed the same operations. These checks do not depend on the protocol:
-// each protocol only implements `GroupProtocol`.
+// each protocol only implements `ReplicaInspection`.
 
-import type { Entry } from "../../agents/group/protocol.ts";
+import type { GroupEntry } from "../../agents/group/protocol.ts";
 import type { PaxosState } from "../../agents/paxos/state.ts";
 import { opNumber, type ReplicaState } from "../../agents/vr/state.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -33,7 +33,7 @@ import { recordedWhole } from "../../core/schema/updates/updates.ts";
 // questions about the state of a replica.
 
 /** The members of a group in an epoch. */
-export interface Configuration {
+export interface EpochMembers {
   readonly epoch: number;
   readonly members: readonly { readonly agent: string; readonly incarnation: number }[];
 }
@@ -45,9 +45,9 @@ interface JudgedState {
 }
 
 /** The questions about a replica's state that `GroupJudge` needs each protocol to answer. */
-export interface GroupProtocol<S> {
+export interface ReplicaInspection<S> {
   /** The latest configuration that the replica knows; undefined if it knows none. */
-  configurationOf(state: S): Configuration | undefined;
+  configurationOf(state: S): EpochMembers | undefined;
   /**
    * Whether these replicas have decided the same operations, and none is in progress. `epoch` is
    * the latest epoch.
@@ -64,14 +64,14 @@ export interface GroupProtocol<S> {
 }
 
 export class GroupJudge<S extends JudgedState> {
-  readonly #protocol: GroupProtocol<S>;
+  readonly #protocol: ReplicaInspection<S>;
   readonly #world: World;
   readonly #boxes: ReadonlyMap<string, string>;
   readonly #violated: (what: string) => never;
 
   /** @param boxes The box of each replica and spare. */
   constructor(
-    protocol: GroupProtocol<S>,
+    protocol: ReplicaInspection<S>,
     world: World,
     boxes: ReadonlyMap<string, string>,
     violated: (what: string) => never,
@@ -112,8 +112,8 @@ export class GroupJudge<S extends JudgedState> {
     ).map(({ agent }) => agent) ?? [];
   }
 
-  #latest(): Configuration | undefined {
-    let latest: Configuration | undefined;
+  #latest(): EpochMembers | undefined {
+    let latest: EpochMembers | undefined;
     for (const agent of this.agents) {
       const state = this.member(agent);
       const configuration = state && this.#protocol.configurationOf(state);
@@ -216,7 +216,7 @@ const indexOfDifferent = (states: readonly unknown[]): number =>
   states.map((state) => digestOf(state)).findIndex((digest, _, all) => digest !== all[0]);
 
 /** Reads the state of a `vr_replica` for `GroupJudge`. */
-export const vrGroup: GroupProtocol<ReplicaState> = {
+export const vrGroup: ReplicaInspection<ReplicaState> = {
   configurationOf: ({ durable: { epoch, replicas } }) => ({ epoch, members: replicas }),
   agree: (states, epoch) =>
     states.every(({ status, commit, durable }) =>
@@ -230,7 +230,7 @@ export const vrGroup: GroupProtocol<ReplicaState> = {
 };
 
 /** Reads the state of a `paxos_member` for `GroupJudge`. */
-export const paxosGroup: GroupProtocol<PaxosState> = {
+export const paxosGroup: ReplicaInspection<PaxosState> = {
   configurationOf: ({ application }) => application?.configuration,
   agree: (states, epoch) =>
     states.every(({ decided, application }) =>
@@ -239,7 +239,7 @@ export const paxosGroup: GroupProtocol<PaxosState> = {
   executed: ({ executed }) => executed,
   isWhole: () => true,
   isChanging({ application, queue, durable }) {
-    const isChange = ({ command }: Entry) => command?.kind === "reconfigure";
+    const isChange = ({ command }: GroupEntry) => command?.kind === "reconfigure";
     return application?.next !== null || queue.some(({ entry }) => isChange(entry)) ||
       [...durable.accepted.values()].some(({ value }) => value.some(isChange));
   },

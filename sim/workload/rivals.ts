@@ -9,18 +9,18 @@ import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { ownNameOf } from "../../core/grid/grid.ts";
 import type { Step } from "../../core/host/step.ts";
 import { placesOf } from "../world/workflow_runs.ts";
-import type { Aim } from "./generated/knowledge.ts";
-import type { Use } from "../checks/purity/tape.ts";
+import type { RequestTarget } from "./generated/knowledge.ts";
+import type { TapedCall } from "../checks/purity/tape.ts";
 import type { Stage } from "../search/scenario.ts";
 import type { WorldEvent } from "../world/event.ts";
 
 /** A client that can be told which entity to ask next. */
-export interface Rival {
+export interface RivalClient {
   /**
    * Sends a request to `aim` now, unless the client is busy or has sent too many. Returns whether
    * it did.
    */
-  askAt(aim: Aim): boolean;
+  askAt(aim: RequestTarget): boolean;
 }
 
 /**
@@ -45,12 +45,12 @@ const sendingMethods: readonly unknown[] = ["send", "sendTo", "ask", "askTo"];
 const waitingMethods: readonly unknown[] = ["run", "ask", "askTo"];
 
 export class Rivals {
-  readonly clients: Rival[] = [];
+  readonly clients: RivalClient[] = [];
   readonly #stage: Stage<never>;
   /** The agents that clients have asked. */
   readonly #targets = new Set<string>();
   /** The alarms and timers that will get a second request in their batch, with their due times. */
-  readonly #alarms = new Map<string, { readonly aim: Aim; readonly at: number }>();
+  readonly #alarms = new Map<string, { readonly aim: RequestTarget; readonly at: number }>();
   /** Whether the running handler will use up the budget of its box. */
   #isSlow = false;
   /**
@@ -72,7 +72,7 @@ export class Rivals {
   }
 
   /** May schedule a second request to the same entity. Call it when a request is first sent. */
-  follow(aim: Aim, isWaiting: () => boolean): void {
+  follow(aim: RequestTarget, isWaiting: () => boolean): void {
     const { world, random } = this.#stage;
     this.#targets.add(aim.agent);
     if (random() < batchShares.request) return this.#sendInBatch(aim);
@@ -103,7 +103,7 @@ export class Rivals {
     }
   }
 
-  #onStep(step: Step, uses: readonly Use[]): void {
+  #onStep(step: Step, uses: readonly TapedCall[]): void {
     const { world, random } = this.#stage;
     this.#isSlow = this.#isNextSlow;
     this.#isNextSlow &&= random() < 0.5;
@@ -124,7 +124,7 @@ export class Rivals {
     }
   }
 
-  #followAlarm(aim: Aim, { method, text }: Use, step: Step): void {
+  #followAlarm(aim: RequestTarget, { method, text }: TapedCall, step: Step): void {
     if (!/^(set|clear)(Alarm|Timer)$/.test(method)) return;
     const [name, ms] = JSON.parse(text || "[]");
     const id = JSON.stringify([aim, name]);
@@ -134,24 +134,24 @@ export class Rivals {
   }
 
   /** Keeps the entity's boxes busy for a moment, so that a request is batched with other inputs. */
-  stall(aim: Aim): void {
+  stall(aim: RequestTarget): void {
     for (const box of this.#boxesOf(aim)) this.#stage.world.inboxOf(box).stall(1000 * batchMs);
   }
 
-  #sendInBatch(aim: Aim): void {
+  #sendInBatch(aim: RequestTarget): void {
     const { world, random } = this.#stage;
     this.stall(aim);
     world.at(world.now + batchMs * random(), () => this.#send(aim));
   }
 
   /** The running boxes on which the entity may be served. */
-  #boxesOf({ agent }: Aim): string[] {
+  #boxesOf({ agent }: RequestTarget): string[] {
     const { world } = this.#stage;
     return placesOf(world.grid, agent)
       .map(({ box }) => box).filter((box) => world.isUp(box));
   }
 
-  #send(aim: Aim): void {
+  #send(aim: RequestTarget): void {
     if (this.clients.some((each) => each.askAt(aim))) this.#stage.count("requests while one waits");
   }
 }

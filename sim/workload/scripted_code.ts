@@ -27,13 +27,13 @@ import { validateRequestSize } from "../../core/data/lengths.ts";
 import { validateOptions } from "../../core/text/option_table.ts";
 
 /** What the code of a client waits for. After `ask` and `inspect` it is resumed with the reply. */
-export type Instruction =
+export type ClientInstruction =
   | { readonly kind: "ask" | "inspect"; readonly agent: string; readonly message: AnyMessage }
   | { readonly kind: "sleep"; readonly ms: number; readonly endsEarly?: () => boolean };
 
 /** Why the client's code has paused: it waits for an instruction, has ended, or has failed. */
-export type Progress =
-  | Instruction
+export type ClientPause =
+  | ClientInstruction
   | { readonly kind: "end" }
   | { readonly kind: "failure"; readonly error: unknown; readonly place: string | undefined };
 
@@ -48,7 +48,7 @@ export interface CodeOptions {
 /** The limit on a client's steps. An endless loop reaches it within seconds of real time. */
 const stepsMax = 2000;
 
-type Steps<T> = Generator<Instruction, T, unknown>;
+type Steps<T> = Generator<ClientInstruction, T, unknown>;
 
 /** A step that the client's code has created, and may not have begun yet. */
 interface Made {
@@ -68,7 +68,7 @@ export class ScriptedCode {
    * The instruction that a step is about to yield. Anything else comes from a `yield` without a
    * star.
    */
-  #instruction: Instruction | undefined;
+  #instruction: ClientInstruction | undefined;
   /** The first misuse of the API. It fails the run even if the client's code catches it. */
   #mistake: Error | undefined;
 
@@ -83,7 +83,7 @@ export class ScriptedCode {
   }
 
   /** Runs the code up to its next instruction. */
-  resume(reply?: AnyMessage): Progress {
+  resume(reply?: AnyMessage): ClientPause {
     this.#instruction = undefined;
     let next: IteratorResult<unknown>;
     try {
@@ -116,7 +116,7 @@ export class ScriptedCode {
     return Object.assign(error, { stack });
   }
 
-  #failure(error: unknown): Progress {
+  #failure(error: unknown): ClientPause {
     return { kind: "failure", error, place: this.#placeOf(error) };
   }
 
@@ -146,7 +146,7 @@ export class ScriptedCode {
     };
   }
 
-  *#await(instruction: Instruction): Steps<AnyMessage> {
+  *#await(instruction: ClientInstruction): Steps<AnyMessage> {
     return (yield this.#instruction = instruction) as AnyMessage;
   }
 

@@ -10,10 +10,10 @@ import { clipped } from "../../core/text/difference.ts";
 import { isPresent, retryMsDefault } from "./open_requests.ts";
 import { askerOn, copiesMax, RequestSender, sendDrawn, type Sending } from "./request_sender.ts";
 import type { ScriptedClient } from "./scripted_client.ts";
-import { type Instruction, ScriptedCode } from "./scripted_code.ts";
+import { type ClientInstruction, ScriptedCode } from "./scripted_code.ts";
 import type { ScriptedTargets } from "./scripted_targets.ts";
 import type { Sleepers } from "./sleepers.ts";
-import type { Client } from "./workload.ts";
+import type { WorkloadClient } from "./workload.ts";
 import { RunFailure } from "../world/failure.ts";
 
 /** The name of the counter of the scripted clients of a kind that ran to their end. */
@@ -43,9 +43,9 @@ export interface Scripting extends Sending {
   isCurrent(): boolean;
 }
 
-type Question = Extract<Instruction, { readonly agent: string }>;
+type Question = Extract<ClientInstruction, { readonly agent: string }>;
 
-export class ScriptedPlayer implements Client {
+export class ScriptedPlayer implements WorkloadClient {
   readonly box: string;
   readonly #kind: string;
   readonly #run: Scripting;

@@ -106,7 +106,7 @@ export function match(pattern: string, text: string, holes: Holes): Holes | unde
 /**
  * The answers of a request: patterns or types, each with the template of its result if it has one.
  */
-export type Answers = ReadonlyMap<string, unknown>;
+export type AnswerTemplates = ReadonlyMap<string, unknown>;
 
 /** The result of an answer that means "aborted, with no effect". */
 export const noEffect: string = failureType;
@@ -114,7 +114,7 @@ export const noEffect: string = failureType;
 /** Answers as a grid file has them: a list, or an object with their results. */
 export function answersOf(
   answers: readonly string[] | { readonly [answer: string]: unknown },
-): Answers {
+): AnswerTemplates {
   return new Map(
     Array.isArray(answers) ? answers.map((each) => [each, undefined]) : Object.entries(answers),
   );

@@ -8,11 +8,11 @@ import type { Grid } from "../../core/grid/grid.ts";
 import { agentId } from "../../core/id.ts";
 import { pick } from "../../core/random.ts";
 import type { World } from "../world/world.ts";
-import { Caller } from "./typist.ts";
+import { TerminalCaller } from "./typist.ts";
 import { playOf, type Workload } from "./workload.ts";
 import {
-  type Answers,
   answersOf,
+  type AnswerTemplates,
   drawHoles,
   fill,
   fixedHoles,
@@ -27,7 +27,7 @@ interface Line {
   readonly line: string;
   readonly operation: unknown;
   /** The lines that may answer this one; undefined if any printed line does. */
-  readonly answers: Answers | undefined;
+  readonly answers: AnswerTemplates | undefined;
 }
 
 /** The line that was typed last. */
@@ -68,7 +68,7 @@ export function terminalWorkload(
       return playOf(
         agents.slice(0, sizes.clients).map((agent) => {
           let typed: Typed | undefined;
-          return new Caller({
+          return new TerminalCaller({
             ...stage,
             name: agent,
             agent,

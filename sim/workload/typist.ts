@@ -5,7 +5,7 @@
 import type { Json } from "../../core/data/data.ts";
 import { type Random, randomInteger } from "../../core/random.ts";
 import type { Stage } from "../search/scenario.ts";
-import type { Client } from "./workload.ts";
+import type { WorkloadClient } from "./workload.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/event.ts";
 
@@ -182,7 +182,7 @@ export interface CallerOptions extends Omit<Stage<never>, "sizes" | "violated"> 
 }
 
 /** Makes one call after the other at a terminal, and records them in the history. */
-export class Caller implements Client {
+export class TerminalCaller implements WorkloadClient {
   committed = 0;
   readonly box: string;
   readonly #options: CallerOptions;

@@ -102,7 +102,7 @@ export function validateWorkload(value: unknown): string | undefined {
 }
 
 /** A client that makes one request after the other. */
-export interface Client {
+export interface WorkloadClient {
   /** How many of the client's requests were answered. */
   readonly committed: number;
   /** Whether the client waits for nothing, and will make no more requests. */
@@ -117,7 +117,7 @@ export interface Client {
 }
 
 /** Makes a `Play` from clients. It is done once each has had an answer after the faults. */
-export function playOf(clients: readonly Client[]): Play {
+export function playOf(clients: readonly WorkloadClient[]): Play {
   let over = false;
   return {
     committed: () => clients.reduce((sum, { committed }) => sum + committed, 0),

@@ -6,7 +6,7 @@ import type { Grid } from "../../core/grid/grid.ts";
 import type { WorldOptions } from "./options.ts";
 
 /** A grid, and the agent definitions by the type names that the grid uses. */
-export interface Program {
+export interface GridProgram {
   readonly grid: Grid;
   readonly definitions: ReadonlyMap<string, AgentDefinition>;
 }

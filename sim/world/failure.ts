@@ -12,7 +12,7 @@ import { OvidError } from "../../core/error.ts";
  * Why a run has failed. Two runs show the same bug if they agree in `kind` and `subject`, or in
  * `kind` and `place` if there is no subject.
  */
-export interface Finding {
+export interface FailureCause {
   /** The kind of failure. `host`: a bug in Ovid, not in an agent. `tooLong`: a search gave up. */
   readonly kind:
     | "invariant"
@@ -46,7 +46,7 @@ export class RunFailure extends OvidError {
 
   constructor(
     readonly verdict: "safety" | "liveness" | "determinism" | "unknown",
-    readonly finding: Finding,
+    readonly finding: FailureCause,
     options: ErrorOptions & { readonly moment?: string; readonly story?: string } = {},
   ) {
     const summary = options.moment ? `${finding.text} (${options.moment})` : finding.text;
@@ -56,7 +56,7 @@ export class RunFailure extends OvidError {
 }
 
 /** Fails the run with a safety violation. */
-export function failRun(finding: Finding): never {
+export function failRun(finding: FailureCause): never {
   throw new RunFailure("safety", finding);
 }
 
@@ -69,7 +69,7 @@ export function brokenPromise(what: string): RunFailure {
  * @param why What is still missing. It is not part of `subject`, since it differs between runs with
  * the same bug.
  */
-export function timedOut(withinMs: number, subject: string, why = ""): Finding {
+export function timedOut(withinMs: number, subject: string, why = ""): FailureCause {
   const text = `Timed out after ${withinMs} virtual ms waiting for ${subject}${why && `: ${why}`}`;
   return { kind: "timeout", text, subject };
 }
@@ -99,7 +99,7 @@ export function describeFault(
   fault: Fault,
   { grid, stackOf }: { readonly grid: Grid; readonly stackOf: StackOf | undefined },
   which: string,
-): Finding {
+): FailureCause {
   const { agent, error, client, then } = fault;
   const isStopped = client !== undefined && then === "stopped";
   const end = isStopped ? ", and was stopped for a client's message" : "";

@@ -26,7 +26,7 @@ export interface TimerObserver {
 }
 
 /** @internal */
-export class Handlers {
+export class HandlerObservers {
   readonly #observers: HandlerObserver[] = [];
   readonly #timerObservers: TimerObserver[] = [];
   #isNotifying = false;

@@ -25,7 +25,7 @@ import { withoutTags } from "../../core/contract/tags.ts";
 export const operatorName = "ovid.operator" as AgentId;
 
 /** Inspects one agent. Each method throws a `TypeError` if its question is invalid or refused. */
-export class Inspector {
+export class AgentInspector {
   /** @param exchange Sends a question to the agent, and returns its result or its failure. */
   constructor(readonly agent: string, readonly exchange: (question: AnyMessage) => AnyMessage) {}
 

@@ -101,12 +101,12 @@ export interface NetworkSurroundings {
 export interface Packet extends Mail {
   atUs: number;
   fate: Fate;
-  readonly link: Link;
+  readonly link: SimulatedLink;
   /** Numbers all mail of the network in sending order. */
   readonly number: number;
 }
 
-export class Link {
+export class SimulatedLink {
   readonly from: BoxId;
   readonly to: BoxId;
   readonly addressee: Addressee;
@@ -132,7 +132,7 @@ export class Link {
 }
 
 /** All links between the boxes of a world. */
-export class Network {
+export class SimulatedNetwork {
   readonly counters: NetworkCounters = {
     sent: 0,
     delivered: 0,
@@ -149,7 +149,7 @@ export class Network {
   #seed: bigint;
   readonly #world: NetworkSurroundings;
   /** The links by source box, then by target box. */
-  readonly #links = new Map<BoxId, Map<BoxId, Link>>();
+  readonly #links = new Map<BoxId, Map<BoxId, SimulatedLink>>();
 
   /** @throws {RangeError} if an option is out of range. */
   constructor(seed: bigint, surroundings: NetworkSurroundings, options: NetworkOptions = {}) {
@@ -165,10 +165,10 @@ export class Network {
     this.#world = surroundings;
   }
 
-  #linkOf(from: BoxId, to: BoxId): Link {
+  #linkOf(from: BoxId, to: BoxId): SimulatedLink {
     const known = this.#links.get(from)?.get(to);
     if (known !== undefined) return known;
-    const link = new Link(from, to, this.#world.addressee(to), this.#seed);
+    const link = new SimulatedLink(from, to, this.#world.addressee(to), this.#seed);
     this.#links.getOrInsertComputed(from, () => new Map()).set(to, link);
     return link;
   }
@@ -254,7 +254,7 @@ export class Network {
     this.#linkOf(from, to).calm = true;
   }
 
-  #post(nowUs: number, link: Link, envelope: Envelope, lost: boolean): void {
+  #post(nowUs: number, link: SimulatedLink, envelope: Envelope, lost: boolean): void {
     const number = this.counters.sent++;
     const packet: Packet = {
       kind: "mail",
@@ -286,7 +286,7 @@ export class Network {
     this.#world.timeline.schedule(packet.atUs, packet);
   }
 
-  #arrival(nowUs: number, link: Link, type: string): number {
+  #arrival(nowUs: number, link: SimulatedLink, type: string): number {
     const { latency, reorder, late } = link.calm ? calmOptions : this.#options;
     const { random, intervalUs } = link;
     // On a clogged link, a message waits for the earlier ones.
@@ -315,14 +315,19 @@ const happens = (random: Random, chance: number): boolean => chance > 0 && rando
 /**
  * When a message leaves a link under load, after the earlier ones; undefined if the queue is full.
  */
-function transmit(nowUs: number, link: Link, envelope: Envelope, load: Load): number | undefined {
+function transmit(
+  nowUs: number,
+  link: SimulatedLink,
+  envelope: Envelope,
+  load: Load,
+): number | undefined {
   const leftUs = Math.max(link.takenUntilUs, nowUs) + load.transmitUs(envelope);
   if (leftUs - nowUs > load.queueUsMax) return undefined;
   return link.takenUntilUs = leftUs;
 }
 
-/** Whether `Network.drop` has asked to drop this message. If so, decrements the count to drop. */
-function takeDrop({ dropCounts }: Link, { message }: Envelope): boolean {
+/** Whether `SimulatedNetwork.drop` has asked to drop this message. If so, decrements the count to drop. */
+function takeDrop({ dropCounts }: SimulatedLink, { message }: Envelope): boolean {
   if (dropCounts.size === 0) return false;
   const count = dropCounts.get(message.type) ?? 0;
   if (count > 0) dropCounts.set(message.type, count - 1);

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertGreater, assertLess, assertThrows } from "@std/assert";
 import { agentId } from "../../core/id.ts";
 import { Timeline } from "./timeline.ts";
-import { Network, type NetworkOptions, type Packet } from "./network.ts";
+import { type NetworkOptions, type Packet, SimulatedNetwork } from "./network.ts";
 import { boxId } from "./plain_grid.ts";
 import type { Fate, LinkEvent, Mail } from "./event.ts";
 
@@ -19,10 +19,10 @@ const downBox = { up: false, inbox: { waits: false, defer() {} }, takeMail() {} 
 class Bench {
   readonly timeline = new Timeline<Packet>();
   readonly events: (Mail | LinkEvent)[] = [];
-  readonly network: Network;
+  readonly network: SimulatedNetwork;
 
   constructor(options: NetworkOptions = {}, seed = 1n) {
-    this.network = new Network(seed, {
+    this.network = new SimulatedNetwork(seed, {
       addressee: () => downBox,
       timeline: this.timeline,
       transcript: { record: (event) => this.events.push(event) },

@@ -17,7 +17,7 @@ import type {
 } from "../../core/messages/list_types.ts";
 import { proxyOn } from "../../core/grid/parts.ts";
 import { answerField, requestField } from "../../core/contract/tags.ts";
-import { Inspector, operatorName } from "./inspections.ts";
+import { AgentInspector, operatorName } from "./inspections.ts";
 import type { RunUntilOptions } from "./options.ts";
 
 /** How long the operator waits for an answer before it asks again, through the next box. */
@@ -148,11 +148,11 @@ export class Operator {
     return boxes.filter((box) => agents.get(id)?.box === box || agents.has(proxyOn(box, id)));
   }
 
-  #inspectorOf(agent: string): Inspector {
+  #inspectorOf(agent: string): AgentInspector {
     if (this.#boxesOf(agent).length === 0) {
       throw new RangeError(`Cannot ask ${JSON.stringify(agent)}: the grid has no such agent`);
     }
-    return new Inspector(agent, (question) => {
+    return new AgentInspector(agent, (question) => {
       const answers: AnyMessage[] = [];
       const giveUp = this.ask(agent, question, (answer) => answers.push(answer));
       try {

@@ -11,7 +11,7 @@ import type { StandIns } from "./devices/stand_in.ts";
 import type { StackOf } from "./thrown.ts";
 import type { OldCode } from "./upgrade.ts";
 import type { Monitor } from "../../core/definitions/monitor.ts";
-import type { Finding } from "./failure.ts";
+import type { FailureCause } from "./failure.ts";
 import { type OptionTable, requireOptions } from "../../core/text/option_table.ts";
 
 /** The options of a simulated world. */
@@ -117,7 +117,7 @@ export interface RunUntilOptions {
    *
    * @internal
    */
-  readonly explain?: () => Finding;
+  readonly explain?: () => FailureCause;
 }
 
 export const runUntilOptions: OptionTable<RunUntilOptions> = {

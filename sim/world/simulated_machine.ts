@@ -8,7 +8,7 @@ import type { PackageCall } from "./call_site.ts";
 import { firstWallMs } from "./clock.ts";
 
 /** What differs between computers, and between two moments on one. */
-export interface Machine {
+export interface MachineTraits {
   /** The time of day when a run begins. */
   readonly startMs: number;
   /** How far each read moves the clock, since a package may wait for it. */
@@ -20,7 +20,7 @@ export interface Machine {
   readonly otherVariables?: string;
 }
 
-export const usualMachine: Machine = {
+export const usualMachine: MachineTraits = {
   startMs: firstWallMs,
   tickMs: 1,
   locale: "en-US",
@@ -30,7 +30,7 @@ export const usualMachine: Machine = {
 
 // One alternative machine is decades before the usual one, and one is decades after. At any moment,
 // one of their time zones has a different date than UTC.
-const earlierMachine: Machine = {
+const earlierMachine: MachineTraits = {
   startMs: 1_068_760_058_291, // 2003-11-13, in the evening
   tickMs: 7,
   locale: "tr-TR",
@@ -38,7 +38,7 @@ const earlierMachine: Machine = {
   variables: { NODE_ENV: "production", TZ: "Etc/GMT+11", LANG: "tr_TR.UTF-8" },
   otherVariables: "1",
 };
-const laterMachine: Machine = {
+const laterMachine: MachineTraits = {
   startMs: 3_191_800_794_736, // 2071-02-22, at night
   tickMs: 13,
   locale: "sv-SE",
@@ -48,7 +48,7 @@ const laterMachine: Machine = {
 };
 
 /** The alternative machine on which the run of a seed is repeated. */
-export const otherMachineOf = (seed: bigint): Machine =>
+export const otherMachineOf = (seed: bigint): MachineTraits =>
   seed % 2n === 0n ? earlierMachine : laterMachine;
 
 /** One read, by a package, of something that differs between machines. */
@@ -59,11 +59,11 @@ export interface PackageRead extends PackageCall {
 }
 
 /** Called for each read by a package. Returns the machine that answers it. */
-export type MachineChooser = (read: PackageRead) => Machine;
+export type MachineChooser = (read: PackageRead) => MachineTraits;
 
 /** The values that a simulated machine gives to packages. */
-export interface Readings {
-  readonly machine: Machine;
+export interface MachineReadings {
+  readonly machine: MachineTraits;
   /** The milliseconds since the process began. */
   uptimeMs(): number;
   wallNow(): number;
@@ -74,7 +74,7 @@ export interface Readings {
 let choose: MachineChooser = () => usualMachine;
 let seed = 0n;
 const readers = new Set<string>();
-const readings = new Map<Machine, Readings>();
+const readings = new Map<MachineTraits, MachineReadings>();
 
 /** Resets the clocks of all simulated machines, and reseeds their random numbers. */
 export function restartMachines(newSeed: bigint): void {
@@ -96,12 +96,12 @@ export function withChooser<T>(chooser: MachineChooser, act: () => T): T {
   }
 }
 
-export function readMachine(read: PackageRead): Readings {
+export function readMachine(read: PackageRead): MachineReadings {
   readers.add(read.package);
   return readings.getOrInsertComputed(choose(read), startMachine);
 }
 
-function startMachine(machine: Machine): Readings {
+function startMachine(machine: MachineTraits): MachineReadings {
   const { startMs, tickMs, variables, otherVariables } = machine;
   let ticks = 0;
   const uptimeMs = () => ++ticks * tickMs;

@@ -5,9 +5,9 @@ import { LateMail } from "../../agents/config_agent/late_mail.ts";
 import { readConfigAgent } from "../../agents/config_agent/on_box.ts";
 import {
   boxItself,
+  type ChangeProgress,
   configAgentOn,
   isConfigAgent,
-  type Progress,
   standingBy,
 } from "../../core/grid/change.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
@@ -16,10 +16,10 @@ import { agentsOf, type Grid } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Code } from "./upgrade.ts";
-import type { Disk } from "./disk/disk.ts";
+import type { SimulatedDisk } from "./disk/disk.ts";
 import type { Mail } from "./event.ts";
 
-export type Images = ReadonlyMap<AgentId, DurableImage>;
+export type ImagesByAgent = ReadonlyMap<AgentId, DurableImage>;
 
 /** The grid and definitions that one box runs at one stage of a grid change. */
 export interface Setting extends Pick<Code, "grid" | "definitions"> {
@@ -40,15 +40,20 @@ export interface GridStages {
   /** A grid with the agents of all stages. Of several agents with one name, it has the last. */
   readonly all: Grid;
   /** The setting of a box at `progress`; without progress, the setting of its own grid file. */
-  settingOf(box: BoxId, progress: Progress | undefined, images: Images, isNew?: boolean): Setting;
+  settingOf(
+    box: BoxId,
+    progress: ChangeProgress | undefined,
+    images: ImagesByAgent,
+    isNew?: boolean,
+  ): Setting;
 }
 
 /** The parts of a box that `Staging` uses. */
 interface Staged {
-  readonly disk: Pick<Disk, "images" | "bytesMax" | "append" | "startSync" | "endSync">;
+  readonly disk: Pick<SimulatedDisk, "images" | "bytesMax" | "append" | "startSync" | "endSync">;
   readonly agents: Pick<Host, "stateOf"> | undefined;
   visit(envelope: Envelope): void;
-  enter(settingOf: (images: Images) => Setting, entered: () => void): void;
+  enter(settingOf: (images: ImagesByAgent) => Setting, entered: () => void): void;
 }
 
 interface StagedBoxes {
@@ -69,13 +74,13 @@ export class Staging {
   /**
    * Called when a box runs a stage, and has deleted what it no longer needs. Also after each start.
    */
-  onEntered: (box: BoxId, progress: Progress) => void = () => {};
+  onEntered: (box: BoxId, progress: ChangeProgress) => void = () => {};
   readonly #stages: GridStages;
   readonly #first: Grid;
   readonly #boxes: () => StagedBoxes;
   readonly #settings = new Map<BoxId, Setting>();
   /** The stage that the config agent of each box has asked for last. */
-  readonly #wanted = new Map<BoxId, Progress>();
+  readonly #wanted = new Map<BoxId, ChangeProgress>();
   /**
    * The filter of stale messages for each box. It survives restarts of the box, since messages on a
    * simulated link do.
@@ -112,12 +117,12 @@ export class Staging {
   }
 
   /** The progress of the latest change, as the config agent of a box has stored it. */
-  progressOf(box: string): Progress | undefined {
+  progressOf(box: string): ChangeProgress | undefined {
     return readConfigAgent(box as BoxId, this.imagesOf(box).get(configAgentOn(box))).progress;
   }
 
   /** The durable image of each agent on the disk of a box. */
-  imagesOf(box: string): Images {
+  imagesOf(box: string): ImagesByAgent {
     return this.#boxOf(box as BoxId).disk.images();
   }
 
@@ -132,7 +137,7 @@ export class Staging {
   }
 
   /** Stores the progress that a box has learned from other boxes, before it starts. */
-  store(box: BoxId, progress: Progress): void {
+  store(box: BoxId, progress: ChangeProgress): void {
     const { disk } = this.#boxOf(box);
     disk.append([{ agent: configAgentOn(box), record: JSON.stringify({ progress }) }]);
     disk.startSync();
@@ -153,7 +158,7 @@ export class Staging {
   /**
    * The setting that a box starts with: its grid file's, unless its config agent stored a change.
    */
-  settingAtStart(box: BoxId, images: Images, isNew: boolean): Setting {
+  settingAtStart(box: BoxId, images: ImagesByAgent, isNew: boolean): Setting {
     const { progress } = readConfigAgent(box, images.get(configAgentOn(box)));
     return this.#stages.settingOf(box, progress, images, isNew);
   }
@@ -188,11 +193,11 @@ export class Staging {
   /** Receives a message that the config agent of a box sends to a client or to the box itself. */
   take(box: BoxId, envelope: Envelope): void {
     if (envelope.to !== boxItself) return this.onReport(box, envelope);
-    this.enter(box, envelope.message.progress as Progress);
+    this.enter(box, envelope.message.progress as ChangeProgress);
   }
 
   /** Lets a box run a stage, as soon as it can. */
-  enter(box: BoxId, progress: Progress): void {
+  enter(box: BoxId, progress: ChangeProgress): void {
     this.#wanted.set(box, progress);
     // A busy box enters the stage later. If its config agent has left the stage `standingBy` by
     // then, the box enters the newer stage.

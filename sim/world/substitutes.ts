@@ -2,14 +2,14 @@
 // machine.
 
 import { randomInteger } from "../../core/random.ts";
-import type { PackageRead, Readings } from "./simulated_machine.ts";
+import type { MachineReadings, PackageRead } from "./simulated_machine.ts";
 
 /** Calls the real function with other arguments. */
 export type Real = (...args: unknown[]) => unknown;
 
 export interface Substitute {
   readonly of: PackageRead["of"];
-  answer(readings: Readings, args: readonly unknown[], real: Real): unknown;
+  answer(readings: MachineReadings, args: readonly unknown[], real: Real): unknown;
 }
 
 const substituteOf = (of: Substitute["of"]) => (answer: Substitute["answer"]): Substitute => ({

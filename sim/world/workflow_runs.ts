@@ -14,7 +14,7 @@ import { inHandlers, muted, takeRefusal } from "./ambient.ts";
 import type { World } from "./world.ts";
 
 /** A running agent or shard. */
-export interface Running {
+export interface RunningAgent {
   readonly definition: AgentDefinition;
   readonly state: object;
   /** The term of the agent's group; 0 on a single box. */
@@ -34,7 +34,7 @@ export const placesOf = ({ agents }: Grid, agent: string | undefined): AgentEntr
   [...agents.values()].filter((entry) => runsOwnCode(entry) && ownNameOf(entry) === agent);
 
 /** The agent of the grid file that an entry runs now. */
-export function runningAt(world: World, entry: AgentEntry): Running | undefined {
+export function runningAt(world: World, entry: AgentEntry): RunningAgent | undefined {
   const outer = runsOwnCode(entry) ? world.inspect(entry.id) : undefined;
   if (outer?.status !== "running") return undefined;
   const { state, definition } = outer;
@@ -45,11 +45,11 @@ export function runningAt(world: World, entry: AgentEntry): Running | undefined 
  * Whether `work` is the alarm that deletes an ended workflow run. Time is not skipped to that
  * alarm, since invariants would then find no runs.
  */
-export const isRetention = ({ definition }: Running, work: Work): boolean =>
+export const isRetention = ({ definition }: RunningAgent, work: Work): boolean =>
   work.kind === "alarm" && work.name === "delete" && isWorkflow(definition);
 
 /** The open runs of a workflow; empty for any other agent. */
-export function openRunsOf({ definition, state }: Running): [key: string, run: Run][] {
+export function openRunsOf({ definition, state }: RunningAgent): [key: string, run: Run][] {
   if (!isWorkflow(definition)) return [];
   return [...fieldsOf(state).durable as Map<string, Run>].filter(([, run]) => isOpen(run));
 }

@@ -12,14 +12,19 @@ import { deriveSeed, type Random, seededRandom } from "../../core/random.ts";
 import { ownAgentsOf, requireStandIns, SimulatedActivities } from "./devices/activities.ts";
 import { skipNote } from "./service_words.ts";
 import { AmbientError, inHandlers } from "./ambient.ts";
-import { Boxes, type OneWay } from "./box/boxes.ts";
+import { type OneWay, SimulatedBoxes } from "./box/boxes.ts";
 import { type Clock, driftPpmMax, firstWallMs } from "./clock.ts";
 import { definitionsOf, requireMessageType, typesIn } from "./definitions.ts";
-import { Devices, runProcesses } from "./devices/devices.ts";
+import { runProcesses, SimulatedDevices } from "./devices/devices.ts";
 import type { DiskCounters } from "./disk/disk.ts";
-import { Handlers } from "./handlers.ts";
+import { HandlerObservers } from "./handlers.ts";
 import type { Load } from "./load.ts";
-import { type Interceptor, Network, type NetworkCounters, type Packet } from "./network.ts";
+import {
+  type Interceptor,
+  type NetworkCounters,
+  type Packet,
+  SimulatedNetwork,
+} from "./network.ts";
 import { Operator } from "./operator.ts";
 import {
   requireWorldOptions,
@@ -37,7 +42,7 @@ import { formatMs, type Mail } from "./event.ts";
 import {
   describeFault,
   type Failure,
-  type Finding,
+  type FailureCause,
   isForClient,
   RunFailure,
   timedOut,
@@ -119,13 +124,13 @@ export class World {
     (box, mail) => this.#boxes.get("ask", box).visit(mail),
   );
   /** @internal */
-  readonly handlers: Handlers = new Handlers();
+  readonly handlers: HandlerObservers = new HandlerObservers();
   readonly #activities: SimulatedActivities;
   readonly #options: WorldOptions;
   readonly #definitions: ReadonlyMap<string, AgentDefinition>;
-  readonly #boxes: Boxes;
-  readonly #network: Network;
-  readonly #devices = new Devices();
+  readonly #boxes: SimulatedBoxes;
+  readonly #network: SimulatedNetwork;
+  readonly #devices = new SimulatedDevices();
   readonly #timeline = new Timeline<Due>();
   #failuresSeen = 0;
   #skippedUs = 0;
@@ -147,7 +152,7 @@ export class World {
     this.transcript = new Transcript(options.transcriptLines);
     this.#options = { ...options };
     this.#definitions = definitionsOf(options);
-    this.#network = new Network(deriveSeed(seed, "network"), {
+    this.#network = new SimulatedNetwork(deriveSeed(seed, "network"), {
       addressee: (box) => this.#boxes.get("send to", box),
       timeline: this.#timeline,
       transcript: this.transcript,
@@ -155,7 +160,7 @@ export class World {
     const { stages, stages: { all } = { all: grid } } = options;
     this.types = typesIn(all, this.#definitions);
     this.staging = stages && new Staging(stages, grid, () => this.#boxes);
-    this.#boxes = new Boxes(grid, all, (box) => this.#makeBox(box, options));
+    this.#boxes = new SimulatedBoxes(grid, all, (box) => this.#makeBox(box, options));
     requireStandIns(ownAgentsOf(all, this.#definitions), options.standIns ?? {});
     this.activities = this.#activities = new SimulatedActivities(this, options.standIns ?? {});
     const types = new Set(Array.from(all.agents.values(), ({ type }) => type));
@@ -659,7 +664,7 @@ export class World {
     throw this.#error(verdict, describeFault(failure.fault, code, which), error);
   }
 
-  #error(verdict: RunFailure["verdict"], finding: Finding, cause?: unknown): RunFailure {
+  #error(verdict: RunFailure["verdict"], finding: FailureCause, cause?: unknown): RunFailure {
     const moment = `seed ${this.seed}, at ${formatMs(this.#timeline.nowUs)} ms`;
     return new RunFailure(verdict, finding, { moment, story: this.transcript.story(40), cause });
   }

@@ -1,7 +1,7 @@
 // A canary is a deliberate bug in one rule of a protocol, which the simulator must catch.
 
 import { checkDeterminism } from "../../sim/search/determinism.ts";
-import { type Result, runScenario, type Verdict } from "../../sim/search/run.ts";
+import { type Result, runScenario, type RunVerdict } from "../../sim/search/run.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 
 /** A mistake, and a scenario with it. */
@@ -9,7 +9,7 @@ export interface Canary {
   readonly name: string;
   readonly scenario: Scenario;
   /** The verdict that counts, where others have another reason; default: any but "fine". */
-  readonly verdict?: Verdict;
+  readonly verdict?: RunVerdict;
 }
 
 /** The run of a seed, if it catches the mistake. */

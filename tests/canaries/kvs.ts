@@ -2,7 +2,7 @@
 
 import { kvsReplica } from "../../agents/course/goovid/kvs/replica.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import type { Verdict } from "../../sim/search/run.ts";
+import type { RunVerdict } from "../../sim/search/run.ts";
 import { kvsScenario, kvsScenarioOf } from "../../sim/scenarios/kvs/scenario.ts";
 import type { Canary } from "./canary.ts";
 
@@ -58,14 +58,15 @@ const faulty = withHandler("get", () => () => {
   throw new Error("it had enough");
 });
 
-const broken: { readonly [name: string]: readonly [store: AgentDefinition, verdict: Verdict] } = {
-  "a store that forgets what it executed": [forgetful, "safety"],
-  "a store that answers with old values": [stale, "safety"],
-  "a store that never answers a put": [deaf, "liveness"],
-  "a store whose handler throws": [faulty, "safety"],
-  "a store that looks at the clock": [watching, "determinism"],
-  "a store that counts outside its state": [sharing, "determinism"],
-};
+const broken: { readonly [name: string]: readonly [store: AgentDefinition, verdict: RunVerdict] } =
+  {
+    "a store that forgets what it executed": [forgetful, "safety"],
+    "a store that answers with old values": [stale, "safety"],
+    "a store that never answers a put": [deaf, "liveness"],
+    "a store whose handler throws": [faulty, "safety"],
+    "a store that looks at the clock": [watching, "determinism"],
+    "a store that counts outside its state": [sharing, "determinism"],
+  };
 
 export const kvsCanaries: readonly Canary[] = [
   ...Object.entries(broken).map(([name, [store, verdict]]) => (

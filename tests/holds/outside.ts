@@ -3,7 +3,7 @@
 
 import { assert } from "@std/assert";
 import { RetryAfterError } from "../../core/contract/retry_after.ts";
-import type { Attempt as Started, Trouble } from "../../sim/world/devices/activities.ts";
+import type { PrescribedOutcome, SimulatedAttempt } from "../../sim/world/devices/activities.ts";
 import type { StandIn } from "../../sim/world/devices/stand_in.ts";
 import { Dice } from "../repairs/dice.ts";
 import { jobInput } from "./agent.ts";
@@ -42,7 +42,7 @@ export class Outside {
   }
 
   /** Takes an attempt that a box has just started. */
-  begin(started: Started, service: Service): Trouble {
+  begin(started: SimulatedAttempt, service: Service): PrescribedOutcome {
     const { world } = service;
     const attempt = this.#see(started, service.now);
     const drawn = this.#drawOutcome(attempt.job);
@@ -78,7 +78,7 @@ export class Outside {
     return { acts: false, hold };
   }
 
-  #see({ box, start: { input, attempt: number } }: Started, startedAt: number): Attempt {
+  #see({ box, start: { input, attempt: number } }: SimulatedAttempt, startedAt: number): Attempt {
     const { jobs, attempts } = this.#history;
     const job = jobs[jobInput.parse(input).job];
     assert(job !== undefined, "an attempt is for a job that was submitted");

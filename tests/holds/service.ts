@@ -1,7 +1,7 @@
 // The agent of the model on three simulated boxes, with their faults and the changes of its layout.
 
 import { assert } from "@std/assert";
-import type { Report } from "../../agents/config_agent/protocol.ts";
+import type { ConfigReport } from "../../agents/config_agent/protocol.ts";
 import { builtIns } from "../../agents/registry.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -116,7 +116,7 @@ export class Service {
       messagesMax: Infinity,
       killed() {},
     });
-    staging.onReport = (box, { message }) => applier.hear(box, message.report as Report);
+    staging.onReport = (box, { message }) => applier.hear(box, message.report as ConfigReport);
     staging.onEntered = (box, progress) => {
       if (progress.change.number !== planned.number || !isFinished(progress)) return;
       if (!behind.delete(box) || behind.size > 0) return;

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { seededRandom } from "../../core/random.ts";
-import { Cluster } from "../../master/maelstrom/cluster.ts";
+import { NodeCluster } from "../../master/maelstrom/cluster.ts";
 import { ovid, Workspace } from "../e2e/shared/support.ts";
 import { nodeFile, runNodes } from "./support.ts";
 
@@ -36,7 +36,7 @@ for (const slow of ["init", "generate"]) {
 }
 
 Deno.test("a paused node answers once it is resumed, and a restarted one gets its topology again", async () => {
-  await using cluster = await Cluster.start({
+  await using cluster = await NodeCluster.start({
     ...{ command: "node", args: [nodeFile, "broadcast"], nodeCount: 2, ids: ["a", "b"] },
     ...{ random: seededRandom(1n), loss: 0, latency: { meanMs: 0, distribution: "constant" } },
     ...{ onLog: () => {}, signal: new AbortController().signal },

@@ -3,7 +3,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { join } from "@std/path";
 import { seededRandom } from "../../core/random.ts";
-import { Cluster, NodeError } from "../../master/maelstrom/cluster.ts";
+import { NodeCluster, NodeError } from "../../master/maelstrom/cluster.ts";
 import { History } from "../../sim/checker/history.ts";
 import { ovid, ovidCommand, Workspace } from "../e2e/shared/support.ts";
 import { nodeFile, runNodes } from "./support.ts";
@@ -55,7 +55,7 @@ Deno.test("a node that does not end its line is reported with what it printed", 
       const body = { type: "init_ok", in_reply_to };
       if (type === "init") process.stdout.write(JSON.stringify({ src: dest, dest: src, body }) + "\\n{}");
     });`;
-  await using cluster = await Cluster.start({
+  await using cluster = await NodeCluster.start({
     ...{ command: "node", args: ["-e", program], nodeCount: 1, random: seededRandom(1n), loss: 0 },
     ...{ latency: { meanMs: 0, distribution: "constant" }, onLog: () => {} },
     signal: new AbortController().signal,

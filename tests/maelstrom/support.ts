@@ -1,7 +1,7 @@
 // Runs nodes for a short time, under every fault of the network.
 
 import { seededRandom } from "../../core/random.ts";
-import { type Report, run, type RunOptions } from "../../master/maelstrom/run.ts";
+import { type MaelstromReport, type MaelstromRunOptions, run } from "../../master/maelstrom/run.ts";
 import { arrange } from "../../master/maelstrom/workload.ts";
 import { workloads } from "../../master/maelstrom/workloads/all.ts";
 import { projectPath } from "../e2e/shared/support.ts";
@@ -10,7 +10,10 @@ import { projectPath } from "../e2e/shared/support.ts";
 export const nodeFile: string = projectPath("tests/maelstrom/node.js");
 
 /** Runs a workload, by default with its right node in JavaScript. */
-export function runNodes(name: string, options: Partial<RunOptions> = {}): Promise<Report> {
+export function runNodes(
+  name: string,
+  options: Partial<MaelstromRunOptions> = {},
+): Promise<MaelstromReport> {
   const workload = workloads.get(name);
   if (workload === undefined) throw new Error(`There is no workload ${name}`);
   return run({

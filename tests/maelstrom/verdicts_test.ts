@@ -1,11 +1,11 @@
 // Which answers count for a verdict: the first final read, each echo, and a cas that must be refused.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { RunOptions } from "../../master/maelstrom/run.ts";
+import type { MaelstromRunOptions } from "../../master/maelstrom/run.ts";
 import { runNodes } from "./support.ts";
 
 /** Runs one node. `code` defines `answer(body)`, which returns the fields of a reply, or an error's code. */
-function runNode(workload: string, code: string, options: Partial<RunOptions> = {}) {
+function runNode(workload: string, code: string, options: Partial<MaelstromRunOptions> = {}) {
   const program = `
     ${code}
     const send = (src, dest, body) => console.log(JSON.stringify({ src, dest, body }));

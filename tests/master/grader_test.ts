@@ -4,13 +4,13 @@ import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } f
 import { accepts } from "../../master/conversation.ts";
 import { foreignLauncher } from "../../master/foreign.ts";
 import { gradeFolder } from "../../master/grader.ts";
-import { allPass, type Report, type TestResult } from "../../master/report.ts";
-import type { Progress } from "../../master/schedule.ts";
+import { allPass, type GradingReport, type TestResult } from "../../master/report.ts";
+import type { GradingProgress } from "../../master/schedule.ts";
 import { Folder, freePorts, type Mode, ownLauncher } from "./support.ts";
 
 interface Graded {
   readonly result: TestResult;
-  readonly report: Report;
+  readonly report: GradingReport;
 }
 
 // Grades one script with servers by others, and checks that its port is free again.
@@ -147,7 +147,7 @@ Deno.test("gradeFolder: finds tests in folders below, by name, and reports how f
     ".hidden/x.input": "exit",
     "a/notes.txt": "",
   });
-  const progress: Progress[] = [];
+  const progress: GradingProgress[] = [];
   const report = await gradeFolder(folder.path, {
     launcher: ownLauncher(),
     onProgress: (each) => progress.push(each),
@@ -179,8 +179,8 @@ Deno.test("gradeFolder: after each test there is a report on all, with their poi
     ...{ "a.input": "exit", "a.output": "", "b.input": "exit", "b.output": "alive 0" },
     "points.json": '{ "a": 3, "b": 4 }',
   });
-  const reports: Report[] = [];
-  const onReport = (report: Report) => reports.push(report);
+  const reports: GradingReport[] = [];
+  const onReport = (report: GradingReport) => reports.push(report);
   await gradeFolder(folder.path, { launcher: ownLauncher(), onReport });
   assertEquals(
     reports.map(({ interrupted, tests }) => [

@@ -1,7 +1,7 @@
 // Grades submissions to examples/raft_lab with `ovid grade`, for its quick and its nightly tests.
 
 import { assert } from "@std/assert";
-import type { Report } from "../../master/report.ts";
+import type { GradingReport } from "../../master/report.ts";
 import { ovid, projectPath, Workspace } from "../e2e/shared/support.ts";
 
 export const readLab = (path: string) =>
@@ -15,7 +15,7 @@ export const stages: Record<string, { points: number; runs: number }> = JSON.par
 export async function gradeRaft(
   source: string,
   { name = "student", only = Object.keys(stages), runsMax = Infinity } = {},
-): Promise<Report> {
+): Promise<GradingReport> {
   using lab = new Workspace().copyAsIs("examples/raft_lab", "tests");
   const points: typeof stages = {};
   for (const [stage, worth] of Object.entries(stages)) {

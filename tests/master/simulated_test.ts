@@ -8,7 +8,7 @@ import { parseCall, UsageError } from "../../cli/shell/command.ts";
 import { gradeFolder } from "../../master/grader.ts";
 import type { MasterOptions } from "../../master/master.ts";
 import { allPass } from "../../master/report.ts";
-import type { Dialect } from "../../master/script.ts";
+import type { ScriptDialect } from "../../master/script.ts";
 import { Folder, freePorts, runScript } from "./support.ts";
 
 const conformance = fromFileUrl(new URL("../conformance", import.meta.url));
@@ -99,7 +99,7 @@ Deno.test("gradeSimulated: each answer names its command, also one that is given
   ]);
 });
 
-const odd: readonly (readonly [Dialect, string])[] = [
+const odd: readonly (readonly [ScriptDialect, string])[] = [
   ["numeric", "hello\n0 get\n"],
   ["numeric", "x start 3 10000\n0 get\n"],
   ["numeric", "0 dance\n\n  \n0 get\n1 broadcast\n2 crash\nexit\n0 alive\n"],

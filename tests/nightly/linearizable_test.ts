@@ -20,7 +20,7 @@ import {
   type Passage,
 } from "../../sim/checker/model.ts";
 import { preparePart } from "../../sim/checker/part.ts";
-import { Search, type SearchOptions } from "../../sim/checker/search.ts";
+import { LinearizationSearch, type SearchOptions } from "../../sim/checker/search.ts";
 import { findSummands, hasGap } from "../../sim/checker/sums.ts";
 import { isEqual } from "../../core/data/equal.ts";
 
@@ -253,7 +253,7 @@ Deno.test("Search: agrees with the twin when it knows of sums, and invents nothi
       if (add === adders.totals) parts.push(preparePart(told, counterModel));
       for (const part of parts) {
         const search = (options?: SearchOptions) =>
-          new Search(part, { steps: 1e9, configurations: 1e9 }, options);
+          new LinearizationSearch(part, { steps: 1e9, configurations: 1e9 }, options);
         const summands = findSummands(part, search().outcome, Infinity);
         const isGap = summands !== undefined && hasGap(summands);
         seen[summands === undefined ? "no counter" : isGap ? "gap" : expected]++;

@@ -10,10 +10,10 @@ import { RawLines } from "../../master/answers.ts";
 import { formatAddress, parseAddress } from "../../transport/address.ts";
 import { LineDecoder } from "../../transport/lines.ts";
 import {
-  type Dialect,
   formatFrame,
   parseFrame,
   validateForeignMail,
+  type WireDialect,
 } from "../../transport/wire.ts";
 import { bytesOf, fuzz, type Reading, refusing, type Subject, textOf } from "./fuzz.ts";
 
@@ -38,7 +38,7 @@ const verbs = [
 ];
 
 /** A line as a decoder returns it. */
-function readLine(text: string, dialect: Dialect): Reading {
+function readLine(text: string, dialect: WireDialect): Reading {
   const [found = ""] = text.split("\n");
   const frame = parseFrame(found, dialect);
   switch (frame.kind) {

@@ -11,14 +11,19 @@ import {
 import { findDifference } from "../../agents/course/goovid/paxos_chatroom/consistency.ts";
 import * as paxos from "../../agents/course/goovid/paxos_chatroom/texts.ts";
 import { parseOperation } from "../../agents/group/client/tty.ts";
-import { type Call, parseCall, UsageError } from "../../cli/shell/command.ts";
+import { parseCall, type ParsedArguments, UsageError } from "../../cli/shell/command.ts";
 import { findSubcommand, splitWords } from "../../cli/gobby/subcommands.ts";
 import { command as simCommand } from "../../cli/sim/sim.ts";
 import { readChanges } from "../../cli/sim/call.ts";
 import { formatControl, parseControl } from "../../cli/shell/terminal.ts";
 import { parseSeed } from "../../core/random.ts";
 import { diffLines } from "../../master/diff.ts";
-import { type Command, type Dialect, parseLine, recogniseDialect } from "../../master/script.ts";
+import {
+  parseLine,
+  recogniseDialect,
+  type ScriptCommand,
+  type ScriptDialect,
+} from "../../master/script.ts";
 import { kvsCast } from "../../sim/scenarios/kvs/cast.ts";
 import { retell } from "../../sim/stories/golden.ts";
 import { formatChanges } from "../../sim/report/repeat_command.ts";
@@ -31,7 +36,7 @@ const word = fc.stringMatching(/^[!-~]{1,8}$/);
 const text = fc.stringMatching(/^[!-~]( ?[!-~]){0,9}$/);
 const number = fc.nat({ max: 99 }).map(String);
 
-function printCommand(command: Command): string {
+function printCommand(command: ScriptCommand): string {
   switch (command.kind) {
     case "exit":
       return "exit";
@@ -49,7 +54,7 @@ function printCommand(command: Command): string {
   }
 }
 
-function readScriptLine(line: string, dialect: Dialect): Reading {
+function readScriptLine(line: string, dialect: ScriptDialect): Reading {
   recogniseDialect(line);
   const command = parseLine(line, dialect);
   if (command === undefined) return { taken: undefined };
@@ -58,7 +63,7 @@ function readScriptLine(line: string, dialect: Dialect): Reading {
 }
 
 const verbs = fc.constantFrom("get", "alive", "crash", "broadcast hello  there", "get json");
-const scripts: Readonly<Record<Dialect, fc.Arbitrary<string>>> = {
+const scripts: Readonly<Record<ScriptDialect, fc.Arbitrary<string>>> = {
   numeric: fc.oneof(
     fc.constantFrom("exit", "sleep 100", "sleep .5e3", ""),
     fc.tuple(number, number).map(([id, port]) => `${id} start 100 ${port}1`),
@@ -109,7 +114,7 @@ function readWords(line: string): Reading {
 }
 
 /** Splits a line where a shell would. */
-function callOf(line: string): Call | undefined {
+function callOf(line: string): ParsedArguments | undefined {
   return parseCall(simCommand, line.split(" ").filter((each) => each !== ""));
 }
 

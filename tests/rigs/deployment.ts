@@ -1,6 +1,6 @@
 // A deployment whose paths and addresses need escaping, for the tests of `ovid export`.
 
-import type { Deployment } from "../../cli/export/deployment.ts";
+import type { ExportedGrid } from "../../cli/export/deployment.ts";
 import { assignVolumes } from "../../cli/export/volumes.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 
@@ -14,7 +14,7 @@ const { grid } = parseGrid(
 );
 if (grid === undefined) throw new Error("Cannot make a grid");
 
-export const deployment: Deployment = {
+export const deployment: ExportedGrid = {
   name: "a-b-home-100",
   grid,
   files: new Map([[file, "{}"]]),

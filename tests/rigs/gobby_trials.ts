@@ -9,9 +9,9 @@ import type { Changes } from "../../sim/search/plan.ts";
 import type { Stage } from "../../sim/search/scenario.ts";
 import {
   gobbyAsker,
-  type News,
+  type GobbyNotification,
   resultOf,
-  type Script,
+  type RunnerScript,
   ScriptRunner,
 } from "../../sim/scenarios/gobby/script_runner.ts";
 import { a, b, c, d, e, f, type Trial } from "./change.ts";
@@ -67,7 +67,7 @@ class User {
     runner.wake();
   }
 
-  *#script(runner: ScriptRunner, all: User[], isOver: () => boolean): Script {
+  *#script(runner: ScriptRunner, all: User[], isOver: () => boolean): RunnerScript {
     const { name: key } = this;
     const { violated } = this.#stage;
     runner.say({ type: "watch", id: 0, target: { kind: "prefix", prefix: "", only: "keys" } });
@@ -92,7 +92,7 @@ class User {
     this.isFinished = true;
   }
 
-  #hear(news: News): void {
+  #hear(news: GobbyNotification): void {
     const { violated } = this.#stage;
     if (news.type === "watchEnded" || (news.type === "session" && news.state === "lost")) {
       violated(`${this.name} hears ${JSON.stringify(news)}`);

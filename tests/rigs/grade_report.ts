@@ -1,9 +1,14 @@
 // The text that `ovid grade` prints piece by piece.
 
-import { formatResult, formatSummary, type Report, type ReportStyle } from "../../master/report.ts";
+import {
+  formatResult,
+  formatSummary,
+  type GradingReport,
+  type ReportStyle,
+} from "../../master/report.ts";
 
 /** A whole report. No line feed at the end. */
-export function formatReport(report: Report, style: ReportStyle): string {
+export function formatReport(report: GradingReport, style: ReportStyle): string {
   const results = report.tests.map((result) => formatResult(result, style));
   return [...results, formatSummary(report, style)].join("\n");
 }

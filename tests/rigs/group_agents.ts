@@ -4,7 +4,7 @@ import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
 import type { Json } from "../../core/data/data.ts";
 import { agentIdAttr } from "../../agents/ids.ts";
-import { type Call, groupProtocol } from "../../agents/group/protocol.ts";
+import { type GroupCall, groupProtocol } from "../../agents/group/protocol.ts";
 
 /** Asks its client for one operation after another, and notes the outcomes. */
 export const asker = defineAgent({
@@ -78,7 +78,7 @@ export const administrator = defineAgent({
   },
 });
 
-function commandOf(text: string): Call {
+function commandOf(text: string): GroupCall {
   if (text === "epoch") return { kind: "checkEpoch" };
   if (text.startsWith("{")) return { kind: "apply", operation: JSON.parse(text) };
   const replicas = text.split(" ").map((id) => agentIdAttr.parse(id));

@@ -4,7 +4,7 @@
 import { HttpServers } from "../../box/devices/http.ts";
 import { type HttpEvent, type HttpLimits, httpLimits } from "../../core/contract/devices.ts";
 import { agentId } from "../../core/id.ts";
-import { Backlog } from "../../transport/mesh/backlog.ts";
+import { SendQueueLimit } from "../../transport/mesh/backlog.ts";
 import { tcp } from "../../transport/tcp.ts";
 import type { Connection, Transport } from "../../transport/transport.ts";
 import { TestClock } from "./clock.ts";
@@ -56,7 +56,7 @@ export async function bench(
   filesMax = Infinity,
 ) {
   const notes: string[] = [];
-  const backlog = new Backlog(8 << 20);
+  const backlog = new SendQueueLimit(8 << 20);
   const events: HttpEvent[] = [];
   const wakers: (() => void)[] = [];
   const clock = new TestClock();

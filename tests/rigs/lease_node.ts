@@ -5,7 +5,7 @@ import type { AnyMessage } from "../../core/contract/agent.ts";
 import { agentId } from "../../core/id.ts";
 import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { leaseNode } from "../../agents/lease/node.ts";
-import type { Ballot } from "../../agents/lease/protocol.ts";
+import type { LeaseBallot } from "../../agents/lease/protocol.ts";
 import type { LeaseState } from "../../agents/lease/state.ts";
 
 export const times = { leaseMs: 100, maxLeaseMs: 110, renewMs: 40, roundMs: 20, retryMs: 5 };
@@ -28,50 +28,50 @@ export function leaseOf(node: Rig): LeaseState {
 }
 
 /** The ballot of the node's current attempt. */
-export function ballotOf(node: Rig): Ballot {
+export function ballotOf(node: Rig): LeaseBallot {
   const ballot = leaseOf(node).proposer.attempt?.ballot;
   assert(ballot !== undefined, "the node asks for the lease");
   return ballot;
 }
 
-export const open = (ballot: Ballot) => ({
+export const open = (ballot: LeaseBallot) => ({
   type: "prepareResponse",
   ballot,
   answer: { kind: "open" },
 });
-export const held = (ballot: Ballot, leftMs: number) => ({
+export const held = (ballot: LeaseBallot, leftMs: number) => ({
   type: "prepareResponse",
   ballot,
   answer: { kind: "held", leftMs, number: 0 },
 });
-export const refused = (ballot: Ballot, number: number) => ({
+export const refused = (ballot: LeaseBallot, number: number) => ({
   type: "prepareResponse",
   ballot,
   answer: { kind: "refused", number },
 });
-export const accepted = (ballot: Ballot, yes = true, number = 0) => ({
+export const accepted = (ballot: LeaseBallot, yes = true, number = 0) => ({
   type: "proposeResponse",
   ballot,
   accepted: yes,
   number,
 });
-export const foreign = (number: number, life = 7): Ballot => ({
+export const foreign = (number: number, life = 7): LeaseBallot => ({
   number,
   node: agentId("n2"),
   life,
 });
-export const prepare = (ballot: Ballot, leaseMs = 100): AnyMessage => ({
+export const prepare = (ballot: LeaseBallot, leaseMs = 100): AnyMessage => ({
   type: "prepareRequest",
   ballot,
   leaseMs,
 });
-export const propose = (ballot: Ballot, leaseMs = 100): AnyMessage => ({
+export const propose = (ballot: LeaseBallot, leaseMs = 100): AnyMessage => ({
   type: "proposeRequest",
   ballot,
   leaseMs,
 });
 
-export function own(node: Rig): Ballot {
+export function own(node: Rig): LeaseBallot {
   node.line("acquire");
   const ballot = ballotOf(node);
   node.deliver("n2", open(ballot));

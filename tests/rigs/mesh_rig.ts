@@ -10,7 +10,7 @@ import { LineDecoder } from "../../transport/lines.ts";
 import { Mesh } from "../../transport/mesh/mesh.ts";
 import type { MeshEvents, MeshLimits, MeshOptions } from "../../transport/mesh/mesh_options.ts";
 import type { Connection, Listener, Transport } from "../../transport/transport.ts";
-import type { Dialect } from "../../transport/wire.ts";
+import type { WireDialect } from "../../transport/wire.ts";
 import { wireVersion } from "../../transport/wire_version.ts";
 import { TestClock } from "./clock.ts";
 
@@ -55,7 +55,7 @@ export function typedMail(value: string): Envelope {
 /** How a rig differs from an ordinary one. */
 export interface RigOptions {
   /** Default: `grid`. */
-  readonly dialect?: Dialect;
+  readonly dialect?: WireDialect;
   /** For a transport that needs the same clock. Default: a new one. */
   readonly clock?: TestClock;
 }
@@ -65,7 +65,7 @@ export class Rig {
   readonly boxes: readonly BoxId[];
   readonly clock: TestClock;
   readonly #transport: Transport;
-  readonly #dialect: Dialect;
+  readonly #dialect: WireDialect;
   readonly #addresses = new Map<BoxId, string>();
   readonly #members = new Set<Member>();
   readonly #closers: (() => void)[] = [];

@@ -2,7 +2,7 @@
 // `applyGrid` checks.
 
 import { assert } from "@std/assert";
-import type { Report } from "../../agents/config_agent/protocol.ts";
+import type { ConfigReport } from "../../agents/config_agent/protocol.ts";
 import { changeAfter, planOf } from "../../admin/apply/plan.ts";
 import type { LoadedGrid } from "../../admin/load.ts";
 import { withGridSecret } from "../../admin/keys/secret.ts";
@@ -10,7 +10,7 @@ import { openTransport } from "../../admin/keys/security.ts";
 import { versionOf, writtenOf } from "../../admin/versions.ts";
 import { ClientLink } from "../../client/link.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
-import { type Change, configAgentOn, isFinished } from "../../core/grid/change.ts";
+import { type AgreedChange, configAgentOn, isFinished } from "../../core/grid/change.ts";
 import { agentId } from "../../core/id.ts";
 import { eventually } from "../eventually.ts";
 
@@ -45,7 +45,7 @@ export class Proposer {
 
   async report(box: string, message: AnyMessage = { type: "ovid.inquire" }) {
     const answer = await this.ask(box, message);
-    return typeof answer === "string" ? undefined : answer["report"] as Report;
+    return typeof answer === "string" ? undefined : answer["report"] as ConfigReport;
   }
 
   prepare(box: string) {
@@ -54,7 +54,7 @@ export class Proposer {
   }
 
   /** Makes the change, and lets its new boxes stand by. */
-  async draft(down: readonly string[] = []): Promise<Change> {
+  async draft(down: readonly string[] = []): Promise<AgreedChange> {
     const [from, to] = [versionOf(this.from), versionOf(this.to)];
     const definitions = new Map([...this.from.definitions, ...this.to.definitions]);
     const planned = planOf(
@@ -64,7 +64,7 @@ export class Proposer {
     );
     assert(planned.shown.refusals.length === 0, planned.shown.refusals[0]?.found);
     const disks: Record<string, string> = {};
-    let last: Change | undefined;
+    let last: AgreedChange | undefined;
     for (const box of new Set([...from.boxes, ...to.boxes]).difference(new Set(down))) {
       const enrol = () => this.report(box, { type: "ovid.inquire", enrol: true });
       const { disk = "", progress } = await eventually(`${box} answers`, enrol);
@@ -79,14 +79,14 @@ export class Proposer {
     return change;
   }
 
-  async propose(change: Change, box = change.from.boxes[0] ?? ""): Promise<void> {
+  async propose(change: AgreedChange, box = change.from.boxes[0] ?? ""): Promise<void> {
     await eventually(
       `${box} takes the proposal`,
       () => this.report(box, { type: "ovid.propose", change }),
     );
   }
 
-  async finished({ id }: Change, boxes: readonly string[]): Promise<void> {
+  async finished({ id }: AgreedChange, boxes: readonly string[]): Promise<void> {
     for (const box of boxes) {
       await eventually(`${box} has finished the change`, async () => {
         const { progress, hasEntered } = await this.report(box) ?? {};
@@ -96,7 +96,7 @@ export class Proposer {
   }
 
   /** All of the above. */
-  async apply(down: readonly string[] = []): Promise<Change> {
+  async apply(down: readonly string[] = []): Promise<AgreedChange> {
     const change = await this.draft(down);
     const up = (boxes: readonly string[]) => boxes.filter((box) => !down.includes(box));
     await this.propose(change, up(change.from.boxes)[0]);

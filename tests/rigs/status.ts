@@ -6,7 +6,7 @@ import { readStatus } from "../../admin/ask_status.ts";
 import type { BoxStatus } from "../../box/operator/status.ts";
 import { type BoxReport, type ReportedAgent, textOf, wordsOf } from "../../box/status_report.ts";
 import type { AgentStatus } from "../../core/contract/agent.ts";
-import type { Findings } from "../../core/host/findings.ts";
+import type { AgentFindings } from "../../core/host/findings.ts";
 import type { PendingStatus } from "../../core/host/work/pending_status.ts";
 import type { BoxId } from "../../core/id.ts";
 
@@ -17,7 +17,11 @@ type Derived = "statuses" | "awaits" | "objections" | "remarks";
 export type Told = Partial<Omit<BoxStatus, Derived | "report" | "agents"> & BoxReport>;
 
 /** The report of a running agent. */
-export function running(agent: string, findings: Findings, own: AgentStatus = {}): ReportedAgent {
+export function running(
+  agent: string,
+  findings: AgentFindings,
+  own: AgentStatus = {},
+): ReportedAgent {
   return { agent, life: "running", own, findings };
 }
 

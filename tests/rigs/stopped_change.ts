@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "@std/path";
 import { z } from "zod";
-import type { Report } from "../../agents/config_agent/protocol.ts";
+import type { ConfigReport } from "../../agents/config_agent/protocol.ts";
 import { askOutcome } from "../../agents/gobby/protocol.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { builtIns } from "../../agents/registry.ts";
@@ -17,19 +17,19 @@ import { versionOf, writtenOf } from "../../admin/versions.ts";
 import { groupsOf } from "../../box/groups.ts";
 import { writeEntered } from "../../box/journal/version.ts";
 import { placedText } from "../../core/config/change/placed.ts";
-import type { Plan } from "../../core/config/change/plan.ts";
+import type { ChangePlan } from "../../core/config/change/plan.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { encodeData } from "../../core/data/data.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { isFinished, type Progress } from "../../core/grid/change.ts";
+import { type ChangeProgress, isFinished } from "../../core/grid/change.ts";
 import { piecesNaming, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import { metaKey, readMeta } from "../../core/host/store/meta.ts";
 import { type AgentId, agentId, type BoxId } from "../../core/id.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { rowsIn } from "../../core/store.ts";
 import { Plans, RunStages } from "../../sim/rehearsal/change/plans.ts";
-import type { Disk } from "../../sim/world/disk/disk.ts";
+import type { SimulatedDisk } from "../../sim/world/disk/disk.ts";
 import { plainGrid } from "../../sim/world/plain_grid.ts";
 import { applierName, type Staging } from "../../sim/world/staging.ts";
 import { World } from "../../sim/world/world.ts";
@@ -137,7 +137,7 @@ export class StoppedChange implements Disposable {
   readonly #files: readonly LoadedGrid[];
   readonly #plans: Plans;
   readonly #staging: Staging;
-  readonly #entered = new Map<BoxId, Progress>();
+  readonly #entered = new Map<BoxId, ChangeProgress>();
 
   static async of(old: Entries, next: Entries, seed: bigint): Promise<StoppedChange> {
     const from = await load("old.json", old);
@@ -177,7 +177,7 @@ export class StoppedChange implements Disposable {
     this.#propose();
   }
 
-  get #plan(): Plan {
+  get #plan(): ChangePlan {
     const [planned] = this.#plans.changes;
     assert(planned !== undefined);
     return planned.plan;
@@ -217,7 +217,7 @@ export class StoppedChange implements Disposable {
     const post = (box: BoxId, message: AnyMessage) =>
       this.#staging.post(box, applierName as AgentId, message);
     this.#staging.onReport = (box, { message }) =>
-      disks[box] ??= (message.report as Report).disk ?? "";
+      disks[box] ??= (message.report as ConfigReport).disk ?? "";
     for (const box of boxes) post(box, { type: "ovid.inquire", enrol: true });
     this.world.runFor(20);
     const stages = this.#plan.stages.slice(0, -1).map(({ words, tasks }) => ({ words, tasks }));
@@ -313,7 +313,7 @@ function startOn(file: LoadedGrid, images: ReadonlyMap<AgentId, DurableImage>): 
     seed: 1n,
   });
   for (const [box, own] of Map.groupBy(images, ([id]) => world.boxOf(id))) {
-    fill(world.dataOn(box) as Disk, own);
+    fill(world.dataOn(box) as SimulatedDisk, own);
   }
   // A client with an empty disk numbers its life by the time of day, which must not repeat that of the first grid.
   world.skip(3_600_000);
@@ -322,7 +322,7 @@ function startOn(file: LoadedGrid, images: ReadonlyMap<AgentId, DurableImage>): 
 }
 
 /** Does to a simulated disk what `writeImages` does to a real one. */
-function fill(disk: Disk, images: readonly [AgentId, DurableImage][]): void {
+function fill(disk: SimulatedDisk, images: readonly [AgentId, DurableImage][]): void {
   const parts = new Map<AgentId, { version: number; durable: string[] }>();
   for (const [id, image] of images) {
     if (image.snapshot === undefined) continue;

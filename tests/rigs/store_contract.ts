@@ -4,8 +4,8 @@ import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
 import { agentId } from "../../core/id.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import {
-  type Change,
   keysIn,
+  type RowChange,
   rowKeyOf,
   rowsIn,
   type Stores,
@@ -67,7 +67,7 @@ export function testStores(kind: string, open: () => { stores: Stores } & AsyncD
     for (let round = 0; round < 20; round++) {
       const changes = Array.from(
         { length: draw(300) },
-        (): Change => [
+        (): RowChange => [
           tables[draw(3)],
           `k${draw(200)}`,
           draw(3) === 0 ? null : String(draw(5) || ""),

@@ -11,7 +11,7 @@ import { World } from "../../sim/world/world.ts";
 import { messageDepthMax } from "../../core/data/data.ts";
 import { rig } from "../../sim/rig/rig.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
-import type { Report } from "../../agents/config_agent/protocol.ts";
+import type { ConfigReport } from "../../agents/config_agent/protocol.ts";
 import { builtIns } from "../../agents/registry.ts";
 import { agentId } from "../../core/id.ts";
 import { Applier } from "../../sim/rehearsal/change/applier.ts";
@@ -290,7 +290,7 @@ function runEndless(places: readonly object[]) {
       messagesMax: Infinity,
       killed() {},
     });
-    staging.onReport = (box, { message }) => applier.hear(box, message.report as Report);
+    staging.onReport = (box, { message }) => applier.hear(box, message.report as ConfigReport);
   }
   function assertMovesWithoutRepeats() {
     world.runUntil(() => starts.at(-1)?.box !== a, { withinMs: 30_000, what: "a move" });

@@ -14,7 +14,7 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { checkActivities } from "../../sim/activities/check_activities.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { rig } from "../../sim/rig/rig.ts";
-import type { Attempt } from "../../sim/world/devices/activities.ts";
+import type { SimulatedAttempt } from "../../sim/world/devices/activities.ts";
 import { defineStandIn } from "../../sim/world/devices/stand_in.ts";
 import { World } from "../../sim/world/world.ts";
 import { speaker, subscription } from "../rigs/speaker.ts";
@@ -120,7 +120,7 @@ function replicas() {
     allowFaults: true,
     standIns: { whole: standIn },
   });
-  const [attempts, heard, states] = [[] as Attempt[], [] as unknown[], [] as unknown[]];
+  const [attempts, heard, states] = [[] as SimulatedAttempt[], [] as unknown[], [] as unknown[]];
   world.activities.troubleOf = (attempt) => (attempts.push(attempt), { acts: false });
   world.observe((event) => {
     const output = event.kind === "output" ? event.output.output.output : undefined;

@@ -1,7 +1,7 @@
 // Changes of the `boxes` of a replicated agent and of Gobby, in the simulator. CHANGE_RUNS=1000 runs more seeds.
 
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import type { Plan } from "../../core/config/change/plan.ts";
+import type { ChangePlan } from "../../core/config/change/plan.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import type { History } from "../../sim/checker/history.ts";
 import type { Model } from "../../sim/checker/model.ts";
@@ -52,7 +52,7 @@ Deno.test("without faults, no request waits for a timeout while a group moves", 
 });
 
 Deno.test("canary: Gobby's new servers elect a master without the old ones", () => {
-  const alone = (plan: Plan): Plan => ({
+  const alone = (plan: ChangePlan): ChangePlan => ({
     ...plan,
     stages: plan.stages.map((stage) => {
       const agents = new Map(Array.from(stage.grid.agents, ([id, entry]) => {

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { proxyRules } from "../../agents/replicated/proxy/proxy.ts";
 import { type ExecutorRules, executorRules } from "../../agents/replicated/rules.ts";
-import type { Plan } from "../../core/config/change/plan.ts";
+import type { ChangePlan } from "../../core/config/change/plan.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import order from "../../examples/shop/order.ts";
 import books from "../../examples/shop/books.ts";
@@ -120,7 +120,7 @@ Deno.test("canary: the new place opens first", () => {
 });
 
 /** The closed group stays for some more stages, as it does when its boxes are slow to follow. */
-function lingering({ stages: [first, copy, close, last], ...plan }: Plan): Plan {
+function lingering({ stages: [first, copy, close, last], ...plan }: ChangePlan): ChangePlan {
   const waits = Array.from({ length: 10 }, () => ({ ...close, tasks: first.tasks }));
   return { ...plan, stages: [first, copy, close, ...waits, last] };
 }

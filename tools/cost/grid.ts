@@ -5,12 +5,18 @@ import { join } from "@std/path";
 import { freePorts } from "../../tests/ports.ts";
 import { pause } from "../../transport/pause.ts";
 import { ROOT } from "../files.ts";
-import { Meter } from "./meter.ts";
-import { burstLength, type Clients, creation, type Operation, operations } from "./operations.ts";
+import { CostMeter } from "./meter.ts";
+import {
+  burstLength,
+  creation,
+  type MeasuredClients,
+  type MeasuredOperation,
+  operations,
+} from "./operations.ts";
 import type { ProbeSettings } from "./probe/protocol.ts";
-import type { Program } from "./program.ts";
+import type { MeasuredProgram } from "./program.ts";
 
-export interface GridOptions {
+export interface MeasuredGridOptions {
   readonly boxes: number;
   readonly isTimed: boolean;
   /** The grid's files go below this folder. */
@@ -22,19 +28,19 @@ const patienceMs = { starting: 50, running: 5000 } as const;
 /** Real time after which a wait counts as hung. */
 const hungMs = 300_000;
 
-export class Grid implements AsyncDisposable {
-  readonly meter: Meter;
-  readonly #program: Program;
+export class MeasuredGrid implements AsyncDisposable {
+  readonly meter: CostMeter;
+  readonly #program: MeasuredProgram;
   readonly #folder: string;
   readonly #ports: readonly number[];
   readonly #boxes: readonly string[];
   readonly #processes: readonly Deno.ChildProcess[];
-  #clients: Clients | undefined;
+  #clients: MeasuredClients | undefined;
   #serial = 0;
 
-  constructor(program: Program, { boxes, isTimed, scratch }: GridOptions) {
+  constructor(program: MeasuredProgram, { boxes, isTimed, scratch }: MeasuredGridOptions) {
     const [meterPort = 0, ...ports] = freePorts(1 + boxes);
-    this.meter = new Meter(meterPort);
+    this.meter = new CostMeter(meterPort);
     this.#program = program;
     this.#ports = ports;
     this.#boxes = ports.map((port) => `127.0.0.1:${port}`);
@@ -72,7 +78,7 @@ export class Grid implements AsyncDisposable {
   }
 
   /** Makes one burst of calls, while the clocks stand still. */
-  burst(operation: Operation): Promise<void> {
+  burst(operation: MeasuredOperation): Promise<void> {
     return this.#finish(this.#call(operation, burstLength), patienceMs.running);
   }
 
@@ -82,7 +88,7 @@ export class Grid implements AsyncDisposable {
     await this.#disconnect();
   }
 
-  async #call(operation: Operation, length: number): Promise<void> {
+  async #call(operation: MeasuredOperation, length: number): Promise<void> {
     const clients = this.#clients ??= await this.#connect();
     await Promise.all(Array.from({ length }, () => operation.call(clients, this.#serial++)));
   }
@@ -104,7 +110,7 @@ export class Grid implements AsyncDisposable {
     return new Error(`${what}. The log:\n${Deno.readTextFileSync(join(this.#folder, "log"))}`);
   }
 
-  async #connect(): Promise<Clients> {
+  async #connect(): Promise<MeasuredClients> {
     const { AgentClient } = await import(this.#program.clientModule);
     const options = { boxes: this.#boxes, clock: this.meter.clock };
     return {

@@ -16,7 +16,7 @@ import {
   writeFigures,
 } from "./figures.ts";
 import { measure } from "./measure.ts";
-import { prepareProgram, type Program } from "./program.ts";
+import { type MeasuredProgram, prepareProgram } from "./program.ts";
 import { formatFunctions, formatTotals } from "./table.ts";
 
 const countColumns = ["calls", "heap", "json", "reads", "rows", "syncs"];
@@ -34,7 +34,7 @@ async function main(scratch: string): Promise<number> {
     throw new UsageError("--update records only the counts of one program on one box");
   }
 
-  const programs: Program[] = [];
+  const programs: MeasuredProgram[] = [];
   for (const path of paths) programs.push(await prepareProgram(path, { scratch, isTimed }));
   console.error(`Measuring ${isTimed ? "microseconds of processor time" : "counts"} per operation`);
   const columns = isTimed ? timeColumns : countColumns;

@@ -1,17 +1,17 @@
 // Gives a grid of each program the same bursts of calls, and divides what its probes read by the number of calls.
 
-import { Grid, type GridOptions } from "./grid.ts";
-import { burstLength, type Operation, operations } from "./operations.ts";
-import { add, type Counts, type Reading } from "./probe/protocol.ts";
-import type { Program } from "./program.ts";
+import { MeasuredGrid, type MeasuredGridOptions } from "./grid.ts";
+import { burstLength, type MeasuredOperation, operations } from "./operations.ts";
+import { add, type CostReading, type Counts } from "./probe/protocol.ts";
+import type { MeasuredProgram } from "./program.ts";
 
 /** Yields the name of each operation, with the cost of one call in each program. */
 export async function* measure(
-  programs: readonly Program[],
-  options: GridOptions,
-): AsyncGenerator<[operation: string, costs: Reading[]]> {
+  programs: readonly MeasuredProgram[],
+  options: MeasuredGridOptions,
+): AsyncGenerator<[operation: string, costs: CostReading[]]> {
   await using stack = new AsyncDisposableStack();
-  const grids = programs.map((program) => stack.use(new Grid(program, options)));
+  const grids = programs.map((program) => stack.use(new MeasuredGrid(program, options)));
   await Promise.all(grids.map((grid) => grid.prepare()));
   const turnover = () => grids.reduce((sum, { meter }) => sum + meter.turnover, 0);
   for (const operation of operations) {
@@ -29,10 +29,10 @@ export async function* measure(
 }
 
 async function runRound(
-  grids: readonly Grid[],
-  operation: Operation,
+  grids: readonly MeasuredGrid[],
+  operation: MeasuredOperation,
   bursts: number,
-): Promise<Reading[]> {
+): Promise<CostReading[]> {
   for (let burst = 0; burst < bursts; burst++) {
     // All grids meet the same load of the machine, and take turns to go first.
     const inTurn = burst % 2 === 0 ? grids : grids.toReversed();

@@ -4,15 +4,15 @@ import { createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { TestClock } from "../../tests/rigs/clock.ts";
 import { type Clock, systemClock } from "../../transport/clock.ts";
-import type { ProbeCommand, Reading } from "./probe/protocol.ts";
+import type { CostReading, ProbeCommand } from "./probe/protocol.ts";
 
 const tickMs = 10;
 
-export class Meter implements Disposable {
+export class CostMeter implements Disposable {
   readonly #time = new TestClock();
   readonly #server: Server;
   /** Each probe's socket, with the callbacks of its unanswered commands, oldest first. */
-  readonly #probes = new Map<Socket, ((answer: Reading | null) => void)[]>();
+  readonly #probes = new Map<Socket, ((answer: CostReading | null) => void)[]>();
   #turnover = 0;
 
   /** The clock of the grid's clients. As in a probe, a timer of no length needs no tick. */
@@ -42,7 +42,7 @@ export class Meter implements Disposable {
   }
 
   /** One reading for each process. A probe begins to measure at its first reading. */
-  async read(): Promise<Reading[]> {
+  async read(): Promise<CostReading[]> {
     const answers = this.#probes.keys().map((socket) => this.#ask(socket, { type: "read" }));
     return (await Promise.all(answers)).filter((answer) => answer !== null);
   }
@@ -75,7 +75,7 @@ export class Meter implements Disposable {
     });
   }
 
-  #ask(socket: Socket, command: ProbeCommand): Promise<Reading | null> {
+  #ask(socket: Socket, command: ProbeCommand): Promise<CostReading | null> {
     socket.write(`${JSON.stringify(command)}\n`);
     return new Promise((resolve) => this.#probes.get(socket)?.push(resolve));
   }

@@ -5,17 +5,17 @@ import type { AgentClient } from "../../client/mod.ts";
 import type order from "./service/order.ts";
 import type workflow from "./service/workflow.ts";
 
-export interface Clients {
+export interface MeasuredClients {
   readonly orders: AgentClient<typeof order>;
   readonly flows: AgentClient<typeof workflow>;
 }
 
-export interface Operation {
+export interface MeasuredOperation {
   readonly name: string;
   /** How many bursts are measured. They must allocate far more than the 0.5 MB by which the total varies. */
   readonly bursts: number;
   /** `serial` is different for each call on a grid. */
-  call(clients: Clients, serial: number): Promise<void>;
+  call(clients: MeasuredClients, serial: number): Promise<void>;
 }
 
 /** How many calls are made at once. */
@@ -34,7 +34,7 @@ const orderOf = (serial: number): string => `order-${10_000 + serial % orderCoun
 const customerOf = (serial: number): string => `c${serial % 32}`;
 
 /** The operation whose bursts create all orders that the other operations use. */
-export const creation: Operation = {
+export const creation: MeasuredOperation = {
   name: "create",
   bursts: orderCount / burstLength,
   async call({ orders }, serial): Promise<void> {
@@ -44,7 +44,7 @@ export const creation: Operation = {
   },
 };
 
-export const operations: readonly Operation[] = [{
+export const operations: readonly MeasuredOperation[] = [{
   name: "read",
   bursts: 128,
   async call({ orders }, serial): Promise<void> {

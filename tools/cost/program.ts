@@ -6,7 +6,7 @@ import { UsageError } from "../../cli/shell/command.ts";
 import { engineFlags } from "../../core/engine_flags.ts";
 import { ROOT, runDeno } from "../files.ts";
 
-export interface Program {
+export interface MeasuredProgram {
   /** The path of a script that takes the arguments of `ovid`. */
   readonly command: string;
   /** The URLs of three modules of the bundle. */
@@ -42,7 +42,7 @@ const bundleScript = `
 export async function prepareProgram(
   path: string,
   { scratch, isTimed }: ProgramOptions,
-): Promise<Program> {
+): Promise<MeasuredProgram> {
   const folder = await Deno.makeTempDir({ dir: scratch });
   const isCheckout = existsSync(join(path, "tools/binary/bundle.ts"));
   if (!isCheckout && !existsSync(join(path, "main.js"))) {

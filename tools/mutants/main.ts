@@ -13,7 +13,7 @@
 
 import { dirname, join } from "@std/path";
 import { linesOf } from "../../master/bench/process.ts";
-import { Interruption } from "../../cli/shell/signals.ts";
+import { InterruptListener } from "../../cli/shell/signals.ts";
 import { deriveSeed, parseSeed } from "../../core/random.ts";
 import { readArguments } from "../arguments.ts";
 import { projectFiles, ROOT } from "../files.ts";
@@ -21,7 +21,7 @@ import { compiling } from "./compiling.ts";
 import { fileOf, readHarmless, staleAmong } from "./harmless.ts";
 import { instrument, type Mutant } from "./instrument.ts";
 import { isIn, pathsDefault, testsOf } from "./places.ts";
-import type { Report, Task, Verdict } from "./referee.ts";
+import type { MutantTask, MutantVerdict, RefereeMessage } from "./referee.ts";
 
 /** A trial never ends if it takes this long, and so many times as long as without a mutant. */
 const timeoutMs = 15_000;
@@ -39,10 +39,10 @@ async function* tryIn(
   copy: string,
   { seeds, tasks, signal }: {
     readonly seeds: number;
-    readonly tasks: readonly Task[];
+    readonly tasks: readonly MutantTask[];
     readonly signal: AbortSignal;
   },
-): AsyncGenerator<Verdict> {
+): AsyncGenerator<MutantVerdict> {
   const script = join(copy, "tools/mutants/referee.ts");
   // Ended at the end of this function, whatever tests have left open.
   await using referee = new Deno.Command(Deno.execPath(), {
@@ -65,7 +65,7 @@ async function* tryIn(
   let hasJudged = false;
   try {
     for await (const line of linesOf(referee.stdout)) {
-      const report: Report = JSON.parse(line);
+      const report: RefereeMessage = JSON.parse(line);
       isMutated = report.kind === "trial";
       wait(report.kind === "trial" ? timeoutMs + timeoutFactor * report.ms : rehearsalMs);
       if (report.kind !== "verdict") continue;
@@ -106,7 +106,7 @@ const isAsked = ({ file, line, name }: Mutant) =>
   (survivors?.includes(name) ?? true) &&
   places.some((place) => isIn(place, file) || place === `${file}:${line}`);
 // The copy is removed after a Ctrl-C, too.
-const interruption = new Interruption();
+const interruption = new InterruptListener();
 using _listening = interruption.listen();
 const { signal } = interruption;
 const copy = await Deno.makeTempDir({ prefix: "ovid_mutants_" });
@@ -135,7 +135,7 @@ try {
       await Deno.writeTextFile(join(copy, name), content);
     }
   }
-  const taskOf = ({ id, file }: Mutant): Task => {
+  const taskOf = ({ id, file }: Mutant): MutantTask => {
     const tests = testsOf(file, { project, paths, simulates: seeds > 0 });
     return { id, tests: call.has("unit") ? tests.slice(0, 1) : tests };
   };
@@ -143,7 +143,7 @@ try {
   const broken = drawn.length - mutants.length;
   console.log(`${mutants.length} of ${all.length} mutants; those that ${shown}:`);
   const counts = { noticed: 0, survived: 0, unreached: 0, loaded: 0 };
-  const report = (mutant: Mutant | undefined, verdict: Verdict) => {
+  const report = (mutant: Mutant | undefined, verdict: MutantVerdict) => {
     counts[verdict]++;
     if (mutant === undefined || verdict === "loaded") return;
     if ((verdict === "noticed") !== call.has("harmless")) return;

@@ -28,19 +28,19 @@ interface Switchboard {
  * What became of a mutant. `unreached`: no test and no simulation runs its line. `loaded`: its line runs only when the
  * module is loaded, when no switch works yet.
  */
-export type Verdict = "noticed" | "survived" | "unreached" | "loaded";
+export type MutantVerdict = "noticed" | "survived" | "unreached" | "loaded";
 
 /** A mutant, and the files of its tests in groups. A group runs only if those before it have noticed nothing. */
-export interface Task {
+export interface MutantTask {
   readonly id: string;
   readonly tests: readonly (readonly string[])[];
 }
 
 /** A line of the output. A trial with a mutant begins, which took `ms` without it; one without begins; or a result. */
-export type Report =
+export type RefereeMessage =
   | { readonly kind: "trial"; readonly ms: number }
   | { readonly kind: "rehearsal" }
-  | { readonly kind: "verdict"; readonly verdict: Verdict };
+  | { readonly kind: "verdict"; readonly verdict: MutantVerdict };
 
 /** Something that can notice a mutant. */
 interface Trial {
@@ -76,7 +76,7 @@ Function.prototype.toString = function (): string {
 // Only reports go to standard output, whatever tests print.
 const { log, error } = console;
 console.log = console.error = console.warn = () => {};
-const report = (line: Report): void => log(JSON.stringify(line));
+const report = (line: RefereeMessage): void => log(JSON.stringify(line));
 
 const testsByFile = new Map<string, Trial[]>();
 
@@ -174,7 +174,7 @@ async function* seedsReaching(id: string): AsyncGenerator<Reaching> {
   }
 }
 
-async function* trialsOf({ id, tests }: Task): AsyncGenerator<Reaching> {
+async function* trialsOf({ id, tests }: MutantTask): AsyncGenerator<Reaching> {
   for (const files of tests) {
     const trials: Trial[] = [];
     for (const file of files) trials.push(...await testsIn(file));
@@ -185,7 +185,7 @@ async function* trialsOf({ id, tests }: Task): AsyncGenerator<Reaching> {
   yield* seedsReaching(id);
 }
 
-async function judgeMutant(task: Task): Promise<Verdict> {
+async function judgeMutant(task: MutantTask): Promise<MutantVerdict> {
   let most = 0;
   for await (const { trial, hits, ms } of trialsOf(task)) {
     report({ kind: "trial", ms });
@@ -198,5 +198,5 @@ async function judgeMutant(task: Task): Promise<Verdict> {
   return task.id in (board.mutantCoverage?.static ?? {}) ? "loaded" : "unreached";
 }
 
-const tasks: readonly Task[] = await new Response(Deno.stdin.readable).json();
+const tasks: readonly MutantTask[] = await new Response(Deno.stdin.readable).json();
 for (const task of tasks) report({ kind: "verdict", verdict: await judgeMutant(task) });

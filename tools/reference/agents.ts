@@ -4,7 +4,7 @@ import { builtIns } from "../../agents/registry.ts";
 import { builtInComposites } from "../../core/config/composite.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { toJsonSchema } from "../../core/schema/schema.ts";
-import { type JsonSchema, schemaTable } from "./schema_table.ts";
+import { type DocumentedSchema, schemaTable } from "./schema_table.ts";
 
 export function agentBlocks(): Record<string, string> {
   const definitions = [...builtIns.values(), ...builtInComposites.values()];
@@ -13,7 +13,7 @@ export function agentBlocks(): Record<string, string> {
 }
 
 function sectionOf({ type, doc, attrs }: AgentDefinition): string {
-  const schema: JsonSchema = toJsonSchema(attrs) ?? {};
+  const schema: DocumentedSchema = toJsonSchema(attrs) ?? {};
   const hasAttrs = Object.keys(schema.properties ?? {}).length > 0;
   const body = hasAttrs ? schemaTable(schema, { head: "attr" }) : "It has no attrs.";
   return [`## ${type}`, doc, body].join("\n\n");

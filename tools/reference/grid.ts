@@ -2,7 +2,7 @@
 
 import { builtIns } from "../../agents/registry.ts";
 import { gridSchema } from "../../core/config/schema.ts";
-import { choicesOf, type JsonSchema, schemaTable } from "./schema_table.ts";
+import { choicesOf, type DocumentedSchema, schemaTable } from "./schema_table.ts";
 
 /** What `ovid check --schema` prints. */
 export function gridSchemaText(): string {
@@ -10,8 +10,8 @@ export function gridSchemaText(): string {
 }
 
 export function gridBlocks(): Record<string, string> {
-  const { $defs: definitions = {} }: JsonSchema = JSON.parse(gridSchemaText());
-  const tableOf = (schema: JsonSchema = {}) =>
+  const { $defs: definitions = {} }: DocumentedSchema = JSON.parse(gridSchemaText());
+  const tableOf = (schema: DocumentedSchema = {}) =>
     schemaTable(schema, { head: "key", definitions, closed: ["simulation", "messages[].message"] });
   const simulation = definitions.grid?.properties?.simulation;
   const workloads = choicesOf(simulation?.properties?.workload);

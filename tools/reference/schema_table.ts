@@ -4,20 +4,20 @@ import { typeOf } from "../../cli/project/agents.ts";
 import { table } from "./markdown.ts";
 
 /** The parts of a JSON Schema that the table shows. */
-export type JsonSchema = {
+export type DocumentedSchema = {
   readonly type?: string;
   readonly description?: string;
   readonly default?: unknown;
   readonly minimum?: number;
   readonly maximum?: number;
-  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly properties?: Readonly<Record<string, DocumentedSchema>>;
   readonly required?: readonly string[];
-  readonly items?: JsonSchema;
-  readonly prefixItems?: readonly JsonSchema[];
-  readonly anyOf?: readonly JsonSchema[];
-  readonly oneOf?: readonly JsonSchema[];
+  readonly items?: DocumentedSchema;
+  readonly prefixItems?: readonly DocumentedSchema[];
+  readonly anyOf?: readonly DocumentedSchema[];
+  readonly oneOf?: readonly DocumentedSchema[];
   readonly $ref?: string;
-  readonly $defs?: Readonly<Record<string, JsonSchema>>;
+  readonly $defs?: Readonly<Record<string, DocumentedSchema>>;
 };
 
 /** What a table needs besides its schema. */
@@ -25,7 +25,7 @@ export interface TableOptions {
   /** The heading of the first column. */
   readonly head: string;
   /** The schemas that `$ref` may name. */
-  readonly definitions?: JsonSchema["$defs"];
+  readonly definitions?: DocumentedSchema["$defs"];
   /** Keys whose own keys have another table. */
   readonly closed?: readonly string[];
 }
@@ -35,11 +35,11 @@ export interface TableOptions {
  *
  * @throws {Error} if a key has no description.
  */
-export function schemaTable(schema: JsonSchema, options: TableOptions): string {
+export function schemaTable(schema: DocumentedSchema, options: TableOptions): string {
   return table([options.head, "type", "default", "meaning"], rowsOf(schema, options, ""));
 }
 
-function rowsOf(parent: JsonSchema, options: TableOptions, prefix: string): string[][] {
+function rowsOf(parent: DocumentedSchema, options: TableOptions, prefix: string): string[][] {
   return Object.entries(parent.properties ?? {}).flatMap(([name, given]) => {
     const schema = { ...options.definitions?.[given.$ref?.split("/").at(-1) ?? ""], ...given };
     const path = `${prefix}${name}`;
@@ -71,12 +71,12 @@ function rowsOf(parent: JsonSchema, options: TableOptions, prefix: string): stri
 }
 
 /** The alternatives of a union, also of nested ones; for another schema, that one alone. */
-export function choicesOf(schema: JsonSchema | undefined): JsonSchema[] {
+export function choicesOf(schema: DocumentedSchema | undefined): DocumentedSchema[] {
   if (schema === undefined) return [];
   return (schema.anyOf ?? schema.oneOf)?.flatMap(choicesOf) ?? [schema];
 }
 
-function typeName(schema: JsonSchema): string {
+function typeName(schema: DocumentedSchema): string {
   const { type, minimum, maximum, items, prefixItems, $ref } = schema;
   if (prefixItems !== undefined) return `two of: ${typeName(prefixItems[0] ?? {})}`;
   if (type === "integer" && maximum !== undefined && maximum !== Number.MAX_SAFE_INTEGER) {

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
 
-export interface Release {
+export interface ReleaseBuild {
   readonly version: string;
   /** The absolute path of the folder with the release's files. */
   readonly folder: string;
@@ -34,7 +34,7 @@ export function archiveName(version: string, scope?: string): string {
 }
 
 /** The names of all files of a complete release, except for the checksums. */
-export function assetNames({ version, scope }: Release): string[] {
+export function assetNames({ version, scope }: ReleaseBuild): string[] {
   return [
     ...PLATFORMS.map((platform) => executableName(version, platform)),
     archiveName(version),
@@ -43,7 +43,7 @@ export function assetNames({ version, scope }: Release): string[] {
 }
 
 /** Writes the checksums of the files that are built so far, in the format of `sha256sum`. */
-export async function writeChecksums(release: Release): Promise<void> {
+export async function writeChecksums(release: ReleaseBuild): Promise<void> {
   let text = "";
   for (const name of assetNames(release)) {
     const path = join(release.folder, name);

@@ -11,7 +11,7 @@ import {
   archiveName,
   executableName,
   PLATFORMS,
-  type Release,
+  type ReleaseBuild,
   underScope,
   writeChecksums,
 } from "./assets.ts";
@@ -26,7 +26,7 @@ export interface BuildOptions {
   readonly level: number | undefined;
 }
 
-export async function build(release: Release, options: BuildOptions): Promise<void> {
+export async function build(release: ReleaseBuild, options: BuildOptions): Promise<void> {
   const { version, folder, scope, repository } = release;
   const system = `${platform}-${arch}`;
   if (!PLATFORMS.includes(system)) {

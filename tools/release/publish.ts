@@ -4,11 +4,11 @@ import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import { ROOT } from "../files.ts";
 import { inScratch } from "../scratch.ts";
-import { archiveName, assetNames, CHECKSUMS, type Release, writeChecksums } from "./assets.ts";
+import { archiveName, assetNames, CHECKSUMS, type ReleaseBuild, writeChecksums } from "./assets.ts";
 import { run } from "./run.ts";
 
 /** Creates the GitHub release of an existing tag. `gh` keeps it a draft until all files are there. */
-export async function publishToGitHub(release: Release, notes: string): Promise<void> {
+export async function publishToGitHub(release: ReleaseBuild, notes: string): Promise<void> {
   const { version, folder, repository } = release;
   const tag = `v${version}`;
   const assets = requireAssets(folder, assetNames(release));
@@ -26,7 +26,7 @@ export async function publishToGitHub(release: Release, notes: string): Promise<
 }
 
 /** Publishes `@SCOPE/ovid`, and nothing without a scope: npm's `ovid` is another project. */
-export async function publishToNpm({ version, folder, scope }: Release): Promise<void> {
+export async function publishToNpm({ version, folder, scope }: ReleaseBuild): Promise<void> {
   if (scope === undefined) return console.log("Nothing is published to npm, since no scope is set");
   const archive = requireAssets(folder, [archiveName(version, scope)]);
   const flags = ["--access", "public", ...isPrerelease(version) ? ["--tag", "next"] : []];

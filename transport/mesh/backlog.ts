@@ -7,7 +7,7 @@ import { assert } from "../../core/error.ts";
 export const backlogMaxDefault: number = 64 << 20;
 
 /** The limit that all queues of a box share. */
-export class Backlog {
+export class SendQueueLimit {
   readonly #max: number;
   readonly #shares = new Set<Share>();
   #total = 0;
@@ -22,7 +22,7 @@ export class Backlog {
   }
 
   /**
-   * Adds a queue. It keeps its share until {@linkcode Backlog.leave}.
+   * Adds a queue. It keeps its share until {@linkcode SendQueueLimit.leave}.
    *
    * @param giveUp Called when another queue needs room. Must release some of this queue's share.
    */
@@ -74,7 +74,7 @@ export class Backlog {
   }
 }
 
-/** One queue's share of a {@linkcode Backlog}. */
+/** One queue's share of a {@linkcode SendQueueLimit}. */
 export interface Share {
   size: number;
   readonly giveUp: () => void;

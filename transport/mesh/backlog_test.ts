@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
-import { Backlog, type Share } from "./backlog.ts";
+import { SendQueueLimit, type Share } from "./backlog.ts";
 
 /** Queues that give up ten at once, and what each gave up. */
-function queues(backlog: Backlog, count: number): { shares: Share[]; gave: number[] } {
+function queues(backlog: SendQueueLimit, count: number): { shares: Share[]; gave: number[] } {
   const gave: number[] = Array(count).fill(0);
   const shares = gave.map((_, index) => {
     const share = backlog.join(() => {
@@ -15,7 +15,7 @@ function queues(backlog: Backlog, count: number): { shares: Share[]; gave: numbe
 }
 
 Deno.test("Backlog: takes what fits, and not one more", () => {
-  const backlog = new Backlog(100);
+  const backlog = new SendQueueLimit(100);
   const { shares: [a, b] } = queues(backlog, 2);
   if (a === undefined || b === undefined) return;
   assertEquals([backlog.reserve(a, 50), backlog.reserve(b, 50)], [true, true]);
@@ -25,7 +25,7 @@ Deno.test("Backlog: takes what fits, and not one more", () => {
 });
 
 Deno.test("Backlog: the longest queue makes room for shorter ones, and never for a longer one", () => {
-  const backlog = new Backlog(100);
+  const backlog = new SendQueueLimit(100);
   const { shares: [a, b, c], gave } = queues(backlog, 3);
   if (a === undefined || b === undefined || c === undefined) return;
   backlog.reserve(a, 60);
@@ -37,7 +37,7 @@ Deno.test("Backlog: the longest queue makes room for shorter ones, and never for
 });
 
 Deno.test("Backlog: what is longer than the limit may wait alone", () => {
-  const backlog = new Backlog(100);
+  const backlog = new SendQueueLimit(100);
   const { shares: [a, b], gave } = queues(backlog, 2);
   if (a === undefined || b === undefined) return;
   assertEquals([backlog.reserve(a, 500), backlog.reserve(a, 1)], [true, false]);
@@ -47,7 +47,7 @@ Deno.test("Backlog: what is longer than the limit may wait alone", () => {
 });
 
 Deno.test("Backlog: a queue that has left pays nothing, and costs nothing", () => {
-  const backlog = new Backlog(100);
+  const backlog = new SendQueueLimit(100);
   const { shares: [a, b], gave } = queues(backlog, 2);
   if (a === undefined || b === undefined) return;
   backlog.reserve(a, 90);

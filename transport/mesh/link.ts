@@ -10,13 +10,13 @@
 import { shortLineBytesMax } from "../../core/data/lengths.ts";
 import { bulkGrace, largeValueLength } from "../../core/messages/bulk.ts";
 import { assert, messageOf } from "../../core/error.ts";
-import { Backlog, type Share } from "./backlog.ts";
+import { SendQueueLimit, type Share } from "./backlog.ts";
 import type { Clock, ClockTimer } from "../clock.ts";
 import { blockCharacters, LineQueue } from "./line_queue.ts";
 import { LineDecoder } from "../lines.ts";
 import { fragmentsOf, Reassembly } from "./fragments.ts";
 import type { LongReads } from "./long_reads.ts";
-import type { Pace } from "./read_pacer.ts";
+import type { ReadThrottle } from "./read_pacer.ts";
 import type { Connection } from "../transport.ts";
 
 export interface LinkLimits {
@@ -28,7 +28,7 @@ export interface LinkLimits {
    */
   readonly queueCharactersMax: number;
   /** A limit shared with other queues. Default: a limit for this link alone. */
-  readonly backlog?: Backlog;
+  readonly backlog?: SendQueueLimit;
 }
 
 /** The events of a link. None follow `closed`. */
@@ -68,7 +68,7 @@ export class Link {
   /** Where the other end is, for logs only. */
   readonly remote: string;
   /** Set if this link's reads are paced together with those of other links. */
-  pace: Pace | undefined;
+  pace: ReadThrottle | undefined;
   /** Set if this link shares a limit on incomplete long lines with other links. */
   longReads: LongReads | undefined;
   readonly #connection: Connection;
@@ -115,7 +115,7 @@ export class Link {
   #buffer = nothing;
   #writing = false;
   #writer: Promise<void> = Promise.resolve();
-  readonly #backlog: Backlog;
+  readonly #backlog: SendQueueLimit;
   /** This link's share of the backlog: the characters that are queued or being written. */
   readonly #share: Share;
 
@@ -128,7 +128,7 @@ export class Link {
     this.#heardAt = clock.now();
     this.#peerBytesMax = Math.min(limits.lineBytesMax, shortLineBytesMax);
     this.#decoder = new LineDecoder(this.#peerBytesMax);
-    this.#backlog = limits.backlog ?? new Backlog();
+    this.#backlog = limits.backlog ?? new SendQueueLimit();
     this.#share = this.#backlog.join(() => this.#dropNewest());
   }
 

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertGreater, assertLess } from "@std/assert";
 import { settle, TestClock } from "../../tests/rigs/clock.ts";
-import { Backlog } from "./backlog.ts";
+import { SendQueueLimit } from "./backlog.ts";
 import { LineDecoder } from "../lines.ts";
 import { Link, type LinkLimits } from "./link.ts";
 import { MemoryNetwork } from "../memory.ts";
@@ -98,7 +98,7 @@ Deno.test("Link.send(): refuses the newest lines while the queue is full, and lo
 });
 
 slow.test("Link: gives up its newest lines where a shorter queue needs the room, and keeps the order", async () => {
-  const backlog = new Backlog(400_000);
+  const backlog = new SendQueueLimit(400_000);
   await wired({ backlog, pipeBytesMax: 10 }, async ({ link, far }) => {
     await wired({ backlog, pipeBytesMax: 10 }, async (other) => {
       const line = (index: number) => `${index} ${"x".repeat(10_000)}`;
@@ -251,7 +251,7 @@ const long = (name: number) => `${name}`.padEnd(100_000, " ");
 
 for (
   const [whose, limit] of [["its own", {}], ["the shared", {
-    backlog: new Backlog(600_000),
+    backlog: new SendQueueLimit(600_000),
   }]] as const
 ) {
   Deno.test(`Link.send(): urgent lines overtake in order, though ordinary ones have reached ${whose} limit`, async () => {

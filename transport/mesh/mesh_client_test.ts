@@ -2,7 +2,7 @@
 
 import { assertEquals, assertLessOrEqual, assertMatch } from "@std/assert";
 import { agentId } from "../../core/id.ts";
-import { Backlog } from "./backlog.ts";
+import { SendQueueLimit } from "./backlog.ts";
 import { MemoryNetwork } from "../memory.ts";
 import { Rig, withRig } from "../../tests/rigs/mesh_rig.ts";
 
@@ -105,7 +105,7 @@ Deno.test("Mesh: answers the pings of a client, and closes it once they stop", a
 
 Deno.test("Mesh: what waits for silent clients has one limit, and the others are served", async () => {
   await withRig(rig(), async (rig) => {
-    const backlog = new Backlog(1_000_000);
+    const backlog = new SendQueueLimit(1_000_000);
     const a = await rig.start("a", { limits: { backlog } });
     const b = await rig.start("b");
     await rig.until("a and b are linked", () => a.count("up b") === 1);

@@ -10,7 +10,7 @@ import type { Clock } from "../clock.ts";
 import type { Proof } from "../identity.ts";
 import type { PeerKind, SessionLimits } from "./session.ts";
 import type { Listener, Transport } from "../transport.ts";
-import type { Dialect } from "../wire.ts";
+import type { WireDialect } from "../wire.ts";
 
 export interface MeshLimits extends SessionLimits {
   /** How many unidentified connections may be open, in addition to one for each box. */
@@ -99,7 +99,7 @@ export interface MeshOptions {
   readonly self: BoxId;
   /** All boxes of the grid, with or without `self`. */
   readonly boxes: readonly BoxId[];
-  readonly dialect: Dialect;
+  readonly dialect: WireDialect;
   /** The address of a box. Called before every dial, and for `self` at the start. */
   addressOf(box: BoxId): string;
   readonly transport: Transport;

@@ -2,8 +2,8 @@
 
 import { type BoxId, compareBytes } from "../../core/id.ts";
 import type { LinkCounts, LinkStatus } from "./mesh_options.ts";
-import type { Session } from "./session.ts";
-import type { Dialect } from "../wire.ts";
+import type { LinkSession } from "./session.ts";
+import type { WireDialect } from "../wire.ts";
 
 /** Another box of the grid. */
 export interface Peer {
@@ -11,11 +11,11 @@ export interface Peer {
   /** True if this box dials the peer, false if the peer dials this box. */
   readonly dialled: boolean;
   /** The primary link to the peer, from the moment that its other end is known. */
-  session: Session | undefined;
+  session: LinkSession | undefined;
   /** A newer link that claims to be this peer, while the current link may still be alive. */
-  contender?: Session;
+  contender?: LinkSession;
   /** The extra links of a GoOvid box that has dialled again while its first link is still open. */
-  readonly spares: Set<Session>;
+  readonly spares: Set<LinkSession>;
   readonly counts: { -readonly [K in keyof LinkCounts]: LinkCounts[K] };
   /** How many messages had been sent to the peer when a ping was last due. */
   mailOutAtPing: number;
@@ -26,12 +26,12 @@ export interface Peer {
 }
 
 /** Whether the link between two boxes is dialled by `self`. */
-export function dials(self: BoxId, box: BoxId, dialect: Dialect = "grid"): boolean {
+export function dials(self: BoxId, box: BoxId, dialect: WireDialect = "grid"): boolean {
   return (dialect === "numeric" ? Number(box) - Number(self) : compareBytes(box, self)) < 0;
 }
 
 /** A peer that is not linked yet. */
-export function newPeer(self: BoxId, box: BoxId, dialect: Dialect): Peer {
+export function newPeer(self: BoxId, box: BoxId, dialect: WireDialect): Peer {
   return {
     box,
     dialled: dials(self, box, dialect),

@@ -11,7 +11,7 @@ export const roundBytes = 256 << 10;
 const shortBytes = 1024;
 
 /** Takes the length of a read. Returns a promise if its bytes must not be parsed yet. */
-export type Pace = (bytes: number) => Promise<void> | undefined;
+export type ReadThrottle = (bytes: number) => Promise<void> | undefined;
 
 export class ReadPacer {
   readonly #clock: Clock;
@@ -26,7 +26,7 @@ export class ReadPacer {
   }
 
   /** Adds a reader, which need not be removed later. */
-  join(): Pace {
+  join(): ReadThrottle {
     let lastBytes = 0;
     return (bytes) => {
       // The last piece of a message may be short, and yet causes most of the work.

@@ -5,11 +5,11 @@ import { largeValueLength } from "../../core/messages/bulk.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { payloadOf } from "../wire.ts";
 import type { MeshEvents } from "./mesh_options.ts";
-import type { Session } from "./session.ts";
+import type { LinkSession } from "./session.ts";
 
 /** Queues `line`, which carries `mail`. Returns the reason if it was refused. */
 export function sendMail(
-  { link, box }: Session,
+  { link, box }: LinkSession,
   events: MeshEvents,
   mail: Envelope,
   line: string,

@@ -12,7 +12,7 @@ import { type Proof, validateBox, validateRight } from "../identity.ts";
 import { type IdleClients, idleLine, idleRepeatMs } from "./idle_clients.ts";
 import { Link, type LinkLimits } from "./link.ts";
 import type { Connection } from "../transport.ts";
-import { type Dialect, formatFrame, type Frame, FrameReader, type NoFrame } from "../wire.ts";
+import { formatFrame, type Frame, FrameReader, type NoFrame, type WireDialect } from "../wire.ts";
 import {
   describeGap,
   gapOfPeer,
@@ -25,7 +25,7 @@ import {
 export type PeerKind = "ovid" | "foreign";
 
 /** A frame that a box may send once it is up. A client may send mail only. */
-export type Content = Extract<Frame, { kind: "mail" | "broadcast" }>;
+export type ContentFrame = Extract<Frame, { kind: "mail" | "broadcast" }>;
 
 export interface SessionLimits extends LinkLimits {
   /** How long a connection may take to send its first line, and to identify itself. */
@@ -58,11 +58,11 @@ const silentChecks = 3;
 const parkedBeatsMax = 20;
 
 /** How a peer identifies itself, for the first time or again after a wait. */
-export type Claim = "hello" | "hello again" | "ping";
+export type IdentityClaim = "hello" | "hello again" | "ping";
 
 /** The owner's settings and callbacks. No callbacks follow `closed`; `up` comes once, before `heard` and `content`. */
 export interface SessionOwner {
-  readonly dialect: Dialect;
+  readonly dialect: WireDialect;
   readonly limits: SessionLimits;
   readonly clock: Clock;
   readonly pingLine: string;
@@ -70,37 +70,37 @@ export interface SessionOwner {
    * Called when the peer claims to be `box`. Either sets `session.box` and greets the peer, or
    * returns the reason for a refusal, or the milliseconds after which to ask again.
    */
-  admit(session: Session, box: string, by: Claim): string | number | undefined;
+  admit(session: LinkSession, box: string, by: IdentityClaim): string | number | undefined;
   /** Whether the grid has this box. */
   knows(box: string): boolean;
   /** A program outside the grid claims to be `client`. Either sets `session.client`, or returns why not. */
-  admitClient(session: Session, client: string): string | undefined;
+  admitClient(session: LinkSession, client: string): string | undefined;
   /** A box has said its first hello. */
-  greeted(session: Session): void;
+  greeted(session: LinkSession): void;
   /** The box runs a release that this one cannot work with. The session is parked, and never comes up. */
-  parked(session: Session, gap: ReleaseGap): void;
+  parked(session: LinkSession, gap: ReleaseGap): void;
   /** The peer is measuring the round trip. The owner must send `sentAt` back. */
-  echo(session: Session, sentAt: number): void;
+  echo(session: LinkSession, sentAt: number): void;
   /** The peer has sent its wall-clock time. */
-  time(session: Session, wallNow: number): void;
+  time(session: LinkSession, wallNow: number): void;
   /** The peer has told which data are on its disk, or on ours. */
-  disks(session: Session, disks: Json): void;
+  disks(session: LinkSession, disks: Json): void;
   /** A client outside the grid has sent a ping and expects an answer. */
-  pingedByClient(session: Session): void;
+  pingedByClient(session: LinkSession): void;
   readonly idleClients: IdleClients;
   /** A large value is arriving from a client. */
   bulk(): void;
-  up(session: Session): void;
-  heard(session: Session): void;
-  content(session: Session, content: Content): void;
-  closed(session: Session, reason: string): void;
+  up(session: LinkSession): void;
+  heard(session: LinkSession): void;
+  content(session: LinkSession, content: ContentFrame): void;
+  closed(session: LinkSession, reason: string): void;
   /** This many of the newest lines in the queue were dropped. */
-  dropped(session: Session, lines: number): void;
-  note(session: Session, event: string, detail: { readonly [key: string]: Json }): void;
+  dropped(session: LinkSession, lines: number): void;
+  note(session: LinkSession, event: string, detail: { readonly [key: string]: Json }): void;
 }
 
 /** One link from its first byte to its last. */
-export class Session {
+export class LinkSession {
   /** The box at the far end; undefined until an accepted connection has identified itself. */
   box: BoxId | undefined;
   /** The client at the far end, if it is not a box. */
@@ -116,7 +116,7 @@ export class Session {
   /** The round-trip time that was measured last, in milliseconds. */
   roundTripMs: number | undefined;
   // Frames that GoOvid may send before it identifies itself.
-  #early: Content[] = [];
+  #early: ContentFrame[] = [];
   /** The `traceparent` of the next message, from the trace line before it. */
   #trace: string | undefined;
   #spoke = false;
@@ -284,7 +284,10 @@ export class Session {
     });
   }
 
-  #takeHello(hello: { readonly [key: string]: Json | undefined }, claim: Claim = "hello"): void {
+  #takeHello(
+    hello: { readonly [key: string]: Json | undefined },
+    claim: IdentityClaim = "hello",
+  ): void {
     const { box, client, refused } = hello;
     if (typeof refused === "string") {
       return this.link.close(`the peer refused the link, and said: ${refused}`);
@@ -348,7 +351,7 @@ export class Session {
     this.#timer?.stop();
   }
 
-  #content(content: Content): void {
+  #content(content: ContentFrame): void {
     if (this.client !== undefined) return this.#clientContent(content);
     if (this.box === undefined) {
       this.#early.push(content);
@@ -358,7 +361,7 @@ export class Session {
     this.#deliver(content);
   }
 
-  #deliver(content: Content): void {
+  #deliver(content: ContentFrame): void {
     assert(
       this.box !== undefined && this.#kind !== undefined,
       "content waits until its sender is known",
@@ -371,7 +374,7 @@ export class Session {
   }
 
   // A client may send only mail in its own name.
-  #clientContent(content: Content): void {
+  #clientContent(content: ContentFrame): void {
     if (content.kind !== "mail" || content.envelope.from !== this.client) {
       return this.link.close("a client may send nothing but mail in its own name");
     }
@@ -392,7 +395,7 @@ export class Session {
   }
 
   // Whether the peer is, or now becomes, `box`. If not, the link is closed, or `retry` is called later.
-  #isFrom(box: string, claim: Claim, retry: () => void): boolean {
+  #isFrom(box: string, claim: IdentityClaim, retry: () => void): boolean {
     const impostor = validateBox(this.credentials, box);
     const problem = impostor ??
       (this.box === undefined

@@ -8,7 +8,7 @@ import { isObject, type JsonObject } from "../../sim/checker/history.ts";
  * A change at a path. A missing value deletes what was there, and a change of `length` truncates a
  * list.
  */
-export type Change = readonly [path: readonly (string | number)[], value?: Json];
+export type PathChange = readonly [path: readonly (string | number)[], value?: Json];
 
 /**
  * Adds to `changes` the steps from `before` to `state`, and returns `state` as JSON. States are
@@ -17,7 +17,7 @@ export type Change = readonly [path: readonly (string | number)[], value?: Json]
 export function followState(
   before: Json | undefined,
   state: unknown,
-  changes: Change[],
+  changes: PathChange[],
   path: (string | number)[] = [],
 ): Json {
   if (before !== undefined && state === before) return before;
@@ -36,7 +36,7 @@ export function followState(
 function followList(
   before: readonly Json[],
   state: Iterable<unknown>,
-  changes: Change[],
+  changes: PathChange[],
   path: (string | number)[],
 ): Json {
   let after: Json[] | undefined;
@@ -57,7 +57,7 @@ function followList(
 function followObject(
   before: JsonObject,
   state: object,
-  changes: Change[],
+  changes: PathChange[],
   path: (string | number)[],
 ): Json {
   // The copy has no prototype, so that a key such as __proto__ is like any other.

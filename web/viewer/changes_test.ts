@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
 import type { Json } from "../../core/data/data.ts";
-import { type Change, followState } from "./changes.ts";
+import { followState, type PathChange } from "./changes.ts";
 import { applyChange, briefly } from "./replay.ts";
 
 Deno.test("followState() and applyChange(): the changes lead from each state to the next", () => {
@@ -20,7 +20,7 @@ Deno.test("followState() and applyChange(): the changes lead from each state to 
     let followed: Json | undefined;
     let replayed: ReturnType<typeof applyChange> = null;
     for (const next of states) {
-      const changes: Change[] = [];
+      const changes: PathChange[] = [];
       followed = followState(followed, next, changes);
       for (const change of changes) replayed = applyChange(replayed, change);
       assertEquals(replayed, followed);
@@ -50,7 +50,7 @@ Deno.test("followState() and applyChange() tell keys of a state from inherited p
     let followed: Json | undefined;
     let replayed: ReturnType<typeof applyChange> = null;
     for (const text of wanted) {
-      const changes: Change[] = [];
+      const changes: PathChange[] = [];
       followed = followState(followed, new Map(Object.entries(JSON.parse(text))), changes);
       for (const change of changes) replayed = applyChange(replayed, change);
       assertEquals([JSON.stringify(followed), JSON.stringify(replayed)], [text, text]);
@@ -61,7 +61,7 @@ Deno.test("followState() and applyChange() tell keys of a state from inherited p
 });
 
 Deno.test("followState() says only what has changed", () => {
-  const changes: Change[] = [];
+  const changes: PathChange[] = [];
   const before = followState(
     undefined,
     { log: ["a", "b"], votes: new Map([["r1", 1]]), view: 1 },

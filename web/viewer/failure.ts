@@ -5,12 +5,12 @@ import { briefly } from "./replay.ts";
 import { eventAt, eventsBehindFailure, ms, personOf } from "./run.ts";
 import { callStateOf } from "./timeline.ts";
 import type { TraceCall } from "./trace.ts";
-import { button, type View } from "./view.ts";
+import { button, type ViewerState } from "./view.ts";
 
 /**
  * Renders the failure of a run. Its full text, with the calls as JSON, is in a collapsed section.
  */
-export function failureText(view: View): ComponentChild {
+export function failureText(view: ViewerState): ComponentChild {
   const { head: { failure = "", expected, seen = "" }, calls } = view.run;
   const [first = "", ...more] = failure.split("\n");
   const named = calls.filter(({ clash, named, wrong }) => clash || named || wrong)
@@ -45,7 +45,7 @@ export function failureText(view: View): ComponentChild {
 }
 
 /** A list item for a call. Clicking it jumps to the end of the call. */
-function callLine({ run, goTo }: View, call: TraceCall): ComponentChild {
+function callLine({ run, goTo }: ViewerState, call: TraceCall): ComponentChild {
   const { invokeUs, returnUs, wrong } = call;
   const when = returnUs === undefined || returnUs === invokeUs
     ? ms(invokeUs)

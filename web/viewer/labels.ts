@@ -9,7 +9,7 @@ export interface Spot {
   readonly y: number;
 }
 
-export interface Area extends Spot {
+export interface LabelArea extends Spot {
   readonly width: number;
   readonly height: number;
 }
@@ -20,26 +20,26 @@ export const labelHeight = 14;
 /** The width of a label in the widest of the fonts, with some padding. */
 export const widthOf = (text: string): number => Math.ceil(6.7 * columnsOf(text)) + 6;
 
-const overlap = (a: Area, b: Area) =>
+const overlap = (a: LabelArea, b: LabelArea) =>
   a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 
-const contains = (outer: Area, { x, y, width, height }: Area) =>
+const contains = (outer: LabelArea, { x, y, width, height }: LabelArea) =>
   x >= outer.x && y >= outer.y && x + width <= outer.x + outer.width &&
   y + height <= outer.y + outer.height;
 
 /** Tracks the free space in a picture. Labels are placed first come, first served. */
 export class Room {
-  readonly #bounds: Area;
-  readonly #taken: Area[];
+  readonly #bounds: LabelArea;
+  readonly #taken: LabelArea[];
 
   /** @param taken The areas that no label may cover. */
-  constructor(bounds: Area, taken: readonly Area[] = []) {
+  constructor(bounds: LabelArea, taken: readonly LabelArea[] = []) {
     this.#bounds = bounds;
     this.#taken = [...taken];
   }
 
   /** Reserves the first of these spots that has room for a label of this width. */
-  take(width: number, spots: readonly Spot[]): Area | undefined {
+  take(width: number, spots: readonly Spot[]): LabelArea | undefined {
     const free = spots.map(({ x, y }) => ({ x, y, width, height: labelHeight })).find((area) =>
       contains(this.#bounds, area) && !this.#taken.some((other) => overlap(area, other))
     );

@@ -1,12 +1,12 @@
 // Gives agents that share a box a lane each in the timeline. The box keeps a lane for its own
 // events, such as crashes and syncs.
 
-import type { Run } from "./run.ts";
+import type { ViewedRun } from "./run.ts";
 import type { TraceEvent } from "./trace.ts";
 import { agentsOf } from "./words.ts";
 
 /** Adds `byAgents` to a run, if any of its boxes has several agents. */
-export function withAgentLanes(run: Run): Run {
+export function withAgentLanes(run: ViewedRun): ViewedRun {
   const { head, people } = run;
   const shared = new Map(
     Object.entries(head.boxes).filter(([box, { length }]) => length > 1 && !people.has(box)),

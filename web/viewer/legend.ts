@@ -2,10 +2,10 @@
 // draws them with the timeline's own classes, so that they look the same.
 
 import { type ComponentChild, h } from "preact";
-import { isLost, type Run } from "./run.ts";
+import { isLost, type ViewedRun } from "./run.ts";
 import { callStateOf, markAt } from "./timeline.ts";
 import type { TraceEvent } from "./trace.ts";
-import type { View } from "./view.ts";
+import type { ViewerState } from "./view.ts";
 
 const marks: readonly (readonly [kind: TraceEvent["kind"], meaning: string])[] = [
   ["start", "starts"],
@@ -32,9 +32,9 @@ const across = (name: string) => h("line", { class: name, x1: 11, x2: 11, y1: 0,
 const arrow = h("path", { d: "M1 8H21", "marker-end": "url(#tip)" });
 
 /** Caches each run's entries, since reading all events for every frame is too slow. */
-const known = new WeakMap<Run, readonly Entry[]>();
+const known = new WeakMap<ViewedRun, readonly Entry[]>();
 
-function entriesOf(run: Run): readonly Entry[] {
+function entriesOf(run: ViewedRun): readonly Entry[] {
   const { events, boxes, spans, calls: made } = { ...run, ...run.byAgents };
   const kinds = new Set(
     events.flatMap(({ kind, box, to }) => boxes.includes(box ?? to ?? "") ? kind : []),
@@ -59,7 +59,7 @@ function entriesOf(run: Run): readonly Entry[] {
   return entries.filter((entry) => entry !== false);
 }
 
-export function legend({ run, other }: View): ComponentChild {
+export function legend({ run, other }: ViewerState): ComponentChild {
   if (!known.has(run)) known.set(run, entriesOf(run));
   const entries = [...known.get(run) ?? []];
   if (run.head.inevitableUs !== undefined) {

@@ -2,11 +2,11 @@
 // so that a page can stay open for days.
 
 import type { Json } from "../../core/data/data.ts";
-import { type Change, followState } from "./changes.ts";
+import { followState, type PathChange } from "./changes.ts";
 import { spansIn } from "../../sim/report/diagram/layout.ts";
-import { States } from "./replay.ts";
-import { readRun, replicaLinks, type Run, stepMin } from "./run.ts";
-import type { Homes, StateChanges, TraceEvent, TraceHead } from "./trace.ts";
+import { ReplayedStates } from "./replay.ts";
+import { readRun, replicaLinks, stepMin, type ViewedRun } from "./run.ts";
+import type { ChangesByAgent, Homes, TraceEvent, TraceHead } from "./trace.ts";
 import { ownHead } from "./own.ts";
 import { readBody } from "./words.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
@@ -20,7 +20,7 @@ import { askingShardOf } from "../../core/contract/tags.ts";
 /**
  * An event that `ovid watch` reports to its page about a box. Times are milliseconds since 1970.
  */
-export type Told =
+export type LiveEvent =
   & { readonly box: string; readonly at: number }
   & (
     | { readonly kind: "up" | "pause" | "resume" }
@@ -59,7 +59,7 @@ const wideStep = 60;
 /** The most message types that `LiveTrace.types` lists. */
 const typesMax = 40;
 
-type ToldMail = Extract<Told, { readonly kind: "mail" }>;
+type ToldMail = Extract<LiveEvent, { readonly kind: "mail" }>;
 
 /** The two fields in which an event carries changes of state. */
 type Field = "changes" | "ownChanges";
@@ -129,7 +129,7 @@ export class LiveTrace {
     return this.#paused.has(box) ? "paused" : this.#down.has(box) ? "down" : undefined;
   }
 
-  add(told: Told): void {
+  add(told: LiveEvent): void {
     const { kind, box, at } = told;
     const atUs = Math.max(1000 * (at - this.#beganAt), this.#events.at(-1)?.atUs ?? 0);
     switch (kind) {
@@ -171,8 +171,8 @@ export class LiveTrace {
     }
   }
 
-  /** The latest events as a `Run`, for the page to show. */
-  read(): Run {
+  /** The latest events as a `ViewedRun`, for the page to show. */
+  read(): ViewedRun {
     const run = readRun({ head: this.#head, calls: [], events: this.#events }, "");
     const links = [...this.#links.values()];
     const boxes = Object.keys(this.#head.boxes);
@@ -195,7 +195,7 @@ export class LiveTrace {
    * The timeline's lanes. An agent with `boxes` has one lane, wherever it runs. A box has one only
    * if it has failed.
    */
-  #byAgents({ events: all, spans }: Run): NonNullable<Run["byAgents"]> {
+  #byAgents({ events: all, spans }: ViewedRun): NonNullable<ViewedRun["byAgents"]> {
     const laneOf = (name: string) =>
       this.#homes.has(name) || this.#wholes.names.has(name) ? name : outside;
     const lanes = new Set<string>();
@@ -282,7 +282,7 @@ export class LiveTrace {
     return this.#homes.get(name) ?? (this.#wholes.names.has(name) ? box : outside);
   }
 
-  #recordStates(told: Extract<Told, { readonly kind: "state" }>, atUs: number): void {
+  #recordStates(told: Extract<LiveEvent, { readonly kind: "state" }>, atUs: number): void {
     const { box, agent, state, own } = told;
     const isHidden = this.#head.hidesInternals && (own !== undefined || this.#wholes.isPart(agent));
     this.#recordState("changes", box, atUs, agent, isHidden ? null : JSON.parse(state));
@@ -292,7 +292,7 @@ export class LiveTrace {
 
   /** Records a state. States arrive between events, and are attached to the latest one. */
   #recordState(field: Field, box: string, atUs: number, agent: string, state: Json): void {
-    const found: Change[] = [];
+    const found: PathChange[] = [];
     const states = this.#states[field];
     states.set(agent, followState(states.get(agent) ?? null, state, found));
     if (found.length === 0) return;
@@ -308,7 +308,7 @@ export class LiveTrace {
     }
   }
 
-  #forgetStates(box: string, field: Field): StateChanges {
+  #forgetStates(box: string, field: Field): ChangesByAgent {
     const gone = [...this.#homes].filter(([agent, home]) =>
       home === box && this.#states[field].delete(agent)
     );
@@ -330,8 +330,8 @@ export class LiveTrace {
     const count = this.#events.length - eventsKept;
     const old = this.#events.slice(0, count);
     const atUs = old.at(-1)?.atUs ?? 0;
-    const known = (field: Field): StateChanges => {
-      const states = new States(old, field);
+    const known = (field: Field): ChangesByAgent => {
+      const states = new ReplayedStates(old, field);
       return Object.fromEntries(
         states.agents.map((agent) => [agent, [[[], states.at(agent, count)?.state ?? null]]]),
       );

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { LiveTrace, type Told } from "./live.ts";
+import { type LiveEvent, LiveTrace } from "./live.ts";
 import { runningAt } from "./own.ts";
 import { bandAt } from "./stage.ts";
 import { causesOf } from "./run.ts";
@@ -14,14 +14,14 @@ function rig() {
     { boxes: { [a]: ["ann"], [b]: ["bob", "desk/at/127.0.0.1:2"] } },
     at,
   );
-  const tell = (told: Omit<Told, "at">) => live.add({ ...told, at: ++at } as Told);
+  const tell = (told: Omit<LiveEvent, "at">) => live.add({ ...told, at: ++at } as LiveEvent);
   const mail = (box: string, from: string, to: string, mail = "hello", cause?: string) => {
     const id = `${at}`;
-    tell({ kind: "mail", box, from, to, mail, body: `{"type":"${mail}"}`, id, cause } as Told);
+    tell({ kind: "mail", box, from, to, mail, body: `{"type":"${mail}"}`, id, cause } as LiveEvent);
     return id;
   };
   const state = (box: string, agent: string, state: unknown) =>
-    tell({ kind: "state", box, agent, state: JSON.stringify(state) } as Told);
+    tell({ kind: "state", box, agent, state: JSON.stringify(state) } as LiveEvent);
   return { live, tell, mail, state };
 }
 
@@ -29,7 +29,7 @@ slow.test("LiveTrace: a day of messages takes no more room than its last ones, a
   const { live, tell, mail, state } = rig();
   for (const box of [a, b]) tell({ kind: "up", box });
   state(a, "ann", { view: 7, log: ["x"] });
-  tell({ kind: "down", box: b, why: "closed" } as Told);
+  tell({ kind: "down", box: b, why: "closed" } as LiveEvent);
   let most = 0;
   for (let round = 0; round < 20_000; round++) {
     mail(a, `client${round}`, "ann");
@@ -66,11 +66,11 @@ Deno.test("LiveTrace: a paused box is not down, and a box that is down has no st
   tell({ kind: "up", box: a });
   state(a, "ann", { total: 1 });
   tell({ kind: "pause", box: a });
-  tell({ kind: "down", box: a, why: "it was silent" } as Told);
+  tell({ kind: "down", box: a, why: "it was silent" } as LiveEvent);
   assertEquals(live.stateOf(a), "paused");
   tell({ kind: "resume", box: a });
   assertEquals(live.stateOf(a), undefined);
-  tell({ kind: "down", box: a, why: "closed" } as Told);
+  tell({ kind: "down", box: a, why: "closed" } as LiveEvent);
   assertEquals(live.stateOf(a), "down");
   const run = live.read();
   assertEquals(run.states.at("ann", run.events.length - 1)?.state, null);

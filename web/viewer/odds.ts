@@ -2,10 +2,10 @@
 
 import { type ComponentChild, h } from "preact";
 import { eventAt, ms } from "./run.ts";
-import { button, type View } from "./view.ts";
+import { button, type ViewerState } from "./view.ts";
 
 /** A button that jumps to the moment at which the failure became inevitable. */
-export function inevitableButton({ run, goTo }: View): ComponentChild {
+export function inevitableButton({ run, goTo }: ViewerState): ComponentChild {
   const { inevitableUs } = run.head;
   if (inevitableUs === undefined) return undefined;
   const moment = eventAt(run, inevitableUs + 1) - 1;
@@ -32,7 +32,7 @@ function ticksUntil(end: number): number[] {
 }
 
 /** A chart of the share of replays that fail, by the time at which they diverge from this run. */
-export function oddsChart({ run, cursor, goTo }: View): ComponentChild {
+export function oddsChart({ run, cursor, goTo }: ViewerState): ComponentChild {
   const { odds = [] } = run.head;
   const first = odds[0];
   const last = odds.at(-1);

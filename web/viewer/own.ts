@@ -6,8 +6,8 @@ import { fieldsOf } from "../../core/data/record.ts";
 import type { Pending } from "../../core/host/own_view.ts";
 import { groupOf, isPartOf } from "../../core/grid/parts.ts";
 import { isObject } from "../../sim/checker/history.ts";
-import { peopleOf, personOf, type Run } from "./run.ts";
-import type { StateChanges, Trace, TraceCall, TraceEvent, TraceHead } from "./trace.ts";
+import { peopleOf, personOf, type ViewedRun } from "./run.ts";
+import type { ChangesByAgent, Trace, TraceCall, TraceEvent, TraceHead } from "./trace.ts";
 
 /** Whether a trace looks any different without its internals. */
 export const hasInternals = ({ head, events }: Trace): boolean =>
@@ -30,7 +30,7 @@ export function ownHead(head: TraceHead): TraceHead {
   return { ...head, boxes: Object.fromEntries(boxes), hidesInternals: true };
 }
 
-type Gathered = { [agent: string]: NonNullable<StateChanges[string]>[number][] };
+type Gathered = { [agent: string]: NonNullable<ChangesByAgent[string]>[number][] };
 
 /**
  * The trace without internal events. Their state changes move to the next remaining event, or to
@@ -47,7 +47,7 @@ export function ownTrace(trace: Trace): Trace {
   const numbers: (number | undefined)[] = [];
   const nothing = (): [Gathered, Gathered] => [Object.create(null), Object.create(null)];
   let [changes, ownChanges] = nothing();
-  const gather = (into: Gathered, from: StateChanges = {}, takesParts = true) => {
+  const gather = (into: Gathered, from: ChangesByAgent = {}, takesParts = true) => {
     for (const [agent, some] of Object.entries(from)) {
       if (!takesParts && wholeOf(head, agent) !== undefined) continue;
       into[agent] ??= [];
@@ -98,7 +98,7 @@ function storyOf(calls: Trace["calls"], events: Trace["events"]): number[] {
 }
 
 /** The state and location of an agent, or of one of its shards, at a moment. */
-export interface Running {
+export interface AgentAtMoment {
   /** The agent's name, or that of its shard. */
   readonly group: string;
   /** For an agent with `boxes`, the box that runs it. */
@@ -113,7 +113,7 @@ export interface Running {
  * Where an agent runs at a moment, and its state: one entry for each shard, and none if it is not
  * running.
  */
-export function runningAt(run: Run, agent: string, cursor: number): Running[] {
+export function runningAt(run: ViewedRun, agent: string, cursor: number): AgentAtMoment[] {
   const { actors: executors = {}, hidesInternals } = run.head;
   const places = hidesInternals && Object.hasOwn(executors, agent) ? executors[agent] : undefined;
   const views = (places ? Object.keys(places) : hidesInternals ? [agent] : []).flatMap((id) => {
@@ -121,7 +121,7 @@ export function runningAt(run: Run, agent: string, cursor: number): Running[] {
     if (moment === undefined || moment.state === null) return [];
     const { term = 0, state, pending } = moment.state as unknown as {
       readonly term?: number;
-    } & Pick<Running, "state" | "pending">;
+    } & Pick<AgentAtMoment, "state" | "pending">;
     const changed = moment.index < cursor
       ? []
       : moment.changes.flatMap(([[field, ...path]]) => field === "state" ? [path] : []);
@@ -142,7 +142,10 @@ export function runningAt(run: Run, agent: string, cursor: number): Running[] {
 }
 
 /** The shard that has an entity, with the state of that entity alone; undefined if none has it. */
-export function entityIn(running: readonly Running[], key: string): Running | undefined {
+export function entityIn(
+  running: readonly AgentAtMoment[],
+  key: string,
+): AgentAtMoment | undefined {
   for (const shard of running) {
     const durable = isObject(shard.state) ? shard.state.durable ?? null : null;
     if (isObject(durable) && Object.hasOwn(durable, key)) {

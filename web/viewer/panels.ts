@@ -10,7 +10,7 @@ import { isObject } from "../../sim/checker/history.ts";
 import { isLost, named, nameOf, timeOf, unsyncedOf } from "./run.ts";
 import { bandAt, chosenBoxOf } from "./stage.ts";
 import type { TraceEvent } from "./trace.ts";
-import { type ActKind, button, type Choice, select, type View } from "./view.ts";
+import { type ActKind, button, select, type SelectOption, type ViewerState } from "./view.ts";
 import { typeOf } from "./words.ts";
 
 /** The most entries shown of a map or list. It is more than a running box sends. */
@@ -54,7 +54,7 @@ const isSmall = (value: Json): boolean => JSON.stringify(value).length < 60;
  * The agent whose state is shown: the chosen one, or else the one that the current event is about.
  * For an event at a client, it is the agent that sent the message.
  */
-function agentOf({ run, cursor, agent }: View): string {
+function agentOf({ run, cursor, agent }: ViewerState): string {
   if (agent !== undefined) return agent;
   const boxOf = (event?: TraceEvent) => event?.box ?? event?.to ?? "";
   const serving = (box = "") => run.people.has(box) ? [] : run.head.boxes[box] ?? [];
@@ -66,17 +66,17 @@ function agentOf({ run, cursor, agent }: View): string {
 }
 
 /** The box that the buttons and keys act on. */
-export const homeOf = (view: View): string | undefined =>
+export const homeOf = (view: ViewerState): string | undefined =>
   chosenBoxOf({ ...view, agent: agentOf(view) });
 
 /** The panel with the state of an agent, and the records that a crash would lose. */
-export function statePanel(view: View): ComponentChild {
+export function statePanel(view: ViewerState): ComponentChild {
   const { run, cursor } = view;
   const agent = agentOf(view);
   const home = homeOf(view);
   const waiting = unsyncedOf(run, home, cursor);
   const names = new Set(Object.values(run.head.boxes).flat());
-  const choices = Array.from(names, (name): Choice => [name, name]);
+  const choices = Array.from(names, (name): SelectOption => [name, name]);
   choices.unshift(["", `${view.agent === undefined ? agent : "the agent"}, at this event`]);
   const choose = (name: string) => view.choose(name || undefined);
   return h(
@@ -100,7 +100,7 @@ export function statePanel(view: View): ComponentChild {
 const dateOf = (ms: number) => new Date(ms).toJSON()?.replace(/T(.*)\..*/, " $1 UTC") ?? "never";
 
 /** The state of an agent, or of each of its shards. */
-function stateOf({ run, cursor, key, choose }: View, agent: string): ComponentChild {
+function stateOf({ run, cursor, key, choose }: ViewerState, agent: string): ComponentChild {
   const running = runningAt(run, agent, cursor);
   const entity = key === undefined ? undefined : entityIn(running, key);
   const shards = run.head.hidesInternals ? shardCountOf(run.head, agent) : 0;
@@ -147,7 +147,7 @@ const crashes = ["kill", "powerCut", "lostDisk"] as const;
 const endings: Partial<Record<ActKind, string>> = { pause: "Let it go on", partition: "Reconnect" };
 
 /** The actions that are possible on a box at the current moment, with their keys. */
-export function actsFor(view: View, box: string) {
+export function actsFor(view: ViewerState, box: string) {
   const { run, cursor, hands } = view;
   if (hands === undefined || (run.events[cursor]?.atUs ?? 0) >= hands.untilUs) return [];
   const cause = crashes.find((kind) => hands.isOn(kind, box));
@@ -173,7 +173,7 @@ export function actsFor(view: View, box: string) {
     });
 }
 
-function actButtons(view: View, box: string): ComponentChild {
+function actButtons(view: ViewerState, box: string): ComponentChild {
   const { run, hands } = view;
   const possible = actsFor(view, box);
   if (possible.length === 0) {
@@ -213,7 +213,10 @@ function actButtons(view: View, box: string): ComponentChild {
 }
 
 /** The list of events around the cursor: those in `chosen`, or all if it is undefined. */
-export function eventList(view: View, chosen: ReadonlySet<number> | undefined): ComponentChild {
+export function eventList(
+  view: ViewerState,
+  chosen: ReadonlySet<number> | undefined,
+): ComponentChild {
   const { run, cursor, traced, other, goTo } = view;
   const sorted = chosen ? [...chosen].sort((a, b) => a - b) : [...run.events.keys()];
   const [before, most] = chosen ? [30, 60] : [view.isLive ? 29 : 5, 30];
@@ -248,7 +251,7 @@ export function eventList(view: View, chosen: ReadonlySet<number> | undefined): 
   );
 }
 
-function headingOf({ run, traced, query, other, isLive }: View, found: number): string {
+function headingOf({ run, traced, query, other, isLive }: ViewerState, found: number): string {
   if (traced.length > 0) return "How this came about";
   if (query !== "") {
     return found === 0

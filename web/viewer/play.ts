@@ -17,7 +17,15 @@ import { findInevitable, type Inevitable } from "../../sim/search/inevitable.ts"
 import { runScenario } from "../../sim/search/run.ts";
 import type { Scenario } from "../../sim/search/scenario.ts";
 import { inevitableButton, oddsChart } from "./odds.ts";
-import { eventAt, failureOf, momentsUntilFailure, ms, named, readRun, type Run } from "./run.ts";
+import {
+  eventAt,
+  failureOf,
+  momentsUntilFailure,
+  ms,
+  named,
+  readRun,
+  type ViewedRun,
+} from "./run.ts";
 import { failureText } from "./failure.ts";
 import { hasInternals, ownTrace } from "./own.ts";
 import { rolesOf } from "./stage.ts";
@@ -32,11 +40,11 @@ import {
   type Internals,
   onValue,
   readInternals,
-  type View,
+  type ViewerState,
 } from "./view.ts";
 import { Viewer } from "./viewer.ts";
 
-export interface Show {
+export interface Exhibit {
   /** The scenario's name for `ovid sim`, or the path of a grid file. */
   readonly name: string;
   readonly title: string;
@@ -60,7 +68,7 @@ export interface Show {
 
 /** A run as the URL's fragment describes it: `#vr/1&faults&script=kill@12.000=b1&event=30`. */
 interface Address {
-  readonly show: Show;
+  readonly show: Exhibit;
   readonly seed: string;
   /** Whether the faults and sizes are those that the seed draws, as in `ovid sim`. */
   readonly hasFaults: boolean;
@@ -69,7 +77,7 @@ interface Address {
 }
 
 /** Shows the scenario that the URL names, or a list of all. */
-export function play(shows: readonly Show[]): void {
+export function play(shows: readonly Exhibit[]): void {
   if (isWorker) {
     return serveTasks((name) => shows.find((show) => show.name === name)?.scenario);
   }
@@ -104,7 +112,7 @@ export function play(shows: readonly Show[]): void {
 }
 
 /** @throws {RangeError} if the seed or the script cannot be read. */
-function readAddress(shows: readonly Show[], hash: string): Address | undefined {
+function readAddress(shows: readonly Exhibit[], hash: string): Address | undefined {
   const [place = "", ...rest] = decodeURIComponent(hash.slice(1)).split("&");
   const [, name, seed] = /^(.*?)(?:\/(\d+))?$/.exec(place) ?? [];
   const show = shows.find((each) => each.name === name) ??
@@ -145,16 +153,16 @@ class Player implements Hands {
   untilUs = 0;
   #address: Address;
   /** The run with all its internals. */
-  #whole: Run;
+  #whole: ViewedRun;
   /** Whether another run is being simulated. */
   #isSimulating = false;
   /** Whether the search for the moment at which the failure became inevitable is running. */
   #isSearching = false;
-  readonly #shows: readonly Show[];
+  readonly #shows: readonly Exhibit[];
   readonly #signal: AbortSignal;
   readonly #viewer: Viewer;
 
-  constructor(shows: readonly Show[], address: Address, signal: AbortSignal) {
+  constructor(shows: readonly Exhibit[], address: Address, signal: AbortSignal) {
     this.#shows = shows;
     this.#signal = signal;
     this.#address = address;
@@ -186,7 +194,7 @@ class Player implements Hands {
   }
 
   /** The run with or without its internals, as the user has chosen. */
-  #shown(): Run {
+  #shown(): ViewedRun {
     const whole = this.#whole;
     const isAsItIs = this.#address.showsInternals || !hasInternals(whole);
     return isAsItIs ? whole : readRun(ownTrace(whole), whole.command);
@@ -204,7 +212,7 @@ class Player implements Hands {
   /**
    * Simulates the first run on this thread, which is fine since nothing else is on the page yet.
    */
-  #simulate(): Run {
+  #simulate(): ViewedRun {
     const { show: { scenario } } = this.#address;
     const { name, seed, changes } = this.#simulated;
     const plan = makePlan(scenario, BigInt(seed), changes);
@@ -325,7 +333,7 @@ class Player implements Hands {
     this.#viewer.replace(this.#shown(), this.#viewer.cursor);
   }
 
-  #header(view: View): ComponentChild {
+  #header(view: ViewerState): ComponentChild {
     const { show, hasFaults } = this.#address;
     const { run, cursor } = view;
     const { verdict } = run.head;
@@ -365,7 +373,7 @@ class Player implements Hands {
   /**
    * The section with the command that repeats the run, and the controls for its seed and faults.
    */
-  #aboutRun({ run }: View): ComponentChild {
+  #aboutRun({ run }: ViewerState): ComponentChild {
     const { seed, hasFaults } = this.#address;
     const begin = (address: Partial<Address>) => {
       location.hash = formatAddress({ ...this.#address, script: [], ...address });
@@ -398,9 +406,9 @@ function actOf(kind: ActKind, box: string, from: string | undefined): FaultAct {
 }
 
 /** The list of scenarios. */
-function list(shows: readonly Show[]): ComponentChild {
+function list(shows: readonly Exhibit[]): ComponentChild {
   const groups = Map.groupBy(shows, ({ group = "" }) => group);
-  const item = ({ name, start = name, title, hint }: Show) => {
+  const item = ({ name, start = name, title, hint }: Exhibit) => {
     const href = `#${encodeURI(start)}`;
     return h("li", null, h("a", { href }, h("b", null, title), h("span", null, hint)));
   };

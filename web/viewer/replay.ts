@@ -4,7 +4,7 @@
 import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
-import type { Change } from "./changes.ts";
+import type { PathChange } from "./changes.ts";
 import type { Trace, TraceCall, TraceEvent } from "./trace.ts";
 
 /**
@@ -27,7 +27,7 @@ export function readTrace(text: string): Trace {
 type State = null | boolean | number | string | State[] | { [key: string]: State };
 
 /** Changes a state in place, and returns it. */
-export function applyChange(state: State, change: Change, depth = 0): State {
+export function applyChange(state: State, change: PathChange, depth = 0): State {
   const [path, value] = change;
   const key = path[depth];
   if (key === undefined) return copyOf(value ?? null);
@@ -54,14 +54,14 @@ function copyOf(value: Json): State {
 }
 
 /** The state of an agent after an event that has changed it. */
-export interface Moment {
+export interface StateAtEvent {
   readonly index: number;
   readonly state: Json;
-  readonly changes: readonly Change[];
+  readonly changes: readonly PathChange[];
 }
 
 interface Followed {
-  readonly steps: Omit<Moment, "state">[];
+  readonly steps: Omit<StateAtEvent, "state">[];
   /** The state after the first `count` steps. */
   state: State;
   count: number;
@@ -71,7 +71,7 @@ interface Followed {
  * The states of the agents in a run. Only one state per agent is kept, and others are replayed from
  * the changes, since a run can have very many.
  */
-export class States {
+export class ReplayedStates {
   readonly #agents = new Map<string, Followed>();
 
   constructor(events: readonly TraceEvent[], field: "changes" | "ownChanges" = "changes") {
@@ -89,7 +89,7 @@ export class States {
   }
 
   /** The last change of an agent's state up to an event. The state is valid until the next call. */
-  at(agent: string, cursor: number): Moment | undefined {
+  at(agent: string, cursor: number): StateAtEvent | undefined {
     const followed = this.#agents.get(agent);
     if (followed === undefined) return undefined;
     const { steps } = followed;

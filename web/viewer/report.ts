@@ -9,10 +9,10 @@ import { failureText } from "./failure.ts";
 import { withAgentLanes } from "./lanes.ts";
 import { hasInternals, ownTrace } from "./own.ts";
 import { readTrace } from "./replay.ts";
-import { differenceOf, eventsBehindFailure, ms, readRun, type Run } from "./run.ts";
+import { differenceOf, eventsBehindFailure, ms, readRun, type ViewedRun } from "./run.ts";
 import { entityEventsOf, failingStepOf, readStory, type StoryLine, unquoted } from "./story.ts";
 import { storyPanel } from "./story_panel.ts";
-import { button, formatInternals, type Other, readInternals, type View } from "./view.ts";
+import { button, formatInternals, type Other, readInternals, type ViewerState } from "./view.ts";
 import { readPlace, Viewer } from "./viewer.ts";
 
 /** The settings that page.ts has prepended to this program. */
@@ -41,7 +41,7 @@ let showsInternals = readInternals(location.hash) ?? byDefault;
  * chosen.
  */
 function readRuns(): {
-  readonly run: Run;
+  readonly run: ViewedRun;
   readonly story: StoryLine[];
   readonly other: Other | undefined;
 } {
@@ -127,7 +127,7 @@ function compare(event: number): void {
   viewer.goTo(event);
 }
 
-function comparison(view: View, other: Other): ComponentChild {
+function comparison(view: ViewerState, other: Other): ComponentChild {
   const { run: { head, command, events }, difference } = other;
   const { atUs } = run.events[difference] ?? events[difference] ?? {};
   const went = head.verdict === "fine" ? "went well" : "failed as well";

@@ -4,10 +4,10 @@ import { countBefore } from "../../core/data/binary_search.ts";
 import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { type Span, spansIn } from "../../sim/report/diagram/layout.ts";
-import { States } from "./replay.ts";
+import { ReplayedStates } from "./replay.ts";
 import type { Homes, Trace, TraceCall, TraceEvent } from "./trace.ts";
 
-export interface Run extends Trace {
+export interface ViewedRun extends Trace {
   /** The boxes that send or receive messages. */
   readonly boxes: readonly string[];
   readonly clients: readonly string[];
@@ -17,9 +17,9 @@ export interface Run extends Trace {
   readonly links: readonly (readonly [string, string])[];
   /** When boxes were down or paused, and links were cut. */
   readonly spans: readonly Span[];
-  readonly states: States;
+  readonly states: ReplayedStates;
   /** The states of the agents that have an `OwnView`, in that form. */
-  readonly ownStates: States;
+  readonly ownStates: ReplayedStates;
   /** The command that repeats the run. */
   readonly command: string;
   /** The width of an event's column in the picture. */
@@ -32,7 +32,7 @@ export interface Run extends Trace {
    * What the timeline draws in place of the boxes: the same events, between the lanes of their
    * agents.
    */
-  readonly byAgents?: Pick<Run, "boxes" | "events"> & Partial<Pick<Run, "head">>;
+  readonly byAgents?: Pick<ViewedRun, "boxes" | "events"> & Partial<Pick<ViewedRun, "head">>;
 }
 
 /** The width of an event's column in a long run, with room for the labels of messages. */
@@ -45,7 +45,7 @@ function stepOf(events: Trace["events"]): number {
 }
 
 /** @param command The command that repeats the run. */
-export function readRun(trace: Trace, command: string): Run {
+export function readRun(trace: Trace, command: string): ViewedRun {
   const { head, calls, events } = trace;
   const typedAt = new Set(peopleOf(trace));
   const pairs = new Set([
@@ -68,8 +68,8 @@ export function readRun(trace: Trace, command: string): Run {
     people: typedAt.size < boxes.length ? typedAt : new Set(),
     links,
     spans: spansIn(events),
-    states: new States(events),
-    ownStates: new States(events, "ownChanges"),
+    states: new ReplayedStates(events),
+    ownStates: new ReplayedStates(events, "ownChanges"),
     command,
     step: stepOf(events),
   };
@@ -103,7 +103,7 @@ const isTyped = ({ kind, text }: TraceEvent) => kind === "input" && !/^\S+ < {2}
 export const personOf = ({ client }: TraceCall): string => client.replace(/\.\d+$/, "");
 
 /** The display name of a box: that of its client, or those of its agents if it has few. */
-export function nameOf({ head, clients }: Run, box: string): string {
+export function nameOf({ head, clients }: ViewedRun, box: string): string {
   const agents = head.boxes[box] ?? [];
   const client = clients.find((each) => each === box || agents.includes(each));
   if (client !== undefined) return client;
@@ -115,7 +115,7 @@ export function nameOf({ head, clients }: Run, box: string): string {
 }
 
 /** Replaces the boxes in a text by their display names. */
-export function named(run: Run, text: string): string {
+export function named(run: ViewedRun, text: string): string {
   return text.split(" ").map((word) => {
     const box = word.replace(/,$/, "");
     return run.boxes.includes(box) ? word.replace(box, nameOf(run, box)) : word;
@@ -129,7 +129,7 @@ export const ms = (us: number): string => (us / 1000).toFixed(3);
  * When an event happened: in virtual milliseconds, or in real time (UTC), as the logs of boxes have
  * it.
  */
-export function timeOf({ events, beganAt }: Run, index: number): string {
+export function timeOf({ events, beganAt }: ViewedRun, index: number): string {
   const { atUs = 0 } = events[index] ?? {};
   if (beganAt === undefined) return `${ms(atUs)} ms`;
   return new Date(beganAt + atUs / 1000).toISOString().slice(11, 23);
@@ -145,12 +145,12 @@ export function differenceOf({ events }: Trace, other: Trace): number {
 }
 
 /** The first event at this time or after it. */
-export function eventAt({ events }: Run, us: number): number {
+export function eventAt({ events }: ViewedRun, us: number): number {
   return countBefore(events.length, (index) => (events[index]?.atUs ?? 0) < us);
 }
 
 /** The event in which a message was sent; for all other events, the event itself. */
-export function sentIn(run: Run, index: number): number {
+export function sentIn(run: ViewedRun, index: number): number {
   const { kind, cause, sentUs } = run.events[index] ?? {};
   if (kind !== "mail") return index;
   if (sentUs === undefined) return cause ?? index;
@@ -169,7 +169,7 @@ export const isLost = ({ fate }: TraceEvent): boolean => fate !== undefined && f
  * The event at which a run fails: the last contradicting answer, or else the end. For a run that
  * was fine, the first answer.
  */
-export function failureOf(run: Run): number {
+export function failureOf(run: ViewedRun): number {
   if (run.head.verdict === "fine") return firstAnswerOf(run);
   const clashes = clashesOf(run);
   return clashes.length > 0
@@ -178,26 +178,26 @@ export function failureOf(run: Run): number {
 }
 
 /** The moments at which something happened, up to the failure. */
-export function momentsUntilFailure(run: Run): number[] {
+export function momentsUntilFailure(run: ViewedRun): number[] {
   return [...new Set(run.events.slice(0, failureOf(run) + 1).map(({ atUs }) => atUs))];
 }
 
 /** The event in which a client got the first answer; without one, the first message. */
-export function firstAnswerOf(run: Run): number {
+export function firstAnswerOf(run: ViewedRun): number {
   const first = Math.min(...run.calls.map(({ returnUs = Infinity }) => returnUs));
   if (first < Infinity) return eventAt(run, first + 1) - 1;
   return Math.max(0, run.events.findIndex(({ kind }) => kind === "mail"));
 }
 
 /** The events in which the contradicting answers arrived. */
-export function clashesOf(run: Run): number[] {
+export function clashesOf(run: ViewedRun): number[] {
   return run.calls.flatMap(({ clash, returnUs }) =>
     clash && returnUs !== undefined ? [eventAt(run, returnUs + 1) - 1] : []
   );
 }
 
 /** The events that have this text as a whole word, or failing that, as part of a word. */
-function eventsOf({ events }: Run, text: string): number[] {
+function eventsOf({ events }: ViewedRun, text: string): number[] {
   const part = text.toLowerCase();
   const having = [...events.keys()].filter((index) =>
     events[index]?.text.toLowerCase().includes(part)
@@ -208,20 +208,20 @@ function eventsOf({ events }: Run, text: string): number[] {
 }
 
 /** The events that match a search, with the related crashes and lost messages. */
-export const eventsWith = (run: Run, text: string): ReadonlySet<number> =>
+export const eventsWith = (run: ViewedRun, text: string): ReadonlySet<number> =>
   withLosses(run, new Set(eventsOf(run, text)));
 
 /**
  * A search term for a failure without contradicting answers. It is the rarest name, such as t1 or
  * key7, in what was seen, or else in the failure's first line.
  */
-export function subjectOf(run: Run): string {
+export function subjectOf(run: ViewedRun): string {
   if (eventsBehindFailure(run).length > 0) return "";
   const { seen = "", failure = "" } = run.head;
   return rarestNameIn(run, seen) ?? rarestNameIn(run, failure.split("\n", 1)[0] ?? "") ?? "";
 }
 
-function rarestNameIn(run: Run, text: string): string | undefined {
+function rarestNameIn(run: ViewedRun, text: string): string | undefined {
   const agents = new Set(Object.values(run.head.boxes).flat());
   const names = [...new Set(text.match(/\b[a-z]+_?\d+\b/gi) ?? [])].filter((name) =>
     !agents.has(name)
@@ -231,11 +231,11 @@ function rarestNameIn(run: Run, text: string): string | undefined {
 }
 
 /** The events that explain the failure, as far as that is known. */
-export const eventsBehindFailure = (run: Run): readonly number[] =>
+export const eventsBehindFailure = (run: ViewedRun): readonly number[] =>
   run.head.story ?? clashesOf(run);
 
 /** These events, and what led to them. */
-export function causesOf(run: Run, indexes: readonly number[]): ReadonlySet<number> {
+export function causesOf(run: ViewedRun, indexes: readonly number[]): ReadonlySet<number> {
   const causes = new Set<number>();
   for (const index of indexes) {
     for (let at: number | undefined = index; at !== undefined; at = run.events[at]?.cause) {
@@ -250,7 +250,7 @@ export function causesOf(run: Run, indexes: readonly number[]): ReadonlySet<numb
  * Adds to the chosen events the crashes and restarts of their boxes, and the lost messages that
  * they sent.
  */
-function withLosses({ events }: Run, chosen: Set<number>): ReadonlySet<number> {
+function withLosses({ events }: ViewedRun, chosen: Set<number>): ReadonlySet<number> {
   const boxes = new Set<string | undefined>();
   let first = Infinity;
   let last = 0;
@@ -268,7 +268,7 @@ function withLosses({ events }: Run, chosen: Set<number>): ReadonlySet<number> {
 
 /** The records that a box has appended and that are not on its disk yet. */
 export function unsyncedOf(
-  { head, events }: Run,
+  { head, events }: ViewedRun,
   box: string | undefined,
   cursor: number,
 ): string[] {
@@ -287,13 +287,13 @@ export function unsyncedOf(
 }
 
 /** The role that is shown for a box, such as "primary, view 3". */
-export interface Role {
+export interface RoleLabel {
   readonly text: string;
   readonly leads: boolean;
 }
 
 /** Infers the current role of a replica, a node or a server from its state. */
-export function roleOf(agent: string, state: Json): Role | undefined {
+export function roleOf(agent: string, state: Json): RoleLabel | undefined {
   const { status, view, phase, leader, lease, durable, decided } = fieldsOf(state);
   if (typeof view === "number" && typeof status === "string") {
     const { replicas } = fieldsOf(durable);

@@ -5,21 +5,21 @@
 
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../../sim/report/diagram/layout.ts";
-import { type Area, labelHeight, Room, type Spot, widthOf } from "./labels.ts";
+import { type LabelArea, labelHeight, Room, type Spot, widthOf } from "./labels.ts";
 import { runningAt, shardCountOf } from "./own.ts";
 import { briefly } from "./replay.ts";
 import {
   isLost,
   nameOf,
   personOf,
-  type Role,
+  type RoleLabel,
   roleOf,
-  type Run,
   sentIn,
   unsyncedOf,
+  type ViewedRun,
 } from "./run.ts";
 import type { TraceCall, TraceEvent } from "./trace.ts";
-import type { View } from "./view.ts";
+import type { ViewerState } from "./view.ts";
 import { mailWords } from "./words.ts";
 
 /** How many events to look ahead for messages that are in flight now. */
@@ -40,7 +40,7 @@ const isNarrow = () => innerWidth < 700;
  * The positions of the boxes: clients on the left, or above on narrow screens, and the servers in a
  * ring.
  */
-function placesOf({ boxes, people }: Run): ReadonlyMap<string, Spot> {
+function placesOf({ boxes, people }: ViewedRun): ReadonlyMap<string, Spot> {
   const narrow = isNarrow();
   const places = new Map<string, Spot>();
   const clientBoxes = boxes.filter((box) => people.has(box));
@@ -72,7 +72,7 @@ function placesOf({ boxes, people }: Run): ReadonlyMap<string, Spot> {
 }
 
 /** The boxes and their links. */
-export function stage(view: View): ComponentChild {
+export function stage(view: ViewerState): ComponentChild {
   const { run, cursor, hands } = view;
   const places = placesOf(run);
   const cuts = new Set(
@@ -108,10 +108,13 @@ export function stage(view: View): ComponentChild {
 const isAt = ({ from, to }: Span, cursor: number) => from <= cursor && cursor < to;
 
 /** Whether a box is down or paused at a moment. */
-export const bandAt = ({ spans }: Run, box: string, cursor: number): Span["what"] | undefined =>
-  spans.find((span) => span.about === box && isAt(span, cursor))?.what;
+export const bandAt = (
+  { spans }: ViewedRun,
+  box: string,
+  cursor: number,
+): Span["what"] | undefined => spans.find((span) => span.about === box && isAt(span, cursor))?.what;
 
-function boxShape(view: View, box: string, place: Spot | undefined): ComponentChild {
+function boxShape(view: ViewerState, box: string, place: Spot | undefined): ComponentChild {
   const { run, cursor } = view;
   const event = run.events[cursor];
   const band = bandAt(run, box, cursor);
@@ -153,14 +156,14 @@ function boxShape(view: View, box: string, place: Spot | undefined): ComponentCh
 }
 
 /** The box that the user has chosen, or else the box on which the chosen agent runs. */
-export function chosenBoxOf({ run, cursor, agent, box }: View): string | undefined {
+export function chosenBoxOf({ run, cursor, agent, box }: ViewerState): string | undefined {
   if (box !== undefined || agent === undefined) return box;
   return runningAt(run, agent, cursor)[0]?.box ??
     run.boxes.find((each) => run.head.boxes[each]?.includes(agent));
 }
 
 /** Selects a box. It also selects the box's first agent, unless the chosen agent is on that box. */
-export function chooseBox({ run, agent, choose }: View, box: string): void {
+export function chooseBox({ run, agent, choose }: ViewerState, box: string): void {
   const agents = run.head.boxes[box];
   if (agents !== undefined) {
     choose(agents.find((each) => each === agent) ?? agents[0] ?? agent, box);
@@ -168,7 +171,7 @@ export function chooseBox({ run, agent, choose }: View, box: string): void {
 }
 
 /** Describes which agents a box runs at a moment, if it hosts any agent with `boxes`. */
-function hostingRoleOf(run: Run, box: string, cursor: number): Role[] {
+function hostingRoleOf(run: ViewedRun, box: string, cursor: number): RoleLabel[] {
   const agents = run.head.boxes[box] ?? [];
   const isWhole = (agent: string) => shardCountOf(run.head, agent) > 0;
   if (!agents.some(isWhole)) return [];
@@ -180,14 +183,14 @@ function hostingRoleOf(run: Run, box: string, cursor: number): Role[] {
 }
 
 /** The roles of a box's agents at a moment. */
-export function rolesOf(run: Run, box: string, cursor: number): Role[] {
+export function rolesOf(run: ViewedRun, box: string, cursor: number): RoleLabel[] {
   const stateOf = (agent: string) => run.states.at(agent, cursor)?.state ?? null;
   const roles = (run.head.boxes[box] ?? []).flatMap((agent) => roleOf(agent, stateOf(agent)) ?? []);
   return [...hostingRoleOf(run, box, cursor), ...roles];
 }
 
 /** The last text that a box has printed within the recent events. */
-function printedAt({ events }: Run, box: string, cursor: number): string {
+function printedAt({ events }: ViewedRun, box: string, cursor: number): string {
   const printed = events.slice(Math.max(0, cursor - flightMax), cursor + 1).findLast((event) =>
     event.box === box && event.kind === "output" && / {2}print /.test(event.text)
   );
@@ -195,7 +198,7 @@ function printedAt({ events }: Run, box: string, cursor: number): string {
 }
 
 /** What the client of a box has asked last, and the answer if there is one. */
-function callText(run: Run, box: string, cursor: number): string {
+function callText(run: ViewedRun, box: string, cursor: number): string {
   const client = nameOf(run, box);
   const nowUs = run.events[cursor]?.atUs ?? 0;
   let latest: TraceCall | undefined;
@@ -209,10 +212,10 @@ function callText(run: Run, box: string, cursor: number): string {
 }
 
 /** The messages that are on their way across the stage, drawn anew for each frame. */
-export function flyingMail(view: View, stage: Element): ComponentChild {
+export function flyingMail(view: ViewerState, stage: Element): ComponentChild {
   const { run, cursor, part, pace, isPlaying } = view;
   const frame = stage.getBoundingClientRect();
-  const areas = Array.from(stage.querySelectorAll(".box"), (box): Area => {
+  const areas = Array.from(stage.querySelectorAll(".box"), (box): LabelArea => {
     const { x, y, width, height } = box.getBoundingClientRect();
     return { x: x - frame.x - 4, y: y - frame.y - 4, width: width + 8, height: height + 8 };
   });

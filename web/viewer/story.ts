@@ -1,7 +1,7 @@
 // The story of a failure, as the terminal prints it, with the agents and events of each line.
 // It is read from the printed lines, so that the page and the terminal cannot disagree.
 
-import { eventAt, type Run } from "./run.ts";
+import { eventAt, type ViewedRun } from "./run.ts";
 import { agentsOf } from "./words.ts";
 
 /** One line of a story. A title has only its text. */
@@ -32,7 +32,7 @@ const stepPattern = new RegExp(
 );
 
 /** Reads the lines that `tellFailure` has returned for this run. */
-export function readStory(run: Run, printed: readonly string[]): StoryLine[] {
+export function readStory(run: ViewedRun, printed: readonly string[]): StoryLine[] {
   const lanes = new Map<string | undefined, string>();
   for (const [box, agents] of Object.entries(run.head.boxes)) {
     // A simulated client sends through agents of its own, which share its lane.
@@ -59,7 +59,7 @@ export function readStory(run: Run, printed: readonly string[]): StoryLine[] {
   });
 }
 
-function eventOf(run: Run, atUs: number, text: string): number {
+function eventOf(run: ViewedRun, atUs: number, text: string): number {
   const first = eventAt(run, atUs);
   const end = eventAt(run, atUs + 1);
   const same = run.events.slice(first, end).findIndex((event) => event.text === text);
@@ -75,7 +75,7 @@ export function failingStepOf(story: readonly StoryLine[]): StoryLine | undefine
 }
 
 /** The events in which the entities of a story take their steps. */
-export function entityEventsOf(run: Run, story: readonly StoryLine[]): number[] {
+export function entityEventsOf(run: ViewedRun, story: readonly StoryLine[]): number[] {
   return story.flatMap(({ atUs = 0, agent, key }) => {
     if (key === undefined) return [];
     const first = eventAt(run, atUs);

@@ -4,12 +4,12 @@
 import { type ComponentChild, h } from "preact";
 import type { Span } from "../../sim/report/diagram/layout.ts";
 import { shorten } from "../../sim/report/diagram/mermaid.ts";
-import { type Area, labelHeight, Room, widthOf } from "./labels.ts";
+import { type LabelArea, labelHeight, Room, widthOf } from "./labels.ts";
 import { briefly } from "./replay.ts";
 import { mailWords, typeOf } from "./words.ts";
-import { eventAt, isLost, nameOf, personOf, type Run, sentIn, timeOf } from "./run.ts";
+import { eventAt, isLost, nameOf, personOf, sentIn, timeOf, type ViewedRun } from "./run.ts";
 import type { TraceCall, TraceEvent } from "./trace.ts";
-import type { View } from "./view.ts";
+import type { ViewerState } from "./view.ts";
 
 /** The width in columns of an unanswered call, which may have taken effect at any later time. */
 const unansweredColumns = 6;
@@ -25,7 +25,7 @@ const apartHeight = 30;
  * both.
  */
 export function timeline(
-  view: View,
+  view: ViewerState,
   causes: ReadonlySet<number> | undefined,
   scrolled: () => void,
 ): ComponentChild {
@@ -59,13 +59,13 @@ const height = (px: number) => ({ style: { height: `${px}px` } });
 const laneName = (name: string, px: number) =>
   h("div", { ...height(px), title: name }, h("span", null, name));
 
-const labelsOf = (run: Run): ComponentChild => [
+const labelsOf = (run: ViewedRun): ComponentChild => [
   run.clients.map((client) => laneName(`${client} calls`, callHeight)),
   h("div", height(gapHeight)),
   run.boxes.map((box) => laneName(nameOf(run, box), boxHeightOf(run))),
 ];
 
-function picture(view: View, causes: ReadonlySet<number> | undefined): ComponentChild {
+function picture(view: ViewerState, causes: ReadonlySet<number> | undefined): ComponentChild {
   const { run, first, cursor, other } = view;
   const scale = scaleOf(view);
   const { bounds: { width, height }, x, lineOf } = scale;
@@ -153,7 +153,7 @@ function callShape({ view, x, isInSight }: Scale, call: TraceCall, room: Room): 
   );
 }
 
-const label = ({ x, y }: Area, text: string) =>
+const label = ({ x, y }: LabelArea, text: string) =>
   h("text", { class: "label", x: x + 3, y: y + 11 }, text);
 
 const arrowHead = h(
@@ -177,16 +177,16 @@ const callHeight = 22;
 const gapHeight = 8;
 
 /** The height of a box's lane, which is smaller if there are many boxes. */
-const boxHeightOf = ({ boxes }: Run): number => boxes.length > 6 ? 32 : 46;
+const boxHeightOf = ({ boxes }: ViewedRun): number => boxes.length > 6 ? 32 : 46;
 
 /** The height of the marks on a box's line, which no label covers. */
 const markHeight = 18;
 
 /** Maps events and boxes to positions in the picture. */
 interface Scale {
-  readonly view: View;
+  readonly view: ViewerState;
   /** The part that is drawn. */
-  readonly bounds: Area;
+  readonly bounds: LabelArea;
   /** The middle of an event's column. */
   x(index: number): number;
   /** The y coordinate of a box's line. */
@@ -195,7 +195,7 @@ interface Scale {
 }
 
 /** The scale of the visible part. */
-function scaleOf(view: View): Scale {
+function scaleOf(view: ViewerState): Scale {
   const { run, first, last } = view;
   const boxHeight = boxHeightOf(run);
   const top = run.clients.length * callHeight + gapHeight;

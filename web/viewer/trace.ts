@@ -18,7 +18,7 @@ import type { Changes } from "../../sim/search/plan.ts";
 import type { Definitions, Scenario } from "../../sim/search/scenario.ts";
 import type { World } from "../../sim/world/world.ts";
 import { describeEvent, type WorldEvent } from "../../sim/world/event.ts";
-import { type Change, followState } from "./changes.ts";
+import { followState, type PathChange } from "./changes.ts";
 
 /** The version of the format. A reader refuses others. */
 export const traceVersion = 1;
@@ -63,7 +63,7 @@ export interface TraceHead {
 export type Homes = Pick<TraceHead, "boxes" | "actors">;
 
 /** How the states of some agents have changed. */
-export type StateChanges = { readonly [agent: string]: readonly Change[] };
+export type ChangesByAgent = { readonly [agent: string]: readonly PathChange[] };
 
 /** A call of a client. Times are virtual microseconds. */
 export interface TraceCall {
@@ -104,12 +104,12 @@ export interface TraceEvent {
   /** The index of the event that caused this one. */
   readonly cause?: number;
   /** How the states of the agents on this event's box have changed since the previous event. */
-  readonly changes?: StateChanges;
+  readonly changes?: ChangesByAgent;
   /**
    * Like `changes`, but as an `OwnView`, for the agents that executors run and for those with a
    * ledger.
    */
-  readonly ownChanges?: StateChanges;
+  readonly ownChanges?: ChangesByAgent;
   /**
    * If an agent has `boxes`: what the agents of the grid file did in this step, under their own
    * names.
@@ -316,7 +316,7 @@ class StateWatch {
       return undefined;
     }
     const box = "box" in event ? event.box : event.to;
-    const changes: { [agent: string]: readonly Change[] } = Object.create(null);
+    const changes: { [agent: string]: readonly PathChange[] } = Object.create(null);
     const ownChanges: typeof changes = Object.create(null);
     for (const agent of this.#agents[box] ?? []) {
       const { state } = this.#world.inspect(agent) ?? {};
@@ -327,10 +327,10 @@ class StateWatch {
       const before = this.#seen.get(agent);
       const isApplied = this.#touched.delete(durable) || !isOld;
       const shown = isApplied ? state : { ...state, durable: fieldsOf(before).durable };
-      const found: Change[] = [];
+      const found: PathChange[] = [];
       this.#seen.set(agent, followState(before, shown, found));
       if (found.length > 0) changes[agent] = found;
-      const own: Change[] = [];
+      const own: PathChange[] = [];
       const view = ownViewOf(state) ?? null;
       this.#seenOwn.set(agent, followState(this.#seenOwn.get(agent) ?? null, view, own));
       if (own.length > 0) ownChanges[agent] = own;

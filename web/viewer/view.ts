@@ -1,10 +1,10 @@
 // The state of the viewer, which all parts of the page share.
 
 import { type ComponentChild, h } from "preact";
-import type { Run } from "./run.ts";
+import type { ViewedRun } from "./run.ts";
 
-export interface View {
-  run: Run;
+export interface ViewerState {
+  run: ViewedRun;
   other: Other | undefined;
   /** Whether the run is a grid that is running now. */
   readonly isLive: boolean;
@@ -56,7 +56,7 @@ export const formatInternals = (areShown: boolean, byDefault = false): string[] 
 
 /** A run to compare another one with. */
 export interface Other {
-  readonly run: Run;
+  readonly run: ViewedRun;
   /** The first event that differs between the two runs. */
   readonly difference: number;
 }
@@ -104,11 +104,11 @@ export const checkbox = (label: string, checked: boolean, onChange: () => void, 
 export const onValue = (take: (value: string) => void) => (event: Event): void =>
   take((event.currentTarget as HTMLInputElement).value);
 
-export type Choice = readonly [value: string, words: string];
+export type SelectOption = readonly [value: string, words: string];
 
 export function select(
   value: string,
-  choices: readonly Choice[],
+  choices: readonly SelectOption[],
   change: (value: string) => void,
   more = {},
 ): ComponentChild {

@@ -15,9 +15,9 @@ import {
   eventsWith,
   failureOf,
   firstAnswerOf,
-  type Run,
   subjectOf,
   timeOf,
+  type ViewedRun,
 } from "./run.ts";
 import { chooseBox, flyingMail, stage } from "./stage.ts";
 import { timeline } from "./timeline.ts";
@@ -29,12 +29,12 @@ import {
   onValue,
   type Other,
   select,
-  type View,
+  type ViewerState,
 } from "./view.ts";
 
 /** What differs between a report, a run that is played, and a running grid. */
 export interface ViewerOptions {
-  readonly header: (view: View) => ComponentChild;
+  readonly header: (view: ViewerState) => ComponentChild;
   /** The story of a failure, which is hidden while two runs are compared. */
   readonly story?: () => ComponentChild;
   /** The URL fragment for an event, including its `#`. By default, events have none. */
@@ -56,14 +56,14 @@ const lagMax = 300;
 const paces = Object.entries({ 3: "slow", 8: "normal", 24: "fast", 80: "very fast" });
 
 /** The event that a URL's fragment names. */
-export function readPlace({ events }: Run, hash = location.hash): number | undefined {
+export function readPlace({ events }: ViewedRun, hash = location.hash): number | undefined {
   const [, place] = /\bevent=(\d+)/.exec(hash) ?? [];
   return place === undefined ? undefined : Math.min(Number(place), events.length - 1);
 }
 
 /** Shows a run, from when `open` is called. */
-export class Viewer implements View {
-  run: Run;
+export class Viewer implements ViewerState {
+  run: ViewedRun;
   cursor: number;
   part = 0;
   traced: readonly number[];
@@ -82,11 +82,11 @@ export class Viewer implements View {
   #frameAt = 0;
   #writing: ReturnType<typeof setTimeout> | undefined;
   /** The cached result of the last search. */
-  #found: { run: Run; query: string; events: ReadonlySet<number> } | undefined;
+  #found: { run: ViewedRun; query: string; events: ReadonlySet<number> } | undefined;
   /** Whether an animation frame is pending. */
   #isMoving = false;
 
-  constructor(run: Run, options: ViewerOptions) {
+  constructor(run: ViewedRun, options: ViewerOptions) {
     this.run = run;
     this.#options = options;
     this.hands = options.hands;
@@ -123,7 +123,7 @@ export class Viewer implements View {
   }
 
   /** Switches to another run, at one of its events. */
-  replace(run: Run, event: number): void {
+  replace(run: ViewedRun, event: number): void {
     this.run = run;
     this.#move(event);
     this.#resetVisibleRange();
@@ -133,7 +133,7 @@ export class Viewer implements View {
    * Switches between the views with and without internals. It keeps the time, and the selected
    * agent or its counterpart.
    */
-  exchange(run: Run): void {
+  exchange(run: ViewedRun): void {
     const { agent, cursor, run: before } = this;
     const agents = Object.values(run.head.boxes).flat();
     if (agent !== undefined && !agents.includes(agent)) {
@@ -152,7 +152,7 @@ export class Viewer implements View {
    * Follows a running grid. `gone` is the number of old events that were dropped from the front
    * since the previous run.
    */
-  extend(run: Run, gone: number): void {
+  extend(run: ViewedRun, gone: number): void {
     this.replace(run, Math.max(this.cursor - gone, run.events.length - lagMax));
     this.#startMoving();
   }
@@ -244,7 +244,7 @@ export class Viewer implements View {
   show(): void {
     const causes = this.#chosen();
     const other = this.other && { ...this, run: this.other.run };
-    const inLanes = (run: Run): Run => ({ ...run, ...run.byAgents });
+    const inLanes = (run: ViewedRun): ViewedRun => ({ ...run, ...run.byAgents });
     const drawn = {
       ...this,
       run: inLanes(this.run),

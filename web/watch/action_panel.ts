@@ -8,21 +8,21 @@ import type { Json } from "../../core/data/data.ts";
 import { messageOf } from "../../core/error.ts";
 import { button } from "../viewer/view.ts";
 import {
+  type ActionIntent,
+  type ActionPlan,
   asksFirst,
   carryOut,
   describeOutcome,
   describePlan,
-  type Intent,
-  type Plan,
   planOf,
   verbOf,
 } from "./actions.ts";
 import { Confirmation } from "./confirmation.ts";
 import { userText } from "./elements.ts";
-import type { Place } from "./place.ts";
+import type { PageLocation } from "./place.ts";
 
 interface Actions {
-  readonly act: (intent: Intent) => void;
+  readonly act: (intent: ActionIntent) => void;
   /** Counts the finished actions. Views reload their data when it changes. */
   readonly revision: number;
   readonly panel: ComponentChild;
@@ -32,12 +32,12 @@ interface Actions {
  * Runs actions, and shows a notice of each outcome. A success notice disappears when the operator
  * leaves `place`. A failure notice stays until it is closed.
  */
-export function useActions(place: Place): Actions {
+export function useActions(place: PageLocation): Actions {
   const [revision, setRevision] = useState(0);
-  const [asked, setAsked] = useState<Plan>();
+  const [asked, setAsked] = useState<ActionPlan>();
   const [notice, setNotice] = useState<{ words: ComponentChild; isFailure?: boolean }>();
   useLayoutEffect(() => setNotice((shown) => shown?.isFailure ? shown : undefined), [place]);
-  async function run(plan: Plan, value?: Json): Promise<string | undefined> {
+  async function run(plan: ActionPlan, value?: Json): Promise<string | undefined> {
     const say = (words: string, isFailure = false) =>
       setNotice({ words: [userText(describePlan(plan)), ": ", userText(words, 1000)], isFailure });
     const outcome = await carryOut(
@@ -49,7 +49,7 @@ export function useActions(place: Place): Actions {
     setRevision((before) => before + 1);
     return outcome.done === 0 ? outcome.problem : undefined;
   }
-  async function act(intent: Intent): Promise<void> {
+  async function act(intent: ActionIntent): Promise<void> {
     try {
       if (intent.isAll) setNotice({ words: "Listing the failing work…" });
       const plan = await planOf(intent);
@@ -81,12 +81,12 @@ export function useActions(place: Place): Actions {
   return { act, revision, panel };
 }
 
-function valueLabelOf({ action, work: { kind } }: Plan): string | undefined {
+function valueLabelOf({ action, work: { kind } }: ActionPlan): string | undefined {
   if (action !== "resolve" || kind === "alarm") return undefined;
   return kind === "question" ? "Fields of the answer, as JSON" : "Result, as JSON";
 }
 
-function consequenceOf({ action, isAll, work: { kind, status } }: Plan): string {
+function consequenceOf({ action, isAll, work: { kind, status } }: ActionPlan): string {
   if (status === "givenUp") return "It has given up, and is taken off the list.";
   if (action === "release") {
     return "The hold on each of them ends, even if another operator began it for another reason.";

@@ -8,7 +8,7 @@ import { pageLimits, type WorkAction, type WorkView } from "../../core/messages/
 import { ask } from "./ask.ts";
 import { type ActionResult, batchSize, type WorkItem } from "./protocol.ts";
 
-export interface Intent {
+export interface ActionIntent {
   readonly agent: string;
   readonly action: WorkAction;
   readonly work: WorkView;
@@ -16,14 +16,14 @@ export interface Intent {
   readonly isAll: boolean;
 }
 
-export type Plan = Intent & { readonly items: readonly WorkItem[] };
+export type ActionPlan = ActionIntent & { readonly items: readonly WorkItem[] };
 
 const itemsMax = 100_000;
 
-export const asksFirst = ({ action, isAll }: Intent): boolean =>
+export const asksFirst = ({ action, isAll }: ActionIntent): boolean =>
   action === "cancel" || action === "resolve" || (action === "release" && isAll);
 
-export function verbOf({ action, work }: Intent): string {
+export function verbOf({ action, work }: ActionIntent): string {
   if (work.status === "givenUp" && action === "cancel") return "Dismiss";
   if (action === "resolve" && work.kind === "alarm") return "Fire";
   return {
@@ -36,7 +36,7 @@ export function verbOf({ action, work }: Intent): string {
 }
 
 /** A title for the action, such as `Retry charge of o-17`. */
-export function describePlan(plan: Plan): string {
+export function describePlan(plan: ActionPlan): string {
   const { agent, work: { name, key = agent }, isAll, items } = plan;
   return `${verbOf(plan)} ${name} of ${
     isAll ? `${agent} (${count(items.length, "failing item")})` : key
@@ -45,7 +45,7 @@ export function describePlan(plan: Plan): string {
 
 const itemOf = ({ id, key }: WorkView): WorkItem => ({ work: id, ...key !== undefined && { key } });
 
-export async function planOf(intent: Intent): Promise<Plan> {
+export async function planOf(intent: ActionIntent): Promise<ActionPlan> {
   const { agent, action, work, isAll } = intent;
   if (!isAll) return { ...intent, items: [itemOf(work)] };
   const isAffected = ({ kind, status, canRetry }: WorkView) =>
@@ -75,7 +75,7 @@ export async function planOf(intent: Intent): Promise<Plan> {
 
 /** Sends the action in batches of work items, and stops after the first that has a problem. */
 export async function carryOut(
-  { agent, action, items, isAll }: Plan,
+  { agent, action, items, isAll }: ActionPlan,
   value: Json | undefined,
   progress: (done: number) => void,
 ): Promise<ActionResult> {
@@ -97,7 +97,7 @@ export async function carryOut(
 }
 
 export function describeOutcome(
-  { action, isAll }: Plan,
+  { action, isAll }: ActionPlan,
   { done, gone, problem }: ActionResult,
 ): string {
   const [one, many] = action === "release"

@@ -4,8 +4,8 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../core/error.ts";
-import type { Answers } from "./protocol.ts";
-import type { Question } from "./question.ts";
+import type { WatchAnswers } from "./protocol.ts";
+import type { WatchQuestion } from "./question.ts";
 
 /**
  * The bounds of the pause between two polls. It is longer after a slow answer, to limit the load.
@@ -21,10 +21,10 @@ const debounceMs = 150;
 const lostConnection = "The connection to ovid watch is lost. Is it still running?";
 
 /** @throws {Error} with a reason that the page can show. */
-export async function ask<Q extends Question>(
+export async function ask<Q extends WatchQuestion>(
   question: Q,
   signal?: AbortSignal,
-): Promise<Answers[Q["type"]]> {
+): Promise<WatchAnswers[Q["type"]]> {
   const answer = await fetch("ask", {
     method: "POST",
     body: JSON.stringify(question),
@@ -46,13 +46,13 @@ export interface Polled<Answer> {
 }
 
 /** Polls the server with `question`. When `revision` changes, it asks again at once. */
-export function useAnswer<Q extends Question>(
+export function useAnswer<Q extends WatchQuestion>(
   question: Q,
   revision: number,
-): Polled<Answers[Q["type"]]> {
+): Polled<WatchAnswers[Q["type"]]> {
   const asked = JSON.stringify(question);
   const [last, setLast] = useState<
-    { asked?: string; answer?: Answers[Q["type"]]; problem?: string }
+    { asked?: string; answer?: WatchAnswers[Q["type"]]; problem?: string }
   >({});
   useEffect(() => {
     const ending = new AbortController();

@@ -7,16 +7,19 @@ import { useRef } from "preact/hooks";
 import { printable, printableLines } from "../../core/text/escape.ts";
 import { button, onValue } from "../viewer/view.ts";
 import type { Polled } from "./ask.ts";
-import { formatPlace, type Place } from "./place.ts";
+import { formatPlace, type PageLocation } from "./place.ts";
 
 /** How many rows a table has at once. */
 export const pageSize = 50;
 
-export const link = (place: Place, label: ComponentChild, more: object = {}): ComponentChild =>
-  h("a", { href: formatPlace(place), ...more }, label);
+export const link = (
+  place: PageLocation,
+  label: ComponentChild,
+  more: object = {},
+): ComponentChild => h("a", { href: formatPlace(place), ...more }, label);
 
 /** Goes to a place without a new entry in the browser's history. */
-export function replacePlace(place: Place): void {
+export function replacePlace(place: PageLocation): void {
   history.replaceState(null, "", formatPlace(place));
   dispatchEvent(new Event("hashchange"));
 }
@@ -70,7 +73,7 @@ export function moment(at: number): ComponentChild {
   ];
 }
 
-export type Row = { readonly id: string; readonly cells: readonly ComponentChild[] };
+export type TableRow = { readonly id: string; readonly cells: readonly ComponentChild[] };
 
 /**
  * On a narrow screen each row is a block, whose cells have the names of their columns.
@@ -80,7 +83,7 @@ export type Row = { readonly id: string; readonly cells: readonly ComponentChild
 export function table(
   label: string,
   columns: readonly string[],
-  rows: readonly Row[],
+  rows: readonly TableRow[],
   lastHeading?: ComponentChild,
 ): ComponentChild {
   const heading = (name: string, at: number) =>
@@ -128,7 +131,7 @@ export function answered<Answer>(
  * Links to the next and the previous page. Cursors only lead forward, so it remembers earlier ones.
  */
 export function Pager(
-  { place, next }: { readonly place: Place; readonly next: string | undefined },
+  { place, next }: { readonly place: PageLocation; readonly next: string | undefined },
 ): ComponentChild {
   const earlier = useRef(new Map<string | undefined, string | undefined>()).current;
   const { after } = place;

@@ -21,7 +21,7 @@ import {
   userText,
 } from "./elements.ts";
 import { changeSearch, ListOptions } from "./list_options.ts";
-import { conditionsIn, formatPlace, type Place } from "./place.ts";
+import { conditionsIn, formatPlace, type PageLocation } from "./place.ts";
 import type { AgentProps } from "./work.ts";
 import { withDates } from "../../core/text/index_time.ts";
 
@@ -102,12 +102,12 @@ function cellsOf(
 }
 
 function filters(
-  place: Place,
+  place: PageLocation,
   fields: readonly string[],
   items: readonly EntitySummary[],
 ): ComponentChild {
   const { agent, prefix = "", where = {}, failing = false } = place;
-  const change = (changed: Place) => changeSearch(place, changed);
+  const change = (changed: PageLocation) => changeSearch(place, changed);
   const filter = (field: string) => (value: string) => {
     const { [field]: _, ...others } = where;
     change({ where: value === "" ? others : { ...others, [field]: value } });
@@ -176,10 +176,10 @@ function Counts({ agent, place, revision }: AgentProps): ComponentChild {
 }
 
 /** One value with its count, as a link to the entities that have this value. */
-function itemOf(place: Place, field: string, { value, count }: ValueCount): ComponentChild {
+function itemOf(place: PageLocation, field: string, { value, count }: ValueCount): ComponentChild {
   const others = (place.conditions ?? []).filter(([each]) => each !== field);
   const { [field]: _, ...where } = place.where ?? {};
-  const narrowed: Place = {
+  const narrowed: PageLocation = {
     ...place,
     where,
     conditions: [...others, [field, "in", String(value)]],

@@ -6,12 +6,12 @@ import { useState } from "preact/hooks";
 import { type Operators, queryLimits } from "../../core/messages/list_query.ts";
 import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
 import { printable } from "../../core/text/escape.ts";
-import { button, type Choice, select } from "../viewer/view.ts";
+import { button, select, type SelectOption } from "../viewer/view.ts";
 import { replacePlace, searchField, userText } from "./elements.ts";
-import type { Place } from "./place.ts";
+import type { PageLocation } from "./place.ts";
 
 export interface ListOptionsProps {
-  readonly place: Place;
+  readonly place: PageLocation;
   readonly fields: readonly string[];
   readonly sortable: readonly string[];
 }
@@ -26,19 +26,19 @@ const operatorWords: Record<keyof Operators, string> = {
 };
 
 /** Applies a change to the search, and returns to its first page. */
-export const changeSearch = (place: Place, changed: Place): void =>
+export const changeSearch = (place: PageLocation, changed: PageLocation): void =>
   replacePlace({ ...place, after: undefined, ...changed });
 
 export function ListOptions(props: ListOptionsProps): ComponentChild {
   const { place, place: { orderBy = "", count = "", offset = "", ask = "" }, fields, sortable } =
     props;
-  const setter = (option: keyof Place) => (text: string) =>
+  const setter = (option: keyof PageLocation) => (text: string) =>
     changeSearch(place, { [option]: text || undefined });
-  const orders = sortable.flatMap((field): Choice[] => [
+  const orders = sortable.flatMap((field): SelectOption[] => [
     [`${field}:desc`, `${field}, descending`],
     [`${field}:asc`, `${field}, ascending`],
   ]);
-  const counts = fields.map((field): Choice => [`by:${field}`, `by ${field}`]);
+  const counts = fields.map((field): SelectOption => [`by:${field}`, `by ${field}`]);
   return [
     h(
       "div",
@@ -97,7 +97,7 @@ function ConditionForm({ place, fields, sortable }: ListOptionsProps): Component
 }
 
 /** A button for each condition, which removes it. The values of one field share a button. */
-function addedConditions(place: Place): ComponentChild {
+function addedConditions(place: PageLocation): ComponentChild {
   const { conditions = [] } = place;
   const groups = Map.groupBy(
     conditions,
@@ -119,15 +119,15 @@ function addedConditions(place: Place): ComponentChild {
 function selectField(
   label: string,
   value: string,
-  choices: readonly Choice[],
+  choices: readonly SelectOption[],
   change: (value: string) => void,
 ): ComponentChild {
   // The URL may contain a value that is not among the choices. Add it, so that it can be shown.
-  const all: readonly Choice[] = choices.some(([each]) => each === value)
+  const all: readonly SelectOption[] = choices.some(([each]) => each === value)
     ? choices
     : [...choices, [value, value]];
   const id = `select${label}`;
-  const shown = all.map(([value, words]): Choice => [value, printable(words)]);
+  const shown = all.map(([value, words]): SelectOption => [value, printable(words)]);
   const control = select(value, shown, change, { id });
   return h("div", { key: label }, h("label", { for: id }, label), control);
 }

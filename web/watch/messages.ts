@@ -8,7 +8,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { count } from "../../core/text/wording.ts";
 import { isPartOf } from "../../core/grid/parts.ts";
 import { LiveTrace } from "../viewer/live.ts";
-import type { Run } from "../viewer/run.ts";
+import type { ViewedRun } from "../viewer/run.ts";
 import {
   type ActKind,
   button,
@@ -18,12 +18,12 @@ import {
 } from "../viewer/view.ts";
 import { Viewer } from "../viewer/viewer.ts";
 import { formatPlace } from "./place.ts";
-import type { Settings } from "./protocol.ts";
+import type { PageSettings } from "./protocol.ts";
 
 /** How often the viewer is updated with new events. */
 const refreshMs = 200;
 
-export function Messages(settings: Settings): ComponentChild {
+export function Messages(settings: PageSettings): ComponentChild {
   const root = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const closing = new AbortController();
@@ -43,7 +43,7 @@ class LiveView {
   #trouble = "";
 
   constructor(
-    { grid, homes, subject, mayControl }: Settings,
+    { grid, homes, subject, mayControl }: PageSettings,
     root: HTMLElement,
     signal: AbortSignal,
   ) {
@@ -113,7 +113,7 @@ class LiveView {
   }
 
   /** Reads the trace for the viewer, and records its counters in `#shown`. */
-  #read(): Run {
+  #read(): ViewedRun {
     const { told, forgotten, version } = this.#live;
     this.#shown = { told, forgotten, version };
     return this.#live.read();

@@ -4,11 +4,11 @@ import { type ComponentChild, h } from "preact";
 import { runStatuses } from "../../core/contract/run_statuses.ts";
 import { plural } from "../../core/text/wording.ts";
 import { formatDuration, formatNumber, link, quiet, table, userText } from "./elements.ts";
-import type { Place } from "./place.ts";
+import type { PageLocation } from "./place.ts";
 import type { AgentHealth, Health } from "./protocol.ts";
 import { Requests } from "./requests.ts";
 
-export function overview(grid: Health, place: Place): ComponentChild {
+export function overview(grid: Health, place: PageLocation): ComponentChild {
   const { agents, boxes, troubles, warnings, remarks } = grid;
   return [
     note("failed", troubles),
@@ -66,7 +66,7 @@ export function failedRunsLink({ agents }: Health): ComponentChild {
   const [first, ...others] = agents.filter(({ runs }) => runs?.failed);
   if (first === undefined) return undefined;
   const failed = agents.reduce((sum, { runs }) => sum + (runs?.failed ?? 0), 0);
-  const place: Place = others.length > 0
+  const place: PageLocation = others.length > 0
     ? { view: "health" }
     : { view: "entities", agent: first.agent, where: { status: "failed" } };
   return link(place, plural(failed, "failed run"), { class: "warned" });
@@ -78,7 +78,7 @@ function runsCell(health: AgentHealth, status: string): ComponentChild {
   const amount = health.runs?.[status];
   if (amount === undefined) return h("span", { class: "quiet" }, "counting");
   if (amount === 0) return figureOf(health, 0);
-  const place: Place = { view: "entities", agent: health.agent, where: { status } };
+  const place: PageLocation = { view: "entities", agent: health.agent, where: { status } };
   return link(place, figureOf(health, amount), { class: runLevels[status] ?? "" });
 }
 

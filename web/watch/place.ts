@@ -20,7 +20,7 @@ const texts = [
 ] as const;
 const wherePrefix = "where.";
 
-export type Place =
+export type PageLocation =
   & {
     /** Missing until the page has chosen its first view. */
     readonly view?: typeof views[number] | undefined;
@@ -32,7 +32,7 @@ export type Place =
   & { readonly [Field in typeof texts[number]]?: string | undefined };
 
 /** All filters on fields of the index. */
-export function conditionsIn({ where = {}, conditions = [] }: Place): TextCondition[] {
+export function conditionsIn({ where = {}, conditions = [] }: PageLocation): TextCondition[] {
   return [
     ...Object.entries(where).map(([field, value]) => [field, "in", value] as const),
     ...conditions,
@@ -45,7 +45,7 @@ const escapeText = (text: string): string => text.replace(/\p{Cs}|\\(?=u)/gu, un
 const unescapeText = (text: string): string =>
   text.replace(/\\u([\da-f]{4})/g, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
 
-export function formatPlace(place: Place): string {
+export function formatPlace(place: PageLocation): string {
   const fields = new URLSearchParams();
   for (const field of ["view", ...texts] as const) {
     if (place[field] !== undefined) fields.set(field, escapeText(place[field]));
@@ -60,7 +60,7 @@ export function formatPlace(place: Place): string {
   return `#${fields}`;
 }
 
-export function parsePlace(hash: string): Place {
+export function parsePlace(hash: string): PageLocation {
   const fields = new URLSearchParams(hash.slice(1));
   const all = Array.from(fields, ([field, value]) => [field, unescapeText(value)] as const);
   const isMessages = fields.has("internals") || fields.has("without");

@@ -1,11 +1,11 @@
 import { assertEquals } from "@std/assert";
-import { formatPlace, parsePlace, type Place } from "./place.ts";
+import { formatPlace, type PageLocation, parsePlace } from "./place.ts";
 
 Deno.test("the address of a place keeps any key and any filter", () => {
   for (
     const key of ["", " a+b ", "&view=health#%", "\ud800", "\\ud800", "\\\ud800", "\\\\u", "😀\n\0"]
   ) {
-    const place: Place = {
+    const place: PageLocation = {
       view: "entities",
       agent: "a",
       key,

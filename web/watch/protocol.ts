@@ -7,7 +7,7 @@ import type { ValueCount } from "../../core/messages/list_steps.ts";
 import type { Homes } from "../viewer/trace.ts";
 
 /** The settings that the server embeds in the page, ahead of its script. */
-export interface Settings {
+export interface PageSettings {
   readonly grid: string;
   readonly homes: Homes;
   /** The agent whose state is shown first. */
@@ -26,7 +26,7 @@ export type WorkItem = { readonly work: string; readonly key?: string };
 /** A hold on an activity, with the commands that complete and end it. */
 export type ShownHold = ActivityHold & { readonly toHold: string; readonly toRelease: string };
 
-export interface Answers {
+export interface WatchAnswers {
   readonly health: Health;
   readonly traffic: Traffic;
   readonly entities: Results["ovid.entities"];

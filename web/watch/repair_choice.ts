@@ -7,7 +7,7 @@ import type { NumberedEntry } from "../../core/messages/inspection.ts";
 
 export const verdicts = ["keep", "redo"] as const;
 
-export type Verdict = typeof verdicts[number];
+export type RepairVerdict = typeof verdicts[number];
 
 type Step = Pick<NumberedEntry, "number" | "name">;
 
@@ -16,7 +16,7 @@ const hasName = ({ name }: Step, given: number | string): boolean =>
   given === name || given === name.slice(name.indexOf(" ") + 1);
 
 /** Whether a step is kept or redone. Its number in one list overrides its name in the other. */
-export const verdictOf = (choice: RepairChoice, step: Step): Verdict | undefined =>
+export const verdictOf = (choice: RepairChoice, step: Step): RepairVerdict | undefined =>
   verdicts.find((each) => choice[each]?.includes(step.number)) ??
     verdicts.find((each) => choice[each]?.some((given) => hasName(step, given)));
 
@@ -28,9 +28,9 @@ export function withVerdict(
   choice: RepairChoice,
   steps: readonly Step[],
   step: Step,
-  verdict: Verdict | undefined,
+  verdict: RepairVerdict | undefined,
 ): RepairChoice {
-  const numbersOf = (name: number | string, list: Verdict): number[] =>
+  const numbersOf = (name: number | string, list: RepairVerdict): number[] =>
     steps.filter((each) => hasName(each, name) && verdictOf(choice, each) === list)
       .map(({ number }) => number);
   const lists = Object.fromEntries(verdicts.flatMap((list) => {

@@ -5,10 +5,10 @@
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
-import { type Choice, select } from "../viewer/view.ts";
+import { select, type SelectOption } from "../viewer/view.ts";
 import { useAnswer } from "./ask.ts";
 import { quiet, replacePlace } from "./elements.ts";
-import type { Place } from "./place.ts";
+import type { PageLocation } from "./place.ts";
 import { Plot, type PlotProps } from "./plot.ts";
 import { averagedMs, type TrafficPoint } from "./protocol.ts";
 import { linearScale, logarithmicScale } from "./scale.ts";
@@ -44,14 +44,14 @@ const plots: readonly Pick<PlotProps, "title" | "unit" | "scaleOf" | "series">[]
   },
 ];
 
-export function Requests({ place }: { readonly place: Place }): ComponentChild {
+export function Requests({ place }: { readonly place: PageLocation }): ComponentChild {
   const { answer, isBusy } = useAnswer({ type: "traffic", agent: place.plot }, 0);
   const { points = [], uncounted = [], agents = [] } = answer ?? {};
   const [pointedMs, point] = useState<number | undefined>(undefined);
   const shown = pointNear(points, pointedMs ?? 0);
   const onChange = (agent: string) => replacePlace({ ...place, plot: agent || undefined });
   const choices = [...new Set(["", ...agents, place.plot ?? ""])]
-    .map((agent): Choice => [agent, agent || "All agents"]);
+    .map((agent): SelectOption => [agent, agent || "All agents"]);
   const period = pointedMs === undefined
     ? `the last ${averagedMs / 1000} s`
     : `${Math.round(pointedMs / 1000)} s ago`;

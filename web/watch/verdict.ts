@@ -1,21 +1,26 @@
 // What the header says of the health of a grid.
 
 import { count } from "../../core/text/wording.ts";
-import type { Place } from "./place.ts";
+import type { PageLocation } from "./place.ts";
 import type { Health } from "./protocol.ts";
 
-export interface Finding {
+export interface HealthFinding {
   readonly level: "failed" | "warned";
   readonly words: string;
   /** The view that has the details. */
-  readonly place: Place;
+  readonly place: PageLocation;
 }
 
 /** The grid's problems, the worst first. Empty if the grid is healthy. */
-export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Health): Finding[] {
-  const found: Finding[] = [];
-  const add = (level: Finding["level"], words: string, view: Place["view"] = "health") =>
-    found.push({ level, words, place: { view } });
+export function findingsOf(
+  { boxes, agents, troubles, throwing, warnings }: Health,
+): HealthFinding[] {
+  const found: HealthFinding[] = [];
+  const add = (
+    level: HealthFinding["level"],
+    words: string,
+    view: PageLocation["view"] = "health",
+  ) => found.push({ level, words, place: { view } });
   const held = agents.reduce((sum, each) => sum + each.held, 0);
   const unreached = agents.filter((each) => each.unreached.length > 0);
   const down = boxes.filter(({ condition }) => condition === "down").length;
@@ -29,7 +34,7 @@ export function findingsOf({ boxes, agents, troubles, throwing, warnings }: Heal
   const behind = waiting > 0 ? `, and ${count(waiting, "other")} blocked` : "";
   if (failing > 0) add("failed", `${count(failing, "work item")} failing${behind}`, "failing");
   for (const { agent } of agents.filter(({ outdated }) => outdated > 0)) {
-    const place: Place = { view: "entities", agent, failing: true };
+    const place: PageLocation = { view: "entities", agent, failing: true };
     found.push({ level: "failed", words: `The upgrade of ${agent} is failing`, place });
   }
   if (down > 0) add("failed", `${down} ${down === 1 ? "box" : "boxes"} down`);
@@ -65,7 +70,7 @@ const firstOf = ([first = "", ...others]: readonly string[]): string =>
  * The view that the page opens with. Undefined while an agent that may have entities cannot be
  * reached.
  */
-export function firstViewOf({ agents }: Health): Place["view"] {
+export function firstViewOf({ agents }: Health): PageLocation["view"] {
   if (agents.some((each) => each.entities !== undefined || each.pending + each.givenUp > 0)) {
     return "health";
   }

@@ -13,12 +13,12 @@ import { Entity } from "./entity.ts";
 import { Failing } from "./failing.ts";
 import { Messages } from "./messages.ts";
 import { failedRunsLink, overview } from "./overview.ts";
-import { parsePlace, type Place } from "./place.ts";
-import type { AgentHealth, Health, Settings } from "./protocol.ts";
-import { type Finding, findingsOf, firstViewOf } from "./verdict.ts";
+import { type PageLocation, parsePlace } from "./place.ts";
+import type { AgentHealth, Health, PageSettings } from "./protocol.ts";
+import { findingsOf, firstViewOf, type HealthFinding } from "./verdict.ts";
 import type { AgentProps } from "./work.ts";
 
-declare const ovidWatch: Settings;
+declare const ovidWatch: PageSettings;
 
 const { grid, mayControl, controlFlag } = ovidWatch;
 
@@ -70,7 +70,7 @@ function completeAddress(health: Health): void {
 }
 
 /** The agents that the operator can choose from in the current view. */
-function choicesOf({ agents }: Health, { view, agent }: Place): AgentHealth[] {
+function choicesOf({ agents }: Health, { view, agent }: PageLocation): AgentHealth[] {
   return agents.filter((each) =>
     each.agent === agent || (view === "entities" && each.entities !== undefined) ||
     (view === "failing" && each.failing + each.givenUp > 0)
@@ -111,10 +111,10 @@ function agentView(health: Polled<Health>, props: Omit<AgentProps, "agent">): Co
 function Header(
   { health: { answer, problem }, view }: {
     readonly health: Polled<Health>;
-    readonly view: Place["view"];
+    readonly view: PageLocation["view"];
   },
 ): ComponentChild {
-  const findings: Finding[] | undefined = problem === undefined
+  const findings: HealthFinding[] | undefined = problem === undefined
     ? answer && findingsOf(answer)
     : [{ level: "failed", words: problem, place: { view: "health" } }];
   const worst = findings?.[0];

@@ -4,7 +4,7 @@ import { type ComponentChild, h } from "preact";
 import { printableLines } from "../../core/text/escape.ts";
 import { workActions, type WorkView } from "../../core/messages/inspection.ts";
 import { button } from "../viewer/view.ts";
-import { asksFirst, type Intent, verbOf } from "./actions.ts";
+import { type ActionIntent, asksFirst, verbOf } from "./actions.ts";
 import {
   entityLink,
   foldedText,
@@ -14,16 +14,16 @@ import {
   table,
   userText,
 } from "./elements.ts";
-import type { Place } from "./place.ts";
+import type { PageLocation } from "./place.ts";
 
 /** What each view of an agent gets. */
 export interface AgentProps {
   readonly agent: string;
-  readonly place: Place;
+  readonly place: PageLocation;
   /** Counts the finished actions. Views reload their data when it changes. */
   readonly revision: number;
   /** Starts an action on work. Undefined if the page is read-only. */
-  readonly act: ((intent: Intent) => void) | undefined;
+  readonly act: ((intent: ActionIntent) => void) | undefined;
   readonly controlFlag: string;
 }
 

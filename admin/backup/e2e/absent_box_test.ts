@@ -7,7 +7,7 @@ import { backupGrid, loadGrid, restoreGrid, type RunningBox, startBox } from "ov
 import { z } from "zod";
 import { freePorts } from "../../../tests/ports.ts";
 import { assertCode, temporary } from "../../../tests/rigs/embedded.ts";
-import { Session } from "../../../box/operator/backup/session.ts";
+import { BackupSession } from "../../../box/operator/backup/session.ts";
 import { gridFolder } from "../../folders.ts";
 
 const protocol = { ping: z.object({}), pong: z.object({}) };
@@ -125,12 +125,12 @@ Deno.test("backupGrid() lets the other boxes write most of the time while it wai
     { first: { type: "keeper", box: a }, second: { type: "keeper", box: b } }
   ));
   await grid.start([0, 1]);
-  const { hold } = Session.prototype;
+  const { hold } = BackupSession.prototype;
   using stack = new DisposableStack();
-  stack.defer(() => void (Session.prototype.hold = hold));
+  stack.defer(() => void (BackupSession.prototype.hold = hold));
   const [times, retried] = [[] as number[], Promise.withResolvers<void>()];
   // The first box that is asked answers only when the backup tries again.
-  Session.prototype.hold = async function (input) {
+  BackupSession.prototype.hold = async function (input) {
     const count = times.push(performance.now());
     if (count === 3) retried.resolve();
     const answer = await hold.call(this, input);

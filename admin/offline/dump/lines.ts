@@ -8,7 +8,7 @@ import { type OnProgress, sometimes } from "../../progress.ts";
 import type { DumpedAgent } from "./agent.ts";
 import type { Places } from "./places.ts";
 import { statesAt } from "./states.ts";
-import type { States } from "../../../agents/stored_states.ts";
+import type { StoredStates } from "../../../agents/stored_states.ts";
 
 export interface DumpOptions {
   /** Is told of each entity or shard that the dump lacks. */
@@ -60,7 +60,7 @@ export function* dumpLines(
 function lineOf(
   { definition }: DumpedAgent,
   key: string | null,
-  states: States,
+  states: StoredStates,
   { onMissing, onMisfit }: DumpOptions,
 ): string | undefined {
   const quoted = JSON.stringify(key);

@@ -8,7 +8,11 @@ import type { Grid } from "../../../core/grid/grid.ts";
 import { agentOfGroup, replicaPartOf, shardIn, shardName } from "../../../core/grid/parts.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
-import { decodeWriter, readWriters, type Writer } from "../../../box/journal/manifest_file.ts";
+import {
+  decodeWriter,
+  readWriters,
+  type WriterVersion,
+} from "../../../box/journal/manifest_file.ts";
 import { newerAdvice } from "../../../box/journal/markers.ts";
 import {
   type BoxInChange,
@@ -20,7 +24,7 @@ import {
 import type { DumpedAgent } from "./agent.ts";
 
 /** A single box, or a group. */
-export interface Place {
+export interface DumpSource {
   /** The agent, or its shard. */
   readonly name: string;
   /** The data of the agent, or of each replica. Undefined for one that has stored nothing in its box's folder. */
@@ -29,9 +33,9 @@ export interface Place {
 
 /** An agent has both after it got `boxes` beside its `box`. */
 export interface Places {
-  readonly single: Place | undefined;
+  readonly single: DumpSource | undefined;
   /** In the order of the shards. */
-  readonly groups: readonly Place[];
+  readonly groups: readonly DumpSource[];
 }
 
 /** @throws {Error} unless the boxes have one set of data, which this agent has written. */
@@ -79,7 +83,11 @@ function imagesIn(box: BoxInChange, agent: DumpedAgent, latest: Grid | undefined
     });
 }
 
-function requireWriter({ entry, definition }: DumpedAgent, id: AgentId, writer: Writer): void {
+function requireWriter(
+  { entry, definition }: DumpedAgent,
+  id: AgentId,
+  writer: WriterVersion,
+): void {
   if ((writer.format ?? 0) > newestFormat) {
     throw new Error(
       `its data have format ${writer.format}, expected at most ${newestFormat}. ${newerAdvice}`,

@@ -3,12 +3,12 @@
 
 import { NoMajority, type OfflineOptions } from "../../../agents/group/offline.ts";
 import {
-  type Entities,
+  type CachedEntities,
   loadOffline,
   openStates,
   requireRunnable,
-  type States,
   statesIn,
+  type StoredStates,
 } from "../../../agents/stored_states.ts";
 import { layoutOf, positionOf } from "../../../agents/replicated/log/journal.ts";
 import { DraftStores } from "../../../agents/replicated/restore/draft_stores.ts";
@@ -26,15 +26,15 @@ import { describeGroup, executorName, partType, replicaPartOf } from "../../../c
 import { replicaStoreOf } from "../../../core/host/store/replica_store.ts";
 import { isStoreError, storeError } from "../../../core/store.ts";
 import type { DumpedAgent } from "./agent.ts";
-import { mixedVersions, type Place, requireVersion } from "./places.ts";
+import { type DumpSource, mixedVersions, requireVersion } from "./places.ts";
 import { offlineGroup } from "../group.ts";
 
 /** The states of one shard, until `open` is disposed. The data of a `single` box count until a `group` has taken them. */
 export function statesAt(
   agent: DumpedAgent,
-  { group, single }: Readonly<Record<"group" | "single", Place | undefined>>,
+  { group, single }: Readonly<Record<"group" | "single", DumpSource | undefined>>,
   open: DisposableStack,
-): States {
+): StoredStates {
   const { entry, definition, hasFormer } = agent;
   const committed = group && committedIn(agent, group, open);
   if (committed !== undefined) return committed;
@@ -48,7 +48,11 @@ export function statesAt(
 }
 
 /** The states that a group has committed; undefined if it has none yet. */
-function committedIn(agent: DumpedAgent, place: Place, open: DisposableStack): States | undefined {
+function committedIn(
+  agent: DumpedAgent,
+  place: DumpSource,
+  open: DisposableStack,
+): StoredStates | undefined {
   const group = offlineGroupOf(agent, place);
   const { replicas, definitions } = group;
   const isUnborn = !replicas.some((entry) => hasTakenPart(entry, definitions, group.images));
@@ -79,7 +83,7 @@ function committedIn(agent: DumpedAgent, place: Place, open: DisposableStack): S
 }
 
 /** Replicas in format 3 have their entities in a Map. */
-function statesInLog({ definition }: DumpedAgent, { durable }: Survivor): States {
+function statesInLog({ definition }: DumpedAgent, { durable }: Survivor): StoredStates {
   const whole = requireRunnable(definition, durable.checkpoint.application);
   if (whole === undefined) {
     throw new Error('its schema "attrs" refuses the attrs that its data were written with');
@@ -89,7 +93,7 @@ function statesInLog({ definition }: DumpedAgent, { durable }: Survivor): States
   return new Map([...whole.keys()].sort().map((key) => [key, whole.get(key)]));
 }
 
-function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): OfflineOptions {
+function offlineGroupOf({ entry, definition }: DumpedAgent, place: DumpSource): OfflineOptions {
   const images = new Map(
     place.images.entries().flatMap(([id, image]) => image ? [[id, image] as const] : []),
   );
@@ -112,7 +116,7 @@ function offlineGroupOf({ entry, definition }: DumpedAgent, place: Place): Offli
   return offlineGroup(replicas, [executor], new Map([[entry.type, definition]]), images);
 }
 
-function agree(group: OfflineOptions, { name, images }: Place): AgreedLogs {
+function agree(group: OfflineOptions, { name, images }: DumpSource): AgreedLogs {
   try {
     return agreedLogs(group);
   } catch (error) {
@@ -125,7 +129,7 @@ function agree(group: OfflineOptions, { name, images }: Place): AgreedLogs {
 }
 
 /** The entities of a replica, or the reason why its store is of no use. Single rows may still be damaged. */
-function entitiesOf(survivor: Survivor): Entities | OvidError {
+function entitiesOf(survivor: Survivor): CachedEntities | OvidError {
   const data = replicaStoreOf(survivor.durable)?.data;
   assert(data !== undefined, "a replica of an agent has a store");
   if (data.isStopped) return new OvidError("store.corrupt", data.damage ?? "");
@@ -140,10 +144,10 @@ function entitiesOf(survivor: Survivor): Entities | OvidError {
 /** Reads from the first replica, and opens a further one only for what is damaged in those before it. */
 function fromAnyReplica(
   replicas: readonly AgentEntry[],
-  open: (replica: AgentEntry) => Entities | OvidError,
-): Entities {
-  const opened = new Map<AgentEntry, Entities | OvidError>();
-  function tryEach<T>(read: (entities: Entities) => T): T {
+  open: (replica: AgentEntry) => CachedEntities | OvidError,
+): CachedEntities {
+  const opened = new Map<AgentEntry, CachedEntities | OvidError>();
+  function tryEach<T>(read: (entities: CachedEntities) => T): T {
     let damage: unknown;
     for (const replica of replicas) {
       const entities = opened.getOrInsertComputed(replica, open);

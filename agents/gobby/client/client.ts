@@ -26,10 +26,10 @@ import {
 import { askNextServer, askStale, failStale, onStaleReply } from "./stale.ts";
 import {
   asksMax,
-  type ClientContext,
   clientParts,
   type ClientState,
   type ClientStep,
+  type GobbyClientContext,
   newClientState,
   seek,
   usersMax,
@@ -67,7 +67,7 @@ export function makeGobbyClient(
 ): AgentDefinition {
   /** Makes the handler of a message, with the work that is due before and after it. */
   function taking<M>(act: (step: ClientStep, message: M) => void) {
-    return (state: ClientState, message: M, ctx: ClientContext): void => {
+    return (state: ClientState, message: M, ctx: GobbyClientContext): void => {
       const step = { state, ctx, rules, lengths };
       if (isOver(step)) lose(step);
       act(step, message);
@@ -80,7 +80,8 @@ export function makeGobbyClient(
   /** Makes the handler of a timer, or of the start. */
   function alone(act: (step: ClientStep, key?: string) => void) {
     const handler = taking(act);
-    return (state: ClientState, ctx: ClientContext, key?: string): void => handler(state, key, ctx);
+    return (state: ClientState, ctx: GobbyClientContext, key?: string): void =>
+      handler(state, key, ctx);
   }
 
   /** Makes the handler of a message from a server. It ignores other senders, and mail for an earlier life. */
@@ -90,7 +91,7 @@ export function makeGobbyClient(
     const handler = taking<M>((step, message) => {
       if (message.client === undefined || message.client === step.state.name) act(step, message);
     });
-    return (state: ClientState, message: M, ctx: ClientContext): void => {
+    return (state: ClientState, message: M, ctx: GobbyClientContext): void => {
       if (ctx.attrs.servers.includes(ctx.from)) handler(state, message, ctx);
     };
   }

@@ -10,7 +10,7 @@ import { isRead } from "../machine/machine.ts";
 import { type GobbyOperation, gobbyOperation, isForClients } from "../machine/operation.ts";
 import { validateUserKeys } from "../machine/recipe_keys.ts";
 import { answerAsk, askFirst, failed, kindOf } from "./asks.ts";
-import type { Ask, Call, ClientStep } from "./state.ts";
+import type { Ask, ClientStep, PendingOperation } from "./state.ts";
 
 const isOperation = quickCheck(gobbyOperation);
 
@@ -25,9 +25,9 @@ const operationsShare = 0.9;
 const idleMs = 60_000;
 
 /** Takes the calls of the next request from the queue. None, if the queue is empty or the client first needs a seat. */
-export function gather(step: ClientStep): Call[] {
+export function gather(step: ClientStep): PendingOperation[] {
   const { state } = step;
-  const calls: Call[] = [];
+  const calls: PendingOperation[] = [];
   const locks = new Set<string>();
   let length = 0;
   while (true) {
@@ -78,8 +78,8 @@ function nextAsk(step: ClientStep, mayOpen: boolean): Ask | undefined {
 /** Whether a call may join the request that begins with `first` and acquires `locks`, or may begin one. */
 function mayFollow(
   { state, ctx, rules }: ClientStep,
-  first: Call | undefined,
-  { operation }: Call,
+  first: PendingOperation | undefined,
+  { operation }: PendingOperation,
   locks: ReadonlySet<string>,
 ): boolean {
   if (first === undefined) {

@@ -14,7 +14,7 @@ import { isRead } from "../machine/machine.ts";
 import { userEvents } from "../machine/recipe_keys.ts";
 import type { GobbyResult } from "../machine/result.ts";
 import { type ClientMessage, clientVersion as version } from "../protocol.ts";
-import { type Moment, momentOf } from "../rules.ts";
+import { type ClockReading, momentOf } from "../rules.ts";
 import { type MoreResult, requestOperationsMax } from "../service_operation.ts";
 import {
   acquired,
@@ -30,7 +30,14 @@ import {
 import { gather } from "./gather.ts";
 import { onHoldChecked } from "./holds.ts";
 import { beginSession, endSession } from "./session.ts";
-import { type Ask, type Call, type ClientStep, type Request, seek, type Sent } from "./state.ts";
+import {
+  type Ask,
+  type ClientStep,
+  type MasterRequest,
+  type PendingOperation,
+  seek,
+  type SentOperation,
+} from "./state.ts";
 import { endAcquire, endWait, wait } from "./waits.ts";
 
 /** After this many unanswered tries the client looks for the master. */
@@ -63,7 +70,7 @@ function rest({ state, ctx }: ClientStep): void {
   ctx.clearTimer("deadline");
 }
 
-const isAwaited = ({ ask }: Call): boolean => ask !== undefined;
+const isAwaited = ({ ask }: PendingOperation): boolean => ask !== undefined;
 
 function endRequest({ state, ctx }: ClientStep): void {
   state.request = undefined;
@@ -100,7 +107,9 @@ export function transmit(step: ClientStep): void {
  * Why no server accepts an operation, if it is too long. Servers say so too, but links drop the longest ones on their
  * way.
  */
-export function validateLength(operation: Sent["operation"] | undefined): string | undefined {
+export function validateLength(
+  operation: SentOperation["operation"] | undefined,
+): string | undefined {
   return operation && validateSize(operation, lengths.answer);
 }
 
@@ -149,7 +158,7 @@ export function onReply(
 }
 
 /** The client table has dropped this client, because so many others have come since. */
-function takeExpiry(step: ClientStep, request: Request): void {
+function takeExpiry(step: ClientStep, request: MasterRequest): void {
   const { state } = step;
   state.seat = 0;
   const again: Ask[] = [];
@@ -171,7 +180,7 @@ function isRepeatable({ user, untilDone, operation }: Ask): boolean {
 /** Takes the results of the first calls of a request, and queues the others again. */
 function takeResults(
   step: ClientStep,
-  { calls, sentAt }: Request,
+  { calls, sentAt }: MasterRequest,
   results: readonly DeepReadonly<MoreResult>[],
 ): void {
   const { state, ctx, rules } = step;
@@ -190,8 +199,8 @@ function takeResults(
 function takeResult(
   step: ClientStep,
   asked: Ask,
-  sent: Sent,
-  sentAt: Moment,
+  sent: SentOperation,
+  sentAt: ClockReading,
   result: DeepReadonly<MoreResult>,
 ): void {
   const { operation, session } = sent;
@@ -241,7 +250,7 @@ export function onDeadline(step: ClientStep): void {
 
 export function cancel(step: ClientStep, user: AgentId, id: number): void {
   // A call that was sent and cannot be withdrawn continues: dropping its answer would not undo it.
-  const isMeant = (asked: Ask, sent?: Sent) =>
+  const isMeant = (asked: Ask, sent?: SentOperation) =>
     asked.user === user && asked.id === id &&
     (sent === undefined || sent.operation.kind === "acquire");
   giveUp(step, "the request was cancelled", isMeant);
@@ -251,7 +260,7 @@ export function cancel(step: ClientStep, user: AgentId, id: number): void {
 function giveUp(
   step: ClientStep,
   why: string,
-  isMeant: (asked: Ask, sent?: Sent) => boolean,
+  isMeant: (asked: Ask, sent?: SentOperation) => boolean,
 ): void {
   const { asks, waits, request } = step.state;
   for (const [ticket, { ask: asked }] of waits) {
@@ -286,21 +295,26 @@ export function failOf(step: ClientStep, session: number): void {
   }
 }
 
-function failAll(step: ClientStep, { request, calls }: Request, outcome: AskResult): void {
+function failAll(step: ClientStep, { request, calls }: MasterRequest, outcome: AskResult): void {
   for (const call of calls) failCall(step, call, outcome);
   // A refused seat fails what waits for it first, or the client would ask for ever.
   const first = request === 0 ? step.state.asks.shift() : undefined;
   if (first !== undefined) finishAsk(step, first, first.earlier, outcome);
 }
 
-function failCall(step: ClientStep, call: Call, outcome: AskResult): void {
+function failCall(step: ClientStep, call: PendingOperation, outcome: AskResult): void {
   const { ask } = call;
   call.ask = undefined;
   if (ask !== undefined) finishAsk(step, ask, call, outcome);
 }
 
 /** Ends an ask that is in neither the queue nor the request any more. */
-function finishAsk(step: ClientStep, asked: Ask, sent: Sent | undefined, outcome: AskResult): void {
+function finishAsk(
+  step: ClientStep,
+  asked: Ask,
+  sent: SentOperation | undefined,
+  outcome: AskResult,
+): void {
   const { asks } = step.state;
   const operation = sent?.operation;
   answerAsk(step, asked, outcome);

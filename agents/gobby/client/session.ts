@@ -5,7 +5,7 @@ import { setNewest } from "../../maps.ts";
 import { dropHolds } from "./holds.ts";
 import { type ClientStep, seek, tellUsers } from "./state.ts";
 import type { ClientMessage } from "../protocol.ts";
-import { type Moment, momentOf } from "../rules.ts";
+import { type ClockReading, momentOf } from "../rules.ts";
 
 /** How many unanswered keep-alives are remembered. */
 const keepAlivesMax = 16;
@@ -16,7 +16,7 @@ const lookMs = 1000;
 /** Starts a session that was opened by a request first sent at `sentAt`. */
 export function beginSession(
   step: ClientStep,
-  { number, ttlMs, sentAt }: { number: number; ttlMs: number; sentAt: Moment },
+  { number, ttlMs, sentAt }: { number: number; ttlMs: number; sentAt: ClockReading },
 ): void {
   const { state: { session }, ctx } = step;
   session.number = number;
@@ -95,7 +95,7 @@ export function onKeptAlive(step: ClientStep, message: ClientMessage<"keptAlive"
 }
 
 /** Until when the client may rely on the session if the master has answered what was sent at that moment. */
-function untilOf(step: ClientStep, sentAt: Moment): Moment {
+function untilOf(step: ClientStep, sentAt: ClockReading): ClockReading {
   const { now, wallNow } = step.rules.countedFrom(sentAt, momentOf(step.ctx));
   const ms = countedMs(step);
   return { now: now + ms, wallNow: wallNow + ms };

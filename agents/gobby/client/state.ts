@@ -9,7 +9,7 @@ import { replicasAttr } from "../../group/attrs.ts";
 import { gobbyLimits } from "../machine/limits.ts";
 import type { EventTarget, Gobby, GobbyOperation } from "../machine/operation.ts";
 import { gobbyClientProtocol, type sessionState } from "../protocol.ts";
-import type { GobbyRules, Moment } from "../rules.ts";
+import type { ClockReading, GobbyRules } from "../rules.ts";
 import { requestOperationsMax } from "../service_operation.ts";
 
 const duration = z.int().min(1).max(3_600_000);
@@ -63,18 +63,18 @@ export interface Ask {
   /** Whether the client keeps retrying after the user was told that it failed, as for a release. */
   readonly untilDone?: boolean;
   /** Set if it was sent under an earlier seat, and may have happened then. */
-  readonly earlier?: Sent;
+  readonly earlier?: SentOperation;
 }
 
 /** An operation as it was sent. */
-export interface Sent {
+export interface SentOperation {
   readonly operation: DeepReadonly<GobbyOperation>;
   /** The session that it uses; 0 for none. */
   readonly session: number;
 }
 
 /** An operation in the request that is under way. */
-export interface Call extends Sent {
+export interface PendingOperation extends SentOperation {
   /** Undefined once its user has been told that it failed. It stays in the request, which must never change. */
   ask: Ask | undefined;
 }
@@ -84,27 +84,27 @@ export interface StaleAsk {
   readonly ask: Ask;
   readonly read: DeepReadonly<GobbyOperation>;
   readonly maxAgeMs: number;
-  readonly askedAt: Moment;
+  readonly askedAt: ClockReading;
   /** The index of the server that is asked first, and how many tries have failed. */
   readonly first: number;
   tries: number;
   /** Whether a server has answered that it cannot tell, or with a result that is too old. */
   refused: boolean;
   /** When it was sent to the latest server. */
-  sentAt: Moment;
+  sentAt: ClockReading;
 }
 
 /** The request that is under way at the master. */
-export interface Request {
+export interface MasterRequest {
   /** 0 when asking for a seat in the client table. */
   readonly request: number;
   /** Empty with number 0. If the first is a read, all are. */
-  readonly calls: readonly Call[];
+  readonly calls: readonly PendingOperation[];
   /** When it was sent first. */
-  readonly sentAt: Moment;
+  readonly sentAt: ClockReading;
 }
 
-export interface Wait {
+export interface LockWait {
   readonly ask: Ask;
   readonly acquire: DeepReadonly<Gobby<"acquire">>;
   /** The number of the watch that reports the grant. Waits of one session may share one. */
@@ -112,7 +112,7 @@ export interface Wait {
 }
 
 /** A lock that users hold in the client's session. */
-export interface Hold {
+export interface SharedLock {
   readonly key: string;
   readonly users: Set<AgentId>;
   /** The revision from which it has yet to be watched; null once a watch covers it. */
@@ -125,10 +125,10 @@ export interface ClientSession {
   number: number;
   ttlMs: number;
   /** Until when it is certainly alive. */
-  until: Moment;
+  until: ClockReading;
   state: "safe" | "jeopardy";
   /** Unanswered keep-alives, and when they were sent. */
-  readonly keepAlives: Map<number, Moment>;
+  readonly keepAlives: Map<number, ClockReading>;
   latest: number;
 }
 
@@ -152,7 +152,7 @@ export interface ClientState {
   /** Its number in the client table; 0 for none. */
   seat: number;
   /** When it last got its seat, or the answer to a write. */
-  rememberedAt: Moment;
+  rememberedAt: ClockReading;
   requests: number;
   /** How often the client has looked for the master since it last had one. */
   sought: number;
@@ -165,11 +165,11 @@ export interface ClientState {
   lateAt: number;
   /** How many operations the next request may have. */
   window: number;
-  request: Request | undefined;
+  request: MasterRequest | undefined;
   /** Waits for locks, by ticket. */
-  readonly waits: Map<number, Wait>;
+  readonly waits: Map<number, LockWait>;
   /** Held locks, by token. */
-  readonly holds: Map<number, Hold>;
+  readonly holds: Map<number, SharedLock>;
   /** The number of the latest watch of the holds; 0 for none. */
   holdWatch: number;
   /** Reads that may be old, by request number. At most {@linkcode asksMax}. */
@@ -234,11 +234,11 @@ export const clientParts = {
   ],
 } as const;
 
-export type ClientContext = ContextOf<typeof clientParts>;
+export type GobbyClientContext = ContextOf<typeof clientParts>;
 
 export interface ClientStep {
   readonly state: ClientState;
-  readonly ctx: ClientContext;
+  readonly ctx: GobbyClientContext;
   readonly rules: GobbyRules;
   readonly lengths: Lengths;
 }

@@ -27,7 +27,7 @@ export interface WantedOperation extends Wish {
 }
 
 /** What a request asks for. */
-export type Wanted =
+export type RequestedAction =
   | WantedOperation
   | { readonly kind: "watch"; readonly target: EventTarget; readonly from: number | undefined }
   /** It was certainly not carried out. */
@@ -57,7 +57,7 @@ function refusal(status: number, error: string): RequestError {
   return new RequestError(errorAnswer(status, error, true));
 }
 
-type Route = (request: HttpRequest, rest: string) => Wanted;
+type Route = (request: HttpRequest, rest: string) => RequestedAction;
 
 /** By path and method. A path that ends in `/` goes on with a key or a number. */
 export const routes: ReadonlyMap<string, ReadonlyMap<string, Route>> = new Map(
@@ -84,7 +84,7 @@ export const routes: ReadonlyMap<string, ReadonlyMap<string, Route>> = new Map(
 );
 
 /** What a request asks for, or what is wrong with it. */
-export function wantedOf(request: HttpRequest): Wanted {
+export function wantedOf(request: HttpRequest): RequestedAction {
   try {
     return route(request);
   } catch (error) {
@@ -93,7 +93,7 @@ export function wantedOf(request: HttpRequest): Wanted {
   }
 }
 
-function route(request: HttpRequest): Wanted {
+function route(request: HttpRequest): RequestedAction {
   const { method, path, body } = request;
   const [start = "", rest = ""] = /^(\/v1\/[a-z]+\/)(.+)$/.exec(path)?.slice(1) ?? [path];
   const methods = routes.get(start);
@@ -135,7 +135,7 @@ function wantOperation(fields: Fields): WantedOperation {
   return { kind: "ask", operation };
 }
 
-function get(request: HttpRequest, rest: string): Wanted {
+function get(request: HttpRequest, rest: string): RequestedAction {
   const { stale } = queryOf(request, ["stale"]);
   const key = keyOf(rest);
   return { ...wantRead({ kind: "get", key }, stale), absent: key };
@@ -148,16 +148,16 @@ function wantRead(fields: Fields, stale: string | undefined): WantedOperation {
   return { ...wanted, maxAgeMs: stale === "" ? anyAgeMs : countOf(stale) };
 }
 
-function put(request: HttpRequest, rest: string): Wanted {
+function put(request: HttpRequest, rest: string): RequestedAction {
   return write(request, { ...bodyOf(request), kind: "put", key: keyOf(rest) });
 }
 
-function remove(request: HttpRequest, rest: string): Wanted {
+function remove(request: HttpRequest, rest: string): RequestedAction {
   return write(request, { kind: "delete", key: keyOf(rest) });
 }
 
 /** A put or a delete, on the condition in the request's headers. */
-function write(request: HttpRequest, fields: Fields): Wanted {
+function write(request: HttpRequest, fields: Fields): RequestedAction {
   const wanted = wantOperation({ ...fields, ...conditionOf(request) });
   if (request.headers["if-match"] !== "*") return wanted;
   const { operation } = wanted;
@@ -172,26 +172,26 @@ function write(request: HttpRequest, fields: Fields): Wanted {
   return { ...wantOperation(guarded), existing: step.key };
 }
 
-function range(request: HttpRequest): Wanted {
+function range(request: HttpRequest): RequestedAction {
   const known = ["prefix", "limit", "after", "stale"];
   const { prefix = "", limit, stale, ...more } = queryOf(request, known);
   const wanted = limit === undefined ? defaultLimit : countOf(limit);
   return wantRead({ kind: "range", range: { prefix }, limit: wanted, ...more }, stale);
 }
 
-function keepAlive(request: HttpRequest, rest: string): Wanted {
+function keepAlive(request: HttpRequest, rest: string): RequestedAction {
   const [, session] = /^(\d+)\/keep-alive$/.exec(rest) ?? [];
   if (session === undefined) throw refusal(404, "expected /v1/sessions/NUMBER/keep-alive");
   if (request.body !== "") bodyOf(request);
   return wantOperation({ kind: "renewSession", session: countOf(session) });
 }
 
-function acquire(request: HttpRequest, rest: string): Wanted {
+function acquire(request: HttpRequest, rest: string): RequestedAction {
   const fields = { mode: "exclusive", waitMs: 0, ...bodyOf(request) };
   return wantOperation({ ...fields, kind: "acquire", key: keyOf(rest) });
 }
 
-function release(request: HttpRequest, rest: string): Wanted {
+function release(request: HttpRequest, rest: string): RequestedAction {
   const { token, session } = queryOf(request, ["token", "session"]);
   if ((token === undefined) === (session === undefined)) {
     throw refusal(400, "expected either token or session in the query");
@@ -204,7 +204,7 @@ function release(request: HttpRequest, rest: string): Wanted {
   );
 }
 
-function watch(request: HttpRequest): Wanted {
+function watch(request: HttpRequest): RequestedAction {
   const known = ["prefix", "key", "from", "only", "lastEventId"];
   const { prefix, key, from: asked, lastEventId, ...more } = queryOf(request, known);
   if ((prefix === undefined) === (key === undefined)) {

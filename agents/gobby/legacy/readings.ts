@@ -17,8 +17,8 @@ import { startLife } from "../machine/ages.ts";
 import { forgetBefore } from "../machine/history.ts";
 import { isRead } from "../machine/machine.ts";
 import type { GobbyView } from "../machine/state.ts";
-import type { Service, ServiceOperation, ServiceResult } from "../service_operation.ts";
-import type { Format, Readings, ServiceState } from "../service_state.ts";
+import type { ServiceOperation, ServiceOperationOf, ServiceResult } from "../service_operation.ts";
+import type { Format, FormatReadings, ServiceState } from "../service_state.ts";
 
 /** Executes an operation of the service, changing `state` in place. */
 export type Execute = (state: ServiceState, operation: ServiceOperation) => ServiceResult;
@@ -43,7 +43,7 @@ export function markedName(name: string): string {
  */
 export function executeUnversioned(
   state: ServiceState,
-  operation: Service<"beginTerm" | "batch">,
+  operation: ServiceOperationOf<"beginTerm" | "batch">,
   executors: Executors,
 ): ServiceResult {
   const { gobby: { store, term } } = state;
@@ -91,13 +91,13 @@ export function settleReadings(state: ServiceState): void {
   }
 }
 
-function writerOf({ store }: Service<"beginTerm">): Readings["writer"] {
+function writerOf({ store }: ServiceOperationOf<"beginTerm">): FormatReadings["writer"] {
   if (store === undefined) return 1;
   return store.endsWith(marker) ? "later" : 2;
 }
 
 /** A term begins. Takes the reading of its master's release, if no write is lost by that. */
-function changeWriter(state: ServiceState, writer: Readings["writer"]): void {
+function changeWriter(state: ServiceState, writer: FormatReadings["writer"]): void {
   const { format = 2, other } = state.readings ?? {};
   if (format === 2 && (writer === "later" || (writer === 2 && other === undefined))) {
     if (state.readings !== undefined) delete state.readings;
@@ -112,7 +112,7 @@ function changeWriter(state: ServiceState, writer: Readings["writer"]): void {
 }
 
 /** Whether a client, or a restore, is told that an operation has changed the store. */
-function writes(operation: Service<"beginTerm" | "batch">, term: number): boolean {
+function writes(operation: ServiceOperationOf<"beginTerm" | "batch">, term: number): boolean {
   if (operation.kind === "beginTerm") return operation.restored === true;
   return operation.term === term &&
     operation.calls.some((call) => call.kind === "request" && !isRead(call.operation));

@@ -8,13 +8,13 @@ import type { GobbyOperation } from "./operation.ts";
 import type { GobbyView } from "./state.ts";
 
 /** An operation to send after a time. */
-export interface Deadline {
+export interface TimedOperation {
   readonly ms: number;
   readonly operation: GobbyOperation;
 }
 
 /** The deadline that an event starts, under a master of `term`. */
-export function deadlineOf(event: GobbyEvent, term: number): Deadline | undefined {
+export function deadlineOf(event: GobbyEvent, term: number): TimedOperation | undefined {
   switch (event.kind) {
     case "keyStored": {
       const { key, modifyRevision, ttlMs } = event.entry;
@@ -41,9 +41,9 @@ export function isUntimed(event: GobbyEvent): boolean {
 }
 
 /** Every deadline of a state, for a new master. */
-export function deadlinesOf(state: GobbyView): Deadline[] {
+export function deadlinesOf(state: GobbyView): TimedOperation[] {
   const { sessions, entries, locks, term } = state;
-  const deadlines: Deadline[] = [];
+  const deadlines: TimedOperation[] = [];
   for (const [session, { renewal, ttlMs }] of sessions) {
     deadlines.push(sessionDeadline(session, renewal, term, ttlMs));
   }
@@ -58,18 +58,23 @@ export function deadlinesOf(state: GobbyView): Deadline[] {
   return deadlines;
 }
 
-function sessionDeadline(session: number, renewal: number, term: number, ms: number): Deadline {
+function sessionDeadline(
+  session: number,
+  renewal: number,
+  term: number,
+  ms: number,
+): TimedOperation {
   return { ms, operation: { kind: "expireSession", session, renewal, term } };
 }
 
-function keyDeadline(key: string, modifyRevision: number, ms: number): Deadline {
+function keyDeadline(key: string, modifyRevision: number, ms: number): TimedOperation {
   return { ms, operation: { kind: "expireKey", key, modifyRevision } };
 }
 
-function waitDeadline(key: string, ticket: number, ms: number): Deadline {
+function waitDeadline(key: string, ticket: number, ms: number): TimedOperation {
   return { ms, operation: { kind: "cancelWait", key, ticket } };
 }
 
-function delayDeadline(key: string, token: number, ms: number): Deadline {
+function delayDeadline(key: string, token: number, ms: number): TimedOperation {
   return { ms, operation: { kind: "endLockDelay", key, token } };
 }

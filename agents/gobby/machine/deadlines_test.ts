@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { type Deadline, deadlineOf, deadlinesOf } from "./deadlines.ts";
+import { deadlineOf, deadlinesOf, type TimedOperation } from "./deadlines.ts";
 import { Trial } from "../../../tests/rigs/gobby_trial.ts";
 
 function timed(): Trial {
@@ -16,7 +16,7 @@ function timed(): Trial {
   return trial;
 }
 
-const wanted: readonly Deadline[] = [
+const wanted: readonly TimedOperation[] = [
   { ms: 10_000, operation: { kind: "expireSession", session: 3, renewal: 1, term: 1 } },
   { ms: 70, operation: { kind: "expireKey", key: "k", modifyRevision: 5 } },
   { ms: 5000, operation: { kind: "cancelWait", key: "l", ticket: 8 } },

@@ -15,9 +15,9 @@ import { isRecipeKey, userKeysIn, wholeStore } from "./recipe_keys.ts";
 import type { GobbyState, GobbyView } from "./state.ts";
 
 /** A put or a delete, without its conditions. */
-export type Write = Extract<TransactionStep, { kind: "put" | "delete" }>;
+export type KeyWrite = Extract<TransactionStep, { kind: "put" | "delete" }>;
 
-type Put = Extract<Write, { kind: "put" }>;
+type Put = Extract<KeyWrite, { kind: "put" }>;
 
 type DeletedHow = "deleted" | "expired" | "sessionEnded";
 
@@ -30,7 +30,7 @@ export function get(state: GobbyView, { key }: Gobby<"get">): GobbyOutcome<"entr
 }
 
 /** How much room is left in one answer, in characters of JSON. */
-export interface Budget {
+export interface AnswerRoom {
   length: number;
   /** How many entries a page has even if they are too long. With 0, a reader of pages might never get on. */
   readonly least: number;
@@ -40,7 +40,7 @@ export interface Budget {
 export function range(
   state: GobbyView,
   { range, limit, after, keysOnly = false }: Gobby<"range">,
-  budget: Budget,
+  budget: AnswerRoom,
 ): GobbyOutcome<"entries" | "keys"> {
   const { revision } = state;
   const isWhole = "from" in range && range.from === wholeStore.from && range.to === wholeStore.to;
@@ -123,7 +123,7 @@ export function expireKey(
 /** A refusal if the writes cannot all be carried out at once. */
 export function refusalOfWrites(
   state: GobbyView,
-  writes: readonly Write[],
+  writes: readonly KeyWrite[],
   limits: GobbyLimits,
 ): Refusal | undefined {
   let keys = state.entries.size;
@@ -156,7 +156,7 @@ export function refusalOfWrites(
     refusalOfEvents(writes, limits);
 }
 
-function refusalOfEvents(writes: readonly Write[], limits: GobbyLimits): Refusal | undefined {
+function refusalOfEvents(writes: readonly KeyWrite[], limits: GobbyLimits): Refusal | undefined {
   let bound = 0;
   for (const each of writes) {
     // Each character may have to be written as \uXXXX.
@@ -169,7 +169,7 @@ function refusalOfEvents(writes: readonly Write[], limits: GobbyLimits): Refusal
 }
 
 /** How many characters the event of a write has as JSON, at most; the entry that it stores has fewer. */
-export function eventLengthOf(write: Write): number {
+export function eventLengthOf(write: KeyWrite): number {
   const value = write.kind === "put" ? jsonLength(write.value) : 0;
   return jsonLength(write.key) + value + eventOverhead;
 }
@@ -208,7 +208,7 @@ function refusalOfPut(
 /** Carries out a write that {@linkcode refusalOfWrites} has accepted, as a part of a revision. */
 export function carryOut(
   state: GobbyState,
-  operation: Write,
+  operation: KeyWrite,
   revision: number,
 ): GobbyOutcome<"stored" | "deleted"> {
   if (operation.kind === "put") return put(state, operation, revision);
@@ -299,7 +299,7 @@ export function onlyReads(operation: DeepReadonly<Gobby<"transaction">>): boolea
   return ![...operation.then, ...operation.else].some(isWrite);
 }
 
-function isWrite(step: TransactionStep): step is Write {
+function isWrite(step: TransactionStep): step is KeyWrite {
   return step.kind === "put" || step.kind === "delete";
 }
 

@@ -10,7 +10,7 @@ import { record } from "./history.ts";
 import { type GobbyOutcome, type Refusal, refusalByLimit } from "./result.ts";
 import type { GobbyLimits } from "./limits.ts";
 import type { Fence, Gobby, LockMode } from "./operation.ts";
-import type { GobbyState, GobbyView, Holder, Lock, Session } from "./state.ts";
+import type { GobbyState, GobbyView, Holder, LeasedSession, Lock } from "./state.ts";
 
 type LockView = GobbyView["locks"] extends ReadonlyMap<string, infer View> ? View : never;
 
@@ -59,7 +59,7 @@ export function acquire(
 function refusalOfAcquire(
   state: GobbyView,
   { key, waitMs, lockDelayMs = 0 }: Gobby<"acquire">,
-  owner: Session,
+  owner: LeasedSession,
   limits: GobbyLimits,
 ): Refusal | undefined {
   return refusalByLimit(limits, "keyLength", key.length) ??

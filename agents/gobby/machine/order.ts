@@ -5,7 +5,7 @@ import { countBefore } from "../../../core/data/binary_search.ts";
 import type { KeyRange } from "./operation.ts";
 
 /** Blocks of keys, none empty, sorted within and among each other. */
-export type Order = string[][];
+export type SortedKeys = string[][];
 
 type OrderView = readonly (readonly string[])[];
 
@@ -26,7 +26,7 @@ function seek(order: OrderView, isBefore: (key: string) => boolean): Place {
   return { block, index: countBefore(keys.length, (index) => isBefore(keys[index] ?? "")) };
 }
 
-export function insertKey(order: Order, key: string): void {
+export function insertKey(order: SortedKeys, key: string): void {
   const found = seek(order, (other) => other < key);
   // A key after all others goes to the end of the last block.
   const block = Math.max(0, Math.min(found.block, order.length - 1));
@@ -39,7 +39,7 @@ export function insertKey(order: Order, key: string): void {
   if (keys.length > blockMax) order.splice(block + 1, 0, keys.splice(keys.length >>> 1));
 }
 
-export function removeKey(order: Order, key: string): void {
+export function removeKey(order: SortedKeys, key: string): void {
   const { block, index } = seek(order, (other) => other < key);
   const keys = order[block];
   if (keys === undefined) return;

@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { fc } from "../../../tests/rigs/fast_check.ts";
-import { blockMax, countKeys, insertKey, keysIn, type Order, removeKey } from "./order.ts";
+import { blockMax, countKeys, insertKey, keysIn, removeKey, type SortedKeys } from "./order.ts";
 
-function orderOf(keys: readonly string[]): Order {
-  const order: Order = [];
+function orderOf(keys: readonly string[]): SortedKeys {
+  const order: SortedKeys = [];
   for (const key of keys) insertKey(order, key);
   return order;
 }

@@ -132,7 +132,7 @@ type RefusalSchema = typeof refusal;
 /** Says in `why` why nothing was done, with what a program needs to know about that reason. */
 export type Refusal = Infer<RefusalSchema>;
 
-export type StepResult = z.infer<typeof stepResult>;
+export type TransactionStepResult = z.infer<typeof stepResult>;
 
 /** A refusal if `found` is more than a limit allows; of a limit that ends in `Min`, if it is less. */
 export function refusalByLimit(

@@ -25,15 +25,15 @@ export interface GobbyState {
   /** Undefined until a key gets a lifetime. */
   ages?: Ages;
   /** By the revision that opened it, so that no two sessions ever have the same number. */
-  readonly sessions: Map<number, Session>;
+  readonly sessions: Map<number, LeasedSession>;
   /** The locks that are held, waited for or closed, by key. Other locks are not stored. */
   readonly locks: Map<string, Lock>;
   /** How many holders and waiters all locks have. */
   claims: number;
-  readonly history: History;
+  readonly history: EventHistory;
 }
 
-export interface Session {
+export interface LeasedSession {
   readonly client: string;
   readonly ttlMs: number;
   /** How often it was renewed. */
@@ -47,7 +47,7 @@ export interface Lock {
   /** By token: one exclusive holder, or any number of shared ones. */
   readonly holders: Map<number, Holder>;
   /** By ticket, the longest waiting first. The first one cannot be granted yet. */
-  readonly queue: Map<number, Waiter>;
+  readonly queue: Map<number, LockWaiter>;
   /** Set while the lock is closed, because the session that held it under `token` expired. */
   delay: { readonly token: number; readonly delayMs: number } | null;
 }
@@ -61,11 +61,11 @@ export interface Holder {
   readonly attempt?: number;
 }
 
-export interface Waiter extends Holder {
+export interface LockWaiter extends Holder {
   readonly waitMs: number;
 }
 
-export interface History {
+export interface EventHistory {
   /** By growing revision; at least one for each from `oldest` on, and perhaps compacted ones before that. */
   readonly events: GobbyEvent[];
   /** The characters of all events, overhead included. */

@@ -4,7 +4,7 @@
 import { BinaryHeap } from "@std/data-structures/binary-heap";
 import { assert } from "../../../core/error.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { type Deadline, deadlineOf } from "../machine/deadlines.ts";
+import { deadlineOf, type TimedOperation } from "../machine/deadlines.ts";
 import type { GobbyEvent } from "../machine/event.ts";
 import type { GobbyOperation } from "../machine/operation.ts";
 
@@ -61,7 +61,7 @@ export function sessionName(session: number): string {
 /** Starts a deadline, replacing one of the same name. */
 export function beginDeadline(
   clock: DeadlineClock,
-  { operation, ms }: DeepReadonly<Deadline>,
+  { operation, ms }: DeepReadonly<TimedOperation>,
   now: number,
 ): void {
   const name = nameOf(operation);

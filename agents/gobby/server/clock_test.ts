@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { type Random, randomInteger, seededRandom } from "../../../core/random.ts";
-import type { Deadline } from "../machine/deadlines.ts";
+import type { TimedOperation } from "../machine/deadlines.ts";
 import {
   beginDeadline,
   endDeadline,
@@ -14,7 +14,7 @@ import {
   takeDue,
 } from "./clock.ts";
 
-function sessionDeadline(session: number, ms: number): Deadline {
+function sessionDeadline(session: number, ms: number): TimedOperation {
   return { ms, operation: { kind: "expireSession", session, renewal: 0, term: 1 } };
 }
 

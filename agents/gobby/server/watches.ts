@@ -10,15 +10,15 @@ import type { EventTarget, GobbyOperation } from "../machine/operation.ts";
 import type { ReplyOutcome, ServerMessage, WatchEnd } from "../protocol.ts";
 import { addCount } from "../../maps.ts";
 import {
+  type BatchPurpose,
   fetchesMax,
   fetchEventsMax,
   isMaster,
-  type Part,
+  type ServedWatch,
   type ServerState,
   type ServerStep,
   speak,
   unheardMax,
-  type Watch,
 } from "./state.ts";
 import { indexWatch, unindexWatch, watchersOf } from "./watch_index.ts";
 
@@ -58,7 +58,7 @@ function open(
   step: ServerStep,
   name: string,
   { client, watch: number, target, next, oneShot }: ServerMessage<"follow">,
-): Watch | undefined {
+): ServedWatch | undefined {
   const { state, ctx } = step;
   const count = state.watchesOf.get(client) ?? 0;
   const limit = limitOf(state, count, target);
@@ -70,7 +70,7 @@ function open(
   const first = Math.max(1, next ?? state.revision + 1);
   // The client already knows where the watch begins.
   if (next !== null) ctx.note("gobby.watch_resumed", { name, next });
-  const watch: Watch = {
+  const watch: ServedWatch = {
     from: ctx.from,
     client,
     watch: number,
@@ -141,7 +141,7 @@ function wantedBy(
 }
 
 /** The first revision whose events a watch was not sent, if the server has sent all events up to `revision`. */
-function nextOf({ late }: ServerState, name: string, watch: Watch, revision: number): number {
+function nextOf({ late }: ServerState, name: string, watch: ServedWatch, revision: number): number {
   return late.has(name) || watch.told ? watch.next : Math.max(watch.next, revision + 1);
 }
 
@@ -156,7 +156,7 @@ export function fallBehind(state: ServerState): void {
 /** The events to fetch for watches that are behind, a few watches at a time. */
 export function* fetches(
   { late, watches }: ServerState,
-): Generator<{ part: Part; operation: GobbyOperation }> {
+): Generator<{ part: BatchPurpose; operation: GobbyOperation }> {
   let left = fetchesMax;
   for (const name of late) {
     const watch = watches.get(name);
@@ -171,7 +171,7 @@ export function* fetches(
 /** Handles the events that were fetched for a watch. */
 export function takeFetched(
   step: ServerStep,
-  { name, from }: Extract<Part, { kind: "watch" }>,
+  { name, from }: Extract<BatchPurpose, { kind: "watch" }>,
   answer: ReplyOutcome,
 ): void {
   const { state, ctx } = step;
@@ -198,14 +198,14 @@ export function takeFetched(
   }
 }
 
-function endWatch(step: ServerStep, { from, client, watch }: Watch, end: WatchEnd): void {
+function endWatch(step: ServerStep, { from, client, watch }: ServedWatch, end: WatchEnd): void {
   speak(step, from, { type: "followEnded", client, watch, end });
   close(step.state, watchName({ client, watch }));
 }
 
 function sendNews(
   step: ServerStep,
-  watch: Watch,
+  watch: ServedWatch,
   wanted: readonly GobbyEvent[],
   end: number,
 ): void {
@@ -224,7 +224,7 @@ function sendNews(
   speak(step, watch.from, { type: "news", client, watch: number, from, next, events });
 }
 
-function wantsPast({ revision }: ServerState, { next }: Watch): boolean {
+function wantsPast({ revision }: ServerState, { next }: ServedWatch): boolean {
   return next <= revision;
 }
 

@@ -10,12 +10,12 @@ import { fieldsOf } from "../../../core/data/record.ts";
 import { cancelInquiry, endInquiry } from "./client_inquiries.ts";
 import {
   answerCall,
-  type Caller,
+  type CallIdentity,
   cancelled,
-  type Client,
-  type ClientContext,
+  type GroupClientContext,
+  type GroupClientState,
+  type GroupRequest,
   late,
-  type Request,
   requestCallsMax,
   type WaitingCall,
 } from "./client_state.ts";
@@ -34,7 +34,7 @@ const sessionMs = 60_000;
  * Sends the calls at the head of the queue, or first opens a session for them. Does nothing while a
  * request is in flight.
  */
-export function proceed(state: Client, ctx: ClientContext): void {
+export function proceed(state: GroupClientState, ctx: GroupClientContext): void {
   if (state.request !== undefined) return;
   while (state.calls[0] !== undefined && ctx.now >= state.calls[0].until) {
     end(state, state.calls.shift(), late(true, ctx), ctx);
@@ -61,7 +61,10 @@ export function proceed(state: Client, ctx: ClientContext): void {
 /**
  * The operations of as many calls from the head of the queue as can be batched into one request.
  */
-function gather({ calls, window }: Client, { attrs }: ClientContext): DeepReadonly<Json>[] {
+function gather(
+  { calls, window }: GroupClientState,
+  { attrs }: GroupClientContext,
+): DeepReadonly<Json>[] {
   const operations: DeepReadonly<Json>[] = [];
   let lengthLeft = attrs.requestLength;
   for (const { command, urgent } of calls) {
@@ -75,7 +78,11 @@ function gather({ calls, window }: Client, { attrs }: ClientContext): DeepReadon
   return operations;
 }
 
-function sendRequest(state: Client, request: Request, ctx: ClientContext): void {
+function sendRequest(
+  state: GroupClientState,
+  request: GroupRequest,
+  ctx: GroupClientContext,
+): void {
   const { group, through } = state;
   state.request = request;
   // Allow more time before a retry if the operation carries large records of a replicated agent.
@@ -92,14 +99,18 @@ function sendRequest(state: Client, request: Request, ctx: ClientContext): void 
   ctx.setTimer("retry", [state.retryMs, 1.5 * state.retryMs]);
 }
 
-function sendToAll({ group }: Client, request: Request, ctx: ClientContext): void {
+function sendToAll(
+  { group }: GroupClientState,
+  request: GroupRequest,
+  ctx: GroupClientContext,
+): void {
   for (const agent of group.known) ctx.sendTo(agent, request);
 }
 
 /**
  * Handles the retry timer: resends the request in flight to all replicas, with exponential backoff.
  */
-export function onRetry(state: Client, ctx: ClientContext): void {
+export function onRetry(state: GroupClientState, ctx: GroupClientContext): void {
   if (state.request === undefined) return;
   // Fail an oversized command here. Replicas would refuse it, but links and boxes drop the largest
   // messages, so the refusal might never come.
@@ -119,9 +130,9 @@ export function onRetry(state: Client, ctx: ClientContext): void {
  * calls, and none for a request that opens a session.
  */
 export function takeOutcome(
-  state: Client,
+  state: GroupClientState,
   outcome: DeepReadonly<CommandOutcome>,
-  ctx: ClientContext,
+  ctx: GroupClientContext,
 ): CallOutcome[] {
   switch (outcome.kind) {
     case "opened":
@@ -153,7 +164,11 @@ export function takeOutcome(
  * request will never execute the remaining calls, so they return to the queue unless they were
  * cancelled or have timed out.
  */
-export function finishRequest(state: Client, outcomes: CallOutcome[], ctx: ClientContext): void {
+export function finishRequest(
+  state: GroupClientState,
+  outcomes: CallOutcome[],
+  ctx: GroupClientContext,
+): void {
   const calls = state.calls.splice(0, state.sent);
   const rest: WaitingCall[] = [];
   for (const [index, call] of calls.entries()) {
@@ -179,7 +194,7 @@ export function finishRequest(state: Client, outcomes: CallOutcome[], ctx: Clien
  * Fails the sent calls whose deadline has passed. The request stays in flight while any of its
  * calls has time left.
  */
-export function onDeadline(state: Client, ctx: ClientContext): void {
+export function onDeadline(state: GroupClientState, ctx: GroupClientContext): void {
   for (const call of state.calls.slice(0, state.sent)) {
     if (call.givenUp === "late") continue;
     if (ctx.now < call.until) return ctx.setTimer("deadline", call.until - ctx.now);
@@ -201,7 +216,11 @@ export function onDeadline(state: Client, ctx: ClientContext): void {
  * Cancels a call. A call that was already sent is only marked: it may still be executed, and the
  * next call must not overtake it.
  */
-export function cancel(state: Client, caller: Caller, ctx: ClientContext): void {
+export function cancel(
+  state: GroupClientState,
+  caller: CallIdentity,
+  ctx: GroupClientContext,
+): void {
   const place = state.calls.findIndex(({ from, id }) => from === caller.from && id === caller.id);
   const call = state.calls[place];
   if (call === undefined) return cancelInquiry(state, caller, ctx);
@@ -212,10 +231,10 @@ export function cancel(state: Client, caller: Caller, ctx: ClientContext): void 
 }
 
 function end(
-  state: Client,
+  state: GroupClientState,
   call: WaitingCall | undefined,
   outcome: CallOutcome,
-  ctx: ClientContext,
+  ctx: GroupClientContext,
 ): void {
   if (call?.isInquiry === true) endInquiry(state, outcome, ctx);
   else if (call !== undefined) answerCall(call, outcome, ctx, state.version);

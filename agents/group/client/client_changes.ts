@@ -5,7 +5,12 @@ import type { AgentId } from "../../../core/id.ts";
 import { isMajority } from "../../../core/grid/majority.ts";
 import { proceed } from "./client_calls.ts";
 import { endInquiry, locate, stopLocating } from "./client_inquiries.ts";
-import { callsMax, type Client, type ClientContext, type InquiryCall } from "./client_state.ts";
+import {
+  callsMax,
+  type GroupClientContext,
+  type GroupClientState,
+  type InquiryCall,
+} from "./client_state.ts";
 import type { GroupMessage, Member } from "../protocol.ts";
 import { primaryOfView } from "./view.ts";
 
@@ -13,9 +18,9 @@ import { primaryOfView } from "./view.ts";
  * Sends a reconfiguration, if the incarnations of all future replicas are known or can be presumed.
  */
 export function reconfigure(
-  state: Client,
+  state: GroupClientState,
   { replicas, epoch }: Extract<InquiryCall, { kind: "reconfigure" }>,
-  ctx: ClientContext,
+  ctx: GroupClientContext,
 ): void {
   if (epoch !== undefined && state.group.epoch > epoch) {
     const why = `the epoch is ${state.group.epoch}, and the reconfiguration is for epoch ${epoch}`;
@@ -51,9 +56,9 @@ export function reconfigure(
  * undefined until `locatedAt`, which gives the replica ample time to answer.
  */
 function presumedIncarnation(
-  { group, locatedAt }: Client,
+  { group, locatedAt }: GroupClientState,
   agent: AgentId,
-  { now }: ClientContext,
+  { now }: GroupClientContext,
 ): number | undefined {
   if (now < locatedAt) return undefined;
   return group.members.find((member) => member.agent === agent)?.incarnation;
@@ -63,7 +68,7 @@ function presumedIncarnation(
  * Whether the replica on this box must be admitted: `members` lists it with another incarnation, or
  * does not list it and `joins` is set. Without `joins`, a removed replica stays out.
  */
-function isMissing(members: readonly Member[], incarnation: number, { attrs }: ClientContext) {
+function isMissing(members: readonly Member[], incarnation: number, { attrs }: GroupClientContext) {
   const member = members.find(({ agent }) => agent === attrs.replica);
   return member === undefined ? attrs.joins : member.incarnation !== incarnation;
 }
@@ -74,7 +79,11 @@ function isMissing(members: readonly Member[], incarnation: number, { attrs }: C
  * the group refuses and the client retries. The first member leads the new epoch, so the current
  * primary is listed first, and the replica that must fetch everything last.
  */
-export function renew(state: Client, own: GroupMessage<"group">, ctx: ClientContext): void {
+export function renew(
+  state: GroupClientState,
+  own: GroupMessage<"group">,
+  ctx: GroupClientContext,
+): void {
   const { incarnation } = own;
   state.isSettled = !isMissing(state.group.members, incarnation, ctx);
   // Keep polling if a grid change may have added this replica. Such a replica believes that the
@@ -115,9 +124,9 @@ export function renew(state: Client, own: GroupMessage<"group">, ctx: ClientCont
  * @param before The members as the client knew them until now.
  */
 export function renewIfReplaced(
-  state: Client,
+  state: GroupClientState,
   before: readonly Member[],
-  ctx: ClientContext,
+  ctx: GroupClientContext,
 ): void {
   const ownIn = (members: readonly Member[]) =>
     members.find(({ agent }) => agent === ctx.attrs.replica)?.incarnation;

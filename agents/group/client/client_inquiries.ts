@@ -4,17 +4,17 @@
 import type { AgentId } from "../../../core/id.ts";
 import {
   answerCall,
-  type Caller,
+  type CallIdentity,
   cancelled,
-  type Client,
-  type ClientContext,
+  type GroupClientContext,
+  type GroupClientState,
   late,
 } from "./client_state.ts";
 import type { CallOutcome } from "../protocol.ts";
 import { primaryOfView } from "./view.ts";
 
 /** Starts the inquiry at the head of the queue, if any, by sending `locate` to the replicas. */
-export function inquire(state: Client, ctx: ClientContext): void {
+export function inquire(state: GroupClientState, ctx: GroupClientContext): void {
   const call = state.inquiries[0]?.call;
   if (call === undefined) return;
   const { deadlineMs } = ctx.attrs;
@@ -29,14 +29,18 @@ export function inquire(state: Client, ctx: ClientContext): void {
 }
 
 /** Stops collecting `locate` answers for the running inquiry, and cancels its timers. */
-export function stopLocating(state: Client, ctx: ClientContext): void {
+export function stopLocating(state: GroupClientState, ctx: GroupClientContext): void {
   state.inquiredAt = undefined;
   ctx.clearTimer("locate");
   ctx.clearTimer("inquiry");
 }
 
 /** Answers the running inquiry with `outcome`, and starts the next one. */
-export function endInquiry(state: Client, outcome: CallOutcome, ctx: ClientContext): void {
+export function endInquiry(
+  state: GroupClientState,
+  outcome: CallOutcome,
+  ctx: GroupClientContext,
+): void {
   stopLocating(state, ctx);
   const inquiry = state.inquiries.shift();
   if (inquiry !== undefined) answerCall(inquiry, outcome, ctx);
@@ -44,7 +48,7 @@ export function endInquiry(state: Client, outcome: CallOutcome, ctx: ClientConte
 }
 
 /** Fails the running inquiry at its deadline, unless its command may have been sent. */
-export function onInquiryDeadline(state: Client, ctx: ClientContext): void {
+export function onInquiryDeadline(state: GroupClientState, ctx: GroupClientContext): void {
   const place = state.calls.findIndex(({ isInquiry }) => isInquiry);
   // The command is sent only from the head of the queue, where the timer `deadline` ends it.
   if (place === 0) return;
@@ -53,7 +57,11 @@ export function onInquiryDeadline(state: Client, ctx: ClientContext): void {
 }
 
 /** Cancels an inquiry that has not yet queued a command in `state.calls`. */
-export function cancelInquiry(state: Client, caller: Caller, ctx: ClientContext): void {
+export function cancelInquiry(
+  state: GroupClientState,
+  caller: CallIdentity,
+  ctx: GroupClientContext,
+): void {
   const place = state.inquiries.findIndex(({ from, id }) =>
     from === caller.from && id === caller.id
   );
@@ -68,7 +76,11 @@ export function cancelInquiry(state: Client, caller: Caller, ctx: ClientContext)
  * Sends `locate` to `replicas`, the future members, to learn their incarnations, and to all other
  * known replicas to learn the epoch.
  */
-export function locate(state: Client, replicas: readonly AgentId[], ctx: ClientContext): void {
+export function locate(
+  state: GroupClientState,
+  replicas: readonly AgentId[],
+  ctx: GroupClientContext,
+): void {
   for (const agent of new Set([...replicas, ...state.group.known])) {
     ctx.sendTo(agent, { type: "locate" });
   }
@@ -76,7 +88,7 @@ export function locate(state: Client, replicas: readonly AgentId[], ctx: ClientC
 }
 
 /** The outcome of a `members` call: the group as known to the replicas that have answered. */
-export function membersOf({ group, located }: Client): CallOutcome {
+export function membersOf({ group, located }: GroupClientState): CallOutcome {
   const present = Array.from(located, ([agent, incarnation]) => ({ agent, incarnation }));
   const primary = primaryOfView(group);
   return { kind: "members", epoch: group.epoch, primary, members: [...group.members], present };

@@ -10,9 +10,9 @@ import { groupClientTimes } from "../../../core/grid/timing.ts";
 import { agentIdAttr } from "../../ids.ts";
 import { replicasAttr } from "../attrs.ts";
 import {
-  type Call,
   type CallOutcome,
-  type Command,
+  type GroupCall,
+  type GroupCommand,
   type GroupMessage,
   groupProtocol,
 } from "../protocol.ts";
@@ -53,14 +53,14 @@ const attrsSchema = z.strictObject({
 export const requestCallsMax = 256;
 
 /** Identifies a call: the agent that waits for the result, and the id that it chose. */
-export interface Caller {
+export interface CallIdentity {
   readonly from: AgentId;
   readonly id: number;
 }
 
 /** A call that is answered by executing a command. */
-export interface WaitingCall extends Caller {
-  readonly command: DeepReadonly<Command>;
+export interface WaitingCall extends CallIdentity {
+  readonly command: DeepReadonly<GroupCommand>;
   readonly urgent: boolean;
   /** The call's deadline. */
   readonly until: number;
@@ -76,10 +76,10 @@ export interface WaitingCall extends Caller {
 }
 
 /** A call for which the client must first ask the replicas for their incarnations and epoch. */
-export type InquiryCall = Extract<DeepReadonly<Call>, { kind: "reconfigure" | "members" }>;
-type Inquiry = Caller & { readonly call: InquiryCall };
+export type InquiryCall = Extract<DeepReadonly<GroupCall>, { kind: "reconfigure" | "members" }>;
+type Inquiry = CallIdentity & { readonly call: InquiryCall };
 
-export type Request = DeepReadonly<GroupMessage<"request">>;
+export type GroupRequest = DeepReadonly<GroupMessage<"request">>;
 
 export const parts = {
   attrs: attrsSchema,
@@ -107,7 +107,7 @@ export const parts = {
      * The request in flight, if any. It carries the first `sent` entries of `calls`; `sent` is 0 if
      * the request opens a session.
      */
-    request: undefined as Request | undefined,
+    request: undefined as GroupRequest | undefined,
     sent: 0,
     /** The current limit on the number of calls in one request. */
     window: requestCallsMax,
@@ -133,13 +133,13 @@ export const parts = {
   }),
 } as const;
 
-export type Client = StateOf<typeof parts>;
-export type ClientContext = ContextOf<typeof parts>;
+export type GroupClientState = StateOf<typeof parts>;
+export type GroupClientContext = ContextOf<typeof parts>;
 
 export function answerCall(
-  { from, id }: Caller,
+  { from, id }: CallIdentity,
   outcome: CallOutcome,
-  ctx: ClientContext,
+  ctx: GroupClientContext,
   version?: number,
 ): void {
   if (from === ctx.self) return;
@@ -151,7 +151,7 @@ export function answerCall(
 }
 
 /** The outcome of a call that has timed out. `certain` means that the command was not executed. */
-export function late(certain: boolean, { attrs }: ClientContext): CallOutcome {
+export function late(certain: boolean, { attrs }: GroupClientContext): CallOutcome {
   return { kind: "failed", certain, why: `no answer within ${attrs.deadlineMs} ms` };
 }
 

@@ -5,7 +5,7 @@
 // them this looks like a slow link, so safety does not depend on this file.
 
 import type { AgentId } from "../../../core/id.ts";
-import { othersOf, type Step } from "../step.ts";
+import { type GroupStep, othersOf } from "../step.ts";
 import { partLengthOf } from "../supply.ts";
 
 /**
@@ -51,7 +51,7 @@ export function newDeferredSends<Deferred>(): DeferredSends<Deferred> {
  * Whether the next batch from the queue may be sent late to the slower members. This also updates
  * `sends.run`, so call it exactly once for each batch.
  */
-export function decideDeferral(step: Step, sends: DeferredSends<unknown>): boolean {
+export function decideDeferral(step: GroupStep, sends: DeferredSends<unknown>): boolean {
   const { state: { queue }, ctx } = step;
   const lone = queue.length === 1 ? queue[0] : undefined;
   const continues = ctx.now < sends.runEndsAt && lone?.entry.command?.kind === "apply" &&
@@ -64,12 +64,12 @@ export function decideDeferral(step: Step, sends: DeferredSends<unknown>): boole
 }
 
 /** Whether `count` deferred entries make a full batch, which must be sent now. */
-export const isDeferredFull = ({ ctx }: Step, count: number): boolean =>
+export const isDeferredFull = ({ ctx }: GroupStep, count: number): boolean =>
   count >= Math.min(deferredMax, ctx.attrs.batch.operations);
 
 /** Records which members were not needed for the quorum that has just accepted a proposal. */
 export function noteQuorum(
-  step: Step,
+  step: GroupStep,
   sends: DeferredSends<unknown>,
   hasAccepted: (member: AgentId) => boolean,
 ): void {

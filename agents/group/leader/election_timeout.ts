@@ -16,7 +16,7 @@ import { assert } from "../../../core/error.ts";
 import { silenceLimitMs } from "./failure_detector.ts";
 import { isNextLeader } from "./leader_order.ts";
 import { promisedMs } from "../lease.ts";
-import { isMember, othersOf, quorumOf, type Step } from "../step.ts";
+import { type GroupStep, isMember, othersOf, quorumOf } from "../step.ts";
 
 /**
  * How many election timeouts a leader waits to hear from a quorum before it resigns. The wait is
@@ -36,7 +36,7 @@ const jitter = {
 } as const;
 
 /** Restarts the election timeout, with new jitter. */
-export function resetElectionTimer(step: Step): void {
+export function resetElectionTimer(step: GroupStep): void {
   const { state, ctx } = step;
   state.heardAt = ctx.now;
   state.yieldsUntil = undefined;
@@ -47,17 +47,17 @@ export function resetElectionTimer(step: Step): void {
 }
 
 /** The current election timeout: the failure detector's limit, with jitter and backoff. */
-export function electionTimeoutOf(step: Step): number {
+export function electionTimeoutOf(step: GroupStep): number {
   return step.state.patienceMs + silenceLimitMs(step) - step.ctx.attrs.viewChangeMs;
 }
 
-function waitFor({ state, ctx }: Pick<Step, "state" | "ctx">, ms: number): void {
+function waitFor({ state, ctx }: Pick<GroupStep, "state" | "ctx">, ms: number): void {
   state.patienceEndsAt = ctx.now + ms;
   ctx.setTimer("patience", ms);
 }
 
 /** Draws a randomized election timeout, so that the replicas do not all time out at once. */
-export function drawElectionTimeout(step: Step): void {
+export function drawElectionTimeout(step: GroupStep): void {
   const ms = step.consensus.timeoutMs(step);
   const isNext = isNextLeader(step);
   const { least, range } = jitter[isNext === undefined ? "any" : isNext ? "next" : "later"];
@@ -69,7 +69,7 @@ export function drawElectionTimeout(step: Step): void {
  * Rescales the running election timeout if the grid has changed `viewChangeMs`. Returns whether it
  * has changed.
  */
-export function followElectionTimeout(step: Pick<Step, "state" | "ctx">): boolean {
+export function followElectionTimeout(step: Pick<GroupStep, "state" | "ctx">): boolean {
   const { state, ctx: { now, attrs: { viewChangeMs } } } = step;
   if (state.patienceBaseMs === undefined || state.patienceBaseMs === viewChangeMs) return false;
   state.patienceMs = Math.ceil(state.patienceMs * viewChangeMs / state.patienceBaseMs);
@@ -84,7 +84,7 @@ export function followElectionTimeout(step: Pick<Step, "state" | "ctx">): boolea
  * Handles the election timer. If the timeout has really expired, a leader resigns and any other
  * member asks for pre-votes. Otherwise the timer is set again.
  */
-export function checkElectionTimeout(step: Step): void {
+export function checkElectionTimeout(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   // The box is stopping and the handover has timed out, so stop without a successor.
   if (state.toRedirect !== undefined) return ctx.stop();
@@ -109,7 +109,7 @@ export function checkElectionTimeout(step: Step): void {
  * Discounts a stall of this box, which shows as a timer that is `lateMs` late. The box could
  * receive nothing meanwhile, so that time must not count as silence of other replicas.
  */
-function discountStall(step: Step, lateMs: number): void {
+function discountStall(step: GroupStep, lateMs: number): void {
   const { state, ctx } = step;
   if (lateMs <= ctx.attrs.heartbeatMs || lateMs <= silenceLimitMs(step) / 5) return;
   const excused = (heardAt: number) => Math.min(ctx.now, heardAt + lateMs);
@@ -121,7 +121,7 @@ function discountStall(step: Step, lateMs: number): void {
  * When this leader last heard from a quorum. A leader that can send but hears no quorum must
  * resign. Otherwise its heartbeats would keep the others from electing a leader that can commit.
  */
-function quorumHeardAt(step: Step): number {
+function quorumHeardAt(step: GroupStep): number {
   const { state, ctx } = step;
   const others = othersOf(step).map((agent) => state.heard.get(agent) ?? 0).sort((a, b) => b - a);
   const missing = quorumOf(step) - 1;
@@ -132,7 +132,7 @@ function quorumHeardAt(step: Step): number {
  * Starts a round of pre-votes. The election timer repeats this every `resendMs`, until the leader
  * is heard or a quorum agrees.
  */
-function askForPreVotes(step: Step): void {
+function askForPreVotes(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   assert(promisedMs(step) === 0, "a member seeks no election while its lease promise holds");
   state.preVotes.clear();
@@ -145,7 +145,9 @@ function askForPreVotes(step: Step): void {
  * The answer to a pre-vote request: whether the leader has timed out here too, and for how long it
  * has been silent.
  */
-export function preVoteOf(step: Step): { readonly granted: boolean; readonly silentMs: number } {
+export function preVoteOf(
+  step: GroupStep,
+): { readonly granted: boolean; readonly silentMs: number } {
   const { state, ctx, rules, consensus } = step;
   const silentMs = consensus.leads(step) ? 0 : Math.max(0, Math.floor(ctx.now - state.heardAt));
   // A leader that asks for a pre-vote has restarted or resigned, so it needs no more time.
@@ -160,12 +162,12 @@ export function preVoteOf(step: Step): { readonly granted: boolean; readonly sil
  * competing elections. It yields only once, since the other candidate may be unable to receive
  * answers.
  */
-export function yieldOnce(step: Step): void {
+export function yieldOnce(step: GroupStep): void {
   step.state.yieldsUntil ??= step.ctx.now + step.ctx.attrs.viewChangeMs;
 }
 
 /** Counts a pre-vote that the sender has granted, and starts an election if that makes a quorum. */
-export function takePreVote(step: Step): void {
+export function takePreVote(step: GroupStep): void {
   step.state.preVotes.add(step.ctx.from);
   tryStartElection(step);
 }
@@ -175,7 +177,7 @@ export function takePreVote(step: Step): void {
  * timeout counts from then, not from now. Otherwise the replicas would keep each other waiting for
  * a dead leader.
  */
-export function hearThroughOther(step: Step, silentMs: number): void {
+export function hearThroughOther(step: GroupStep, silentMs: number): void {
   const { state, ctx } = step;
   state.heardAt = Math.max(state.heardAt, ctx.now - silentMs);
   const restMs = state.heardAt + state.patienceMs - ctx.now;
@@ -183,7 +185,7 @@ export function hearThroughOther(step: Step, silentMs: number): void {
 }
 
 /** Starts an election if a quorum has granted pre-votes. Returns whether it started one. */
-function tryStartElection(step: Step): boolean {
+function tryStartElection(step: GroupStep): boolean {
   const { state, ctx, rules, consensus } = step;
   // The leader may have been heard since the pre-votes were requested.
   if (state.heardAt + electionTimeoutOf(step) > ctx.now) return false;

@@ -18,7 +18,7 @@ import { agentOfGroup, groupOf } from "../../../core/grid/parts.ts";
 import { pauseMargin } from "../../../core/grid/timing.ts";
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { isLeaderLeaving } from "./slow_disk.ts";
-import type { Step } from "../step.ts";
+import type { GroupStep } from "../step.ts";
 
 /** A pause is half forgotten after this many times the least wait on an open link. */
 const halfLife = 30;
@@ -27,7 +27,7 @@ const halfLife = 30;
 const pauseMax = 32;
 
 /** How long the awaited leader may be silent. During an election, that is the candidate. */
-export function silenceLimitMs(step: Step): number {
+export function silenceLimitMs(step: GroupStep): number {
   const { state, ctx, consensus } = step;
   const { peers } = internalsOf(ctx);
   const leader = consensus.leader(step);
@@ -43,7 +43,7 @@ export function silenceLimitMs(step: Step): number {
 }
 
 /** The least wait on an open link. `ctx.attrs` cannot tell a written timeout from the default. */
-function leastMs({ ctx }: Step): number {
+function leastMs({ ctx }: GroupStep): number {
   const { instance, peers } = internalsOf(ctx);
   const isWritten = instance.entry.attrs["viewChangeMs"] !== undefined;
   return Math.max(ctx.attrs.viewChangeMs, isWritten ? 0 : peers.openLinkMs);
@@ -54,23 +54,23 @@ function leastMs({ ctx }: Step): number {
  * such a pause gains nothing. A heartbeat waits for one fsync, and now and then for two. That is too
  * rare to be learned from heartbeats: it would be forgotten between the elections that it causes.
  */
-function diskPauseMs({ ctx }: Step): number {
+function diskPauseMs({ ctx }: GroupStep): number {
   return Math.min(2 * internalsOf(ctx).disk.syncMs, pauseMax * ctx.attrs.viewChangeMs);
 }
 
-function recentPauseMs(step: Step): number {
+function recentPauseMs(step: GroupStep): number {
   const { ms, at } = step.state.pause;
   return ms === 0 ? 0 : ms * 2 ** ((at - step.ctx.now) / (halfLife * leastMs(step)));
 }
 
-const learnedLimitMs = (step: Step): number =>
+const learnedLimitMs = (step: GroupStep): number =>
   Math.max(leastMs(step), Math.floor(pauseMargin * recentPauseMs(step)));
 
 /**
  * Records a heartbeat of the leader of `view`, and learns from how late it is. Heartbeats of a
  * deposed leader matter most, since they show that the wait was too short.
  */
-export function noteBeat(step: Step, view: number): void {
+export function noteBeat(step: GroupStep, view: number): void {
   const { state, ctx: { from, now, attrs: { heartbeatMs, viewChangeMs } } } = step;
   state.knowsLeader = true;
   const last = state.beats.get(from);
@@ -85,7 +85,7 @@ export function noteBeat(step: Step, view: number): void {
 }
 
 /** Whether the leader is late, or just was, but still gets time. An election would only add load. */
-export function isLeaderLate(step: Step): boolean {
+export function isLeaderLate(step: GroupStep): boolean {
   const { state: { heardAt, lateBeatAt = -Infinity }, ctx: { now, attrs } } = step;
   const since = now - heardAt >= attrs.viewChangeMs ? heardAt : lateBeatAt;
   return now < since + silenceLimitMs(step);

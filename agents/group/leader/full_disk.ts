@@ -7,8 +7,8 @@ import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { refusesData, type SpaceLevel } from "../../../core/host/disk/free_space.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
-import type { Report } from "../protocol.ts";
-import { othersOf, quorumOf, type Step } from "../step.ts";
+import type { MemberReport } from "../protocol.ts";
+import { type GroupStep, othersOf, quorumOf } from "../step.ts";
 
 /**
  * The levels of free space as the numbers that members report. A higher number means less space.
@@ -33,7 +33,7 @@ const moreSpaceMs = 1000;
  */
 const silentTimeouts = 5;
 
-export const shortageOf = ({ ctx }: Step): number => shortages[internalsOf(ctx).spaceLevel];
+export const shortageOf = ({ ctx }: GroupStep): number => shortages[internalsOf(ctx).spaceLevel];
 
 /**
  * The level of free space that applies to an agent which writes through `replica` on its box: the
@@ -55,7 +55,7 @@ export function awaitsGroupSpace(ctx: { readonly self: AgentId }, replica: Agent
 }
 
 /** The flag that a leader adds to its heartbeats while the group refuses new data. */
-export function spaceStamp({ ctx }: Step): { readonly noRoom: true } | undefined {
+export function spaceStamp({ ctx }: GroupStep): { readonly noRoom: true } | undefined {
   const isFull = refusesData(groupSpaceLevel(ctx, ctx.self)) && !awaitsGroupSpace(ctx, ctx.self);
   return isFull ? { noRoom: true } : undefined;
 }
@@ -64,7 +64,7 @@ export function spaceStamp({ ctx }: Step): { readonly noRoom: true } | undefined
  * Records at a member whether the group has free space, as a heartbeat reports it. Gobby's master
  * may run on this box, and must accept writes by the group's free space, not the local disk's.
  */
-export function takeSpaceStamp({ ctx, state }: Step, noRoom: boolean | undefined): void {
+export function takeSpaceStamp({ ctx, state }: GroupStep, noRoom: boolean | undefined): void {
   const { disk: { groupSpace }, spaceLevel } = internalsOf(ctx);
   state.memberRooms?.clear();
   if (noRoom || refusesData(spaceLevel)) groupSpace.set(ctx.self, noRoom ? "full" : "enough");
@@ -74,7 +74,7 @@ export function takeSpaceStamp({ ctx, state }: Step, noRoom: boolean | undefined
 /**
  * At the leader, records the sender's level of free space, if the leader or the sender is short.
  */
-export function takeSpaceReport(step: Step, report: Report | undefined): void {
+export function takeSpaceReport(step: GroupStep, report: MemberReport | undefined): void {
   const { state, ctx: { from, now } } = step;
   const own = shortageOf(step);
   const shortage = report?.shortage ?? 0;
@@ -89,7 +89,7 @@ export function takeSpaceReport(step: Step, report: Report | undefined): void {
  * Decides whether the group must refuse new data. A leader hands over if another member has more
  * free space. Runs after each handler.
  */
-export function checkGroupSpace(step: Step): void {
+export function checkGroupSpace(step: GroupStep): void {
   const { state, state: { memberRooms }, ctx, consensus } = step;
   const { disk: { groupSpace }, spaceLevel } = internalsOf(ctx);
   const isFull = refusesData(spaceLevel);
@@ -105,18 +105,18 @@ export function checkGroupSpace(step: Step): void {
 }
 
 /** A follower whose disk is full goes by that disk if no leader informs it in time. */
-function checkAsFollower({ state, ctx }: Step, isOverdue: boolean): void {
+function checkAsFollower({ state, ctx }: GroupStep, isOverdue: boolean): void {
   const { groupSpace } = internalsOf(ctx).disk;
   if (isOverdue && !groupSpace.has(ctx.self)) groupSpace.set(ctx.self, "local");
   // If it becomes the leader, its search for a successor begins then.
   if (groupSpace.has(ctx.self)) state.fullSince = undefined;
 }
 
-const isFullAt = ({ state }: Step, member: AgentId): boolean =>
+const isFullAt = ({ state }: GroupStep, member: AgentId): boolean =>
   (state.memberRooms?.get(member)?.shortage ?? 0) >= shortages.full;
 
 /** Records at the leader which level of free space applies to the group's writes. */
-function decideGroupSpace(step: Step, isFull: boolean, isOverdue: boolean): void {
+function decideGroupSpace(step: GroupStep, isFull: boolean, isOverdue: boolean): void {
   const { ctx } = step;
   const { groupSpace } = internalsOf(ctx).disk;
   if (!isFull && needsFullMember(step)) groupSpace.set(ctx.self, "full");
@@ -128,7 +128,7 @@ function decideGroupSpace(step: Step, isFull: boolean, isOverdue: boolean): void
 }
 
 /** Hands leadership over to a member with more free space, if there is one. */
-function handOverForSpace(step: Step, isFull: boolean): void {
+function handOverForSpace(step: GroupStep, isFull: boolean): void {
   const { state, state: { memberRooms }, ctx, consensus } = step;
   for (const agent of othersOf(step)) {
     const { roomierSince = Infinity, heardAt = 0 } = memberRooms?.get(agent) ?? {};
@@ -144,7 +144,7 @@ function handOverForSpace(step: Step, isFull: boolean): void {
 }
 
 /** Whether some member's disk is full, and the responsive members with free space are no quorum. */
-function needsFullMember(step: Step): boolean {
+function needsFullMember(step: GroupStep): boolean {
   const { state: { heard }, ctx } = step;
   const others = othersOf(step);
   const isFull = (agent: AgentId) => isFullAt(step, agent);
@@ -157,7 +157,7 @@ function needsFullMember(step: Step): boolean {
  * Whether the sender of a report could replace this leader. In a replicated agent, a member with
  * another code version could not: it would hand leadership back.
  */
-export function couldTakeOver({ machine }: Step, report: Report | undefined): boolean {
+export function couldTakeOver({ machine }: GroupStep, report: MemberReport | undefined): boolean {
   const { slowDisk, unfit, impaired, version = 1 } = report ?? {};
   const hasOtherCode = machine.journal !== undefined && version !== (machine.version ?? 1);
   return !(slowDisk || unfit || impaired || hasOtherCode);

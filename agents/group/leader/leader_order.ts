@@ -4,7 +4,7 @@
 
 import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
-import { applicationOf, isMember, type Step } from "../step.ts";
+import { applicationOf, type GroupStep, isMember } from "../step.ts";
 
 /**
  * How long after its agent first runs a new group is still handed to its preferred leader. Boxes
@@ -17,7 +17,7 @@ const startupMs = 2000;
  * Whether this replica should be the one to replace the current leader; undefined if the group has
  * no order.
  */
-export function isNextLeader(step: Step): boolean | undefined {
+export function isNextLeader(step: GroupStep): boolean | undefined {
   const { state: { leaderOrder }, ctx, consensus } = step;
   if (leaderOrder === undefined) return undefined;
   const leader = consensus.leader(step);
@@ -25,7 +25,7 @@ export function isNextLeader(step: Step): boolean | undefined {
 }
 
 /** Whether `other` precedes this replica in the leader order; undefined unless both are in it. */
-export function comesFirst({ state, ctx }: Step, other: AgentId): boolean | undefined {
+export function comesFirst({ state, ctx }: GroupStep, other: AgentId): boolean | undefined {
   const order = state.leaderOrder ?? [];
   if (!order.includes(other) || !order.includes(ctx.self)) return undefined;
   return order.indexOf(other) < order.indexOf(ctx.self);
@@ -35,7 +35,7 @@ export function comesFirst({ state, ctx }: Step, other: AgentId): boolean | unde
  * The other members, in the order in which this replica would hand over to them: by the leader
  * order, and otherwise round-robin from this replica on.
  */
-export function successorsOf(step: Step): AgentId[] {
+export function successorsOf(step: GroupStep): AgentId[] {
   const { state: { leaderOrder = [] }, ctx, consensus } = step;
   const agents = consensus.members(step).map(({ agent }) => agent);
   const own = agents.indexOf(ctx.self);
@@ -48,7 +48,7 @@ export function successorsOf(step: Step): AgentId[] {
  * as soon as it hears from the preferred replica, usually before the agent has run. It tries once,
  * and only during startup. Runs after each handler.
  */
-export function handOverNewGroup(step: Step): void {
+export function handOverNewGroup(step: GroupStep): void {
   const { state, ctx, machine, consensus } = step;
   const preferred = state.leaderOrder?.[0];
   if (preferred === undefined || preferred === ctx.self || !consensus.leads(step)) return;
@@ -66,5 +66,5 @@ export function handOverNewGroup(step: Step): void {
  * Whether this replica has just handed a new group to its preferred leader, so that the executor on
  * this box should not start the agent.
  */
-export const awaitsPreferred = ({ state, ctx }: Step): boolean =>
+export const awaitsPreferred = ({ state, ctx }: GroupStep): boolean =>
   ctx.now < (state.awaitsPreferredUntil ?? -Infinity);

@@ -11,13 +11,13 @@ import { isIdle } from "../idle.ts";
 import { resetElectionTimer } from "./election_timeout.ts";
 import { successorsOf } from "./leader_order.ts";
 import { redirect } from "../requests.ts";
-import { isMember, type Step } from "../step.ts";
+import { type GroupStep, isMember } from "../step.ts";
 
 /**
  * Handles the shutdown of the box. A leader with a live successor hands over first; any other
  * replica stops at once.
  */
-export function onStop(step: Step): void {
+export function onStop(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   const successor = consensus.leads(step) ? successorOf(step) : undefined;
   if (successor === undefined) return ctx.stop();
@@ -33,7 +33,7 @@ export function onStop(step: Step): void {
  * Handles `stepDown`: records that this box has no executor, and hands over leadership if another
  * member was heard recently. This replica stays a member.
  */
-export function onStepDown(step: Step): void {
+export function onStepDown(step: GroupStep): void {
   step.state.versions.hasNoExecutor = true;
   const successor = step.consensus.leads(step) ? successorOf(step) : undefined;
   if (successor !== undefined) step.consensus.handOver(step, successor);
@@ -43,7 +43,7 @@ export function onStepDown(step: Step): void {
  * The member to hand over to: the first of `successorsOf` that was heard recently. Gobby's master
  * lease moves in the same order, so the next master shares a box with the next leader.
  */
-function successorOf(step: Step): AgentId | undefined {
+function successorOf(step: GroupStep): AgentId | undefined {
   const { state: { heard }, ctx } = step;
   // The members of an idle group answer rarely, but all at the same heartbeat. So measure their
   // silence from the latest round of answers, not from now.
@@ -57,7 +57,7 @@ function successorOf(step: Step): AgentId | undefined {
  * Completes the handover of a stopping replica, once another replica leads or this one is no longer
  * a member. Redirects the clients that still wait here, and stops the replica.
  */
-export function endIfReplaced(step: Step): void {
+export function endIfReplaced(step: GroupStep): void {
   const { state: { toRedirect }, ctx, consensus } = step;
   if (toRedirect === undefined) return;
   if (consensus.takesPart(step) && !consensus.follows(step)) return;

@@ -9,8 +9,8 @@ import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
 import { couldTakeOver, shortageOf } from "./full_disk.ts";
-import type { Report } from "../protocol.ts";
-import { isMember, type Step } from "../step.ts";
+import type { MemberReport } from "../protocol.ts";
+import { type GroupStep, isMember } from "../step.ts";
 
 /**
  * How long a member must report a healthy disk before the leader hands over to it. The wait is
@@ -35,18 +35,18 @@ const backOffMs = { least: 15_000, most: 240_000 };
  * Whether this replica is in the backoff after a handover for a slow disk. Meanwhile it does not
  * seek leadership. If elected anyway, it hands over again only if its disk stalls.
  */
-export const isBackingOff = ({ state, ctx }: Step): boolean =>
+export const isBackingOff = ({ state, ctx }: GroupStep): boolean =>
   state.diskBackOff !== undefined && ctx.now < state.diskBackOff.until;
 
-export const hasSlowDisk = ({ ctx }: Step): boolean => internalsOf(ctx).disk.isSlow;
+export const hasSlowDisk = ({ ctx }: GroupStep): boolean => internalsOf(ctx).disk.isSlow;
 
 /** Whether the leader has asked to be replaced, and this member's disk would do better. */
-export function isLeaderLeaving({ state, ctx }: Step, leader: AgentId): boolean {
+export function isLeaderLeaving({ state, ctx }: GroupStep, leader: AgentId): boolean {
   return state.slowLeader === leader && internalsOf(ctx).disk.syncMs < reliefSyncMs / 2;
 }
 
 /** At a leader with a slow disk, records whether the sender of a report could take over. */
-export function takeDiskReport(step: Step, report: Report | undefined): void {
+export function takeDiskReport(step: GroupStep, report: MemberReport | undefined): void {
   if (!hasSlowDisk(step)) return;
   const { state, ctx: { from, now } } = step;
   const lacksSpace = (report?.shortage ?? 0) > shortageOf(step);
@@ -59,7 +59,7 @@ export function takeDiskReport(step: Step, report: Report | undefined): void {
  * Decides whether this leader asks to be replaced. Runs before each handler, since a message that
  * lacks the request may be the last to leave for a whole fsync.
  */
-export function noteSlowSyncs(step: Step): void {
+export function noteSlowSyncs(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   if (state.asksForRelief && !consensus.leads(step)) beginBackOff(step);
   state.asksForRelief = internalsOf(ctx).disk.syncMs >= reliefSyncMs && consensus.leads(step) &&
@@ -70,7 +70,7 @@ export function noteSlowSyncs(step: Step): void {
  * Hands over if this leader's disk is slow and a member's disk has been healthy for `betterMs`.
  * Runs after each handler.
  */
-export function leaveSlowDisk(step: Step): void {
+export function leaveSlowDisk(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   const members = state.quickerMembers;
   if (members === undefined) return;
@@ -88,7 +88,7 @@ export function leaveSlowDisk(step: Step): void {
   }
 }
 
-function beginBackOff({ state, ctx: { now } }: Step): void {
+function beginBackOff({ state, ctx: { now } }: GroupStep): void {
   const last = state.diskBackOff;
   const isRepeated = last !== undefined && now < last.until + backOffMs.most;
   const ms = isRepeated ? Math.min(2 * last.ms, backOffMs.most) : backOffMs.least;

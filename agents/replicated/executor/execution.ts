@@ -29,20 +29,20 @@ import { setNewest } from "../../maps.ts";
 import {
   type Executor,
   type ExecutorContext,
+  type ExecutorMail,
   type ExecutorStep,
-  type Held,
-  type Mail,
   type Reads,
   replicaOf,
   storeOf,
   submitToGroup,
   tellReplicas,
+  type UncommittedStep,
   versionField,
 } from "./executor_state.ts";
 import { stepLengthMax } from "../protocol.ts";
 import { cancelAttempts, commandAttempt, keepAttemptEnd, keepCall } from "./attempts.ts";
 import {
-  type Answers,
+  type PendingReadAnswers,
   recordCommit,
   reexamine,
   takeConfirmation,
@@ -86,7 +86,7 @@ const proxiesMax = 10_000;
  * Handles a message that a proxy has forwarded: delivers it to the agent, queues it under
  * backpressure, or returns it if this executor is not acting.
  */
-export function takeMail(step: ExecutorStep, mail: Mail): void {
+export function takeMail(step: ExecutorStep, mail: ExecutorMail): void {
   const { state, ctx } = step;
   if (state.phase.status !== "acting") return sendBack(mail, ctx);
   const { door: proxy, from } = mail;
@@ -153,7 +153,7 @@ function rememberProxy(step: ExecutorStep, from: AgentId, proxy: AgentId): void 
 }
 
 /** A message for the inner host, with the proxy's mail that has brought it. */
-type Forwarded = Envelope & { readonly mail?: Mail };
+type Forwarded = Envelope & { readonly mail?: ExecutorMail };
 
 /** Delivers again the messages that the time limit has deferred. */
 export function resumeDeferred(step: ExecutorStep): void {
@@ -161,7 +161,7 @@ export function resumeDeferred(step: ExecutorStep): void {
 }
 
 /** Runs one step of the agent, which handles `mail`, if given, and due timers. */
-export function stepAgent(step: ExecutorStep, mail?: Mail): void {
+export function stepAgent(step: ExecutorStep, mail?: ExecutorMail): void {
   const to = step.ctx.attrs.name;
   runStep(step, mail && { from: mail.from, to, message: mail.message, trace: mail.trace, mail });
 }
@@ -187,7 +187,7 @@ function runStep(step: ExecutorStep, envelope: Forwarded | undefined): void {
  * or shown damage, resigns and returns false. Callers check after each step too: a step that has
  * read damaged data must not be committed, even if its handler caught the error.
  */
-export function checkStore(step: ExecutorStep, mail?: Mail): boolean {
+export function checkStore(step: ExecutorStep, mail?: ExecutorMail): boolean {
   const overlay = "overlay" in step.state.phase ? step.state.phase.overlay : undefined;
   if (overlay === undefined) return true;
   const { base } = overlay;
@@ -244,7 +244,7 @@ export function onAttemptEvent(step: ExecutorStep, event: ActivityEvent): void {
 export function holdUntilCommitted(
   step: ExecutorStep,
   batch: Batch,
-  mail?: Mail,
+  mail?: ExecutorMail,
   mayGather = mail !== undefined,
 ): void {
   const { state, ctx, rules } = step;
@@ -320,7 +320,7 @@ export function onGatheringEnd(step: ExecutorStep): void {
  * Holds records as a bundle: pieces that may span several commits, and take effect atomically with
  * the last one. `mail` goes with the last piece, since it can be returned until that is committed.
  */
-function holdBundle({ held }: Executor, records: readonly string[], mail?: Mail): void {
+function holdBundle({ held }: Executor, records: readonly string[], mail?: ExecutorMail): void {
   const pieces = bundle(records);
   for (const [index, piece] of pieces.entries()) {
     const isLast = index === pieces.length - 1;
@@ -397,7 +397,7 @@ function releaseReads(step: ExecutorStep, reads: Reads): void {
   if (reads.asked === undefined && reads.wantedAfter >= reads.ended) reads.asked = askReplica(step);
 }
 
-function sendAnswers(step: ExecutorStep, answers: Answers | undefined): void {
+function sendAnswers(step: ExecutorStep, answers: PendingReadAnswers | undefined): void {
   answers?.forEach((sends, boxWrites) =>
     internalsOf(step.ctx).sendAfter(boxWrites, () => sendViaProxy(step, step.state.term, sends))
   );
@@ -481,7 +481,7 @@ export function onCommitResult(step: ExecutorStep, latest: number | undefined): 
 }
 
 /** Carries out the activity commands of committed steps, and sends their messages. */
-function releaseSteps(step: ExecutorStep, term: number, steps: readonly Held[]): void {
+function releaseSteps(step: ExecutorStep, term: number, steps: readonly UncommittedStep[]): void {
   const isOpen = hasOpenTerm(step.state) && step.state.term === term;
   const sends: Outgoing[] = [];
   for (const held of steps) {
@@ -562,14 +562,17 @@ export function returnUncommitted(step: ExecutorStep): void {
   const { state, ctx } = step;
   assert(state.committing === undefined, "mail goes back in order, after that of the last commit");
   // A deferred message may also belong to a held step. One that the agent has sent itself is volatile.
-  const all: readonly (Held | Forwarded)[] = [...state.deferred.takeAll(), ...state.held.splice(0)];
+  const all: readonly (UncommittedStep | Forwarded)[] = [
+    ...state.deferred.takeAll(),
+    ...state.held.splice(0),
+  ];
   for (const mail of new Set(all.map(({ mail }) => mail))) if (mail) sendBack(mail, ctx);
   state.uncommitted = { mail: 0, timers: 0 };
   returnWaiting(step);
 }
 
 function sendBack(
-  { door: proxy, from, message, number, term, trace }: Mail,
+  { door: proxy, from, message, number, term, trace }: ExecutorMail,
   ctx: ExecutorContext,
 ): void {
   const { tracing } = internalsOf(ctx);

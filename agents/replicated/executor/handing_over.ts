@@ -40,7 +40,7 @@ import {
   silenceMs,
   takePart,
 } from "../handover/intake.ts";
-import { type Part, type Pull, reportTask } from "../handover/protocol.ts";
+import { type HandoverPart, type Pull, reportTask } from "../handover/protocol.ts";
 import { answerPull } from "../handover/supply.ts";
 import { bundle } from "../log/bundle.ts";
 import { stepLengthMax } from "../protocol.ts";
@@ -154,7 +154,7 @@ function resignAndStepDown(step: ExecutorStep): void {
  * Handles a source's answer to a pull, and queues its data for a commit. Returns whether this
  * executor is importing data.
  */
-export function onPart(step: ExecutorStep, part: Part): boolean {
+export function onPart(step: ExecutorStep, part: HandoverPart): boolean {
   const { state: { phase }, ctx, grid, inner, rules } = step;
   const intakeStep = intakeStepOf(step);
   if (phase.status !== "arriving" || intakeStep === undefined) return false;

@@ -20,7 +20,12 @@ import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { assert } from "../../../core/error.ts";
 import type { Batch, Outgoing } from "../../../core/messages/envelope.ts";
-import { type ExecutorStep, type Held, type Reads, replicaOf } from "./executor_state.ts";
+import {
+  type ExecutorStep,
+  type Reads,
+  replicaOf,
+  type UncommittedStep,
+} from "./executor_state.ts";
 
 /**
  * How many commits `Reads.commits` keeps. A read of older writes waits for the oldest kept commit,
@@ -66,7 +71,7 @@ export function writesOfRead(
 export function recordCommit(
   { ctx, rules }: ExecutorStep,
   reads: Reads,
-  steps: readonly Held[],
+  steps: readonly UncommittedStep[],
 ): void {
   const { commits } = reads;
   reexamine(reads);
@@ -86,10 +91,13 @@ export function reexamine(reads: Reads): void {
 }
 
 /** The answers of reads, keyed by how many writes this box must fsync first. */
-export type Answers = Map<number, Outgoing[]>;
+export type PendingReadAnswers = Map<number, Outgoing[]>;
 
 /** The commit that has the writes on which a step depends, if it is a read and there is one. */
-function commitOf({ commits }: Reads, { readWrites }: Held): Reads["commits"][number] | undefined {
+function commitOf(
+  { commits }: Reads,
+  { readWrites }: UncommittedStep,
+): Reads["commits"][number] | undefined {
   return readWrites === undefined ? undefined : commits.find(({ writes }) => writes >= readWrites);
 }
 
@@ -97,9 +105,9 @@ function commitOf({ commits }: Reads, { readWrites }: Held): Reads["commits"][nu
  * Removes the reads that may be answered now from the held steps. Returns their answers; undefined
  * if no read is ready.
  */
-export function takeReads(step: ExecutorStep, reads: Reads): Answers | undefined {
+export function takeReads(step: ExecutorStep, reads: Reads): PendingReadAnswers | undefined {
   const { held, uncommitted } = step.state;
-  let answers: Answers | undefined;
+  let answers: PendingReadAnswers | undefined;
   let isLeased: boolean | undefined;
   for (const each of held.splice(reads.examined)) {
     const { ranAfter = Infinity, load, sends } = each;
@@ -130,9 +138,9 @@ export function takeConfirmation(
   reads: Reads,
   id: number,
   result: Json | undefined,
-): Answers {
+): PendingReadAnswers {
   const { committing } = step.state;
-  const answers: Answers = new Map();
+  const answers: PendingReadAnswers = new Map();
   reads.asked = undefined;
   reads.ended = id;
   reexamine(reads);

@@ -10,7 +10,7 @@ import { isComplete, nextSlice, sliceData } from "../../../core/data/slices.ts";
 import type { Host } from "../../../core/host/host.ts";
 import { storedIn } from "../../../core/host/records/ledger.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { type Journal, versionOf } from "../log/journal.ts";
+import { type ReplicatedJournal, versionOf } from "../log/journal.ts";
 import { partLength } from "../handover/protocol.ts";
 import {
   type Building,
@@ -47,7 +47,7 @@ export function buildFromArrival(step: ExecutorStep, durable: Data): void {
   buildAgent(step, { status: "building", builder });
 }
 
-type VersionedState = Pick<Journal, "version" | "durable">;
+type VersionedState = Pick<ReplicatedJournal, "version" | "durable">;
 
 function* copyAndRebuild(host: Host, name: AgentId, source: VersionedState): Building["builder"] {
   const { version, durable = null } = source;

@@ -5,7 +5,7 @@ import type { IndexValue } from "../../../core/contract/index_fields.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import type { Counted } from "../../../core/host/inspect/counts.ts";
 import { type Inspections, partShards, type Results } from "../../../core/messages/inspection.ts";
-import { type Doubts, type Part, type PartQuestion, refuseMistakes } from "./parts.ts";
+import { type Doubts, type PartQuestion, refuseMistakes, type ShardAnswer } from "./parts.ts";
 
 export interface CountMerge {
   readonly kind: "count";
@@ -45,13 +45,21 @@ export function countQuestionFor({ places }: CountMerge, shard: number): PartQue
 }
 
 /** Whether a shard has only indexed recent changes, and must be asked again. */
-export function hasNotBegun({ places }: CountMerge, shard: number, { found }: Part): boolean {
+export function hasNotBegun(
+  { places }: CountMerge,
+  shard: number,
+  { found }: ShardAnswer,
+): boolean {
   const { count, resume } = found as Counted;
   return count === 0 && resume?.from === places[shard];
 }
 
 /** Adds a part, unless the result has no room for it. Its shard then stays at its place. */
-export function addCountPart(merge: CountMerge, shard: number, { found, verdicts }: Part): void {
+export function addCountPart(
+  merge: CountMerge,
+  shard: number,
+  { found, verdicts }: ShardAnswer,
+): void {
   const { count, counts, resume, problems } = found as Counted;
   merge.doubts[shard] = { problems, verdicts };
   const fresh = counts.filter(([value]) => !merge.counts.has(value));

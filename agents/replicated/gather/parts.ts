@@ -1,7 +1,7 @@
 // What the merging of pages and of counts have in common. A "part" is one shard's share of a result.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { Refusal } from "../../../core/host/inspect/refusal.ts";
+import { InspectionRefusal } from "../../../core/host/inspect/refusal.ts";
 import type { FilterVerdict, Relay } from "../../../core/messages/inspection.ts";
 
 /** What one shard is asked: the fields that differ from the caller's question, and its relay. */
@@ -11,7 +11,7 @@ export interface PartQuestion {
 }
 
 /** What one shard has answered. */
-export type Part = Pick<Relay, "found" | "verdicts">;
+export type ShardAnswer = Pick<Relay, "found" | "verdicts">;
 
 /** The mistakes that one shard sees in a question. Another shard may know better. */
 export interface Doubts {
@@ -29,10 +29,10 @@ export function refuseMistakes(all: readonly Doubts[]): void {
   for (const at of judged.keys()) {
     const verdicts = all.map(({ verdicts }) => verdicts?.[at]);
     const mistake = verdicts.findLast((verdict) => typeof verdict === "string");
-    if (mistake !== undefined && !verdicts.includes(true)) throw new Refusal(mistake);
+    if (mistake !== undefined && !verdicts.includes(true)) throw new InspectionRefusal(mistake);
   }
   const shared = all.at(-1)?.problems?.find((problem) =>
     all.every(({ problems }) => problems?.includes(problem))
   );
-  if (shared !== undefined) throw new Refusal(shared);
+  if (shared !== undefined) throw new InspectionRefusal(shared);
 }

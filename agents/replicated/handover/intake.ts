@@ -3,12 +3,12 @@
 // unstored part of each source in memory.
 
 import { type Handover, placeOf } from "../../../core/grid/handover.ts";
-import type { Piece } from "../../../core/host/transfer/arrival.ts";
+import type { TransferChunk } from "../../../core/host/transfer/arrival.ts";
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { sourcesOf } from "../../../core/host/transfer/division.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import type { AgentId } from "../../../core/id.ts";
-import type { HandoverContext, Part } from "./protocol.ts";
+import type { HandoverContext, HandoverPart } from "./protocol.ts";
 import type { ExecutorRules } from "../rules.ts";
 import { RowIntake } from "./rows.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
@@ -45,13 +45,13 @@ interface Inflow {
   waitMs: number;
   heardAt: number;
   /** Whether the source has more data after the latest part: now, later, or never. */
-  then: Part["then"];
+  then: HandoverPart["then"];
 }
 
-export interface Intake {
+export interface HandoverIntake {
   /** The stored format of the target when it began to pull. */
   readonly format: number;
-  /** The progress of each source, indexed by `Piece.source`. */
+  /** The progress of each source, indexed by `TransferChunk.source`. */
   readonly inflows: readonly Inflow[];
   /** Reassembles chunks of rows. Undefined if the target pulls the state as text. */
   readonly rows?: RowIntake | undefined;
@@ -59,7 +59,7 @@ export interface Intake {
 
 /** The state and context that a handover's target works with in one step. */
 export interface IntakeStep {
-  readonly intake: Intake;
+  readonly intake: HandoverIntake;
   readonly ctx: HandoverContext<"pull">;
   readonly handover: Handover;
 }
@@ -75,7 +75,7 @@ export function beginIntake(
   ctx: HandoverContext<"pull">,
   store?: { readonly data?: KeyedData | undefined },
   format: number = newestFormat,
-): Intake {
+): HandoverIntake {
   const { sources, targets, from, into } = handover;
   const division = { from, into, shard: placeOf(targets, ctx.self) ?? 0 };
   const inflows = sourcesOf(division).map((source): Inflow => ({
@@ -134,7 +134,10 @@ export function pull(
  * continue its copy of rows. All rows go to one store, so all sources then start over. If the
  * source has no store, all of them switch from rows to text.
  */
-export function intakeAfter({ intake, ctx, handover }: IntakeStep, { id, rows }: Part): Intake {
+export function intakeAfter(
+  { intake, ctx, handover }: IntakeStep,
+  { id, rows }: HandoverPart,
+): HandoverIntake {
   if (intake.rows === undefined || rows === "part" || rows === "last") return intake;
   if (!intake.inflows.some((each) => each.status === "asking" && each.id === id)) return intake;
   ctx.note("handover.restarted");
@@ -150,10 +153,10 @@ export function intakeAfter({ intake, ctx, handover }: IntakeStep, { id, rows }:
  */
 export function takePart(
   step: IntakeStep,
-  part: Part,
+  part: HandoverPart,
   version: number,
   rules: ExecutorRules,
-): Piece | undefined {
+): TransferChunk | undefined {
   const { intake, ctx } = step;
   const source = intake.inflows.findIndex(({ suppliers }) => suppliers.includes(ctx.from));
   const inflow = intake.inflows[source];
@@ -186,7 +189,7 @@ export function takePart(
  * Continues pulling from a piece's source. Call it once the piece is durable, or is certain to be
  * before any message is sent.
  */
-export function onStored(step: IntakeStep, { source }: Piece): void {
+export function onStored(step: IntakeStep, { source }: TransferChunk): void {
   const inflow = step.intake.inflows[source];
   if (inflow?.status !== "storing") return;
   inflow.status = inflow.then === "end" ? "ended" : "resting";

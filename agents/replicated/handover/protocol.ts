@@ -60,7 +60,7 @@ export const handoverProtocol = {
 };
 
 export type Pull = Infer<typeof handoverProtocol["ovid.pull"]>;
-export type Part = Infer<typeof handoverProtocol["ovid.part"]>;
+export type HandoverPart = Infer<typeof handoverProtocol["ovid.part"]>;
 
 /**
  * The schema of a received part as the target stores it: `Piece` in core/host/transfer/arrival.ts.

@@ -4,7 +4,7 @@
 // loses no progress. The client sessions come with each source's last chunk, and are then merged.
 
 import type { Json } from "../../../core/data/data.ts";
-import type { Piece } from "../../../core/host/transfer/arrival.ts";
+import type { TransferChunk } from "../../../core/host/transfer/arrival.ts";
 import {
   dividedRecord,
   type Division,
@@ -30,7 +30,7 @@ import {
 } from "../../../core/host/store/stream.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isStoreError } from "../../../core/store.ts";
-import type { Part, Pull } from "./protocol.ts";
+import type { HandoverPart, Pull } from "./protocol.ts";
 
 /** A source's latest chunk for each agent that pulls its rows. */
 export type RowSupplies = Map<AgentId, ChunkSender<Chunk & { readonly isFinal: boolean }>>;
@@ -56,7 +56,7 @@ export function supplyRows(
   pull: Pull,
   from: AgentId,
   name: string,
-): Part | undefined {
+): HandoverPart | undefined {
   const { id, rows: { bookmark } = {} } = pull;
   const { data, isClosed } = source;
   const { version } = data.entities.code.definition;
@@ -136,7 +136,7 @@ export class RowIntake {
    * Adds a received part. If it completes a chunk, returns the chunk's records, which the caller
    * must store atomically.
    */
-  take(part: Part, { source, sources, isLast }: Piece): string[] {
+  take(part: HandoverPart, { source, sources, isLast }: TransferChunk): string[] {
     const chunk = (this.#receivers[source] ??= new ChunkReceiver()).take(part);
     if (chunk === undefined) return [];
     const { records, bookmark } = chunk;

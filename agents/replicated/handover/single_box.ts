@@ -18,16 +18,16 @@ import {
   type Arrival,
   arrivalField,
   hasArrived,
-  type Piece,
   takePiece,
+  type TransferChunk,
 } from "../../../core/host/transfer/arrival.ts";
 import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { discardRecord } from "../../../core/host/records/discard.ts";
 import { formerOf, partType } from "../../../core/grid/parts.ts";
 import {
   beginIntake,
+  type HandoverIntake,
   hasCaughtUp,
-  type Intake,
   intakeAfter,
   type IntakeStep,
   onStored,
@@ -35,7 +35,7 @@ import {
   pullNow,
   takePart,
 } from "./intake.ts";
-import { handoverProtocol, type Part, pieceSchema, reportTask } from "./protocol.ts";
+import { type HandoverPart, handoverProtocol, pieceSchema, reportTask } from "./protocol.ts";
 import { type ExecutorRules, executorRules } from "../rules.ts";
 import { answerPull, prepareMore, type SourceState } from "./supply.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
@@ -82,7 +82,7 @@ type ImporterContext = ContextOf<typeof importerParts>;
 
 interface Importer {
   readonly durable: { readonly [arrivalField]: Readonly<Arrival> };
-  intake: Intake;
+  intake: HandoverIntake;
   /** Whether the importer has reported that it has finished the current stage of the handover. */
   hasReported: boolean;
 }
@@ -106,8 +106,8 @@ export function importerFor(
   }
   function store(
     { intake: { rows } }: Importer,
-    part: Part,
-    piece: Piece,
+    part: HandoverPart,
+    piece: TransferChunk,
     ctx: ImporterContext,
   ): void {
     if (rows === undefined) {

@@ -19,7 +19,7 @@ import type { AgentInstance } from "../../../core/host/handlers/instance.ts";
 import type { HandoverBuffer } from "../../../core/host/transfer/handover_buffer.ts";
 import { attemptsIn } from "../../../core/host/work/activities.ts";
 import { baseOf } from "../../../core/host/store/overlay.ts";
-import { type HandoverContext, type Part, partLength, type Pull } from "./protocol.ts";
+import { type HandoverContext, type HandoverPart, partLength, type Pull } from "./protocol.ts";
 import { type RowSupplies, supplyRows } from "./rows.ts";
 import { formatNeededBy, newestFormat } from "../../../core/contract/stored_format.ts";
 
@@ -36,7 +36,7 @@ interface Outbox {
   readonly isMine: IsMine | undefined;
 }
 
-export interface Supply {
+export interface HandoverSupply {
   readonly name: string;
   /** The agent's snapshot, and the records that it has written since. */
   readonly tap: HandoverBuffer;
@@ -47,7 +47,7 @@ export interface Supply {
 }
 
 /** An agent that is handed over. */
-export interface Source {
+export interface HandoverSource {
   readonly instance: AgentInstance;
   /**
    * The agent's own definition, even if `instance` is by now the read-only holder of its data
@@ -67,7 +67,7 @@ export interface Source {
 /** The in-memory state of a handover's source. */
 export interface SourceState {
   /** The streams of text, created at the first pull. Targets that pull rows use `rows` instead. */
-  supply?: Supply | undefined;
+  supply?: HandoverSupply | undefined;
   rows?: RowSupplies | undefined;
   /** The targets that have not caught up yet. */
   behind?: Set<number | undefined>;
@@ -82,7 +82,7 @@ export interface SourceState {
  */
 export function answerPull(
   state: SourceState,
-  source: Source,
+  source: HandoverSource,
   pull: Pull,
   ctx: SupplyContext,
 ): void {
@@ -115,10 +115,10 @@ function targetsOf({ sources, targets, from, into }: Handover, ctx: SupplyContex
 
 function nextPart(
   state: SourceState,
-  source: Source,
+  source: HandoverSource,
   pull: Pull,
   ctx: SupplyContext,
-): Part | undefined {
+): HandoverPart | undefined {
   const { instance, definition, handover } = source;
   // End the stream only if the target is in the closing stage too. A target must not start the
   // agent before proxies route to it.
@@ -156,7 +156,7 @@ function nextPart(
     outbox.rest = "";
   }
   const hasMore = index + 1 < parts.length || outbox.rest !== "" || preparing !== undefined;
-  const then: Part["then"] = hasMore ? "more" : isClosed ? "end" : "later";
+  const then: HandoverPart["then"] = hasMore ? "more" : isClosed ? "end" : "later";
   const text = parts[index] ?? "";
   return { id: pull.id, supply: name, index, version: definition.version, text, then };
 }
@@ -168,7 +168,10 @@ export function prepareMore({ supply }: SourceState, ctx: SupplyContext): void {
   else ctx.setTimer("prepare", 0);
 }
 
-function newSupply({ instance, definition, handover }: Source, ctx: SupplyContext): Supply {
+function newSupply(
+  { instance, definition, handover }: HandoverSource,
+  ctx: SupplyContext,
+): HandoverSupply {
   const { targets, from, into } = handover;
   const outboxes = new Map<number, Outbox>();
   for (const shard of targetsOf(handover, ctx)) {
@@ -220,7 +223,7 @@ function* writeState(
 
 function writeRecords(
   records: readonly string[],
-  outboxes: Supply["outboxes"],
+  outboxes: HandoverSupply["outboxes"],
   definition: AgentDefinition,
 ): void {
   for (const outbox of outboxes.values()) {

@@ -43,7 +43,7 @@ import { journalOperation, journalResult } from "../protocol.ts";
 import { type ExecutorRules, executorRules } from "../rules.ts";
 import { recordedWhole } from "../../../core/schema/updates/updates.ts";
 
-export interface Journal {
+export interface ReplicatedJournal {
   /**
    * The current term, which each takeover by an executor increments. Only records of this term are
    * accepted.
@@ -94,7 +94,7 @@ export interface Journal {
   next?: { length: number; readonly reader: DataReader };
 }
 
-type Layout = Pick<Journal, "newFormat" | "stored">;
+type Layout = Pick<ReplicatedJournal, "newFormat" | "stored">;
 
 /**
  * Committed records that this replica has not applied to `durable`, because its code is too old for
@@ -122,19 +122,21 @@ export function versionOf({ durable, version }: AgentDefinition): number {
 }
 
 /** Returns the object that holds the current term's attrs, which depends on the stored format. */
-export const attrsHolder = (state: Journal): { attrs: Json } => layoutOf(state).newFormat ?? state;
+export const attrsHolder = (state: ReplicatedJournal): { attrs: Json } =>
+  layoutOf(state).newFormat ?? state;
 
 /** Returns the object that holds `newFormat` and `stored`, which depends on the stored format. */
-export const layoutOf = (state: Journal): Layout => state.numbered ?? state;
+export const layoutOf = (state: ReplicatedJournal): Layout => state.numbered ?? state;
 
 /** The number of records given to the replicas' stores; undefined while all data are in memory. */
-export const positionOf = (state: Journal): number | undefined =>
+export const positionOf = (state: ReplicatedJournal): number | undefined =>
   layoutOf(state).stored?.position ?? state.numbered?.ledger;
 
-const formatOf = ({ numbered, newFormat, stored }: Journal): number =>
+const formatOf = ({ numbered, newFormat, stored }: ReplicatedJournal): number =>
   numbered?.format ?? ((newFormat ?? stored) === undefined ? 3 : 4);
 
-const heldVersion = ({ version, agreed = 1 }: Journal): number => Math.max(version, agreed);
+const heldVersion = ({ version, agreed = 1 }: ReplicatedJournal): number =>
+  Math.max(version, agreed);
 
 /** The agent's code on this box, and what a journal needs to run it. */
 interface Code {
@@ -146,9 +148,9 @@ interface Code {
   /** This replica's store for the ledger. Without a store, ledger records are only counted. */
   readonly store?: ReplicaStore;
   /** The journal states to which an `upgrade` operation has been applied. */
-  readonly raised: WeakSet<Journal>;
+  readonly raised: WeakSet<ReplicatedJournal>;
   /** Caches each state's validated attrs, so that they are not parsed for every operation. */
-  readonly attrs: WeakMap<Journal, { readonly logged: Json; readonly attrs: unknown }>;
+  readonly attrs: WeakMap<ReplicatedJournal, { readonly logged: Json; readonly attrs: unknown }>;
 }
 
 /**
@@ -189,7 +191,7 @@ function machineOf(rules: ExecutorRules, code: Code): AnyMachine {
     version,
     operation: journalOperation,
     result: journalResult,
-    initial: (): Journal => ({ term: 0, attrs: {}, version: 0, durable: null }),
+    initial: (): ReplicatedJournal => ({ term: 0, attrs: {}, version: 0, durable: null }),
     apply(state, operation) {
       catchUp(state, code);
       if (operation.kind === "copy") return describeState(state, operation);
@@ -236,7 +238,7 @@ function machineOf(rules: ExecutorRules, code: Code): AnyMachine {
  * Upgrades the state to this box's code and applies the backlog, unless the code is too old for the
  * data.
  */
-function catchUp(state: Journal, code: Code): void {
+function catchUp(state: ReplicatedJournal, code: Code): void {
   const { version } = code;
   const { backlog } = state;
   if (state.numbered?.ledger && code.definition["~entity"] !== undefined) {
@@ -257,7 +259,7 @@ function catchUp(state: Journal, code: Code): void {
 }
 
 function beginTerm(
-  state: Journal,
+  state: ReplicatedJournal,
   { version, attrs, awaits, storesLedger }: Operation<"take">,
 ): void {
   if (state.term++ === 0) raiseAgreed(state, version);
@@ -269,14 +271,14 @@ function beginTerm(
   if (storesLedger && state.numbered !== undefined) state.numbered.ledger ??= 0;
 }
 
-function beginFormat4(state: Journal): void {
+function beginFormat4(state: ReplicatedJournal): void {
   if (formatOf(state) >= 4) return;
   state.newFormat = { attrs: state.attrs, rest: "" };
   Reflect.deleteProperty(state, "attrs");
 }
 
 /** Raises the journal's stored format to `format`, which is 5 or later. Never lowers it. */
-function raiseFormat(state: Journal, format: number): void {
+function raiseFormat(state: ReplicatedJournal, format: number): void {
   if (format <= formatOf(state)) return;
   beginFormat4(state);
   const { newFormat, stored } = layoutOf(state);
@@ -291,7 +293,9 @@ function raiseFormat(state: Journal, format: number): void {
 }
 
 /** The fields that the answers to `confirm` and `copy` have in common. */
-function summaryOf({ term, closed, newFormat, numbered }: Journal): Infer<typeof journalResult> {
+function summaryOf(
+  { term, closed, newFormat, numbered }: ReplicatedJournal,
+): Infer<typeof journalResult> {
   return {
     term,
     ...closed && { closed },
@@ -302,7 +306,7 @@ function summaryOf({ term, closed, newFormat, numbered }: Journal): Infer<typeof
 }
 
 /** Sets the attrs of a new term. Records in the backlog keep the attrs of their own term. */
-function takeAttrs(state: Journal, attrs: Json): void {
+function takeAttrs(state: ReplicatedJournal, attrs: Json): void {
   const { backlog } = state;
   const end = backlog?.records.length ?? 0;
   const hasMore = end > (backlog?.earlier?.at(-1)?.end ?? 0);
@@ -313,7 +317,7 @@ function takeAttrs(state: Journal, attrs: Json): void {
   term.attrs = attrs;
 }
 
-function applyRecords(state: Journal, records: readonly string[], code: Code): void {
+function applyRecords(state: ReplicatedJournal, records: readonly string[], code: Code): void {
   const { definition, version } = code;
   assert(heldVersion(state) <= version, "old code never applies a newer record");
   assert(state.backlog === undefined, "no record overtakes the backlog");
@@ -328,7 +332,7 @@ function applyRecords(state: Journal, records: readonly string[], code: Code): v
 }
 
 function applyWrite(
-  state: Journal,
+  state: ReplicatedJournal,
   operation: Operation<"append" | "adopt" | "upgrade" | "arrive" | "close">,
   code: Code,
 ): void {
@@ -355,7 +359,7 @@ const ownRecords = (records: readonly string[]): string[] =>
  * Moves the ledger from the in-memory state and the backlog to the store, once a `take` has asked
  * for that. The move counts as the store's first record, unless there is nothing to move.
  */
-function moveLedger(state: Journal, store: ReplicaStore | undefined): void {
+function moveLedger(state: ReplicatedJournal, store: ReplicaStore | undefined): void {
   const { numbered, backlog } = state;
   if (numbered?.ledger !== 0) return;
   const ledger = ledgerOf(state.durable);
@@ -380,7 +384,7 @@ function moveLedger(state: Journal, store: ReplicaStore | undefined): void {
  * records, which belong to the in-memory state.
  */
 function storeLedgerRecords(
-  { numbered, term }: Journal,
+  { numbered, term }: ReplicatedJournal,
   records: readonly string[],
   store: ReplicaStore | undefined,
 ): readonly string[] {
@@ -391,14 +395,17 @@ function storeLedgerRecords(
   return ownRecords(records);
 }
 
-function describeState(state: Journal, { term }: Operation<"copy">): Infer<typeof journalResult> {
+function describeState(
+  state: ReplicatedJournal,
+  { term }: Operation<"copy">,
+): Infer<typeof journalResult> {
   const { version, adopted = false, agreed } = state;
   const result = { ...summaryOf(state), ...agreed && { agreed } };
   if (state.arrival !== undefined) return { ...result, awaits: true };
   return term !== state.term || version === 0 ? result : { ...result, version, adopted };
 }
 
-function raiseAgreed(state: Journal, version = 1): void {
+function raiseAgreed(state: ReplicatedJournal, version = 1): void {
   if (version > (state.agreed ?? 1)) state.agreed = version;
 }
 
@@ -406,7 +413,7 @@ function raiseAgreed(state: Journal, version = 1): void {
  * Adds records to the backlog, since old code must never apply a newer record. Throws if the
  * backlog exceeds its limit.
  */
-function addToBacklog(state: Journal, records: readonly string[], version: number): void {
+function addToBacklog(state: ReplicatedJournal, records: readonly string[], version: number): void {
   const backlog = state.backlog ??= { records: [], length: 0 };
   for (const record of records) {
     backlog.records.push(record);
@@ -420,7 +427,7 @@ function addToBacklog(state: Journal, records: readonly string[], version: numbe
  * sends its parts in order, from offset 0.
  */
 function takeUpgrade(
-  state: Journal,
+  state: ReplicatedJournal,
   { version, offset, text, isLast }: Operation<"upgrade">,
 ): void {
   if (offset === 0) state.next = { length: 0, reader: newDataReader(1) };
@@ -441,7 +448,7 @@ function takeUpgrade(
  * import, since each new executor starts over.
  */
 function adoptOldPart(
-  state: Journal,
+  state: ReplicatedJournal,
   { offset, length, version, text }: Operation<"adopt">,
 ): void {
   const before = offset === 0 ? "" : state.old ?? "";
@@ -456,7 +463,7 @@ function adoptOldPart(
  * Imports pieces of the state during a handover. The import restarts with each term, so that the
  * executor's own copy of the `Arrival` equals the journal's.
  */
-function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code): void {
+function takePieces(state: ReplicatedJournal, { pieces }: Operation<"arrive">, code: Code): void {
   const { definition, version } = code;
   const { arrival } = state;
   if (arrival === undefined) return;
@@ -480,7 +487,7 @@ function takePieces(state: Journal, { pieces }: Operation<"arrive">, code: Code)
  * If older code logged them and the schema now refuses them, they are completed from the grid, as
  * on a single box. Each agent of this type may then give a candidate.
  */
-function candidateAttrsOf(state: Journal, { definition, present }: Code): unknown[] {
+function candidateAttrsOf(state: ReplicatedJournal, { definition, present }: Code): unknown[] {
   const logged = validate(definition.attrs, attrsHolder(state).attrs);
   if (logged.ok) return [logged.value];
   return present.flatMap((attrs) =>
@@ -490,7 +497,7 @@ function candidateAttrsOf(state: Journal, { definition, present }: Code): unknow
 }
 
 /** The attrs with which the records of this term are applied. */
-function attrsOf(state: Journal, code: Code): unknown {
+function attrsOf(state: ReplicatedJournal, code: Code): unknown {
   const known = code.attrs.get(state);
   if (known !== undefined && known.logged === attrsHolder(state).attrs) return known.attrs;
   const [attrs = {}] = candidateAttrsOf(state, code);
@@ -499,7 +506,7 @@ function attrsOf(state: Journal, code: Code): unknown {
 }
 
 /** Creates the durable state, or upgrades it to the version of this box's code. */
-function bringUpToDate(state: Journal, code: Code): void {
+function bringUpToDate(state: ReplicatedJournal, code: Code): void {
   const { definition } = code;
   const { version } = definition;
   if (state.version === version) return;

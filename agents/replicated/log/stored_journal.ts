@@ -13,28 +13,28 @@ import {
   formatRowRecord,
   isArriving,
 } from "../../../core/host/records/row_records.ts";
-import type { Beginning, ReplicaStore } from "../../../core/host/store/replica_store.ts";
+import type { InitialContents, ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import type { Infer } from "../../../core/schema/schema.ts";
 import type { AnyMachine } from "../../machine/machine.ts";
 import { unbundle } from "./bundle.ts";
-import { attrsHolder, type Journal, layoutOf } from "./journal.ts";
+import { attrsHolder, layoutOf, type ReplicatedJournal } from "./journal.ts";
 import type { journalOperation } from "../protocol.ts";
 import { type ExecutorRules, executorRules } from "../rules.ts";
 
 type Operation = Infer<typeof journalOperation>;
 
-type Stored = NonNullable<Journal["stored"]>;
+type Stored = NonNullable<ReplicatedJournal["stored"]>;
 
 /** The context for applying one operation to the live state or to the checkpoint's state. */
 interface Execution {
-  readonly state: Journal;
+  readonly state: ReplicatedJournal;
   /** This replica's store. Undefined in a host without stores, where records are only counted. */
   readonly store: ReplicaStore | undefined;
   /** Applies an operation with the in-memory journal of journal.ts. */
   readonly inMemory: (operation: Operation) => Json;
 }
 
-const journalIn = (state: Data) => state as unknown as Journal;
+const journalIn = (state: Data) => state as unknown as ReplicatedJournal;
 
 /**
  * Wraps an in-memory journal so that it can keep the entities in a store.
@@ -79,7 +79,7 @@ export function storedJournalOf(
   };
 }
 
-function storedIn(state: Journal): Stored {
+function storedIn(state: ReplicatedJournal): Stored {
   const { stored } = layoutOf(state);
   assert(stored !== undefined, "the journal has had its entry store");
   return stored;
@@ -93,7 +93,7 @@ function commit({ state, store }: Execution, records: readonly string[], term?: 
 
 function begin(
   { state, store }: Execution,
-  content: Pick<Beginning, "whole" | "isArriving">,
+  content: Pick<InitialContents, "whole" | "isArriving">,
 ): void {
   const beginning = {
     version: state.agreed ?? 1,

@@ -56,7 +56,7 @@ export interface ShardProxy extends KnownExecutor {
    */
   sureUntil: number;
   /** The messages that wait for an acting executor, sorted by sequence number. */
-  held: Mail[];
+  held: ProxiedMail[];
   /** The total length of the messages that count towards the budget `extraLengthMax`. */
   extraLength: number;
   /** When to ask another executor to run the agent, if messages still wait then. */
@@ -88,7 +88,7 @@ export interface ShardProxy extends KnownExecutor {
 }
 
 /** A message for the agent. */
-export interface Mail {
+export interface ProxiedMail {
   readonly from: AgentId;
   readonly message: AnyMessage;
   readonly number: number;
@@ -160,7 +160,7 @@ export function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext
  */
 export function isOvertaken(
   { passed }: ShardProxy,
-  { from, number }: Mail,
+  { from, number }: ProxiedMail,
   term: number,
 ): boolean {
   const latest = passed.get(from);
@@ -190,7 +190,7 @@ export function admitInOrder(proxy: ShardProxy, to: AgentId, term: number): bool
  * Queues a message until an executor confirms that it runs the agent, or drops it if the queue is
  * full. The queue is sorted by sequence number, so returned messages precede newer ones.
  */
-export function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void {
+export function holdMail(proxy: ShardProxy, mail: ProxiedMail, ctx: ProxyContext): void {
   if (proxy.held.length === 0) {
     ctx.setTimer("ask", 0);
     proxy.moveAt = ctx.now + failoverMs(proxy, ctx);
@@ -214,7 +214,7 @@ export function holdMail(proxy: ShardProxy, mail: Mail, ctx: ProxyContext): void
   assert(proxy.held.length <= heldMax, "the mail that waits at a proxy is bounded");
 }
 
-function refuseHeld({ from, message }: Mail, ctx: ProxyContext): void {
+function refuseHeld({ from, message }: ProxiedMail, ctx: ProxyContext): void {
   const caller = { number: requestTagOf(message)?.[0] };
   passTo(ctx, from, failureTo(caller, "it is overloaded; try again later", { code: "overloaded" }));
 }
@@ -260,7 +260,7 @@ export const failoverMs = ({ moves }: ShardProxy, { attrs }: ProxyContext): numb
 function passToExecutor(
   proxy: ShardProxy,
   executor: AgentId,
-  { from, message, number }: Mail,
+  { from, message, number }: ProxiedMail,
   ctx: ProxyContext,
 ): void {
   const { passed, term } = proxy;

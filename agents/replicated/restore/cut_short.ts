@@ -10,12 +10,12 @@ import { hasRows } from "../../../core/host/store/storage.ts";
 import {
   type Arrival,
   arrivalField,
-  type Piece,
   readArrival,
+  type TransferChunk,
 } from "../../../core/host/transfer/arrival.ts";
 import type { DurableImage } from "../../../core/messages/envelope.ts";
 import { followedBy } from "../../group/offline.ts";
-import { type Journal, layoutOf } from "../log/journal.ts";
+import { layoutOf, type ReplicatedJournal } from "../log/journal.ts";
 
 /**
  * Turns a single box's partial import into data that the agent can start with. Returns undefined if
@@ -34,14 +34,14 @@ export function cutShort(
  * Returns the journal operation that ends a group's partial import, or undefined if nothing usable
  * has arrived.
  */
-export function openingOf(journal: Journal): Json | undefined {
+export function openingOf(journal: ReplicatedJournal): Json | undefined {
   const { term, arrival = [] } = journal;
   if (layoutOf(journal).stored?.isArriving) return { kind: "rows", term, records: [arrivedRecord] };
   const pieces = lastPiecesOf(arrival);
   return pieces && { kind: "arrive", term, pieces } as Json;
 }
 
-function lastPiecesOf(arrival: Arrival): Piece[] | undefined {
+function lastPiecesOf(arrival: Arrival): TransferChunk[] | undefined {
   const canEnd = arrival.every((share) => share !== null && "stored" in share && share.rest === "");
   if (arrival.length === 0 || !canEnd) return undefined;
   return arrival.flatMap((share, source) =>

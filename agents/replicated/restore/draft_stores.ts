@@ -7,11 +7,11 @@ import { assert } from "../../../core/error.ts";
 import { metaKey, readMeta } from "../../../core/host/store/meta.ts";
 import { MapStore } from "../../../core/host/rows/map_store.ts";
 import { Rows } from "../../../core/host/rows/rows.ts";
-import type { Change, Store, Stores, StoreView } from "../../../core/store.ts";
+import type { RowChange, Store, Stores, StoreView } from "../../../core/store.ts";
 
 export class DraftStores implements Stores, Disposable {
   readonly #originals: Pick<Stores, "view"> | undefined;
-  readonly #changes = new Map<string, (readonly Change[])[]>();
+  readonly #changes = new Map<string, (readonly RowChange[])[]>();
   readonly #created = new Set<string>();
   readonly #open: StoreView[] = [];
 
@@ -28,7 +28,7 @@ export class DraftStores implements Stores, Disposable {
   open(name: string): Store {
     const rows = this.view(name);
     this.#open.push(rows);
-    const commit = (changes: readonly Change[]) => {
+    const commit = (changes: readonly RowChange[]) => {
       this.#changes.getOrInsert(name, []).push(changes);
       for (const change of changes) rows.set(...change);
     };

@@ -14,7 +14,7 @@ import type { DurableImage } from "../../../core/messages/envelope.ts";
 import type { OfflineOptions } from "../../group/offline.ts";
 import { latestOf, survivorOf } from "../../stored_replica.ts";
 import { allRowsOf } from "../handover/rows.ts";
-import { type Journal, layoutOf, positionOf } from "../log/journal.ts";
+import { layoutOf, positionOf, type ReplicatedJournal } from "../log/journal.ts";
 import { DraftStores } from "./draft_stores.ts";
 import { foundedWith, type FoundingOptions, journalIn, latestDonor } from "./refounded.ts";
 import { loadOffline } from "../../stored_states.ts";
@@ -56,7 +56,7 @@ export function dataInGroup(group: OfflineOptions, open: DisposableStack): Keyed
 export function rebuiltShard(
   sources: readonly KeyedData[],
   division: Division,
-  sibling: Journal,
+  sibling: ReplicatedJournal,
   options: FoundingOptions,
 ): Map<AgentId, DurableImage> {
   const { replicas: [first], definitions } = options;

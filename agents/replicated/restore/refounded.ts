@@ -30,12 +30,12 @@ import {
 } from "../../stored_replica.ts";
 import { openingOf } from "./cut_short.ts";
 import { DraftStores } from "./draft_stores.ts";
-import { attrsHolder, type Journal, layoutOf, positionOf } from "../log/journal.ts";
+import { attrsHolder, layoutOf, positionOf, type ReplicatedJournal } from "../log/journal.ts";
 import { groupFormatFor } from "../../../core/contract/stored_format.ts";
 
 /** An old replica whose data can seed a new group. Its store has all records of its log. */
 export interface Donor extends Pick<Survivor, "id" | "position" | "rank"> {
-  readonly journal: Journal;
+  readonly journal: ReplicatedJournal;
   /** Gives a copy of the donor's store under any name. Omitted if all data are in `journal`. */
   readonly stores?: NonNullable<DurableImage["stores"]>;
   /**
@@ -71,8 +71,8 @@ export interface Unfit {
 export const keepOperations = 1_000_000;
 
 /** Returns the journal state in a surviving replica's checkpoint. */
-export const journalIn = ({ durable }: Survivor): Journal =>
-  durable.checkpoint.application.state as unknown as Journal;
+export const journalIn = ({ durable }: Survivor): ReplicatedJournal =>
+  durable.checkpoint.application.state as unknown as ReplicatedJournal;
 
 /** The logs of a group after its replicas have run consensus offline. */
 export interface AgreedLogs {
@@ -183,7 +183,7 @@ function donorOf(
  * Returns a journal state that matches a store which is ahead of the log. With the old record
  * count, the stores would skip the new group's first records as duplicates.
  */
-function caughtUp(journal: Journal, data: KeyedData): Journal {
+function caughtUp(journal: ReplicatedJournal, data: KeyedData): ReplicatedJournal {
   const { term, version } = journal;
   const { position, isArriving, entities, ledger: { ledger } } = data;
   const agreed = data.group?.version ?? 1;
@@ -197,11 +197,11 @@ function caughtUp(journal: Journal, data: KeyedData): Journal {
     ...agreed > 1 && { agreed },
     ...hasData && { adopted: true },
     numbered: { format: assumedFormat(journal, data), stored: { position, rest: "", isArriving } },
-  } as Journal;
+  } as ReplicatedJournal;
 }
 
 /** The highest format to which the lost log entries may have raised the journal's. */
-const assumedFormat = ({ numbered }: Journal, { entities }: KeyedData): number =>
+const assumedFormat = ({ numbered }: ReplicatedJournal, { entities }: KeyedData): number =>
   Math.max(numbered?.format ?? 0, groupFormatFor(entities.code.definition));
 
 export interface FoundingOptions extends Omit<OfflineOptions, "images"> {

@@ -9,14 +9,14 @@ import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
 import type { AttemptRequest } from "../../devices/attempt.ts";
 import { privateBytesOf, raiseOomScore } from "./memory.ts";
 import {
+  type ActivityProgram,
   batching,
-  type Command,
+  type ChildMessage,
+  type ParentMessage,
   pipes,
-  type Program,
-  type Report,
-  type Sample,
   sampleMs,
   unbatching,
+  type WatchdogSample,
 } from "./protocol.ts";
 import { systemHas } from "../../system.ts";
 
@@ -26,16 +26,16 @@ export interface Quarantine {
 }
 
 /** One start of an attempt. It goes to another process only if its code has not begun. */
-export interface Job {
+export interface AttemptJob {
   readonly request: AttemptRequest;
-  readonly program: Program;
+  readonly program: ActivityProgram;
   quarantine: Quarantine | undefined;
   /** Whether a process has ended while it had an earlier start of this attempt. */
   readonly wasInterrupted: boolean;
   /** Whether an earlier start went back to its host, since it had waited too long for a process. */
   readonly wasReturned: boolean;
   waitedSeconds: number;
-  place: { readonly child: Child; readonly ticket: number; blockedMs: number } | undefined;
+  place: { readonly child: ActivityChild; readonly ticket: number; blockedMs: number } | undefined;
 }
 
 /** Why a process has ended. */
@@ -43,7 +43,7 @@ export interface ChildEnd {
   /** Completes "the process ...". */
   readonly why: string;
   readonly wasBlocked?: boolean;
-  readonly culprit?: Job;
+  readonly culprit?: AttemptJob;
 }
 
 export interface ChildOptions {
@@ -53,10 +53,10 @@ export interface ChildOptions {
   readonly log: BoxLog;
   readonly quarantine: Quarantine | undefined;
   /** It has become blocked or free, or gives back jobs that have not begun. */
-  readonly changed: (returned: readonly Job[]) => void;
+  readonly changed: (returned: readonly AttemptJob[]) => void;
   /** Its `memoryBytes` are up to date. */
   readonly measured: () => void;
-  readonly ended: (end: ChildEnd, interrupted: readonly Job[]) => void;
+  readonly ended: (end: ChildEnd, interrupted: readonly AttemptJob[]) => void;
 }
 
 const limits = {
@@ -74,7 +74,7 @@ const limits = {
   lastReportsMs: 100,
 } as const;
 
-export class Child {
+export class ActivityChild {
   readonly quarantine: Quarantine | undefined;
   /** The ids of the programs that it has loaded. */
   readonly programs = new Set<number>();
@@ -87,11 +87,11 @@ export class Child {
   /** For how many calls of `tick` it has had nothing to do, and was not to be kept. */
   idleSeconds = 0;
   memoryBytes = 0;
-  readonly send: (command: Command) => void;
+  readonly send: (command: ParentMessage) => void;
   readonly #options: ChildOptions;
   readonly #process: ChildProcess;
-  readonly #jobs = new Map<number, Job>();
-  readonly #abandoned = new Map<number, Job>();
+  readonly #jobs = new Map<number, AttemptJob>();
+  readonly #abandoned = new Map<number, AttemptJob>();
   readonly #loads = new Map<number, PromiseWithResolvers<void>>();
   readonly #gone: Promise<void>;
   #tickets = 0;
@@ -116,8 +116,8 @@ export class Child {
     // A pipe breaks when the process ends, and `#awaitEnd` reports that.
     for (const pipe of this.#process.stdio) pipe?.on("error", () => {});
     this.send = batching((line) => this.#pipe("commands")?.write(line));
-    this.#read("reports", (report: Report) => this.#takeReport(report));
-    this.#read("samples", (sample: Sample) => this.#takeSample(sample));
+    this.#read("reports", (report: ChildMessage) => this.#takeReport(report));
+    this.#read("samples", (sample: WatchdogSample) => this.#takeSample(sample));
     this.#gone = this.#awaitEnd();
   }
 
@@ -125,29 +125,29 @@ export class Child {
     return this.#end !== undefined;
   }
 
-  canRun({ id }: Program): boolean {
+  canRun({ id }: ActivityProgram): boolean {
     return this.programs.has(id) || this.#loads.has(id) || !this.hasFailedLoad;
   }
 
   /** Whether it is blocked by an attempt of the same activity as `job`. */
-  isBlockedByPeerOf({ program, request }: Job): boolean {
+  isBlockedByPeerOf({ program, request }: AttemptJob): boolean {
     const blocking = this.isBlocked ? this.#jobs.get(this.#stall.ticket) : undefined;
     return blocking?.program === program && blocking.request.start.name === request.start.name;
   }
 
-  isLoading({ id }: Program): boolean {
+  isLoading({ id }: ActivityProgram): boolean {
     return this.#loads.has(id);
   }
 
   /** @throws {Error} if a module cannot be loaded, or the process ends meanwhile. */
-  load(program: Program): Promise<void> {
+  load(program: ActivityProgram): Promise<void> {
     return this.#loads.getOrInsertComputed(program.id, () => {
       this.send({ type: "load", program });
       return Promise.withResolvers();
     }).promise;
   }
 
-  start(job: Job): void {
+  start(job: AttemptJob): void {
     const { agent, start: given } = job.request;
     const ticket = ++this.#tickets;
     this.#jobs.set(ticket, job);
@@ -197,18 +197,18 @@ export class Child {
     });
   }
 
-  #release(ticket: number): Job | undefined {
+  #release(ticket: number): AttemptJob | undefined {
     const job = this.#jobs.get(ticket);
     this.#jobs.delete(ticket);
     if (job !== undefined) job.place = undefined;
     return job;
   }
 
-  #releaseAbove(ticket: number): Job[] {
+  #releaseAbove(ticket: number): AttemptJob[] {
     return [...this.#jobs.keys()].flatMap((each) => each > ticket && this.#release(each) || []);
   }
 
-  #abandon(ticket: number): Job | undefined {
+  #abandon(ticket: number): AttemptJob | undefined {
     const job = this.#release(ticket);
     if (job !== undefined && this.#abandoned.set(ticket, job).size > limits.abandoned) {
       this.#abandoned.delete(this.#abandoned.keys().next().value ?? ticket);
@@ -216,7 +216,7 @@ export class Child {
     return job;
   }
 
-  #takeReport(report: Report): void {
+  #takeReport(report: ChildMessage): void {
     switch (report.type) {
       case "end": {
         const { ticket, outcome } = report;
@@ -254,7 +254,7 @@ export class Child {
     }
   }
 
-  #takeSample({ isStalled, running, epoch, begun, residentBytes }: Sample): void {
+  #takeSample({ isStalled, running, epoch, begun, residentBytes }: WatchdogSample): void {
     const isNewEpoch = epoch !== this.#epoch;
     this.#epoch = epoch;
     this.#silentSeconds = 0;

@@ -12,9 +12,15 @@ import { type ClockTimer, systemClock } from "../../../transport/clock.ts";
 import { timeoutOf } from "../../../core/activities/attempt_outcome.ts";
 import type { AttemptRequest, RunningAttempt } from "../../devices/attempt.ts";
 import { RecentMap } from "../../recent_map.ts";
-import { Child, type ChildEnd, type ChildOptions, type Job, type Quarantine } from "./child.ts";
+import {
+  ActivityChild,
+  type AttemptJob,
+  type ChildEnd,
+  type ChildOptions,
+  type Quarantine,
+} from "./child.ts";
 import { activityBytesMax } from "./memory.ts";
-import type { Program } from "./protocol.ts";
+import type { ActivityProgram } from "./protocol.ts";
 
 /** By kind, so that guilty attempts cannot take the room of the others. */
 const processesMax = { shared: 4, suspect: 8, guilty: 2 } as const;
@@ -35,7 +41,7 @@ const rememberedMax = 10_000;
 const waitedSecondsMax = 3;
 
 /** What the next attempt of an activity inherits from one that was interrupted or guilty. */
-type Past = Pick<Job, "quarantine" | "wasInterrupted" | "wasReturned">;
+type Past = Pick<AttemptJob, "quarantine" | "wasInterrupted" | "wasReturned">;
 
 const noPast: Past = { quarantine: undefined, wasInterrupted: false, wasReturned: false };
 
@@ -46,17 +52,17 @@ export class Pool {
   isNeeded: () => boolean = () => true;
   readonly #options: PoolOptions;
   /** The oldest first. */
-  #children: Child[] = [];
+  #children: ActivityChild[] = [];
   /** Processes that were told to exit. */
-  readonly #closing = new Map<Child, Promise<void>>();
+  readonly #closing = new Map<ActivityChild, Promise<void>>();
   /** The jobs that have no process yet. Their timeouts have not begun. */
-  #waiting = new Set<Job>();
+  #waiting = new Set<AttemptJob>();
   /** By activity id; the interrupted ones also by the number of the attempt. */
   readonly #guilty = new RecentMap<string, true>(rememberedMax);
   readonly #interrupted = new RecentMap<string, Past>(rememberedMax);
   /** The programs that have failed to load, with the last wait and what is left of it. */
   readonly #failing = new Map<
-    Program,
+    ActivityProgram,
     { readonly why: string; readonly seconds: number; secondsLeft: number }
   >();
   /** By the file of its activities: the id of the program that was loaded last. */
@@ -83,7 +89,7 @@ export class Pool {
   }
 
   /** @throws {OvidError} if the program cannot be loaded. */
-  async load(program: Program): Promise<void> {
+  async load(program: ActivityProgram): Promise<void> {
     try {
       await (this.#freeChild(program) ?? this.#spawn(undefined)).load(program);
       this.#latest.set(program.activities.file, program.id);
@@ -92,11 +98,11 @@ export class Pool {
     }
   }
 
-  start(program: Program, request: AttemptRequest): RunningAttempt {
+  start(program: ActivityProgram, request: AttemptRequest): RunningAttempt {
     const { id, attempt } = request.start;
     const quarantine = this.#guilty.get(id) && { kind: "guilty" } as const;
     const past = this.#interrupted.get(`${id} ${attempt}`) ?? { ...noPast, quarantine };
-    const job: Job = { request, program, ...past, waitedSeconds: 0, place: undefined };
+    const job: AttemptJob = { request, program, ...past, waitedSeconds: 0, place: undefined };
     this.#place(job);
     return {
       takeReply: (reply) =>
@@ -121,14 +127,14 @@ export class Pool {
     await Promise.all(this.#closing.values());
   }
 
-  #freeChild(program: Program, quarantine?: Quarantine): Child | undefined {
+  #freeChild(program: ActivityProgram, quarantine?: Quarantine): ActivityChild | undefined {
     return this.#children.find((child) =>
       child.quarantine === quarantine && !child.isBlocked && !child.isEnding &&
       child.canRun(program)
     );
   }
 
-  #hasRoom({ program, quarantine }: Job): boolean {
+  #hasRoom({ program, quarantine }: AttemptJob): boolean {
     const alike = this.#children.filter((child) =>
       child.quarantine?.kind === quarantine?.kind && child.canRun(program)
     );
@@ -138,16 +144,16 @@ export class Pool {
   }
 
   /** One activity must leave a shared process to the others. */
-  #blocksTooMany(job: Job): boolean {
+  #blocksTooMany(job: AttemptJob): boolean {
     const blocked = this.#children.filter((child) =>
       !child.quarantine && child.isBlockedByPeerOf(job)
     );
     return blocked.length >= processesMax.shared - 1;
   }
 
-  #spawn(quarantine: Quarantine | undefined): Child {
+  #spawn(quarantine: Quarantine | undefined): ActivityChild {
     this.#timer ??= systemClock.startTimer(1000, () => this.#tick());
-    const child: Child = new Child({
+    const child: ActivityChild = new ActivityChild({
       ...this.#options,
       quarantine,
       changed: (returned) => this.#placeAll(returned),
@@ -166,7 +172,7 @@ export class Pool {
     largest?.kill({ why: `took ${Math.round(largest.memoryBytes / 2 ** 20)} MB of memory` });
   }
 
-  #place(job: Job): void {
+  #place(job: AttemptJob): void {
     if (this.#isClosed) return;
     const { program, quarantine } = job;
     if (quarantine === undefined && this.#blocksTooMany(job)) return void this.#waiting.add(job);
@@ -191,13 +197,13 @@ export class Pool {
   }
 
   /** Tries again to place the jobs that wait, after these older ones. */
-  #placeAll(older: readonly Job[] = []): void {
+  #placeAll(older: readonly AttemptJob[] = []): void {
     const jobs = [...older, ...this.#waiting];
     this.#waiting = new Set();
     for (const job of jobs) this.#place(job);
   }
 
-  #onLoadFailure(program: Program, error: unknown): void {
+  #onLoadFailure(program: ActivityProgram, error: unknown): void {
     if (this.#isClosed) return;
     const seconds = Math.min(2 * (this.#failing.get(program)?.seconds ?? 1), retrySecondsMax);
     const { message } = loadError(program, error);
@@ -211,7 +217,7 @@ export class Pool {
     for (const job of this.#waiting) if (job.program === program) job.quarantine = undefined;
   }
 
-  #onEnd(child: Child, end: ChildEnd, interrupted: readonly Job[]): void {
+  #onEnd(child: ActivityChild, end: ChildEnd, interrupted: readonly AttemptJob[]): void {
     if (this.#closing.delete(child)) return;
     this.#children = this.#children.filter((each) => each !== child);
     // The failure of its first load says it all.
@@ -235,14 +241,14 @@ export class Pool {
     if (culprit !== undefined) this.#fail(culprit, end);
   }
 
-  #interrupt({ request, quarantine, wasInterrupted, wasReturned }: Job): void {
+  #interrupt({ request, quarantine, wasInterrupted, wasReturned }: AttemptJob): void {
     const { id, attempt } = request.start;
     this.#interrupted.set(`${id} ${attempt}`, { quarantine, wasInterrupted, wasReturned });
     // The caller may be in the middle of starting this attempt, or of placing others.
     queueMicrotask(() => request.end({ type: "interrupted" }));
   }
 
-  #fail({ request }: Job, { why, wasBlocked }: ChildEnd): void {
+  #fail({ request }: AttemptJob, { why, wasBlocked }: ChildEnd): void {
     this.#guilty.set(request.start.id, true);
     request.end(
       wasBlocked
@@ -273,19 +279,19 @@ export class Pool {
     this.#timer = undefined;
   }
 
-  #retire(child: Child, signal: Deno.Signal): void {
+  #retire(child: ActivityChild, signal: Deno.Signal): void {
     this.#children = this.#children.filter((each) => each !== child);
     this.#closing.set(child, child.close(signal));
   }
 }
 
-function loadError({ activities: { file } }: Program, error: unknown): OvidError {
+function loadError({ activities: { file } }: ActivityProgram, error: unknown): OvidError {
   return error instanceof OvidError
     ? error
     : new OvidError("start.failed", `Cannot load activities ${file}: ${messageOf(error)}`);
 }
 
-function describeEnd({ why }: ChildEnd, culprit: Job | undefined, others: number): string {
+function describeEnd({ why }: ChildEnd, culprit: AttemptJob | undefined, others: number): string {
   const parts = [`the activity process ${why}, and is replaced`];
   if (culprit !== undefined) {
     const { agent, start: { name, key } } = culprit.request;

@@ -25,7 +25,7 @@ export interface PinnedModule {
 }
 
 /** What the attempts of one agent need. Its plugin has the schemas of inputs, events and results. */
-export interface Program {
+export interface ActivityProgram {
   readonly id: number;
   readonly plugin: PinnedModule;
   readonly activities: PinnedModule;
@@ -36,7 +36,7 @@ export interface Program {
 }
 
 /** A ticket names an attempt within one process. Tickets rise from 1, and attempts begin in their order. */
-export type StartCommand = {
+export type StartAttempt = {
   readonly type: "start";
   readonly ticket: number;
   /** The `epoch` of the latest sample that the box has seen. */
@@ -46,15 +46,15 @@ export type StartCommand = {
   readonly start: ActivityStart;
 };
 
-export type Command =
-  | StartCommand
-  | { readonly type: "load"; readonly program: Program }
+export type ParentMessage =
+  | StartAttempt
+  | { readonly type: "load"; readonly program: ActivityProgram }
   /** Both run the listeners that modules have for the signal. */
   | { readonly type: "signal" | "exit"; readonly signal: Deno.Signal }
   | { readonly type: "reply"; readonly ticket: number; readonly reply: ActivityReply }
   | { readonly type: "abort"; readonly ticket: number; readonly why: string };
 
-export type Report =
+export type ChildMessage =
   | {
     readonly type: "loaded";
     readonly program: number;
@@ -72,7 +72,7 @@ export type Report =
   | { readonly type: "refused"; readonly ticket: number };
 
 /** What the watchdog thread sees. It reports once a second, and each `sampleMs` during a stall or while memory grows. */
-export interface Sample {
+export interface WatchdogSample {
   readonly isStalled: boolean;
   /** The ticket whose code runs; 0 if that is not known. */
   readonly running: number;

@@ -13,7 +13,7 @@ import { nameOfProxy } from "../../../core/grid/parts.ts";
 import { needsControl } from "../../../core/messages/inspection.ts";
 import { deriveSeed } from "../../../core/random.ts";
 import type { Elsewhere } from "../../driver.ts";
-import { type Held, SandboxAgent, type SandboxDuties } from "./agent.ts";
+import { type PausedAgent, SandboxAgent, type SandboxDuties } from "./agent.ts";
 import type { SandboxedType, SandboxOptions } from "./type.ts";
 
 /** Which plugins run in sandboxes, and how. */
@@ -118,14 +118,14 @@ export class Sandboxes implements Elsewhere {
 
   async hold(): Promise<{ parts: Snapshot; release(): void } | undefined> {
     if (this.#paused.size > 0) return undefined;
-    const held = new Map<AgentId, Held | undefined>();
+    const held = new Map<AgentId, PausedAgent | undefined>();
     await Promise.all(Array.from(this.#agents, async ([id, agent]) => {
       held.set(id, await agent.hold());
     }));
     const release = () => {
       for (const each of held.values()) each?.release();
     };
-    const parts = new Map<AgentId, NonNullable<Held["part"]>>();
+    const parts = new Map<AgentId, NonNullable<PausedAgent["part"]>>();
     for (const [id, each] of held) {
       if (each === undefined) return void release();
       if (each.part !== null) parts.set(id, each.part);

@@ -8,16 +8,16 @@ import { realFiles } from "../../journal/files.ts";
 import { readData } from "../../journal/recovery.ts";
 import { DamagedFiles } from "./damaged_files.ts";
 import { describeReplicas } from "./description.ts";
-import { Hold } from "./hold.ts";
+import { JournalHold } from "./hold.ts";
 import { type CallName, type CallSchemas, makeCallSchemas } from "./protocol.ts";
-import { type Handlers, Salvaging, Session, type Source } from "./session.ts";
+import { type BackupHandlers, BackupSession, type BackupSource, Salvaging } from "./session.ts";
 import type { OperatedBox, OperatorService } from "../service.ts";
 import type { LastPoint } from "./last_point.ts";
 
 export function backupService(box: OperatedBox, lastPoint: LastPoint): OperatorService {
-  let source: Source | undefined;
+  let source: BackupSource | undefined;
   let schemas: CallSchemas | undefined;
-  async function run(session: Handlers, call: string, input: unknown): Promise<object> {
+  async function run(session: BackupHandlers, call: string, input: unknown): Promise<object> {
     schemas ??= makeCallSchemas();
     if (!Object.hasOwn(schemas, call)) throw new Error(`it does not know ${JSON.stringify(call)}`);
     return await session[call as CallName](schemas[call as CallName][0].parse(input) as never);
@@ -25,7 +25,7 @@ export function backupService(box: OperatedBox, lastPoint: LastPoint): OperatorS
   return (send) => {
     source ??= sourceOf(box, lastPoint);
     if (source === undefined) return "this box keeps its data in memory";
-    const session = new Session(source);
+    const session = new BackupSession(source);
     return {
       hear({ id, call, input }) {
         void run(session, String(call), input).then(
@@ -56,7 +56,7 @@ async function replaceFiles(driver: Driver, folder: string): Promise<boolean> {
 }
 
 /** Undefined for a box that keeps its data in memory. */
-function sourceOf(box: OperatedBox, lastPoint: LastPoint): Source | undefined {
+function sourceOf(box: OperatedBox, lastPoint: LastPoint): BackupSource | undefined {
   const { options, host, driver, clock } = box;
   const { journal, freeze, folder } = options().journal ?? {};
   const stores = journal?.stores?.folder;
@@ -67,7 +67,7 @@ function sourceOf(box: OperatedBox, lastPoint: LastPoint): Source | undefined {
     start: crypto.randomUUID(),
     stores,
     named: () => journal.stores?.named ?? new Set(),
-    hold: new Hold({ journal, freeze }, () => describeReplicas(host, clock.now())),
+    hold: new JournalHold({ journal, freeze }, () => describeReplicas(host, clock.now())),
     damagedFiles: new DamagedFiles(clock, (why) => {
       options().log?.warn(`a backup cannot copy this box: ${why}. Check the disk`);
       return replaceFiles(driver(), folder);

@@ -9,10 +9,10 @@ import { lostChecksum } from "../../../core/store_check.ts";
 import type { FileStore } from "../../store/folder.ts";
 import { type Pages, pagesOf, type RecoveredRow } from "../../store/pages.ts";
 import { lostValue } from "../../store/row_lines.ts";
-import { type Comparison, judgeRows } from "../../store/salvage_table.ts";
+import { type ChecksumComparison, judgeRows } from "../../store/salvage_table.ts";
 import { loadModules, type SqliteReader } from "../../store/sqlite.ts";
 import type { Cursor } from "./protocol.ts";
-import { type Page, type Slice, sliceMax, sliceOf } from "./scan.ts";
+import { type KeyPage, type Slice, sliceMax, sliceOf } from "./scan.ts";
 
 /** The sizes of the pages that are tried. A long one may meet damage in both B-trees, at different keys. */
 const pageSizes = [256, 8];
@@ -106,7 +106,7 @@ export function scanDamagedSlice(store: FileStore, cursor: Cursor, finder: RowFi
 }
 
 /** The keys that either B-tree has; undefined if neither can be read. */
-function pageAt(reader: SqliteReader, { table, from }: Cursor): Page | undefined {
+function pageAt(reader: SqliteReader, { table, from }: Cursor): KeyPage | undefined {
   for (const size of pageSizes) {
     const pages = [table, ...reader.hasChecksumTables ? [`${table}_checksums`] : []].flatMap(
       (name) => {
@@ -133,14 +133,14 @@ const isKey = (key: unknown): key is string => typeof key === "string" && !/[\t\
 function provePage(
   reader: SqliteReader,
   table: Table,
-  page: Page,
+  page: KeyPage,
   finder: RowFinder,
-): Page & { readonly values: Map<string, string> } | undefined {
+): KeyPage & { readonly values: Map<string, string> } | undefined {
   const { checksumOf } = loadModules();
   const values = new Map<string, string>();
   const unsound: RecoveredRow[] = [];
-  const gaps: Comparison["gaps"] = { rows: [], checksums: [] };
-  const comparison: Comparison = { gaps, unmatched: [], unlisted: new Map() };
+  const gaps: ChecksumComparison["gaps"] = { rows: [], checksums: [] };
+  const comparison: ChecksumComparison = { gaps, unmatched: [], unlisted: new Map() };
   const keys: string[] = [];
   const needed = new Set<unknown>();
   let length = 0;

@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { seededRandom } from "../../../core/random.ts";
 import {
-  type Change,
   isUnavailable,
+  type RowChange,
   unavailableError,
   unlessDamaged,
 } from "../../../core/store.ts";
@@ -15,7 +15,7 @@ import { scanSlice, sliceMax } from "./scan.ts";
 
 const pageBytes = 4096;
 
-function scanEntities(store: FileStore, file = store.file): Change[] {
+function scanEntities(store: FileStore, file = store.file): RowChange[] {
   const finder = new RowFinder(file);
   let lines = "";
   for (let cursor: Cursor = { table: "entity", from: "" }; cursor.table === "entity";) {
@@ -65,7 +65,7 @@ for (const tree of ["sqlite_autoindex_entity_1", "entity", "entity_checksums"]) 
     // The file has more pages than one slice indexes.
     const rows = Array.from(
       { length: 1000 },
-      (_, at): Change => ["entity", `k${1000 + at}`, `é ${at}`.repeat(at % 100 ? 2 : 20_000)],
+      (_, at): RowChange => ["entity", `k${1000 + at}`, `é ${at}`.repeat(at % 100 ? 2 : 20_000)],
     );
     const store = new FileStore(workspace.path, "store-a.sqlite");
     store.commit(rows);

@@ -7,15 +7,15 @@ import type { OpenedJournal, SyncedFile } from "../../journal/journal.ts";
 import { systemHas } from "../../system.ts";
 
 /** The journal's files while it is held, and a value from a moment whose records are all in them. */
-export interface Held<T> {
+export interface FrozenJournal<T> {
   readonly files: readonly SyncedFile[];
   readonly synced: T;
 }
 
-export class Hold<T> {
+export class JournalHold<T> {
   readonly #journal: Pick<Required<OpenedJournal>, "journal" | "freeze">;
   readonly #sample: () => T;
-  #current: { held: Promise<Held<T>>; holders: Set<object>; end(): void } | undefined;
+  #current: { held: Promise<FrozenJournal<T>>; holders: Set<object>; end(): void } | undefined;
 
   constructor(journal: Pick<Required<OpenedJournal>, "journal" | "freeze">, sample: () => T) {
     this.#journal = journal;
@@ -23,9 +23,9 @@ export class Hold<T> {
   }
 
   /** Resolves once the writes have stopped. They go on when all holders have released it, which may be before that. */
-  acquire(holder: object): Promise<Held<T>> {
+  acquire(holder: object): Promise<FrozenJournal<T>> {
     if (this.#current === undefined) {
-      const held = Promise.withResolvers<Held<T>>();
+      const held = Promise.withResolvers<FrozenJournal<T>>();
       const ended = Promise.withResolvers<void>();
       const { journal, freeze } = this.#journal;
       const synced = this.#sample();

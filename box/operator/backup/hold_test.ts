@@ -1,11 +1,11 @@
 import { assertEquals } from "@std/assert";
 import { settle } from "../../../tests/rigs/clock.ts";
-import { Hold } from "./hold.ts";
+import { JournalHold } from "./hold.ts";
 
 Deno.test("a hold begins once its sample is synced, and ends with its last holder", async () => {
   const steps: string[] = [];
   const synced = Promise.withResolvers<void>();
-  const hold = new Hold({
+  const hold = new JournalHold({
     journal: { commit: () => (steps.push("commit"), synced.promise) },
     async freeze(act) {
       steps.push("freeze");

@@ -147,10 +147,10 @@ export function makeCallSchemas() {
 export type CallSchemas = ReturnType<typeof makeCallSchemas>;
 export type CallName = keyof CallSchemas;
 export type InputOf<Name extends CallName> = z.infer<CallSchemas[Name][0]>;
-export type ResultOf<Name extends CallName> = z.infer<CallSchemas[Name][1]>;
+export type CallResultOf<Name extends CallName> = z.infer<CallSchemas[Name][1]>;
 
 /** What a box knows of its grid, and has on its disk. */
-export type Description = ResultOf<"describe">;
+export type Description = CallResultOf<"describe">;
 
 /** Where a scan goes on. */
 export type Cursor = InputOf<"scan">["cursor"];

@@ -25,7 +25,7 @@ export interface Slice {
 }
 
 /** Some keys of a table, ascending. Without `last`, no others follow them. */
-export interface Page {
+export interface KeyPage {
   readonly keys: readonly string[];
   readonly last: string | undefined;
 }
@@ -41,7 +41,7 @@ export function scanSlice(store: StoreReader, cursor: Cursor): Slice {
 
 export function sliceOf(
   { table }: Cursor,
-  { keys, last }: Page,
+  { keys, last }: KeyPage,
   valueOf: (key: string) => string | undefined,
 ): Slice {
   let lines = "";

@@ -11,18 +11,18 @@ import type { FileStore } from "../../store/folder.ts";
 import { loadModules } from "../../store/sqlite.ts";
 import type { DamagedFiles } from "./damaged_files.ts";
 import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";
-import { fileIn, type Hold, type OpenFile, openHeld } from "./hold.ts";
+import { fileIn, type JournalHold, type OpenFile, openHeld } from "./hold.ts";
 import type { LastPoint } from "./last_point.ts";
 import {
   type CallName,
+  type CallResultOf,
   type Cursor,
   type Description,
   type InputOf,
   partBytes,
-  type ResultOf,
 } from "./protocol.ts";
 import { lendRow, scanSlice, type Slice, withMoment } from "./scan.ts";
-import { Deadline } from "../../../transport/deadline.ts";
+import { DeadlineTimer } from "../../../transport/deadline.ts";
 import { describeBox, type DurableBox } from "./description.ts";
 
 /**
@@ -35,20 +35,22 @@ const unreadMsMax = 60_000;
 export class Salvaging extends Error {}
 
 /** What the sessions of a box share. */
-export interface Source extends DurableBox {
+export interface BackupSource extends DurableBox {
   /** Tells this start of the box from all others. */
   readonly start: string;
-  readonly hold: Hold<Description["replicas"]>;
+  readonly hold: JournalHold<Description["replicas"]>;
   readonly lastPoint: Pick<LastPoint, "record">;
   readonly damagedFiles: DamagedFiles;
 }
 
-export type Handlers = {
-  readonly [Name in CallName]: (input: InputOf<Name>) => ResultOf<Name> | Promise<ResultOf<Name>>;
+export type BackupHandlers = {
+  readonly [Name in CallName]: (
+    input: InputOf<Name>,
+  ) => CallResultOf<Name> | Promise<CallResultOf<Name>>;
 };
 
-export class Session implements Handlers {
-  readonly #source: Source;
+export class BackupSession implements BackupHandlers {
+  readonly #source: BackupSource;
   /** For the files of the damaged stores that it scans. */
   readonly #finders = new Map<Deno.FsFile, RowFinder>();
   #scanned: Uint8Array = new Uint8Array();
@@ -56,22 +58,22 @@ export class Session implements Handlers {
   #holding: ClockTimer | undefined;
   #cut: { files: OpenFile[]; open: DisposableStack } | undefined;
   /** Closes the files of a cut that the backup has stopped reading. */
-  readonly #unread: Deadline;
+  readonly #unread: DeadlineTimer;
 
-  constructor(source: Source) {
+  constructor(source: BackupSource) {
     this.#source = source;
-    this.#unread = new Deadline(() => this.close(), source.clock);
+    this.#unread = new DeadlineTimer(() => this.close(), source.clock);
   }
 
   describe(): Description {
     return describeBox(this.#source);
   }
 
-  subscribe({ store, reader }: InputOf<"subscribe">): ResultOf<"subscribe"> {
+  subscribe({ store, reader }: InputOf<"subscribe">): CallResultOf<"subscribe"> {
     return this.#source.stores.changeLogs.subscribe(this.#store(store).name, reader);
   }
 
-  async scan({ store: name, cursor }: InputOf<"scan">): Promise<ResultOf<"scan">> {
+  async scan({ store: name, cursor }: InputOf<"scan">): Promise<CallResultOf<"scan">> {
     const store = this.#store(name);
     const [{ lines, next, damage }, moment] = withMoment(store, () => this.#slice(store, cursor));
     // The scan may have seen a transaction that the log is still to get. No cut may come before that one.
@@ -83,22 +85,22 @@ export class Session implements Handlers {
     return { ...partOf(this.#scanned, 0), next, damage, moment };
   }
 
-  scanned({ at }: InputOf<"scanned">): ResultOf<"scanned"> {
+  scanned({ at }: InputOf<"scanned">): CallResultOf<"scanned"> {
     return { base64: partOf(this.#scanned, at).base64 };
   }
 
-  row(input: InputOf<"row">): ResultOf<"row"> {
+  row(input: InputOf<"row">): CallResultOf<"row"> {
     const value = unlessDamaged(() => lendRow(this.#store(input.store), input));
     return value === undefined ? {} : { found: partOf(new TextEncoder().encode(value), input.at) };
   }
 
-  changes({ store, reader, from, to }: InputOf<"changes">): ResultOf<"changes"> {
+  changes({ store, reader, from, to }: InputOf<"changes">): CallResultOf<"changes"> {
     const { changeLogs } = this.#source.stores;
     const length = Math.min(partBytes, to - from.at);
     return { base64: changeLogs.read(store, reader, from, length)?.toBase64() };
   }
 
-  async hold({ ms, isAlone }: InputOf<"hold">): Promise<ResultOf<"hold">> {
+  async hold({ ms, isAlone }: InputOf<"hold">): Promise<CallResultOf<"hold">> {
     const { hold, clock, folder, start } = this.#source;
     this.close();
     const holding = this.#holding = clock.startTimer(ms, () => this.close());
@@ -127,7 +129,7 @@ export class Session implements Handlers {
     };
   }
 
-  release(): ResultOf<"release"> {
+  release(): CallResultOf<"release"> {
     if (this.#holding === undefined) {
       throw new Error("it has written again before the others had stopped");
     }
@@ -135,7 +137,7 @@ export class Session implements Handlers {
     return {};
   }
 
-  async read({ file, at }: InputOf<"read">): Promise<ResultOf<"read">> {
+  async read({ file, at }: InputOf<"read">): Promise<CallResultOf<"read">> {
     return { base64: (await this.#readPart(file, at, Infinity)).toBase64() };
   }
 
@@ -143,7 +145,7 @@ export class Session implements Handlers {
     throw this.#source.damagedFiles.add(file, why);
   }
 
-  async checksum({ file, bytes }: InputOf<"checksum">): Promise<ResultOf<"checksum">> {
+  async checksum({ file, bytes }: InputOf<"checksum">): Promise<CallResultOf<"checksum">> {
     const { crc32 } = loadModules();
     let checksum = 0;
     for (let at = 0; at < bytes;) {
@@ -154,7 +156,7 @@ export class Session implements Handlers {
     return { checksum };
   }
 
-  acknowledge({ reader, positions, point }: InputOf<"acknowledge">): ResultOf<"acknowledge"> {
+  acknowledge({ reader, positions, point }: InputOf<"acknowledge">): CallResultOf<"acknowledge"> {
     const { stores, lastPoint } = this.#source;
     this.close();
     stores.changeLogs.acknowledge(reader, positions);

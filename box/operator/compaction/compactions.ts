@@ -1,7 +1,7 @@
 // Serves the clients that compact a box. Several may run at once, and the work of one ends when it leaves.
 
 import { messageOf } from "../../../core/error.ts";
-import { type Job, rewriteFiles, runPasses } from "./phases.ts";
+import { type CompactionJob, rewriteFiles, runPasses } from "./phases.ts";
 import {
   type CompactionAnswer,
   type CompactionRequest,
@@ -30,7 +30,7 @@ function sessionOf(box: OperatedBox, send: (answer: CompactionAnswer) => void): 
   async function run({ phase, at, positions }: CompactionRequest): Promise<PhaseReport> {
     const objection = validateSettled(box.options().stageDriver);
     if (objection !== undefined) throw new Error(objection);
-    const job: Job = { ...box, signal, progress: "waiting for its agents" };
+    const job: CompactionJob = { ...box, signal, progress: "waiting for its agents" };
     const tell = () => {
       if (signal.aborted) return;
       send({ type: "compact_progress", text: job.progress });

@@ -18,7 +18,7 @@ import type { OperatedBox } from "../service.ts";
 import { pause } from "../../../transport/pause.ts";
 
 /** One phase for one client. */
-export interface Job extends OperatedBox {
+export interface CompactionJob extends OperatedBox {
   readonly signal: AbortSignal;
   /** What the box is doing, for the operator. */
   progress: string;
@@ -32,14 +32,14 @@ const sliceBytesMax = 3_000_000;
 /** How long agents may wait without progress. A replica keeps its log for a silent reader for 10 s. */
 const stallMsMax = 15_000;
 
-async function rest({ clock, signal }: Job): Promise<void> {
+async function rest({ clock, signal }: CompactionJob): Promise<void> {
   await pause(pollMs, signal, clock);
   signal.throwIfAborted();
 }
 
 /** Repeats passes over the agents until none waits, or they make no progress. */
 export async function runPasses(
-  job: Job,
+  job: CompactionJob,
   phase: Omit<CompactionPass, "waits" | "keeps" | "counts">,
 ): Promise<PhaseReport> {
   const { host, clock } = job;
@@ -65,7 +65,7 @@ export async function runPasses(
 }
 
 /** Replaces the journal by a snapshot, and then the file of each store. */
-export async function rewriteFiles(job: Job): Promise<PhaseReport> {
+export async function rewriteFiles(job: CompactionJob): Promise<PhaseReport> {
   const { folder, journal } = job.options().journal ?? {};
   const before = await bytesIn(folder);
   await writeSnapshot(job);
@@ -131,7 +131,7 @@ async function unusedLinksIn(folder: string, named: ReadonlySet<string>): Promis
     );
 }
 
-async function writeSnapshot(job: Job): Promise<void> {
+async function writeSnapshot(job: CompactionJob): Promise<void> {
   job.progress = "writing a snapshot";
   let isDone: boolean | undefined;
   job.driver().compact((result) => isDone = result);
@@ -143,7 +143,7 @@ async function writeSnapshot(job: Job): Promise<void> {
 }
 
 async function rewriteStore(
-  job: Job,
+  job: CompactionJob,
   stores: JournalStores,
   folder: string,
   name: string,
@@ -168,7 +168,11 @@ async function rewriteStore(
 }
 
 /** The size of a new file is not known beforehand. So a rewrite gives up before the box would have to refuse data. */
-async function requireFreeSpace({ options }: Job, folder: string, store: string): Promise<void> {
+async function requireFreeSpace(
+  { options }: CompactionJob,
+  folder: string,
+  store: string,
+): Promise<void> {
   const draftFolder = dirname(storeFileOf(folder, store));
   const [freeBytes, dataBytes] = await Promise.all([freeBytesOf(draftFolder), bytesIn(folder)]);
   const { snapshotBytes = 0, bytesSinceSnapshot = 0 } = options().journal?.journal ?? {};
@@ -179,7 +183,7 @@ async function requireFreeSpace({ options }: Job, folder: string, store: string)
 
 /** Describes the data that the box cannot change, or that only an operator may delete. */
 async function* untouchedData(
-  { host, driver }: Job,
+  { host, driver }: CompactionJob,
   folder: string | undefined,
 ): AsyncGenerator<string> {
   for (const agent of new Set(driver().kept.values().map(entryOfData))) {

@@ -9,7 +9,7 @@ import { blankMeta, readMeta } from "../../../core/host/store/meta.ts";
 import { Rows } from "../../../core/host/rows/rows.ts";
 import { StoredSessions } from "../../../core/host/rows/stored_sessions.ts";
 import { agentId } from "../../../core/id.ts";
-import { type Change, tables, valueUnlessLost } from "../../../core/store.ts";
+import { type RowChange, tables, valueUnlessLost } from "../../../core/store.ts";
 import { temporary } from "../../../tests/rigs/embedded.ts";
 import { pause } from "../../../transport/pause.ts";
 import { draftOf } from "../draft.ts";
@@ -21,7 +21,7 @@ import { loadModules } from "../sqlite.ts";
 const keys = Array.from({ length: 2500 }, (_, at) => `k${at}`);
 const valueOf = (key: string) => `é ${key}`.repeat(key === "k1" ? 3000 : 2);
 
-function filled(...more: Change[]) {
+function filled(...more: RowChange[]) {
   const folder = temporary();
   const stores = new StoreFolder(folder.file());
   const store = stores.open(stores.create(agentId("a")).name);
@@ -30,7 +30,7 @@ function filled(...more: Change[]) {
   ledger.answers.sessions.latest = [900, 0, 0];
   store.commit([
     ["meta", "state", encodeData({ ...blankMeta(1), name, entities: keys.length, ledger })],
-    ...keys.map((key): Change => ["entity", key, valueOf(key)]),
+    ...keys.map((key): RowChange => ["entity", key, valueOf(key)]),
     ...more,
   ]);
   store.release();

@@ -3,14 +3,14 @@
 import type { Clock } from "../../../transport/clock.ts";
 
 /** What happens to a request. */
-export type Stage = "arrived" | "begun" | "answered";
+export type RequestStage = "arrived" | "begun" | "answered";
 
 const resolved = Promise.resolve();
 
 /** A burst ends with another stage, or when the running code returns. A step's budget of time bounds its length. */
 export class BurstClock {
   readonly #clock: Pick<Clock, "now">;
-  #stage: Stage | undefined;
+  #stage: RequestStage | undefined;
   #now = 0;
   readonly #end = () => this.#stage = undefined;
 
@@ -18,7 +18,7 @@ export class BurstClock {
     this.#clock = clock;
   }
 
-  now(stage: Stage): number {
+  now(stage: RequestStage): number {
     if (stage === this.#stage) return this.#now;
     if (this.#stage === undefined) void resolved.then(this.#end);
     this.#stage = stage;

@@ -3,7 +3,7 @@
 
 import { runStatuses, sumRuns } from "../../../core/contract/run_statuses.ts";
 import { agentOfGroup } from "../../../core/grid/parts.ts";
-import type { Findings } from "../../../core/host/findings.ts";
+import type { AgentFindings } from "../../../core/host/findings.ts";
 import type { ReportedAgent } from "../../status_report.ts";
 import type { BoxStatus } from "../../operator/status.ts";
 import type { CertificateExpiry, Sample } from "../telemetry.ts";
@@ -12,7 +12,7 @@ import type { Meter } from "./meter.ts";
 import { refusesData } from "../../../core/host/disk/free_space.ts";
 
 /** What the metrics are read from. */
-export interface Reading {
+export interface MetricSources {
   readonly status: BoxStatus;
   readonly meter: Meter;
   readonly expiry?: CertificateExpiry | undefined;
@@ -20,7 +20,7 @@ export interface Reading {
 
 export type Labels = Sample[0];
 
-type Samples<T> = (reading: Reading) => Sample<T>[];
+type Samples<T> = (reading: MetricSources) => Sample<T>[];
 
 export type Metric =
   & {
@@ -94,7 +94,7 @@ function ofAgents(read: (reports: readonly ReportedAgent[]) => Figure): Samples<
   };
 }
 
-function sumOfAgents(read: (findings: Findings) => number | undefined): Samples<Figure> {
+function sumOfAgents(read: (findings: AgentFindings) => number | undefined): Samples<Figure> {
   return ofAgents((all) => all.reduce((sum, { findings }) => sum + (read(findings) ?? 0), 0));
 }
 
@@ -308,7 +308,7 @@ const boxMetrics: readonly Metric[] = [
 export const catalog: readonly Metric[] = [...agentMetrics, ...groupMetrics, ...boxMetrics];
 
 /** The samples of all counters and gauges, by their names. */
-export function samplesOf(reading: Reading): Map<string, Sample[]> {
+export function samplesOf(reading: MetricSources): Map<string, Sample[]> {
   return new Map(
     catalog.flatMap((metric) =>
       metric.kind === "histogram" ? [] : [[metric.name, metric.read(reading)]]

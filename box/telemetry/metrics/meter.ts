@@ -19,7 +19,7 @@ import type { Clock } from "../../../transport/clock.ts";
 import { AgentCounts, type Forward, type RequestStatus } from "./agent_counts.ts";
 import { BurstClock } from "./burst_clock.ts";
 import { Histogram } from "./histogram.ts";
-import { openMsMax, OpenRequests } from "./open_requests.ts";
+import { openMsMax, RequestTimer } from "./open_requests.ts";
 
 /** How often old requests are forgotten. */
 const sweepMs = 10_000;
@@ -37,7 +37,7 @@ export class Meter implements MailMeter {
   readonly #clock: Pick<Clock, "now">;
   readonly #burstClock: BurstClock;
   readonly #forward: Forward | undefined;
-  #open: ReadonlyMap<AgentId, OpenRequests> = new Map();
+  #open: ReadonlyMap<AgentId, RequestTimer> = new Map();
   #whole = new WholeAgents([]);
   #sweepAt = 0;
 
@@ -52,7 +52,7 @@ export class Meter implements MailMeter {
   follow(grid: Grid, definitions: ReadonlyMap<string, AgentDefinition>): void {
     this.#whole = new WholeAgents(grid.agents.values());
     const agents = new Map<string, AgentCounts>();
-    const open = new Map<AgentId, OpenRequests>();
+    const open = new Map<AgentId, RequestTimer>();
     for (const { id, type } of agentsOf(grid, this.#box)) {
       if (isConfigAgent(id) || (this.#whole.isPart(id) && roleOf(type) !== "executor")) continue;
       const counts = agents.getOrInsertComputed(
@@ -61,7 +61,7 @@ export class Meter implements MailMeter {
       );
       const definition = definitions.get(wholeType(type));
       if (definition !== undefined) counts.follow(definition);
-      open.set(id, this.#open.get(id) ?? new OpenRequests(counts, this.#burstClock));
+      open.set(id, this.#open.get(id) ?? new RequestTimer(counts, this.#burstClock));
     }
     this.agents = agents;
     this.#open = open;

@@ -3,10 +3,10 @@
 import type { DeviceOutput } from "../../../core/contract/devices.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { BoxOptions } from "../../box_options.ts";
-import type { Network } from "../../links/network.ts";
+import type { BoxNetwork } from "../../links/network.ts";
 import { comingLinks } from "../../operator/readiness.ts";
 import type { BoxStatus } from "../../operator/status.ts";
-import { type Reading, samplesOf } from "./catalog.ts";
+import { type MetricSources, samplesOf } from "./catalog.ts";
 import { Meter } from "./meter.ts";
 import { serveMetrics } from "./port.ts";
 import { formatMetrics } from "./prometheus.ts";
@@ -14,12 +14,12 @@ import { formatMetrics } from "./prometheus.ts";
 export class Metrics {
   readonly meter: Meter;
   readonly #status: () => BoxStatus;
-  readonly #network: Network;
+  readonly #network: BoxNetwork;
   readonly #expiry: BoxOptions["certificateExpiry"];
   #port: { close(): Promise<void> } | undefined;
   #stopObserving: (() => void) | undefined;
 
-  constructor(options: BoxOptions, network: Network, status: () => BoxStatus) {
+  constructor(options: BoxOptions, network: BoxNetwork, status: () => BoxStatus) {
     this.meter = new Meter(options.box, network.clock, options.telemetry?.metrics?.forward);
     this.follow(options, options.definitions);
     this.#status = status;
@@ -67,7 +67,7 @@ export class Metrics {
     await this.#port?.close();
   }
 
-  #read(): Reading {
+  #read(): MetricSources {
     return { status: this.#status(), meter: this.meter, expiry: this.#expiry?.() };
   }
 }

@@ -17,7 +17,7 @@ import { startLoneBox } from "../../../tests/rigs/lone_box.ts";
 import { silent } from "../logger.ts";
 import { AgentCounts } from "./agent_counts.ts";
 import { catalog } from "./catalog.ts";
-import { OpenRequests } from "./open_requests.ts";
+import { RequestTimer } from "./open_requests.ts";
 import { formatMetrics, prometheusName } from "./prometheus.ts";
 
 const note = defineAgent({
@@ -198,7 +198,7 @@ Deno.test("a request is timed from its first copy, and an invented type adds no 
   let now = 0;
   const counts = new AgentCounts("it", undefined);
   counts.follow(note);
-  const open = new OpenRequests(counts, { now: () => now });
+  const open = new RequestTimer(counts, { now: () => now });
   const request = (number) => ({ type: `invented${number}`, "ovid.request": [number, 0, 0] });
   for (const number of [1, 2, 1]) {
     open.arrived("kim", request(number));

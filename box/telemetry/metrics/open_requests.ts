@@ -33,7 +33,7 @@ function tagOf({ [requestField]: tag }: AnyMessage): PairingTag | undefined {
   return Array.isArray(tag) && Number.isSafeInteger(tag[0]) ? tag as [number] : undefined;
 }
 
-export class OpenRequests {
+export class RequestTimer {
   readonly #counts: AgentCounts;
   readonly #clock: Pick<BurstClock, "now">;
   /** By their callers, and then by their numbers, oldest first. */

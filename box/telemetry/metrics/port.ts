@@ -11,7 +11,7 @@ import type { AgentId } from "../../../core/id.ts";
 import { parseAddress } from "../../../transport/address.ts";
 import { tcp } from "../../../transport/tcp.ts";
 import { HttpServers } from "../../devices/http.ts";
-import type { Network } from "../../links/network.ts";
+import type { BoxNetwork } from "../../links/network.ts";
 
 /** The HTTP device keeps each port under the name of an agent. */
 const owner = "metrics" as AgentId;
@@ -34,7 +34,7 @@ export interface PortReadings {
 
 /** @throws {Error} if the address is not valid, or is taken. */
 export function serveMetrics(
-  network: Network,
+  network: BoxNetwork,
   address: string,
   box: PortReadings,
 ): Promise<HttpServers> {

@@ -1,6 +1,6 @@
 // Writes the metrics of a box in the text format of Prometheus, version 0.0.4.
 
-import { catalog, type Labels, type Metric, type Reading } from "./catalog.ts";
+import { catalog, type Labels, type Metric, type MetricSources } from "./catalog.ts";
 import { boundsMs, type Histogram, inSeconds } from "./histogram.ts";
 
 /** The name of a metric, by OpenTelemetry's rules for Prometheus. */
@@ -9,7 +9,7 @@ export function prometheusName({ name, unit, kind }: Metric): string {
   return name.replaceAll(".", "_") + suffix + (kind === "counter" ? "_total" : "");
 }
 
-export function formatMetrics(reading: Reading): string {
+export function formatMetrics(reading: MetricSources): string {
   const { box } = reading.status;
   return catalog.flatMap((metric) => {
     const name = prometheusName(metric);

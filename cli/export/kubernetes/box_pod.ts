@@ -5,7 +5,7 @@ import type { Container, PodSpec, Probe } from "kubernetes-types/core";
 import { livePath, readyPath } from "../../../box/telemetry/metrics/port.ts";
 import { shellLiteral } from "../../../core/text/wording.ts";
 import { ownDataVariable } from "../../box/own_data.ts";
-import { type Deployment, metricsFlag, metricsPortOf } from "../deployment.ts";
+import { type ExportedGrid, metricsFlag, metricsPortOf } from "../deployment.ts";
 import { kubernetesWord, shellLine } from "../escape.ts";
 import type { PodAccess } from "./client_pods.ts";
 import type { PodKeys } from "./keys.ts";
@@ -13,7 +13,7 @@ import { boxPort, environmentOf, podCount, securityContext } from "./objects.ts"
 import { productionFields, spreadFields } from "./production.ts";
 import { newFlags } from "../../box/new_until.ts";
 
-export function boxPod(deployment: Deployment, access: PodAccess, keys: PodKeys): PodSpec {
+export function boxPod(deployment: ExportedGrid, access: PodAccess, keys: PodKeys): PodSpec {
   const { name, files } = access;
   const { grid, image, terminals } = deployment;
   const container: Container = {
@@ -57,7 +57,7 @@ function probe(path: string, periodSeconds: number): Probe {
  * The shell script that starts a pod's box. Keep it in step with volumes.ts, which parses the first
  * line and the idle boxes from an earlier export's script.
  */
-function scriptOf(deployment: Deployment, { files, reach }: PodAccess): string {
+function scriptOf(deployment: ExportedGrid, { files, reach }: PodAccess): string {
   const { grid, volumes, newUntil, running } = deployment;
   const length = Math.max(...volumes.keys().map(Number)) + 1;
   const boxes = Array.from({ length }, (_, number) => volumes.get(`${number}`) ?? "none");

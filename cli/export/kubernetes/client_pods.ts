@@ -2,13 +2,13 @@
 
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { Container, Pod, PodSpec } from "kubernetes-types/core";
-import type { Deployment } from "../deployment.ts";
+import type { ExportedGrid } from "../deployment.ts";
 import { kubernetesWord, shellLine } from "../escape.ts";
 import type { CarriedFiles } from "./grid_files.ts";
 import { clientKeys } from "./keys.ts";
 import { environmentOf, labelsOf, securityContext, statefulSetOf } from "./objects.ts";
 import { productionFields } from "./production.ts";
-import type { Step } from "./steps_script.ts";
+import type { ScriptSubcommand } from "./steps_script.ts";
 
 /** What a pod needs to run a command for the grid. */
 export interface PodAccess {
@@ -28,7 +28,7 @@ const idleScript = "trap 'exit 0' TERM; sleep infinity & wait; exit 0";
  * certificate into the Secret `secretName`.
  */
 function clientPodOf(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   { files }: PodAccess,
   secretName: string,
   container: Container,
@@ -48,7 +48,7 @@ export interface Instructions {
   readonly secrets: readonly string[];
   /** Lines for the top of the manifest. */
   readonly hints: readonly string[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly ScriptSubcommand[];
 }
 
 const secretHints = (commands: readonly string[]): string[] =>
@@ -59,7 +59,7 @@ const secretHints = (commands: readonly string[]): string[] =>
  * copies, and `kubectl delete -f` keeps its volume.
  */
 export function backupSetOf(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   access: PodAccess,
   size: string,
 ): { sets: StatefulSet[] } & Omit<Instructions, "steps"> {
@@ -88,7 +88,7 @@ export function backupSetOf(
 
 /** The pod in which `ovid apply` runs, and how to use it. */
 export function applyPodOf(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   access: PodAccess,
 ): { pods: Pod[] } & Instructions {
   const { name, files: { gridFile: file, hash }, reach } = access;

@@ -7,7 +7,12 @@ import type { Service } from "kubernetes-types/core";
 import { healthPath } from "../../../core/grid/gateway.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { type Deployment, type GatewayPort, gatewayPorts, isEveryAddress } from "../deployment.ts";
+import {
+  type ExportedGrid,
+  type GatewayPort,
+  gatewayPorts,
+  isEveryAddress,
+} from "../deployment.ts";
 import { imageUser } from "../dockerfile.ts";
 import { type Metadata, podName, podNameLabel } from "./objects.ts";
 import { productionFields } from "./production.ts";
@@ -20,7 +25,7 @@ const balancerPort = 8080;
  * reaches it.
  */
 export function publishGateways(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   { name, labels }: Metadata,
 ): { objects: (Service | KubernetesDeployment)[]; hints: string[] } {
   const { grid, running } = deployment;
@@ -104,7 +109,7 @@ function balancerConfig({ security }: Grid, servers: readonly string[]): string 
 }
 
 function balancer(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   metadata: Metadata,
   config: string,
 ): KubernetesDeployment {

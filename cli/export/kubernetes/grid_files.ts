@@ -7,7 +7,7 @@ import { basename, dirname, relative } from "@std/path";
 import type { ConfigMap, KeyToPath, Secret, Volume, VolumeMount } from "kubernetes-types/core";
 import { isInstalled } from "../../../box/plugins/project.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { cannotExport, containerPathMapper, type Deployment } from "../deployment.ts";
+import { cannotExport, containerPathMapper, type ExportedGrid } from "../deployment.ts";
 import { keysFolder } from "./keys.ts";
 import { type Metadata, secretMode } from "./objects.ts";
 import { putInImage } from "./pod_files.ts";
@@ -30,7 +30,7 @@ export interface CarriedFiles {
 }
 
 /** @throws {BadGridError} if the files are too long. */
-export function carryFiles(deployment: Deployment, shared: Metadata): CarriedFiles {
+export function carryFiles(deployment: ExportedGrid, shared: Metadata): CarriedFiles {
   const { grid, files, project } = deployment;
   const inContainer = containerPathMapper(deployment);
   const carried = Array.from(files, ([path, text], index) => ({

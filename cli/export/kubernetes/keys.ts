@@ -5,7 +5,7 @@ import type { KeyToPath, Volume, VolumeMount } from "kubernetes-types/core";
 import { fileNameOf } from "../../../admin/folders.ts";
 import { clientDefault, securityFiles } from "../../../admin/keys/security.ts";
 import { shellLiteral } from "../../../core/text/wording.ts";
-import type { Deployment } from "../deployment.ts";
+import type { ExportedGrid } from "../deployment.ts";
 import { orUpdate, podCount, podNumber, secretMode } from "./objects.ts";
 
 export const keysFolder = "/keys";
@@ -21,7 +21,7 @@ export interface PodKeys {
 const none: PodKeys = { volumes: [], mounts: [], commands: [] };
 
 /** The pods of the boxes share a Secret, and each sees only its own files. */
-export function boxKeys(deployment: Deployment, name: string): PodKeys {
+export function boxKeys(deployment: ExportedGrid, name: string): PodKeys {
   const { file, boxes, security } = deployment.grid;
   if (security === undefined) return none;
   const secretName = `${name}-keys`;
@@ -54,7 +54,7 @@ export function boxKeys(deployment: Deployment, name: string): PodKeys {
 }
 
 /** The client's certificate, in a Secret of its own. */
-export function clientKeys({ grid }: Deployment, secretName: string): PodKeys {
+export function clientKeys({ grid }: ExportedGrid, secretName: string): PodKeys {
   if (grid.security === undefined) return none;
   const { ca, cert, key } = securityFiles(grid.file, grid.security, clientDefault);
   return {

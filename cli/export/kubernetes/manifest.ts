@@ -9,7 +9,7 @@ import { envFileOf } from "../../grid/env_file.ts";
 import {
   cannotExport,
   changeHint,
-  type Deployment,
+  type ExportedGrid,
   reachFlags,
   sizesDefault,
   usageExampleOf,
@@ -32,7 +32,7 @@ import {
   statefulSetOf,
 } from "./objects.ts";
 import { nodesHint } from "./production.ts";
-import { type Step, stepsScript } from "./steps_script.ts";
+import { type ScriptSubcommand, stepsScript } from "./steps_script.ts";
 import { newHints } from "../../box/new_until.ts";
 
 /**
@@ -43,7 +43,7 @@ import { newHints } from "../../box/new_until.ts";
  * that has left.
  */
 export function kubernetesManifest(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   warn?: (warning: string) => void,
 ): string {
   const { name, grid, newUntil, sizes = sizesDefault } = deployment;
@@ -104,7 +104,7 @@ export function kubernetesManifest(
 }
 
 /** The text of the script that goes with the manifest. */
-export function kubernetesScript(deployment: Deployment): string {
+export function kubernetesScript(deployment: ExportedGrid): string {
   const { access, keys, partition, change, backup } = partsOf(deployment);
   const envFile = shellLiteral(envFileOf(deployment.grid.file));
   const build = buildCommand(deployment) ??
@@ -131,7 +131,7 @@ export function kubernetesScript(deployment: Deployment): string {
 }
 
 /** What both the manifest and its script are made of. */
-function partsOf(deployment: Deployment) {
+function partsOf(deployment: ExportedGrid) {
   const { name, grid, sizes = sizesDefault } = deployment;
   const metadata = { name, labels: labelsOf("ovid", name) };
   const reach = reachFlags(grid, (box) => `${podName(deployment, box)}.${name}:${boxPort}`);
@@ -145,7 +145,10 @@ function partsOf(deployment: Deployment) {
 }
 
 /** The steps that run a command of Ovid in a pod. Only the backup's certificate may control. */
-function commandSteps(deployment: Deployment, { name, files, reach }: PodAccess): Step[] {
+function commandSteps(
+  deployment: ExportedGrid,
+  { name, files, reach }: PodAccess,
+): ScriptSubcommand[] {
   const run = (pod: string) =>
     `exec kubectl exec ${pod} -- ovid "$command" ${shellLine([files.gridFile, ...reach])} "$@"`;
   const [first] = deployment.grid.boxes.map((box) => podName(deployment, box));
@@ -168,7 +171,7 @@ function commandSteps(deployment: Deployment, { name, files, reach }: PodAccess)
  * restarts. A restarted box would adopt part of the edited file by itself, and a leaving box would
  * stop too early.
  */
-function partitionOf(deployment: Deployment): number | undefined {
+function partitionOf(deployment: ExportedGrid): number | undefined {
   const { grid, running } = deployment;
   if (running === undefined) return undefined;
   const numberOf = (box: BoxId) => podNumber(deployment, box);
@@ -180,7 +183,7 @@ function partitionOf(deployment: Deployment): number | undefined {
 }
 
 /** What to do before and after a running grid gets this manifest. */
-function updateSteps({ grid }: Deployment, { name, files }: PodAccess): string[] {
+function updateSteps({ grid }: ExportedGrid, { name, files }: PodAccess): string[] {
   // The user must check by hand that no box is down. A preStop hook could only delay the stop, not
   // cancel it, and would also delay a repair or a stop of all boxes.
   const check = [
@@ -194,7 +197,7 @@ function updateSteps({ grid }: Deployment, { name, files }: PodAccess): string[]
 }
 
 /** What to do before the manifest is applied: the image, and the Secret with the environment. */
-function preparationsOf(deployment: Deployment): string[] {
+function preparationsOf(deployment: ExportedGrid): string[] {
   const pull = `The cluster must be able to pull the image ${JSON.stringify(deployment.image)}`;
   const build = buildCommand(deployment);
   return [
@@ -205,11 +208,11 @@ function preparationsOf(deployment: Deployment): string[] {
   ];
 }
 
-function buildCommand({ image, project }: Deployment): string | undefined {
+function buildCommand({ image, project }: ExportedGrid): string | undefined {
   return project && shellLine(["docker", "build", "--push", "-t", image, project.folder]);
 }
 
-function envCommand({ name, grid }: Deployment): string {
+function envCommand({ name, grid }: ExportedGrid): string {
   const source = shellLiteral(`--from-env-file=${envFileOf(grid.file)}`);
   return `kubectl create secret generic ${name}-env ${source} ${orUpdate}`;
 }

@@ -4,7 +4,7 @@
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
 import { gatewayType, gobbyGatewayType } from "../../../core/grid/gateway.ts";
-import { type Deployment, metricsPortOf } from "../deployment.ts";
+import { type ExportedGrid, metricsPortOf } from "../deployment.ts";
 import { boxPort, type Metadata } from "./objects.ts";
 
 /**
@@ -18,7 +18,7 @@ export const clientLabel = (name: string): string => `ovid.client/${name}`;
  * pods and to labelled clients.
  */
 export function networkPolicy(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   metadata: Metadata,
 ): NetworkPolicy {
   const { name, labels } = metadata;
@@ -42,7 +42,7 @@ export function networkPolicy(
   };
 }
 
-function publicPorts(deployment: Deployment): NetworkPolicyPort[] {
+function publicPorts(deployment: ExportedGrid): NetworkPolicyPort[] {
   const { grid, running, hasOwnServers } = deployment;
   const named = grid.agents.values().flatMap(({ type, attrs: { port, hostname } }) => {
     const mayServe = isGatewayType(type) ? hostname !== undefined : hasOwnServers;

@@ -6,7 +6,7 @@ import type { NetworkPolicy } from "kubernetes-types/networking";
 import { parseGrid } from "../../../core/config/parse.ts";
 import { deployment as certified } from "../../../tests/rigs/deployment.ts";
 import { accessWarning } from "../export.ts";
-import type { Deployment } from "../deployment.ts";
+import type { ExportedGrid } from "../deployment.ts";
 import { kubernetesManifest } from "./manifest.ts";
 import { assignVolumes } from "../volumes.ts";
 
@@ -19,7 +19,7 @@ const gateways = {
   locks: { type: "gobby_gateway", box, attrs: { port: 8082, hostname: "0.0.0.0" } },
 };
 
-function shop(agents: object): Deployment {
+function shop(agents: object): ExportedGrid {
   const { grid } = parseGrid(JSON.stringify(agents), "/srv/shop.json");
   assert(grid !== undefined);
   const volumes = assignVolumes("kubernetes", grid.boxes, new Map());
@@ -30,7 +30,7 @@ function shop(agents: object): Deployment {
  * The labels of a manifest's pods, and the ports of a box that a pod reaches by the rules of
  * Kubernetes.
  */
-function clusterOf(deployment: Deployment) {
+function clusterOf(deployment: ExportedGrid) {
   const objects = kubernetesManifest(deployment).split("\n---\n")
     .map((text) => parse(text) as NetworkPolicy | StatefulSet | Pod);
   const pods = objects.flatMap((each) =>

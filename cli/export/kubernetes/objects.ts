@@ -4,7 +4,7 @@ import type { StatefulSet } from "kubernetes-types/apps";
 import type { EnvFromSource, PodSecurityContext, PodSpec } from "kubernetes-types/core";
 import { metricsPath } from "../../../core/contract/http_rules.ts";
 import type { BoxId } from "../../../core/id.ts";
-import type { Deployment } from "../deployment.ts";
+import type { ExportedGrid } from "../deployment.ts";
 import { imageUser } from "../dockerfile.ts";
 import { namesByBox } from "../volumes.ts";
 
@@ -44,11 +44,11 @@ export function environmentOf(name: string): EnvFromSource[] {
 }
 
 /** The number of the pod of a box. */
-export function podNumber({ volumes }: Deployment, box: BoxId): number {
+export function podNumber({ volumes }: ExportedGrid, box: BoxId): number {
   return Number(namesByBox(volumes).get(box));
 }
 
-export function podName(deployment: Deployment, box: BoxId): string {
+export function podName(deployment: ExportedGrid, box: BoxId): string {
   return `${deployment.name}-${podNumber(deployment, box)}`;
 }
 
@@ -56,7 +56,7 @@ export function podName(deployment: Deployment, box: BoxId): string {
  * The number of pods. A StatefulSet numbers its pods without gaps, so this includes the idle pods
  * of boxes that have left.
  */
-export function podCount(deployment: Deployment): number {
+export function podCount(deployment: ExportedGrid): number {
   return Math.max(...deployment.grid.boxes.map((box) => podNumber(deployment, box))) + 1;
 }
 

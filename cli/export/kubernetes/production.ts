@@ -4,7 +4,7 @@
 import type { Affinity, Container, PodAffinityTerm, PodSpec } from "kubernetes-types/core";
 import { majorityOf } from "../../../core/grid/majority.ts";
 import type { BoxId } from "../../../core/id.ts";
-import type { Deployment, ReplicaGroup } from "../deployment.ts";
+import type { ExportedGrid, ReplicaGroup } from "../deployment.ts";
 import { labelsOf, podCount, podName, podNameLabel } from "./objects.ts";
 
 /**
@@ -32,7 +32,7 @@ export const smallClusterRisk =
  * requests.
  */
 export function productionFields(
-  { isSmallCluster }: Deployment,
+  { isSmallCluster }: ExportedGrid,
   kind: keyof typeof requests,
 ): Pick<Container, "securityContext" | "resources"> {
   return {
@@ -58,7 +58,7 @@ interface StrictSpread {
  * All pods have one template, which can have only one strict constraint for nodes. So the boxes of
  * all groups are spread together, by the lowest limit of any group.
  */
-function strictSpread({ groups = [] }: Deployment): StrictSpread | undefined {
+function strictSpread({ groups = [] }: ExportedGrid): StrictSpread | undefined {
   const spread = groups.filter(({ boxes }) => new Set(boxes).size > 1);
   if (spread.length === 0) return undefined;
   return {
@@ -74,7 +74,7 @@ function boxesPerNode({ boxes, size }: ReplicaGroup): number {
 }
 
 /** The header line that says how many nodes the manifest needs, or what it risks. */
-export function nodesHint(deployment: Deployment): string[] {
+export function nodesHint(deployment: ExportedGrid): string[] {
   const strict = strictSpread(deployment);
   if (deployment.isSmallCluster) return [`Note: ${smallClusterRisk}.`];
   if (strict === undefined) return [];
@@ -92,7 +92,7 @@ export function nodesHint(deployment: Deployment): string[] {
  * There is only one constraint, since `kubectl apply` merges all that have the same `topologyKey`.
  */
 export function spreadFields(
-  deployment: Deployment,
+  deployment: ExportedGrid,
 ): Pick<PodSpec, "topologySpreadConstraints" | "affinity"> {
   const among = (boxes: readonly BoxId[]) => ({
     topologyKey: nodeLabel,
@@ -132,7 +132,7 @@ export function spreadFields(
  * A spread constraint for zones would not do. If it is strict, the scheduler rejects each node
  * without a zone label. Otherwise it ranks such a node last, even below a zone that has all boxes.
  */
-function affinityOf(deployment: Deployment, boxes: readonly BoxId[]): Affinity {
+function affinityOf(deployment: ExportedGrid, boxes: readonly BoxId[]): Affinity {
   const term = (weight: number, topologyKey: string, labelSelector: LabelSelector) => (
     { weight, podAffinityTerm: { topologyKey, labelSelector } }
   );
@@ -159,7 +159,7 @@ function affinityOf(deployment: Deployment, boxes: readonly BoxId[]): Affinity {
 }
 
 function podsOf(
-  deployment: Deployment,
+  deployment: ExportedGrid,
   operator: "In" | "NotIn",
   boxes: readonly BoxId[],
 ): LabelSelector {

@@ -8,7 +8,7 @@ import { shellLiteral } from "../../../core/text/wording.ts";
 import { UsageError } from "../../shell/command.ts";
 
 /** What the script does for one first argument. */
-export interface Step {
+export interface ScriptSubcommand {
   readonly name: string;
   /** The further arguments, as the usage shows them. */
   readonly operands?: string;
@@ -19,7 +19,7 @@ export interface Step {
 
 const head = "#!/bin/sh\n# Made by `ovid export";
 
-export function stepsScript(steps: readonly Step[]): string {
+export function stepsScript(steps: readonly ScriptSubcommand[]): string {
   const usage = steps.map(({ name, operands = "", doc }) =>
     `  ${`${name} ${operands}`.padEnd(24)}${doc}`
   );

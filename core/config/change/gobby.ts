@@ -11,11 +11,11 @@
 import type { AgentEntry } from "../../grid/grid.ts";
 import type { AgentId } from "../../id.ts";
 import { groupOf } from "../../grid/parts.ts";
-import type { Phase, Placed, Planner } from "./migration.ts";
+import type { MigrationPhase, Placed, Planner } from "./migration.ts";
 import {
   describeNodes,
+  type GroupNode,
   keepersOf,
-  type Node,
   nodeOf,
   reconfigurersOf,
   type Shift,
@@ -38,14 +38,14 @@ export const planGobby: Planner = ({ before, after }) => {
       advice: "Change fewer of its boxes at a time",
     };
   }
-  const boxesOf = (nodes: readonly Node[]) => nodes.map(({ box }) => box);
+  const boxesOf = (nodes: readonly GroupNode[]) => nodes.map(({ box }) => box);
   return {
     words: [describeNodes(group, boxesOf(from), boxesOf(to))],
     phases: shifts.flatMap((shift, index) => phasesOf(shift, index === 0, to)),
   };
 };
 
-function nodesOf({ agents }: Placed): Node[] {
+function nodesOf({ agents }: Placed): GroupNode[] {
   return agents.filter(isServer).map((front) => {
     const node = nodeOf(agents, front, "group");
     return {
@@ -58,7 +58,7 @@ function nodesOf({ agents }: Placed): Node[] {
 const isServer = ({ type }: AgentEntry): boolean => type === "gobby_server";
 
 /** Its replica is a spare of the old group. */
-function renumbered(node: Node, index: number, [old = node]: readonly Node[]): Node {
+function renumbered(node: GroupNode, index: number, [old = node]: readonly GroupNode[]): GroupNode {
   const nameOf = ({ id }: AgentEntry) => id.replace(/\d+$/, `${index + 1}`) as AgentId;
   const group = nameOf(node.client);
   const replica = nameOf(node.replica);
@@ -74,13 +74,13 @@ function serversOf({ from, to }: Shift): AgentEntry[] {
   return [...new Map([...from, ...to].map(({ front }) => [front.id, front])).values()];
 }
 
-function phasesOf(shift: Shift, isFirst: boolean, last: readonly Node[]): Phase[] {
+function phasesOf(shift: Shift, isFirst: boolean, last: readonly GroupNode[]): MigrationPhase[] {
   const { group, from, to } = shift;
   const fronts = serversOf(shift);
   const servers = fronts.map(({ id }) => id);
   // The first is the next master, and should not have to hand over again.
-  const stays = (node: Node) => Number(last.some(({ front }) => front.id === node.front.id));
-  const electorateOf = (nodes: readonly Node[]) =>
+  const stays = (node: GroupNode) => Number(last.some(({ front }) => front.id === node.front.id));
+  const electorateOf = (nodes: readonly GroupNode[]) =>
     nodes.toSorted((a, b) => stays(b) - stays(a)).map(({ front }) => front.id);
   const old = electorateOf(from);
   const next = electorateOf(to);
@@ -91,7 +91,7 @@ function phasesOf(shift: Shift, isFirst: boolean, last: readonly Node[]): Phase[
     words: string,
     electorates: AgentId[][],
     waitMs: number,
-  ): Phase => ({
+  ): MigrationPhase => ({
     words,
     tasks: [task],
     agents: [

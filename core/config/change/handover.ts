@@ -14,12 +14,12 @@ import { exporterOf, formerOf, groupOf, importerOf, partType, roleOf } from "../
 import type { DraftEntry } from "../draft.ts";
 import { plural, quote } from "../../text/wording.ts";
 import type {
+  ChangeRefusal,
+  EntryPlacement,
   Migration,
-  Phase,
+  MigrationPhase,
   Placed,
-  Placement,
   Planner,
-  Refusal,
   Relocation,
 } from "./migration.ts";
 
@@ -70,7 +70,7 @@ export const planMove: Planner = (relocation) => {
 };
 
 /** The migration from any place to any other whose agents have other names. */
-export function handoverOf(relocation: Relocation): Migration | Refusal {
+export function handoverOf(relocation: Relocation): Migration | ChangeRefusal {
   const { before, after, definition } = relocation;
   const refusal = refusalOf(relocation);
   if (refusal !== undefined) return refusal;
@@ -119,7 +119,7 @@ function placeInWords({ box, boxes, shard }: DraftEntry): string {
   }`;
 }
 
-function refusalOf({ before, after, definition }: Relocation): Refusal | undefined {
+function refusalOf({ before, after, definition }: Relocation): ChangeRefusal | undefined {
   const { entry: was } = before;
   const { entry: now } = after;
   const { id: name } = now;
@@ -155,7 +155,7 @@ function refusalOf({ before, after, definition }: Relocation): Refusal | undefin
   };
 }
 
-function phaseOf({ before, after }: Relocation, isClosing: boolean): Phase {
+function phaseOf({ before, after }: Relocation, isClosing: boolean): MigrationPhase {
   const name = after.entry.id;
   const old = sourceAgents(before, isClosing);
   const next = targetAgents(after);
@@ -212,7 +212,7 @@ function partOf(
 }
 
 /** For a single box as the target it has no executors, and holds the mail until the agent is there. */
-function proxyWhileClosing(before: Placed, after: Placed): Placement["proxy"] {
+function proxyWhileClosing(before: Placed, after: Placed): EntryPlacement["proxy"] {
   const type = partType(after.entry.type ?? "", "proxy");
   const leaving = placesIn(before.agents).flat();
   return { type, attrs: { actors: [[]], ...after.proxy?.attrs, leaving } };

@@ -22,11 +22,11 @@ import {
 } from "../../grid/parts.ts";
 import type { DraftEntry } from "../draft.ts";
 import { plural } from "../../text/wording.ts";
-import type { Phase, Placed, Placement, Planner } from "./migration.ts";
+import type { EntryPlacement, MigrationPhase, Placed, Planner } from "./migration.ts";
 import {
   describeNodes,
+  type GroupNode,
   keepersOf,
-  type Node,
   nodeOf,
   reconfigurersOf,
   type Shift,
@@ -54,7 +54,7 @@ export const planMembers: Planner = ({ before, after, definition }) => {
   const size = hasCopies ? movingMax : moves.length;
   const former = before.agents.filter(({ type }) => roleOf(type) === "former");
   const present = new Map(Array.from(old, ([group, nodes]) => [group, agentsOf(nodes)]));
-  const phases: Phase[] = [];
+  const phases: MigrationPhase[] = [];
   for (let done = 0; done < moves.length; done += size) {
     const batch = moves.slice(done, done + size);
     const count = `${done + batch.length} of ${moves.length}`;
@@ -90,7 +90,7 @@ function roundsOf(moves: readonly Move[]): Shift[][] {
   return Array.from({ length }, (_, index) => shifts.flatMap((each) => each[index] ?? []));
 }
 
-const agentsOf = (nodes: readonly Node[]) =>
+const agentsOf = (nodes: readonly GroupNode[]) =>
   nodes.flatMap(({ front, client, replica }) => [front, client, replica]);
 
 function describeShards(name: AgentId, moves: readonly Move[]): string {
@@ -108,14 +108,14 @@ function describeMoves({ id, boxes = [], shard }: DraftEntry, moves: readonly Mo
 }
 
 /** By group. */
-function nodesOf({ agents }: Placed): Map<string, Node[]> {
+function nodesOf({ agents }: Placed): Map<string, GroupNode[]> {
   const nodes = agents.filter(({ type }) => roleOf(type) === "executor")
     .map((front) => nodeOf(agents, front, "client"));
   return Map.groupBy(nodes, ({ front }) => groupOf(front.id));
 }
 
 /** Its replica is a spare of the old group. */
-function renumbered(node: Node, index: number, [old]: readonly Node[]): Node {
+function renumbered(node: GroupNode, index: number, [old]: readonly GroupNode[]): GroupNode {
   const part = old && replicaPartOf(old.replica.id);
   assert(old !== undefined && part !== undefined, "a group has a replica");
   const client = clientName(part.group, index);
@@ -149,7 +149,7 @@ function agentsDuring(shift: Shift, index: number): AgentEntry[] {
 }
 
 /** The agents of a phase, with the proxy that leads to all of their executors. */
-function withProxy(agents: readonly AgentEntry[], former: readonly AgentEntry[]): Placement {
+function withProxy(agents: readonly AgentEntry[], former: readonly AgentEntry[]): EntryPlacement {
   const anyBox = agents.slice(0, 1).map(({ box }) => box);
   const [[, proxy] = []] = proxiesOf(new Map(agents.map((each) => [each.id, each])), anyBox);
   return {

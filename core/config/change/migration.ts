@@ -6,7 +6,7 @@ import type { AgentId } from "../../id.ts";
 import type { DraftEntry } from "../draft.ts";
 
 /** The agents that stand for one entry of a grid file, at one time. */
-export interface Placement {
+export interface EntryPlacement {
   /** Without proxies. */
   readonly agents: readonly AgentEntry[];
   /** The proxy that every box has for it, except one on which an agent has its name. */
@@ -14,12 +14,12 @@ export interface Placement {
 }
 
 /** An entry of a grid file, with what it is expanded to. Gobby counts as one. */
-export interface Placed extends Placement {
+export interface Placed extends EntryPlacement {
   readonly entry: DraftEntry;
 }
 
 /** A part of a migration, which takes one stage. An id that leaves a box must not return to it in a later phase. */
-export interface Phase extends Placement {
+export interface MigrationPhase extends EntryPlacement {
   /** What happens, for people: `copy the data of counter to its new boxes`. */
   readonly words: string;
   /**
@@ -37,11 +37,11 @@ export interface Phase extends Placement {
 export interface Migration {
   /** The lines of the plan. */
   readonly words: readonly string[];
-  readonly phases: readonly Phase[];
+  readonly phases: readonly MigrationPhase[];
 }
 
 /** Why a difference cannot be applied to a running grid. */
-export interface Refusal {
+export interface ChangeRefusal {
   /** What differs: `counter would change its type from a to b`. */
   readonly found: string;
   /** How to get there all the same. */
@@ -57,4 +57,4 @@ export interface Relocation {
 }
 
 /** Plans one kind of relocation; undefined for other kinds. All boxes must come to the same result. */
-export type Planner = (relocation: Relocation) => Migration | Refusal | undefined;
+export type Planner = (relocation: Relocation) => Migration | ChangeRefusal | undefined;

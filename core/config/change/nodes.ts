@@ -20,7 +20,7 @@ import { reconfigurerName, reconfigurerType } from "../../grid/parts.ts";
 import { plural } from "../../text/wording.ts";
 
 /** What a group has on one box. */
-export interface Node {
+export interface GroupNode {
   readonly box: BoxId;
   readonly front: AgentEntry;
   readonly client: AgentEntry;
@@ -32,14 +32,18 @@ export interface Node {
 /** One move of a group, in which no name is on two boxes. */
 export interface Shift {
   readonly group: string;
-  readonly from: readonly Node[];
-  readonly to: readonly Node[];
+  readonly from: readonly GroupNode[];
+  readonly to: readonly GroupNode[];
   /** The boxes of all its shifts. They number the reconfigurers. */
   readonly boxes: readonly BoxId[];
 }
 
 /** The node of a front. `clientAttr` is the attr that names its client. */
-export function nodeOf(agents: readonly AgentEntry[], front: AgentEntry, clientAttr: string): Node {
+export function nodeOf(
+  agents: readonly AgentEntry[],
+  front: AgentEntry,
+  clientAttr: string,
+): GroupNode {
   const client = agents.find(({ id }) => id === front.attrs[clientAttr]);
   const replica = agents.find(({ id }) => id === front.attrs["replica"]);
   assert(client !== undefined && replica !== undefined, "a node has a client and a replica");
@@ -58,10 +62,10 @@ export function withAttrs(entry: AgentEntry, attrs: AgentEntry["attrs"]): AgentE
  */
 export function shiftsOf(
   { group, from, to }: Omit<Shift, "boxes">,
-  renumbered: (node: Node, index: number, from: readonly Node[]) => Node,
+  renumbered: (node: GroupNode, index: number, from: readonly GroupNode[]) => GroupNode,
 ): Shift[] {
   const boxes = [...new Set([...from, ...to].map(({ box }) => box))];
-  const isTaken = ({ box }: Node, index: number) => (from[index]?.box ?? box) !== box;
+  const isTaken = ({ box }: GroupNode, index: number) => (from[index]?.box ?? box) !== box;
   if (!to.some(isTaken)) return [{ group, from, to, boxes }];
   const unused = Math.max(from.length, to.length);
   const nodes = to.map((node, index) =>

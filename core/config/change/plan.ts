@@ -11,12 +11,12 @@ import { assert } from "../../error.ts";
 import type { AgentEntry, Grid } from "../../grid/grid.ts";
 import { type AgentId, type BoxId, compareBytes } from "../../id.ts";
 import { formerOf, groupOf, importerOf, proxyOn } from "../../grid/parts.ts";
-import { type Difference, differenceOf, type WrittenGrid } from "./difference.ts";
+import { differenceOf, type GridDifference, type WrittenGrid } from "./difference.ts";
 import { withPresentServers } from "./gobby.ts";
-import type { Migration, Placement, Refusal } from "./migration.ts";
+import type { ChangeRefusal, EntryPlacement, Migration } from "./migration.ts";
 
 /** One of the grids that a change goes through. */
-export interface Stage {
+export interface ChangeStage {
   readonly words: string;
   readonly grid: Grid;
   /** What must be done before the next stage; none for the last. */
@@ -25,12 +25,12 @@ export interface Stage {
   readonly founded: ReadonlySet<AgentId>;
 }
 
-export interface Plan extends Pick<Difference, "words" | "losses"> {
+export interface ChangePlan extends Pick<GridDifference, "words" | "losses"> {
   readonly from: Grid;
   /** If there are any, there are no stages. */
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly ChangeRefusal[];
   /** The last one has the new grid. */
-  readonly stages: readonly Stage[];
+  readonly stages: readonly ChangeStage[];
 }
 
 /** @param definitions Those of the types that both files name. */
@@ -38,20 +38,24 @@ export function planChange(
   from: WrittenGrid,
   to: WrittenGrid,
   definitions: ReadonlyMap<string, AgentDefinition>,
-): Plan {
+): ChangePlan {
   const difference = differenceOf(from, to, definitions);
   const { words, losses, refusals } = difference;
   const stages = refusals.length > 0 ? [] : stagesOf(from.grid, to.grid, difference);
   return { from: from.grid, words, losses, refusals, stages };
 }
 
-function stagesOf(from: Grid, to: Grid, { before, after, migrations }: Difference): Stage[] {
+function stagesOf(
+  from: Grid,
+  to: Grid,
+  { before, after, migrations }: GridDifference,
+): ChangeStage[] {
   const boxes = [...new Set([...from.boxes, ...to.boxes])].sort(compareBytes);
   const plugins = new Map([...from.plugins, ...to.plugins]);
   const added = [...after].filter(([name]) => !before.has(name));
-  const placements = new Map<AgentId, Placement>([...before, ...added]);
+  const placements = new Map<AgentId, EntryPlacement>([...before, ...added]);
   const founded = new Set(added.flatMap(([, { agents }]) => agents.map(({ id }) => id)));
-  const stages: Stage[] = [];
+  const stages: ChangeStage[] = [];
   const addStage = (words: string, tasks: readonly string[] = [], isUrgent = false) =>
     stages.push({
       words,
@@ -79,7 +83,7 @@ function stagesOf(from: Grid, to: Grid, { before, after, migrations }: Differenc
       const words = phases.map(({ words }) => words).join("; ");
       addStage(words, phases.flatMap(({ tasks }) => tasks), phases.some((phase) => phase.pauses));
     }
-    for (const [name] of travellers) placements.set(name, after.get(name) as Placement);
+    for (const [name] of travellers) placements.set(name, after.get(name) as EntryPlacement);
   }
   if (before.keys().some((name) => !after.has(name))) {
     for (const [name, placed] of after) placements.set(name, placed);
@@ -91,7 +95,7 @@ function stagesOf(from: Grid, to: Grid, { before, after, migrations }: Differenc
 }
 
 function agentsOf(
-  placements: ReadonlyMap<AgentId, Placement>,
+  placements: ReadonlyMap<AgentId, EntryPlacement>,
   boxes: readonly BoxId[],
 ): Map<AgentId, AgentEntry> {
   const agents = [...placements.values()].flatMap(({ agents }) => agents);
@@ -122,7 +126,7 @@ function assertNoneReturns(grids: readonly Grid[]): void {
 }
 
 /** The groups of replicas that a change begins, and those that it ends. */
-export function groupsIn({ from, stages }: Pick<Plan, "from" | "stages">) {
+export function groupsIn({ from, stages }: Pick<ChangePlan, "from" | "stages">) {
   const before = groupsOf(from);
   const after = groupsOf(stages.at(-1)?.grid ?? from);
   return { begun: after.difference(before), ended: before.difference(after) };
@@ -134,7 +138,7 @@ function groupsOf({ agents }: Grid): Set<string> {
 }
 
 /** The agents whose data a box no longer needs in a stage, by the names that the disk may have for them. */
-export function discardedIn({ from, stages }: Plan, stage: number, box: BoxId): AgentId[] {
+export function discardedIn({ from, stages }: ChangePlan, stage: number, box: BoxId): AgentId[] {
   const grids = [from, ...stages.slice(0, stage + 1).map(({ grid }) => grid)];
   const isHere = (id: AgentId) => grids.at(-1)?.agents.get(id)?.box === box;
   const ids = grids.flatMap(({ agents }) => [...agents.values()])

@@ -6,7 +6,7 @@ import type { CompactionPass } from "../../contract/compaction.ts";
 import { entryOfData } from "../../grid/parts.ts";
 import { isStoreError, sortable } from "../../store.ts";
 import type { RecordingContext } from "./context.ts";
-import type { Session } from "../records/answer_table.ts";
+import type { DedupSession } from "../records/answer_table.ts";
 import { expireAnswers, requestLimits } from "../requests/retention.ts";
 import { givenUpQueue } from "../rows/queues.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
@@ -36,7 +36,7 @@ export function compactAgent(state: object, context: RecordingContext, pass: Com
   }
 }
 
-const hasAnswers = (sessions: ReadonlyMap<string, Session>): boolean =>
+const hasAnswers = (sessions: ReadonlyMap<string, DedupSession>): boolean =>
   sessions.values().some(({ answers }) => answers.size > 0);
 
 function reportLedger(agent: string, data: AgentData, pass: CompactionPass): void {

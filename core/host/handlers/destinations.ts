@@ -3,7 +3,7 @@
 // dropped.
 
 import type { AgentId } from "../../id.ts";
-import type { Effects } from "./effects.ts";
+import type { EffectRecorder } from "./effects.ts";
 import type { Step } from "../step.ts";
 
 type Sender = Pick<Step, "self" | "instance">;
@@ -13,7 +13,11 @@ type Sender = Pick<Step, "self" | "instance">;
  *
  * @throws {TypeError} if the definition's `routes` lack the route too, which suggests a typo.
  */
-export function noteUnrouted(effects: Effects, { self, instance }: Sender, route: string): void {
+export function noteUnrouted(
+  effects: EffectRecorder,
+  { self, instance }: Sender,
+  route: string,
+): void {
   const { routes } = instance.definition;
   if (routes !== undefined && !routes.includes(route)) {
     const declared = routes.join(", ") || "none: routes is empty";
@@ -30,7 +34,7 @@ export function noteUnrouted(effects: Effects, { self, instance }: Sender, route
  * purpose.
  */
 export function receiversOfQuestion(
-  effects: Effects,
+  effects: EffectRecorder,
   { self, instance }: Sender,
   name: string,
   isDurable = false,

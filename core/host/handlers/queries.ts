@@ -8,7 +8,7 @@ import type { HostOptions } from "../options.ts";
 import type { Caller } from "../records/ledger.ts";
 import { answerCaller } from "../requests/requests.ts";
 import type { Scope, Step } from "../step.ts";
-import type { Effects } from "./effects.ts";
+import type { EffectRecorder } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
 import { ListWrites } from "./list_writes.ts";
 
@@ -17,7 +17,7 @@ type HostedStep = Step & { readonly instance: AgentInstance };
 /** Sends an answer from the handler of a query, a list or a count. */
 export function answerQuery(
   step: HostedStep,
-  effects: Effects,
+  effects: EffectRecorder,
   caller: Caller,
   answer: AnyMessage,
 ): void {
@@ -64,7 +64,7 @@ function matchesByTag(caller: AgentId, { grid, definitions, isGuest }: HostOptio
 /** Marks an entity with volatile state as changed, unless the running handler only reads. */
 export function trackVolatile(
   { instance, scope }: HostedStep,
-  effects: Effects,
+  effects: EffectRecorder,
   key: string,
 ): void {
   // A later step of a query, which has no `scope.type`, counts as a change: it may keep another

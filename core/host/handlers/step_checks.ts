@@ -5,14 +5,14 @@ import { checkingBudget, servingBudget } from "../../data/storable.ts";
 import { dataOf, refusePromise, type Step } from "../step.ts";
 import { checkAnswerable } from "../work/abandoned.ts";
 import { failOrphans } from "../work/deletion.ts";
-import type { Effects } from "./effects.ts";
+import type { EffectRecorder } from "./effects.ts";
 import type { AgentInstance } from "./instance.ts";
 import { requireUnique } from "./unique.ts";
 
 type CheckedStep = Step & { readonly instance: AgentInstance };
 
 /** Checks the entity whose handler has returned `result`. */
-export function checkEntity(step: CheckedStep, effects: Effects, result: unknown): void {
+export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: unknown): void {
   const { instance, scope } = step;
   const durable = scope?.entity?.durable;
   // These checks must come now: the request enters the dedup table next, which cannot be undone.
@@ -35,7 +35,7 @@ export function checkEntity(step: CheckedStep, effects: Effects, result: unknown
 }
 
 /** Checks the whole step, and marks its scope as verified so that the checks run only once. */
-export function checkStep(step: CheckedStep, effects: Effects, result: unknown): void {
+export function checkStep(step: CheckedStep, effects: EffectRecorder, result: unknown): void {
   if (result !== undefined) refusePromise(result);
   const { instance, checks, scope } = step;
   if (!instance.hasEntities) {

@@ -5,7 +5,7 @@
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
 import { assert, messageOf } from "../../error.ts";
-import { isStoreError, type KeyRange, rowKeyOf } from "../../store.ts";
+import { isStoreError, rowKeyOf, type ScanBound } from "../../store.ts";
 import { changeRows, fieldsPrefix, formatFields, noFields, sectionOf } from "./index_rows.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
 
@@ -85,7 +85,7 @@ export class RecentIndex {
   }
 
   /** Lists the keys of the index rows in the section of `from`, as {@linkcode StoreReader.keys} does. */
-  keys(from: string, limit: number, range?: KeyRange): string[] {
+  keys(from: string, limit: number, range?: ScanBound): string[] {
     assert(this.#backlog === 0, "update() has finished before a read");
     return this.#rows.get(sectionOf(from))?.keys(from, limit, range) ?? [];
   }

@@ -5,13 +5,13 @@ import type { Json } from "../../data/data.ts";
 import type { Inspections, Results, WorkAction, WorkView } from "../../messages/inspection.ts";
 import { answerBodyFor } from "../../schema/fields/message.ts";
 import { anything, describeMismatch } from "../../schema/schema.ts";
-import { abandonedError, type Report } from "../reports.ts";
+import { abandonedError, type AbandonedReport } from "../reports.ts";
 import { answerCaller, failCaller } from "../requests/requests.ts";
 import type { Step } from "../step.ts";
-import { Refusal, requireAnswerFields } from "./refusal.ts";
+import { InspectionRefusal, requireAnswerFields } from "./refusal.ts";
 import { isWaiting } from "../requests/waiting.ts";
 
-export function viewOfRequest({ id, type, key, since }: Report): WorkView {
+export function viewOfRequest({ id, type, key, since }: AbandonedReport): WorkView {
   return {
     id,
     kind: "request",
@@ -25,7 +25,7 @@ export function viewOfRequest({ id, type, key, since }: Report): WorkView {
 }
 
 /** The report of the abandoned request with this id, if the request is still unanswered. */
-export function findAbandoned(step: Step, id: string): Report | undefined {
+export function findAbandoned(step: Step, id: string): AbandonedReport | undefined {
   const report = step.instance.reports.get(id);
   return report && isWaiting(step, report.caller) ? report : undefined;
 }
@@ -45,19 +45,21 @@ export function actOnRequest(
   return { work };
 }
 
-function endWait(step: Step, { caller }: Report, action: WorkAction, value?: Json): void {
+function endWait(step: Step, { caller }: AbandonedReport, action: WorkAction, value?: Json): void {
   if (action === "cancel") {
     const why = "nothing could answer the request, and an operator has cancelled it";
     return failCaller(step, caller, "later", why, { isLater: true, isFinal: true });
   }
   if (action !== "resolve") {
-    throw new Refusal("the request has taken effect; resolve it with an answer, or cancel it");
+    throw new InspectionRefusal(
+      "the request has taken effect; resolve it with an answer, or cancel it",
+    );
   }
   requireAnswerFields(value);
   const answer = { ...value, type: caller.answer };
   const schema = step.instance.definition.protocol[answer.type] ?? anything;
   const sent = { ...caller.id !== undefined && { id: caller.id }, ...answer };
   const problem = describeMismatch(schema, answerBodyFor(schema, sent), "answer");
-  if (problem !== undefined) throw new Refusal(`its schema refuses the ${problem}`);
+  if (problem !== undefined) throw new InspectionRefusal(`its schema refuses the ${problem}`);
   answerCaller(step, caller, answer);
 }

@@ -24,7 +24,7 @@ import type { Step } from "../step.ts";
 import { readAnswer, readInput, readResult, validateWork } from "../work/stored_work.ts";
 import { endWork, findWork, releaseWork } from "../work/work.ts";
 import { workRulesOf } from "../work_rules.ts";
-import { Refusal, requireAnswerFields } from "./refusal.ts";
+import { InspectionRefusal, requireAnswerFields } from "./refusal.ts";
 import { viewOfWork } from "./views.ts";
 import { hasOutcome } from "../work/unusable_result.ts";
 import { beginRetry, isUnhandled, retryOf } from "../work/given_up.ts";
@@ -42,7 +42,9 @@ export function actOnWork(
   const { thrownAt: _, ...before } = viewOfWork(step, id, work);
   if (ifFailing && isSkipped(step, action, work)) return { work: before, isSkipped: true };
   const problem = validateGivenUp(step, action, work);
-  if (problem !== undefined) throw new Refusal(`${problem}; cancel takes it off the list`);
+  if (problem !== undefined) {
+    throw new InspectionRefusal(`${problem}; cancel takes it off the list`);
+  }
   const wasHeld = work.isHeld === true;
   if (action === "release") {
     if (wasHeld) endHold(step, id, work);
@@ -61,7 +63,7 @@ export function actOnWork(
 /** Holds or releases all work of an activity. Returns whether it was held before. */
 export function actOnActivity(step: Step, action: WorkAction, name: string): boolean {
   if (action !== "hold" && action !== "release") {
-    throw new Refusal(
+    throw new InspectionRefusal(
       "only hold and release apply to all work of an activity; release it, and then act on its failing work",
     );
   }
@@ -71,10 +73,14 @@ export function actOnActivity(step: Step, action: WorkAction, name: string): boo
   // A deploy may have removed an activity that is still held.
   if (!wasHeld && !declared.includes(name)) {
     const known = declared.length > 0 ? `expected one of ${declared.join(", ")}` : "nor any other";
-    throw new Refusal(`it has no activity ${JSON.stringify(name.slice(0, 100))}, ${known}`);
+    throw new InspectionRefusal(
+      `it has no activity ${JSON.stringify(name.slice(0, 100))}, ${known}`,
+    );
   }
   if (action === "release" && !wasHeld && isHeldByRestore(step)) {
-    throw new Refusal("a restore holds all its activities, and only ovid release ends that");
+    throw new InspectionRefusal(
+      "a restore holds all its activities, and only ovid release ends that",
+    );
   }
   if (action === "hold" && !wasHeld) holdActivity(step, name);
   if (action === "release" && wasHeld) releaseActivity(step, name);
@@ -108,7 +114,7 @@ function validateGivenUp(step: Step, action: WorkAction, work: Work): string | u
 function endHold(step: Step, id: string, work: Work): void {
   // Only the hold keeps such an activity from having its effect a second time.
   if (hasLostResult(work)) {
-    throw new Refusal(
+    throw new InspectionRefusal(
       "it has succeeded, and its result could not be stored; resolve it, or retry runs it again",
     );
   }
@@ -124,10 +130,10 @@ function retryGivenUp(step: Step, id: string, work: Activity): void {
   try {
     pending = retryOf(step, work);
   } catch (error) {
-    throw new Refusal(messageOf(error));
+    throw new InspectionRefusal(messageOf(error));
   }
   const problem = validateWork(step.instance.definition, pending);
-  if (problem !== undefined) throw new Refusal(problem);
+  if (problem !== undefined) throw new InspectionRefusal(problem);
   beginRetry(step, id, pending);
 }
 
@@ -150,7 +156,7 @@ function cancel(step: Step, id: string, work: Work): void {
   const { tellsCancelled } = workRulesOf(step.instance.definition);
   // Cancelling would tell the handler that a side effect, such as a payment, has not happened.
   if (work.result?.ok && validateWork(step.instance.definition, work) === undefined) {
-    throw new Refusal(
+    throw new InspectionRefusal(
       "it has succeeded, and only its handler is left to run; mend that and retry it, or resolve it",
     );
   }
@@ -162,13 +168,13 @@ function cancel(step: Step, id: string, work: Work): void {
 function cancelAlarm(step: Step, { name, key }: Alarm): void {
   const { requiredAlarms = {} } = step.instance.definition;
   const reason = requiredAlarms[name];
-  if (typeof reason === "string") throw new Refusal(reason);
+  if (typeof reason === "string") throw new InspectionRefusal(reason);
   clearAlarm(step, name, key);
 }
 
 function fireNow(step: Step, id: string, alarm: Alarm, value: Json = null): void {
   if (value !== null) {
-    throw new Refusal("an alarm has no result; resolve it with null to fire it now");
+    throw new InspectionRefusal("an alarm has no result; resolve it with null to fire it now");
   }
   step.appendToLedger(["amended", id, { at: Math.floor(step.wallNow) }]);
   releaseWork(step, id, alarm);
@@ -185,6 +191,6 @@ function resultOf(
   const reads = work.kind === "question"
     ? [readAnswer(definition, work, value)]
     : [readInput(definition, work), readResult(definition, work.name, result, misfit)];
-  for (const read of reads) if (!read.ok) throw new Refusal(read.why);
+  for (const read of reads) if (!read.ok) throw new InspectionRefusal(read.why);
   return result;
 }

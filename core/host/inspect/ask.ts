@@ -19,13 +19,13 @@ import { bodyFor } from "../../schema/fields/message.ts";
 import { parseBy } from "../../schema/fields/unknown.ts";
 import { exposedBy, findExposed } from "../../grid/gateway.ts";
 import { failureOf, type Invalid, invalidAt } from "../../messages/failure.ts";
-import type { Asked } from "../../messages/inspection.ts";
+import type { ItemAnswer } from "../../messages/inspection.ts";
 import { anything, describeIssues, issuePath } from "../../schema/schema.ts";
-import type { Handler, Intake, Scope, Step } from "../step.ts";
-import { Refusal } from "./refusal.ts";
+import type { Handler, MessageIntake, Scope, Step } from "../step.ts";
+import { InspectionRefusal } from "./refusal.ts";
 
 /** One entity's answer or error. An answer comes with the entity's durable state. */
-type EntityAnswer = Asked & { readonly durable?: unknown };
+type EntityAnswer = ItemAnswer & { readonly durable?: unknown };
 
 /**
  * Returns a function that runs the query `ask` on the entity with a given key.
@@ -89,7 +89,7 @@ export function askerOf(step: Step, ask: AnyMessage): (key: string) => EntityAns
   };
 }
 
-const failed = (code: string, error: unknown): Asked => ({
+const failed = (code: string, error: unknown): ItemAnswer => ({
   error: { code, why: String(failureOf(undefined, error).why) },
 });
 
@@ -102,16 +102,16 @@ function requireQuery(definition: AgentDefinition, ask: AnyMessage): void {
   if (findExposed(definition, ask.type)?.kind !== "query") {
     const name = JSON.stringify(ask.type.slice(0, 100));
     if (Object.hasOwn(queries, ask.type)) {
-      throw new Refusal(`ask: ${name} is not in the agent's fromClients`, "forbidden");
+      throw new InspectionRefusal(`ask: ${name} is not in the agent's fromClients`, "forbidden");
     }
     const known = exposedBy(definition).flatMap(({ kind, type }) => kind === "query" ? type : []);
     const hint = known.length > 0
       ? `expected one of ${known.join(", ")}`
       : "and the agent has none for clients";
-    throw new Refusal(invalidAt("ask", `${name} is not a query, ${hint}`));
+    throw new InspectionRefusal(invalidAt("ask", `${name} is not a query, ${hint}`));
   }
   if (Object.hasOwn(ask, keyedBy)) {
-    throw new Refusal(
+    throw new InspectionRefusal(
       invalidAt("ask", `leave out ${keyedBy}, which the list fills in for each entity`),
     );
   }
@@ -144,7 +144,7 @@ function checkedQuery(definition: AgentDefinition, query: AnyMessage): AnyMessag
   const remaining = issuesOf(numbered);
   if (remaining.length === 0) return numbered;
   const fewest = remaining.length < issues.length ? remaining : issues;
-  throw new Refusal(invalidAt("ask", describeIssues(fewest)));
+  throw new InspectionRefusal(invalidAt("ask", describeIssues(fewest)));
 }
 
 /**
@@ -152,7 +152,7 @@ function checkedQuery(definition: AgentDefinition, query: AnyMessage): AnyMessag
  * Keys are stored as text, but the schema may want a number, so both are tried.
  */
 function addressed(
-  intake: Intake,
+  intake: MessageIntake,
   query: AnyMessage,
   keyedBy: string,
   key: string,

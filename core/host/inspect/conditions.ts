@@ -14,15 +14,15 @@ export const allSortKeys: Interval = ["", "\x7f"];
  * A condition on one field: it must have one of `values`, or if that is undefined, a value in one
  * of `intervals`.
  */
-export interface Condition {
+export interface FieldCondition {
   readonly field: string;
   readonly values: ReadonlySet<IndexValue> | undefined;
   /** The allowed ranges, disjoint and ascending. Set if the filter has a range operator. */
   readonly intervals: readonly Interval[] | undefined;
 }
 
-export function conditionsOf({ where = {}, asText = false }: Filter): Condition[] {
-  const conditions: Condition[] = [];
+export function conditionsOf({ where = {}, asText = false }: Filter): FieldCondition[] {
+  const conditions: FieldCondition[] = [];
   for (const [field, wanted] of Object.entries(where)) {
     if (wanted === undefined) continue;
     const operators = operatorsOf(wanted);
@@ -50,14 +50,14 @@ export function meaningsOf(value: IndexValue, operator: keyof Operators): IndexV
   return [...spelledLike(text), .../^(0\w|\d{16})/.test(text) ? [] : numbers];
 }
 
-export function satisfies(fields: IndexedFields, conditions: readonly Condition[]): boolean {
+export function satisfies(fields: IndexedFields, conditions: readonly FieldCondition[]): boolean {
   return conditions.every(({ field, values, intervals = [] }) =>
     valuesOf(fields, field).some((value) => values?.has(value) ?? isWithin(intervals, value))
   );
 }
 
 /** The sort keys that a condition allows, ascending. */
-export function intervalsOf({ values, intervals = [] }: Condition): readonly Interval[] {
+export function intervalsOf({ values, intervals = [] }: FieldCondition): readonly Interval[] {
   if (values === undefined) return intervals;
   return Array.from(values, sortKeyOf).sort().map((sortKey) => [sortKey, endOf(sortKey)]);
 }

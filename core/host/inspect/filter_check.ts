@@ -14,7 +14,7 @@ import type { Step } from "../step.ts";
 import { fieldPrefix, orderPrefix, valuePrefix } from "../index/index_rows.ts";
 import { meaningsOf, operatorsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
-import { Refusal } from "./refusal.ts";
+import { InspectionRefusal } from "./refusal.ts";
 
 /** One value in a filter. */
 interface Operand {
@@ -61,7 +61,9 @@ export function refuseFieldsAsOptions(step: Step, options: readonly string[]): v
   const check = new FilterCheck(step);
   const field = options.slice(0, checkedMax).find((name) => check.hasField(name));
   if (field === undefined) return;
-  throw new Refusal(`${field} is a field of the index, not an option; put it into "where"`);
+  throw new InspectionRefusal(
+    `${field} is a field of the index, not an option; put it into "where"`,
+  );
 }
 
 function operandsOf({ where = {}, asText = false }: Filter): Operand[] {

@@ -19,9 +19,9 @@ import { baseOf } from "../store/overlay.ts";
 import { presentFields, type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
 import { isUnknownIn } from "../index/unindexed.ts";
 import { type KeySource, mergeKeys } from "../rows/rows.ts";
-import type { Condition } from "./conditions.ts";
-import type { Order } from "./order.ts";
-import { Refusal } from "./refusal.ts";
+import type { FieldCondition } from "./conditions.ts";
+import type { SortOrder } from "./order.ts";
+import { InspectionRefusal } from "./refusal.ts";
 
 export class IndexReader {
   readonly #step: Step;
@@ -126,9 +126,9 @@ export class IndexReader {
   }
 
   /** @throws {Refusal} unless the index can serve these conditions in this order. */
-  require(conditions: readonly Condition[], order: Order): void {
+  require(conditions: readonly FieldCondition[], order: SortOrder): void {
     if (this.#step.instance.definition.index === undefined) {
-      throw new Refusal("the agent declares no index");
+      throw new InspectionRefusal("the agent declares no index");
     }
     if (order !== undefined) this.#requireSortable("orderBy", order.field);
     for (const { field, intervals } of conditions) {
@@ -141,7 +141,7 @@ export class IndexReader {
   requireReady(field: string, needsOrder = false): void {
     const { index, entities } = this.#base;
     if (index.isReady(field, needsOrder)) return;
-    throw new Refusal(
+    throw new InspectionRefusal(
       `its index is being built for the field ${JSON.stringify(field)}, and has had ` +
         `${index.count} of ${entities.size} entities; ask again later`,
       "indexing",
@@ -171,7 +171,7 @@ export class IndexReader {
     const advice = `add it to the agent's sortable${others}`;
     const why = this.validateField(option, field) ??
       `${option}: ${JSON.stringify(field)} is not sortable; ${advice}`;
-    throw new Refusal({ why, field: option });
+    throw new InspectionRefusal({ why, field: option });
   }
 }
 

@@ -24,7 +24,7 @@ import {
   placeLength,
   type Scan,
 } from "./pages.ts";
-import { planScan, rangeOrdersOf, type Search, seekInNarrowRange } from "./plan.ts";
+import { type IndexQuery, planScan, rangeOrdersOf, seekInNarrowRange } from "./plan.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
 import { findUnplaced } from "./unplaced.ts";
@@ -123,7 +123,7 @@ export function listResultOf(
   return { ...page, sortable: [...sortable] };
 }
 
-function findEntities(search: Search, question: Question): Found<string> {
+function findEntities(search: IndexQuery, question: Question): Found<string> {
   const limits = limitsOf(question);
   const plan = () => withPrefix(planScan(search, limits.limit), question);
   if (rangeOrdersOf(search).length === 0) return findItems(plan(), limits);
@@ -139,7 +139,7 @@ function findEntities(search: Search, question: Question): Found<string> {
  * Finds the entities that have failing work, even if they have no stored state, and the entities
  * that the code cannot load or index.
  */
-function findFailing(search: Search, question: Question, step: Step): Found<string> {
+function findFailing(search: IndexQuery, question: Question, step: Step): Found<string> {
   const limits = limitsOf(question);
   const planned = planScan(search, limits.limit);
   const isFiltered = search.conditions.length > 0 || search.order !== undefined;

@@ -7,8 +7,8 @@ import { formatCursor } from "../../messages/cursor.ts";
 import { type FailedEntity, type Page, pageLimits } from "../../messages/inspection.ts";
 import type { Ordering } from "../../messages/list_query.ts";
 import { keyAfter, sortable } from "../../store.ts";
-import { keyStartIn, type Order } from "./order.ts";
-import { Refusal } from "./refusal.ts";
+import { keyStartIn, type SortOrder } from "./order.ts";
+import { InspectionRefusal } from "./refusal.ts";
 import { intersect, type Seek } from "./seeks.ts";
 
 /** A page in the making: its items with their places (sort positions), and no cursor yet. */
@@ -28,7 +28,7 @@ export type Found<Item> = {
 /** A single-use scan over the intersection of `seeks`, which are sorted sets of list positions. */
 export interface Scan<Item> {
   readonly seeks: readonly Seek[];
-  readonly order?: Order;
+  readonly order?: SortOrder;
   /** Counts the reads that the scan causes. */
   readonly store?: { readonly reads: number };
   /** The item at a position; undefined if it does not match after all, as for a stale index row. */
@@ -155,7 +155,7 @@ export function pageOf<Item>(
   { items, rest, problems }: Found<Item>,
   orderBy?: Ordering,
 ): Page<Item> {
-  if (problems?.[0] !== undefined) throw new Refusal(problems[0]);
+  if (problems?.[0] !== undefined) throw new InspectionRefusal(problems[0]);
   return {
     items: items.map(([, item]) => item),
     ...rest !== undefined && { next: formatCursor(rest, orderBy) },

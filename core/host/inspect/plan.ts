@@ -5,22 +5,22 @@
 import { orderPrefix, valuePrefix } from "../index/index_rows.ts";
 import {
   allSortKeys,
-  type Condition,
+  type FieldCondition,
   type Interval,
   intervalsOf,
   satisfies,
   spelledLike,
 } from "./conditions.ts";
 import type { IndexReader } from "./index_reader.ts";
-import { keyStartIn, type Order, placeOf, placesIn } from "./order.ts";
+import { keyStartIn, placeOf, placesIn, type SortOrder } from "./order.ts";
 import { findItems, type Scan } from "./pages.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 
 /** A query on the index: its filter conditions and its order. */
-export interface Search {
+export interface IndexQuery {
   readonly index: IndexReader;
-  readonly conditions: readonly Condition[];
-  readonly order: Order;
+  readonly conditions: readonly FieldCondition[];
+  readonly order: SortOrder;
 }
 
 /** The most entities that a range may match to be read whole and sorted in memory. */
@@ -30,7 +30,7 @@ const sortedMax = 2000;
  * A scan for the row keys of the entities that satisfy the conditions. About `wanted` of them will
  * be read.
  */
-export function planScan(search: Search, wanted: number): Scan<string> {
+export function planScan(search: IndexQuery, wanted: number): Scan<string> {
   const { index, conditions, order } = search;
   const isExact = conditions.every(({ field, values }) =>
     field === order?.field ||
@@ -55,7 +55,7 @@ export function planScan(search: Search, wanted: number): Scan<string> {
  * An ascending order for each field with a range condition, except the search's own `order` field.
  * The index can scan a range only in the order of its field.
  */
-export function rangeOrdersOf({ conditions, order }: Omit<Search, "index">): Order[] {
+export function rangeOrdersOf({ conditions, order }: Omit<IndexQuery, "index">): SortOrder[] {
   return conditions.filter(({ field, values }) => values === undefined && field !== order?.field)
     .map(({ field }) => ({ field, isDescending: false }));
 }
@@ -64,7 +64,7 @@ export function rangeOrdersOf({ conditions, order }: Omit<Search, "index">): Ord
  * Reads all matches of a search through one of its range conditions, and sorts them in memory.
  * Returns undefined if every range is too wide for that.
  */
-export function seekInNarrowRange(search: Search): Seek | undefined {
+export function seekInNarrowRange(search: IndexQuery): Seek | undefined {
   const { index, order } = search;
   for (const rangeOrder of rangeOrdersOf(search)) {
     const scan = planScan({ ...search, order: rangeOrder }, sortedMax);
@@ -78,7 +78,7 @@ export function seekInNarrowRange(search: Search): Seek | undefined {
   }
 }
 
-function seeksOf({ index, conditions, order }: Search, wanted: number): Seek[] {
+function seeksOf({ index, conditions, order }: IndexQuery, wanted: number): Seek[] {
   const ofOrder = conditions.find(({ field }) => field === order?.field);
   const intervals = ofOrder === undefined ? [allSortKeys] : intervalsOf(ofOrder);
   const low = intervals[0]?.[0] ?? "";

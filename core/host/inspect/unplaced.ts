@@ -12,7 +12,7 @@ import { lostPrefix } from "../store/lost_rows.ts";
 import { baseOf } from "../store/overlay.ts";
 import type { IndexReader } from "./index_reader.ts";
 import { findItems, placeLength } from "./pages.ts";
-import { Refusal } from "./refusal.ts";
+import { InspectionRefusal } from "./refusal.ts";
 import { seekIn, unionOf } from "./seeks.ts";
 
 /** How many entities with unknown fields a page reports, and the total length of their keys. */
@@ -48,7 +48,10 @@ export function requirePlaced(step: Step, index: IndexReader, fields: readonly s
     ? ["damage to the store has lost entities; restore or drop them", lost]
     : [unindexedCause, unplaced];
   const why = `the count is unknown, since ${cause}`;
-  throw new Refusal(withEntities(why, namedKeys(entities.map(({ key }) => key))), "indexing");
+  throw new InspectionRefusal(
+    withEntities(why, namedKeys(entities.map(({ key }) => key))),
+    "indexing",
+  );
 }
 
 /** Why the index cannot answer while it has unindexed entities, and what to do. */

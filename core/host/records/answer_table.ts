@@ -21,7 +21,7 @@ import type { OpenReport } from "../../messages/open_report.ts";
 export type KeptAnswer = AnyMessage | null;
 
 /** The dedup state for one sender, which numbers its requests in increasing order. */
-export interface Session {
+export interface DedupSession {
   /**
    * The cumulative acknowledgement: the sender has finished with all requests up to this number.
    */
@@ -62,7 +62,7 @@ export type Latest = [recent: number, older: number, horizon: number];
 
 /** An agent's dedup table. The top of this file explains its generations. */
 export interface AnswerTable {
-  readonly sessions: Generations<Session> & {
+  readonly sessions: Generations<DedupSession> & {
     /**
      * The size of `recent`, for eviction: one for each answer, and {@linkcode sessionWeight} for
      * each session.
@@ -76,7 +76,7 @@ export interface AnswerTable {
   /**
    * The sessions of durable questions, one for each asking agent or shard. They are never evicted.
    */
-  readonly peers: Map<string, Session>;
+  readonly peers: Map<string, DedupSession>;
 }
 
 /**
@@ -102,7 +102,7 @@ export type AnswerRecord =
     table: "sessions" | "peers",
     name: string,
     isRecent: boolean,
-    session: Omit<Session, "answers">,
+    session: Omit<DedupSession, "answers">,
   ]
   /** Stores the answer to a request that took effect in an earlier step. */
   | readonly [kind: "answered", ...slot: Slot, answer: KeptAnswer]
@@ -157,7 +157,7 @@ export function newAnswerTable(): AnswerTable {
  * which never change.
  */
 export function forkTable({ sessions, keys, peers }: AnswerTable): AnswerTable {
-  const fork = (all: Map<string, Session>) =>
+  const fork = (all: Map<string, DedupSession>) =>
     new Map(Array.from(all, ([name, each]) => [name, { ...each, answers: new Map(each.answers) }]));
   const { recent, older, latest } = sessions;
   return {
@@ -167,7 +167,7 @@ export function forkTable({ sessions, keys, peers }: AnswerTable): AnswerTable {
   };
 }
 
-export function findSession(table: AnswerTable, [kind, name]: Slot): Session | undefined {
+export function findSession(table: AnswerTable, [kind, name]: Slot): DedupSession | undefined {
   if (kind === "peers") return table.peers.get(name);
   return table.sessions.recent.get(name) ?? table.sessions.older.get(name);
 }
@@ -179,7 +179,7 @@ export function findKey({ keys }: AnswerTable, name: string): KeyedAnswer | unde
 /**
  * Whether the sender has acknowledged this request number, so that a late duplicate must not run.
  */
-export function isFinished({ floor, reported }: Session, number: number): boolean {
+export function isFinished({ floor, reported }: DedupSession, number: number): boolean {
   if (number <= floor) return true;
   if (reported === undefined || number > reported.upTo) return false;
   return reported.open[countUpTo(reported.open, number) - 1] !== number;
@@ -248,12 +248,12 @@ export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
   }
 }
 
-function newSession(horizon: number): Session {
+function newSession(horizon: number): DedupSession {
   return { floor: 0, highest: 0, horizon, answers: new Map() };
 }
 
 /** Returns the named session, after moving it to the recent generation or creating it there. */
-function recentSession({ sessions }: AnswerTable, name: string): Session {
+function recentSession({ sessions }: AnswerTable, name: string): DedupSession {
   const { recent, older, latest } = sessions;
   let session = recent.get(name);
   if (session !== undefined) return session;
@@ -266,7 +266,12 @@ function recentSession({ sessions }: AnswerTable, name: string): Session {
   return session;
 }
 
-function keepAnswer(session: Session, number: number, acked: number, answer: KeptAnswer): void {
+function keepAnswer(
+  session: DedupSession,
+  number: number,
+  acked: number,
+  answer: KeptAnswer,
+): void {
   const { answers, floor } = session;
   if (acked > floor) {
     session.floor = acked;

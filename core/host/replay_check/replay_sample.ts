@@ -13,7 +13,7 @@ import { unstoredEvent } from "../../messages/unstored.ts";
 import { filterFields } from "../../schema/updates/state_schema.ts";
 import { dataOf } from "../step.ts";
 import { type ReplayedStep, StepReplay } from "./step_replay.ts";
-import { type Loss, Survey, surveyedValuesMax } from "./survey.ts";
+import { type RestartLoss, StateSurvey, surveyedValuesMax } from "./survey.ts";
 
 /** Budgets are counted in values of a state. */
 const budgets = {
@@ -49,7 +49,7 @@ export class ReplaySample {
     const isStep = state === (scope?.entity ?? instance.state) &&
       instance.durable.observer === undefined;
     if (!isStep) return handler(...args);
-    const before = new Survey(state.durable, this.#wideObjects);
+    const before = new StateSurvey(state.durable, this.#wideObjects);
     this.#charge(name, now, budgets.perCheck + before.values);
     const omitted = new Set(before.largeFields);
     // A rig calls `apply` no more often than its test expects. Rig.restart() finds one that cannot be trusted.
@@ -91,9 +91,9 @@ export class ReplaySample {
     step: ReplayedStep,
     replay: StepReplay,
     durable: unknown,
-    before: Survey,
-  ): Loss | undefined {
-    const after = new Survey(durable, this.#wideObjects);
+    before: StateSurvey,
+  ): RestartLoss | undefined {
+    const after = new StateSurvey(durable, this.#wideObjects);
     this.#charge(name, step.now, Math.max(0, after.values - before.values));
     if (after.loss !== undefined || after.isTooLarge) return after.loss;
     const recorded = replay.length / budgets.recordLength;
@@ -122,7 +122,7 @@ export class ReplaySample {
 }
 
 /** Warns of what a restart would change. It names the place, and shows no values. */
-export function noteLoss(step: ReplayedStep, handler: string, loss: Loss): void {
+export function noteLoss(step: ReplayedStep, handler: string, loss: RestartLoss): void {
   const key = step.scope?.key;
   step.note(unstoredEvent, { handler, ...loss, ...key !== undefined && { key } });
 }

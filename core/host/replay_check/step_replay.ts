@@ -2,7 +2,7 @@
 // state that the handler has left. Boxes, the rig and the simulator all use it. It never runs a handler.
 
 import { copyData } from "../../data/data.ts";
-import { type Difference, differenceOf } from "../../text/difference.ts";
+import { differenceOf, type StateDifference } from "../../text/difference.ts";
 import { isEqual } from "../../data/equal.ts";
 import { readJson } from "../../data/json.ts";
 import { keepShared } from "../../data/sharing.ts";
@@ -21,18 +21,18 @@ export type ReplayedStep = Step & {
   readonly monitor: Monitor | undefined;
 };
 
-export interface Comparison {
+export interface ReplayComparison {
   /** The state that the records give; undefined if there is nothing to compare. */
   readonly replayed?: unknown;
   /** Its `first` is the handler's value, and its `second` that of the replay. */
-  readonly difference?: Difference | undefined;
+  readonly difference?: StateDifference | undefined;
 }
 
 /** A state as a store would give it back, in a list; undefined if it is not plain data. */
 const reloaded = (durable: unknown): unknown[] | undefined =>
   unlessThrown(() => copyData(keepShared([durable])));
 
-export interface ReplayOptions {
+export interface StepReplayOptions {
   /** Selects what is copied and compared of a state. */
   readonly partOf?: (durable: unknown) => unknown;
   /**
@@ -58,13 +58,14 @@ export class StepReplay {
   /** The records that the copy lacks. */
   readonly #records: unknown[] = [];
   #isTrusting = false;
-  #difference: Difference | undefined;
+  #difference: StateDifference | undefined;
 
   /** Call it just before the handler, with the state that the handler gets. */
   constructor(
     { instance }: ReplayedStep,
     state: { readonly durable?: unknown },
-    { partOf = (durable) => durable, trustsApply = false, isInitial = false }: ReplayOptions = {},
+    { partOf = (durable) => durable, trustsApply = false, isInitial = false }: StepReplayOptions =
+      {},
   ) {
     this.#instance = instance;
     this.#state = state;
@@ -101,12 +102,12 @@ export class StepReplay {
    *
    * @throws what `apply` throws.
    */
-  finish(): Comparison {
+  finish(): ReplayComparison {
     this.#instance.durable.observer = undefined;
     return this.#difference === undefined ? this.#compare() : { difference: this.#difference };
   }
 
-  #compare(): Comparison {
+  #compare(): ReplayComparison {
     const replayed = this.#copy && this.#replay(this.#copy[0]);
     if (replayed === undefined) return {};
     const live = this.#partOf(this.#state.durable);

@@ -8,16 +8,16 @@ import { showPath } from "../../text/wording.ts";
 export const surveyedValuesMax = 40_000;
 
 /** A place in a state that a restart would change. */
-export interface Loss {
+export interface RestartLoss {
   readonly field: string;
   readonly why: string;
 }
 
-export class Survey {
+export class StateSurvey {
   /** How many values it has visited or listed. */
   values = 0;
   /** The first getter, subclass or property that a store does not keep. */
-  loss: Loss | undefined;
+  loss: RestartLoss | undefined;
   /** Whether the state is too large to compare even a part of it. */
   readonly isTooLarge: boolean;
   /** The fields of the state that are too large to compare. */

@@ -2,9 +2,9 @@
 
 import type { AgentId } from "../../id.ts";
 import {
-  type Change,
-  type KeyRange,
+  type RowChange,
   rowsIn,
+  type ScanBound,
   type Store,
   storeError,
   type Stores,
@@ -25,11 +25,11 @@ export class MapStore implements Store {
     return this.#tables.get(table)?.get(key);
   }
 
-  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+  keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
     return this.#tables.get(table)?.keys(from, limit, range) ?? [];
   }
 
-  commit(changes: Iterable<Change>): void {
+  commit(changes: Iterable<RowChange>): void {
     for (const [table, key, value] of changes) {
       const rows = this.#tables.getOrInsertComputed(table, () => new SortedMap());
       if (value === null) rows.delete(key);

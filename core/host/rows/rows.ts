@@ -2,7 +2,13 @@
 // flushed yet.
 
 import { assert } from "../../error.ts";
-import { type Change, keyAfter, type KeyRange, type StoreReader, type Table } from "../../store.ts";
+import {
+  keyAfter,
+  type RowChange,
+  type ScanBound,
+  type StoreReader,
+  type Table,
+} from "../../store.ts";
 import { SortedMap } from "./sorted_map.ts";
 
 /** The changed rows of each table. Null is a tombstone for a deleted row. */
@@ -12,7 +18,7 @@ type Changes = Map<Table, SortedMap<string | null>>;
  * Lists keys as {@linkcode StoreReader.keys} does. A source that is never given a `range` need not
  * take one.
  */
-export type KeySource = (from: string, limit: number, range?: KeyRange) => string[];
+export type KeySource = (from: string, limit: number, range?: ScanBound) => string[];
 
 /**
  * How many rows a new piece of work counts as: its own, one in its queue, and one under its entity.
@@ -77,7 +83,7 @@ export class Rows implements StoreReader {
     }
   }
 
-  #storedKeys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+  #storedKeys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
     this.reads++;
     try {
       return this.#store.keys(table, from, limit, range);
@@ -87,7 +93,7 @@ export class Rows implements StoreReader {
     }
   }
 
-  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+  keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
     if (table === "work" || table === "queue") this.#insertDeferred();
     const sources: KeySource[] = [
       (from, limit, range) => this.#storedKeys(table, from, limit, range),
@@ -168,9 +174,9 @@ export class Rows implements StoreReader {
    * Returns the changes of the flush in progress. Regularly yields the amount of work done, in
    * which a row counts like one encoded character.
    */
-  *transaction(): Generator<number, Change[]> {
+  *transaction(): Generator<number, RowChange[]> {
     assert(this.#flushing !== undefined, "a flush has begun");
-    const changes: Change[] = [];
+    const changes: RowChange[] = [];
     for (const [table, rows] of this.#flushing) {
       for (const [key, value] of rows.entries()) {
         if (changes.push([table, key, value]) % listedAtOnce === 0) yield listedAtOnce;
@@ -201,7 +207,7 @@ const pageMax = 1024;
  */
 export function mergeKeys(
   sources: readonly KeySource[],
-  { from, limit, range }: { from: string; readonly limit: number; range?: KeyRange | undefined },
+  { from, limit, range }: { from: string; readonly limit: number; range?: ScanBound | undefined },
   counts?: (key: string) => boolean,
 ): string[] {
   const found: string[] = [];
@@ -219,7 +225,7 @@ export function mergeKeys(
   }
 }
 
-function merged(a: string[], b: string[], range: KeyRange | undefined): string[] {
+function merged(a: string[], b: string[], range: ScanBound | undefined): string[] {
   if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
   const keys: string[] = [];
   let inA = 0;

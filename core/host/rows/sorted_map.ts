@@ -1,7 +1,7 @@
 // A Map that can also list its keys in order. It sorts lazily, when keys are listed.
 
 import { countBefore } from "../../data/binary_search.ts";
-import type { KeyRange } from "../../store.ts";
+import type { ScanBound } from "../../store.ts";
 
 /**
  * How many keys a new block has. An insertion moves the keys of one block, which is split at twice
@@ -56,7 +56,7 @@ export class SortedMap<V> {
   }
 
   /** Lists up to `limit` keys in order, as {@linkcode StoreReader.keys} does. */
-  keys(from: string, limit: number, range?: KeyRange): string[] {
+  keys(from: string, limit: number, range?: ScanBound): string[] {
     const keys: string[] = [];
     if (this.#values.size === 0) return keys;
     const blocks = this.#sort();

@@ -9,14 +9,14 @@ import { readJson } from "../../data/json.ts";
 import { keysIn, rowKeyOf, sortable, textOfRowKey, valueUnlessLost } from "../../store.ts";
 import {
   type AnswerTable,
+  type DedupSession,
   findSession,
   type KeptAnswer,
-  type Session,
 } from "../records/answer_table.ts";
 import type { Rows } from "./rows.ts";
 
 type Kind = "sessions" | "peers";
-type SessionRow = Omit<Session, "answers"> & { readonly generation: number };
+type SessionRow = Omit<DedupSession, "answers"> & { readonly generation: number };
 type AnswerRow = readonly [kind: Kind, name: string, number: number, answer: KeptAnswer];
 
 /** The answers of one session that have been written to rows, by request number. */
@@ -92,7 +92,7 @@ export class StoredSessions {
     }
   }
 
-  #writeAnswers(kind: Kind, name: string, answers: Session["answers"]): void {
+  #writeAnswers(kind: Kind, name: string, answers: DedupSession["answers"]): void {
     const written: Written = this.#written[kind].get(name) ?? new Map();
     for (const [number, { rowKey }] of written) {
       if (answers.has(number)) continue;

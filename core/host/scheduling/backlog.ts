@@ -8,7 +8,7 @@ import type { Grid } from "../../grid/grid.ts";
 import type { MailInput } from "../../messages/envelope.ts";
 import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
 import type { Hosted, QueuedInput } from "./dispatcher.ts";
-import type { Effects } from "../handlers/effects.ts";
+import type { EffectRecorder } from "../handlers/effects.ts";
 import { InputQueue } from "./input_queue.ts";
 import { awaitsStore, isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
 import { Queue } from "../queue.ts";
@@ -16,7 +16,7 @@ import type { Timer } from "../timers.ts";
 
 type Kind = "timers" | "callers" | "others";
 
-export class Backlog {
+export class AgentBacklog {
   readonly agent: Hosted;
   readonly timers = new Queue<Timer>();
   readonly callers: CallerQueues<MailInput>;
@@ -25,7 +25,7 @@ export class Backlog {
   #kind: Kind = "callers";
   #wereCallersLast = true;
 
-  constructor(agent: Hosted, effects: Effects) {
+  constructor(agent: Hosted, effects: EffectRecorder) {
     this.agent = agent;
     const { context: { self }, priority, overload } = agent;
     this.callers = new CallerQueues({

@@ -16,9 +16,9 @@ import { roughLength } from "../../data/lengths.ts";
 import type { AgentId } from "../../id.ts";
 import {
   burstMs,
-  type Deadline,
   deadlineIn,
   queuedReceipt,
+  type RequestDeadline,
   reserveMsMax,
 } from "../../messages/deadline.ts";
 import { bulkReserveMs, largeValueLength } from "../../messages/bulk.ts";
@@ -292,7 +292,7 @@ export class CallerQueues<T> {
  */
 function decideShedding<T>(
   queue: CallerQueue<T> | undefined,
-  { leftMs, queueMs }: Deadline,
+  { leftMs, queueMs }: RequestDeadline,
   now: number,
 ): boolean {
   const first = queue?.entries.first;

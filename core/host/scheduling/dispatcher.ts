@@ -8,7 +8,7 @@ import type { AgentId, BoxId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
 import { OverloadMark } from "./caller_queues.ts";
 import { RecordingContext } from "../handlers/context.ts";
-import type { Cause, Effects, HostCounters } from "../handlers/effects.ts";
+import type { CausalDependency, EffectRecorder, HostCounters } from "../handlers/effects.ts";
 import {
   limitedEvent,
   limitedHook,
@@ -33,7 +33,7 @@ import type { Json } from "../../data/data.ts";
 const noEvents: readonly never[] = [];
 
 /** A queued input. A message from this box has `sender`: the journal writes that it depends on. */
-export type QueuedInput = Input & { readonly sender?: Cause | undefined };
+export type QueuedInput = Input & { readonly sender?: CausalDependency | undefined };
 
 export type Item = QueuedInput | { readonly kind: "start"; readonly agent: AgentId };
 
@@ -67,11 +67,11 @@ export class Dispatcher {
   #last: AgentId | undefined;
   #lastFound: Hosted | undefined;
   readonly #host: Owner;
-  readonly #effects: Effects;
+  readonly #effects: EffectRecorder;
   readonly refusals: Refusals;
   readonly #queue: Queue<Item>;
 
-  constructor(host: Owner, effects: Effects, queue: Queue<Item>) {
+  constructor(host: Owner, effects: EffectRecorder, queue: Queue<Item>) {
     this.#host = host;
     this.#effects = effects;
     this.refusals = new Refusals(effects);
@@ -213,7 +213,7 @@ export class Dispatcher {
     this.#run(context, agent, limitedTimer(context, fire, name, key), context);
   }
 
-  deliver(envelope: Envelope, sender?: Cause): void {
+  deliver(envelope: Envelope, sender?: CausalDependency): void {
     const { from, to, message } = envelope;
     const { unsynced } = this.#effects;
     if (sender !== undefined && sender.writes > unsynced.synced && this.find(to)?.isRelay) {

@@ -8,13 +8,13 @@
 
 import type { AgentId } from "../../id.ts";
 import type { Batch, Input, MailInput } from "../../messages/envelope.ts";
-import { Backlog } from "./backlog.ts";
+import { AgentBacklog } from "./backlog.ts";
 import type { Budget } from "../budget.ts";
 import type { Dispatcher, Hosted, Item } from "./dispatcher.ts";
 import { awaitsStore, inputTakesTurns, isBlocked, timerTakesTurns } from "./priority.ts";
 import type { Timer } from "../timers.ts";
 import { assert } from "../../error.ts";
-import type { Effects } from "../handlers/effects.ts";
+import type { EffectRecorder } from "../handlers/effects.ts";
 import type { Queue } from "../queue.ts";
 
 /** A step ends after this many store reads, since each may block on the disk. */
@@ -26,7 +26,7 @@ const readsPerStep = 128;
  */
 const deferralWeight = 0.25;
 
-type HostParts = { readonly effects: Effects; readonly queue: Queue<Item> };
+type HostParts = { readonly effects: EffectRecorder; readonly queue: Queue<Item> };
 
 export class Scheduler {
   readonly #parts: HostParts;
@@ -35,9 +35,9 @@ export class Scheduler {
   readonly #queueMax: number;
   readonly #outerBudget: Budget | undefined;
   /** The backlogs of the agents that have deferred work, in round-robin order. */
-  readonly #backlogs = new Map<Hosted, Backlog>();
+  readonly #backlogs = new Map<Hosted, AgentBacklog>();
   /** The backlog that has its turn in this step. */
-  #turn: Backlog | undefined;
+  #turn: AgentBacklog | undefined;
   /**
    * Whether timers used up the last turn while messages waited, so that messages go next. Only the
    * host inside an executor uses this.
@@ -241,9 +241,9 @@ export class Scheduler {
     return true;
   }
 
-  #backlogOf(agent: Hosted): Backlog {
+  #backlogOf(agent: Hosted): AgentBacklog {
     return this.#backlogs.get(agent) ??
-      this.#backlogs.getOrInsert(agent, new Backlog(agent, this.#parts.effects));
+      this.#backlogs.getOrInsert(agent, new AgentBacklog(agent, this.#parts.effects));
   }
 
   /**
@@ -259,7 +259,7 @@ export class Scheduler {
     return true;
   }
 
-  #beginTurn(budget: Budget | undefined): Backlog | undefined {
+  #beginTurn(budget: Budget | undefined): AgentBacklog | undefined {
     const backlog = this.#backlogs.values().find(({ isReady }) => isReady);
     if (backlog === undefined) return undefined;
     this.#backlogs.delete(backlog.agent);

@@ -3,7 +3,7 @@
 /** The estimated memory overhead of a cached entity beyond its text, in characters. */
 export const overhead = 200;
 
-export interface Entry {
+export interface CacheEntry {
   readonly key: string;
   readonly rowKey: string;
   /** The decoded state; undefined if the entity does not exist, or is not loaded. */
@@ -24,7 +24,7 @@ export interface Entry {
   indexed: string | undefined;
 }
 
-export function newEntry(key: string, rowKey: string): Entry {
+export function newEntry(key: string, rowKey: string): CacheEntry {
   return {
     key,
     rowKey,

@@ -26,7 +26,7 @@ import { Digests } from "../rows/digests.ts";
 import { mergeKeys, type Rows } from "../rows/rows.ts";
 import type { StoreLimits, StoreRules } from "./rules.ts";
 import { SortedMap } from "../rows/sorted_map.ts";
-import { type Entry, newEntry, overhead } from "./cache_entry.ts";
+import { type CacheEntry, newEntry, overhead } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
 import type { EntityIndex } from "../index/entity_index.ts";
 import {
@@ -73,29 +73,29 @@ export class EntityCache {
   readonly #options: CacheOptions;
   readonly #rows: Rows;
   /** The resident entries, in the order in which `#clockHand` visits them. */
-  readonly #cached = new Map<string, Entry>();
+  readonly #cached = new Map<string, CacheEntry>();
   /** Created by the first eviction, since an idle iterator keeps its Map's former tables alive. */
-  #clockHand: MapIterator<Entry> | undefined;
+  #clockHand: MapIterator<CacheEntry> | undefined;
   /** The entry that this step used last, which saves a lookup. */
-  #lastUsed: Entry | undefined;
+  #lastUsed: CacheEntry | undefined;
   /** The sum of the lengths in `#cached`, each at least `overhead`. */
   #length = 0;
   /**
    * Evicted entries that {@linkcode CacheObserver.mustKeep} holds on to. Disjoint from `#cached`.
    */
-  readonly #pinned = new Map<string, Entry>();
+  readonly #pinned = new Map<string, CacheEntry>();
   /** The entries for the next {@linkcode trim} to evict, because their agent calls them cold. */
-  readonly #cold: Entry[] = [];
+  readonly #cold: CacheEntry[] = [];
   /** The dirty entries for the next flush, resident or evicted. */
-  #changed = new SortedMap<Entry>();
+  #changed = new SortedMap<CacheEntry>();
   /**
    * The dirty entries that the current flush has yet to encode. Each is encoded before it changes
    * again.
    */
-  #flushing = new SortedMap<Entry>();
+  #flushing = new SortedMap<CacheEntry>();
   /** How many entries of `#changed` were added by `import`, and not by a record. */
   #imported = 0;
-  readonly #digests: Digests<Entry> | undefined;
+  readonly #digests: Digests<CacheEntry> | undefined;
 
   constructor(code: EntityCode, options: CacheOptions) {
     this.#code = code;
@@ -441,7 +441,7 @@ export class EntityCache {
     }
   }
 
-  #evict(entry: Entry): void {
+  #evict(entry: CacheEntry): void {
     this.#cached.delete(entry.key);
     this.#length -= entry.length;
     assert(this.#length >= overhead * this.#cached.size, "the cache's length covers its entries");
@@ -506,17 +506,17 @@ export class EntityCache {
     return this.#digests?.auditSum ?? 0;
   }
 
-  get #unwritten(): Entry[] {
+  get #unwritten(): CacheEntry[] {
     return [...this.#flushing.values(), ...this.#changed.values()];
   }
 
-  #find(key: string, rowKey: string): Entry | undefined {
+  #find(key: string, rowKey: string): CacheEntry | undefined {
     return this.#cached.get(key) ?? this.#changed.get(rowKey) ?? this.#flushing.get(rowKey) ??
       this.#pinned.get(key);
   }
 
   /** The entry of an entity that is known to exist, or a temporary entry that is not cached. */
-  #existing(key: string): Entry {
+  #existing(key: string): CacheEntry {
     const rowKey = rowKeyOf(key);
     return this.#find(key, rowKey) ?? { ...newEntry(key, rowKey), exists: true };
   }
@@ -525,7 +525,7 @@ export class EntityCache {
    * Brings an entity into the cache, and returns its entry, ready to be changed. The entity is
    * encoded first if it was imported, or if a running flush or audit needs its current state.
    */
-  #use(key: string, decodes = true): Entry {
+  #use(key: string, decodes = true): CacheEntry {
     if (this.#lastUsed?.key === key) return this.#lastUsed;
     const cached = this.#cached.get(key);
     if (cached !== undefined) cached.isUsed = true;
@@ -535,7 +535,7 @@ export class EntityCache {
     return entry;
   }
 
-  #admit(key: string, decodes: boolean): Entry {
+  #admit(key: string, decodes: boolean): CacheEntry {
     const rowKey = rowKeyOf(key);
     const entry = this.#find(key, rowKey) ?? this.#read(key, rowKey, decodes);
     this.#pinned.delete(key);
@@ -544,7 +544,7 @@ export class EntityCache {
     return entry;
   }
 
-  #read(key: string, rowKey: string, decodes: boolean): Entry {
+  #read(key: string, rowKey: string, decodes: boolean): CacheEntry {
     const entry = newEntry(key, rowKey);
     const row = this.#rowOf(rowKey);
     if (row === undefined) return entry;
@@ -558,7 +558,7 @@ export class EntityCache {
     return entry;
   }
 
-  #loaded(entry: Entry): unknown {
+  #loaded(entry: CacheEntry): unknown {
     if (!entry.exists || entry.state !== undefined) {
       return withDefaults(this.#code.definition, entry.state);
     }
@@ -576,7 +576,7 @@ export class EntityCache {
     );
   }
 
-  #add(entry: Entry, text: string, exists: boolean): void {
+  #add(entry: CacheEntry, text: string, exists: boolean): void {
     if (this.#changed.get(entry.rowKey) === undefined) {
       this.#changed.set(entry.rowKey, entry);
       this.#changedLength += entry.length;
@@ -592,7 +592,7 @@ export class EntityCache {
     this.#observer.recentIndex?.note(entry.key, true);
   }
 
-  #resize(entry: Entry, length: number): void {
+  #resize(entry: CacheEntry, length: number): void {
     if (this.#cached.get(entry.key) === entry) this.#length += length - entry.length;
     entry.length = length;
   }
@@ -601,7 +601,7 @@ export class EntityCache {
    * Encodes a dirty entity into its row in memory, and updates its index rows and digest. Returns
    * the entity's length.
    */
-  #encodeRow(entry: Entry): number {
+  #encodeRow(entry: CacheEntry): number {
     const { rowKey } = entry;
     const isFlushing = this.#flushing.get(rowKey) !== undefined;
     if (!isFlushing && this.#changed.get(rowKey) === undefined) return entry.length;
@@ -627,7 +627,7 @@ export class EntityCache {
     return entry.length;
   }
 
-  #index(entry: Entry, isFlushing: boolean, isChanged = false): void {
+  #index(entry: CacheEntry, isFlushing: boolean, isChanged = false): void {
     const { index } = this.#options;
     const { definition } = this.#code;
     if (this.isOutdated && entry.exists) return index.skip(entry.rowKey, isFlushing);
@@ -646,13 +646,13 @@ export class EntityCache {
     index.replace(entry.rowKey, before, entry.indexed, isFlushing);
   }
 
-  #noteRow(entry: Entry, row: string | null): void {
+  #noteRow(entry: CacheEntry, row: string | null): void {
     entry.version = row === null ? Infinity : versionOfRow(row);
     if (this.#digests !== undefined) entry.digest = digestOfRow(row);
     this.#resize(entry, overhead + entry.key.length + (row?.length ?? 0));
   }
 
-  #encoded(entry: Entry): string | null {
+  #encoded(entry: CacheEntry): string | null {
     if (!entry.exists) return null;
     const { key, rowKey, records = [] } = entry;
     const { version } = this.#code.definition;

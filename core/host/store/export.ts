@@ -6,7 +6,13 @@ import type { DurableImage } from "../../messages/envelope.ts";
 import { assert } from "../../error.ts";
 import { keysIn, type StoreReader, textOfRowKey } from "../../store.ts";
 import type { KeyedAnswer } from "../records/answer_table.ts";
-import { type Checkpoint, checkpointOf, firstOf, piecesWith, recordsOf } from "../records/image.ts";
+import {
+  checkpointOf,
+  firstOf,
+  piecesWith,
+  recordsOf,
+  type StoreCheckpoint,
+} from "../records/image.ts";
 import {
   formatLedgerRecord,
   ledgerField,
@@ -87,7 +93,7 @@ export function withoutStore(image: DurableImage | undefined): DurableImage | un
 
 function fromCheckpoint(
   image: DurableImage,
-  { name, position, isLedger }: Checkpoint,
+  { name, position, isLedger }: StoreCheckpoint,
   view: StoreReader,
 ) {
   const meta = readMeta(view, name);

@@ -14,7 +14,7 @@
 import type { Note } from "../../messages/envelope.ts";
 import { assert, messageOf } from "../../error.ts";
 import type { AgentId } from "../../id.ts";
-import { type Change, isStoreError, lengthOfValues, type Store } from "../../store.ts";
+import { isStoreError, lengthOfValues, type RowChange, type Store } from "../../store.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { type StoreRules, storeRules } from "./rules.ts";
 
@@ -26,7 +26,11 @@ export interface FlushDuties {
    * Starts to write a transaction. Calls `done` without an argument when it is durable, with a
    * reason if it must be retried, or with an error if the store is damaged.
    */
-  write(store: Store, changes: readonly Change[], done: (failure?: string | Error) => void): void;
+  write(
+    store: Store,
+    changes: readonly RowChange[],
+    done: (failure?: string | Error) => void,
+  ): void;
   /** Calls `act` between two steps, after at least `ms`, unless the box has stopped by then. */
   after(ms: number, act: () => void): void;
   /** The `KeyedData.load` at which a flush is due; default 1. */
@@ -113,7 +117,7 @@ interface Flush {
   /** How many journal writes must be durable before the flush is written. */
   readonly writes: number;
   /** The encoded changes, while they wait for the journal's fsync. */
-  transaction: readonly Change[] | undefined;
+  transaction: readonly RowChange[] | undefined;
   length: number;
   /** Runs the next slice of a throttled flush. Set only during the pause between two slices. */
   wake?: (() => void) | undefined;
@@ -294,7 +298,7 @@ export class Flushes {
     this.#write(data, flush, rules.transactionsOf(transaction));
   }
 
-  #write(data: KeyedData, flush: Flush, transactions: readonly (readonly Change[])[]): void {
+  #write(data: KeyedData, flush: Flush, transactions: readonly (readonly RowChange[])[]): void {
     const [first, ...rest] = transactions;
     if (first === undefined || data.isStopped) return this.#end(data, flush);
     this.#duties.write(data.store, first, (why) => {

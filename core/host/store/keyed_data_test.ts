@@ -7,7 +7,7 @@ import { finish } from "../../data/capture.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { agentId } from "../../id.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
-import { type Change, keysIn, storeError } from "../../store.ts";
+import { keysIn, type RowChange, storeError } from "../../store.ts";
 import { ledgerOf, ownOf, storedOf } from "../records/ledger.ts";
 import { applyStored, replay } from "../records/replay.ts";
 import { withoutStore } from "./export.ts";
@@ -390,7 +390,7 @@ Deno.test("a flush writes only the answers of a session that are new, and a star
   agent.checkpoint();
   agent.restart();
   ask(5);
-  const flush = agent.data.beginFlush().next().value as Change[];
+  const flush = agent.data.beginFlush().next().value as RowChange[];
   assertEquals(flush.filter(([table]) => table === "session").map(([, key]) => key), [
     "sessions ann by id",
     "~0000000000000004",

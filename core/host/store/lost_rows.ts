@@ -8,15 +8,15 @@
 import { encodeData } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import {
-  type Change,
   keysIn,
+  type RowChange,
   rowKeyOf,
   type StoreReader,
   type Table,
   textOfRowKey,
   valueUnlessLost,
 } from "../../store.ts";
-import type { Session } from "../records/answer_table.ts";
+import type { DedupSession } from "../records/answer_table.ts";
 import { isLostEntity } from "../records/entity_row.ts";
 import type { Work } from "../records/ledger.ts";
 import { sumKey } from "../rows/digests.ts";
@@ -93,8 +93,8 @@ export function* fitToLoss(
   store: StoreReader,
   meta: Meta,
   emptied: readonly Table[],
-): Generator<void, Change[]> {
-  const changes: Change[] = [];
+): Generator<void, RowChange[]> {
+  const changes: RowChange[] = [];
   const lost = new Set([...emptied, ...lostRowsIn(store).map(([table]) => table)]);
   if (lost.has("indexed")) meta = { ...meta, index: { fingerprint: 0, from: "" } };
   if (lost.has("work") || lost.has("queue")) {
@@ -109,8 +109,8 @@ export function* dropLost(
   store: StoreReader,
   meta: Meta,
   lost: readonly LostRow[] = lostRowsIn(store),
-): Generator<void, Change[]> {
-  const changes: Change[] = [];
+): Generator<void, RowChange[]> {
+  const changes: RowChange[] = [];
   const owners = new Set<string>();
   for (const note of keysIn(store, "meta", lostPrefix)) changes.push(["meta", note, null]);
   for (const [table, key] of lost) {
@@ -134,7 +134,7 @@ export function* dropLost(
  */
 function* rebuildQueues(
   store: StoreReader,
-  changes: Change[],
+  changes: RowChange[],
   dropped: ReadonlySet<string | undefined> = new Set(),
 ): Generator<void, Map<string, number>> {
   const sizes = new Map<string, number>();
@@ -173,7 +173,11 @@ function* rebuildQueues(
  * if it had expired. Durable questions from other agents (peers) have no timestamp to refuse them
  * by, so a peer's lost session stays marked as lost.
  */
-function* closeSessions(store: StoreReader, meta: Meta, changes: Change[]): Generator<void, void> {
+function* closeSessions(
+  store: StoreReader,
+  meta: Meta,
+  changes: RowChange[],
+): Generator<void, void> {
   const latest = meta.ledger?.answers.sessions.latest ?? [0, 0, 0];
   const horizon = latest[2] = Math.max(...latest);
   const lacksAnswer = lostRowsIn(store).some(([table, key]) =>
@@ -186,7 +190,7 @@ function* closeSessions(store: StoreReader, meta: Meta, changes: Change[]): Gene
     if (text === null && !isPeer) {
       changes.push(["session", key, null], ["meta", lostKeyOf(["session", key]), null]);
     } else if (text && lacksAnswer && key[0] !== "~") {
-      const session = readJson(text) as Session;
+      const session = readJson(text) as DedupSession;
       const closed = isPeer ? { floor: Math.max(session.floor, session.highest) } : { horizon };
       changes.push(["session", key, JSON.stringify({ ...session, ...closed })]);
     }

@@ -21,7 +21,7 @@ export interface Meta extends LedgerSummary {
   readonly name: string;
   readonly position: number;
   readonly entities: number;
-  readonly versions: Versions;
+  readonly versions: RowVersions;
   /** The latest record that stores the agent's attrs (its settings in the grid). */
   readonly attrs: string | undefined;
   readonly isArriving: boolean;
@@ -57,7 +57,7 @@ export function blankMeta(version: number): Meta {
 }
 
 /** The versions of the code that has written the rows of entities. */
-export interface Versions {
+export interface RowVersions {
   /** No row is older than this, and none is newer than `newest`. */
   oldest: number;
   newest: number;

@@ -1,6 +1,6 @@
 // The limits of an agent's cache and of its flushes, and the rules that a test can break.
 
-import type { Change } from "../../store.ts";
+import type { RowChange } from "../../store.ts";
 
 /**
  * The cache capacity for agents without `cacheMb`, in millions of characters. The agents of one box
@@ -57,7 +57,7 @@ export interface StoreRules {
    */
   mayFlush(writes: number, synced: number): boolean;
   /** Splits a flush into transactions. The correct rule makes only one, so a flush is atomic. */
-  transactionsOf(changes: readonly Change[]): (readonly Change[])[];
+  transactionsOf(changes: readonly RowChange[]): (readonly RowChange[])[];
   /** Whether an evicted entry may be discarded. A dirty one must stay until its row is written. */
   mayForget(isChanged: boolean): boolean;
   /** Whether a copy can resume at `position`, if the source still has its records after `base`. */

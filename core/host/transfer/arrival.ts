@@ -25,7 +25,7 @@ import { partlyArrived } from "../records/row_records.ts";
 import { upgraded } from "../records/stored_state.ts";
 
 /** A chunk of the text stream that one source (an old box or shard) sends. */
-export type Piece = {
+export type TransferChunk = {
   /** The number of the source, from 0, and how many there are. */
   readonly source: number;
   readonly sources: number;
@@ -80,7 +80,7 @@ export const hasArrived = (arrival: Readonly<Arrival>): boolean =>
  */
 export function takePiece(
   arrival: Arrival,
-  { source, sources, version, text, isLast = false }: Piece,
+  { source, sources, version, text, isLast = false }: TransferChunk,
   definition: AgentDefinition,
 ): void {
   while (arrival.length < sources) arrival.push(null);
@@ -158,7 +158,7 @@ export function* readArrival(
   let count = 0;
   for (const record of recordsOf(image)) {
     if (!isOfArrival(record)) break;
-    takePiece(arrival, fieldsOf(readJson(record))[arrivalField] as Piece, definition);
+    takePiece(arrival, fieldsOf(readJson(record))[arrivalField] as TransferChunk, definition);
     count++;
     yield;
   }

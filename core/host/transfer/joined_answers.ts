@@ -6,11 +6,11 @@
 import {
   type AnswerTable,
   applyToAnswers,
+  type DedupSession,
   findSession,
   isFinished,
   type KeptAnswer,
   newAnswerTable,
-  type Session,
   sessionWeight,
 } from "../records/answer_table.ts";
 import { requestLimits } from "../requests/retention.ts";
@@ -73,7 +73,7 @@ function joinSessions(joined: AnswerTable, tables: readonly AnswerTable[]): void
  * Merges the old shards' copies of one session. An acknowledgement seen by any shard holds for all.
  * Only the shard that owns a request records its answer, so an answer wins over null.
  */
-function joinSession(copies: readonly Session[], horizon: number): Session {
+function joinSession(copies: readonly DedupSession[], horizon: number): DedupSession {
   const answers = new Map<number, KeptAnswer>();
   for (const copy of copies) {
     copy.answers.forEach((answer, number) => answers.set(number, answers.get(number) ?? answer));
@@ -107,6 +107,6 @@ function latestOf(times: readonly (number | null)[]): number | null {
   return known.length === 0 ? null : Math.max(...known);
 }
 
-function weightOf(sessions: Map<string, Session>): number {
+function weightOf(sessions: Map<string, DedupSession>): number {
   return [...sessions.values()].reduce((sum, { answers }) => sum + sessionWeight + answers.size, 0);
 }

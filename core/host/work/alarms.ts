@@ -1,12 +1,12 @@
 // Alarms: timers that are stored as pending work, and so survive a crash. They use wall-clock time.
 
 import { isWorkflow } from "../../contract/is_workflow.ts";
-import type { Intent, Work } from "../records/ledger.ts";
+import type { Work, WorkIntent } from "../records/ledger.ts";
 import type { Step } from "../step.ts";
 import { newIdentity } from "./identity.ts";
 import { beginWork, completeWork, endWork, findWork, throwMs } from "./work.ts";
 
-export type Alarm = Work<Extract<Intent, { kind: "alarm" }>>;
+export type Alarm = Work<Extract<WorkIntent, { kind: "alarm" }>>;
 
 /** A time early in 1973. Durations of up to three years are below it, and so are times in seconds. */
 const plausibleTimeMin = 1e11;

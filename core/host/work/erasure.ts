@@ -5,7 +5,7 @@
 // operator can still retry it. It only marks the activity (deletion.ts), since a key without data
 // need not have been deleted: its agent may store nothing.
 
-import type { CompactionPass, FailureCount, Verdict } from "../../contract/compaction.ts";
+import type { CompactionPass, CompactionVerdict, FailureCount } from "../../contract/compaction.ts";
 import type { Activity, Work } from "../records/ledger.ts";
 import { givenUpQueue, parseQueueKey, prefixOf, queueKeysIn } from "../rows/queues.ts";
 import { dataOf, type Step, volatilePart } from "../step.ts";
@@ -72,7 +72,7 @@ export function eraseGivenUp(step: Step, pass: CompactionPass): boolean {
   return scan.counts.values().some(({ verdict }) => verdict !== "erased");
 }
 
-function verdictOn(step: Step, work: Activity): Verdict {
+function verdictOn(step: Step, work: Activity): CompactionVerdict {
   if (work.outlivesEntity) return "outlives";
   if (!work.isErasable) return "notAbandoned";
   if (dataOf(step).entities.has(work.origin.entity ?? "")) return "inUse";

@@ -23,7 +23,7 @@ import { nameOf } from "./stored_work.ts";
 import { unhandledIds } from "./given_up.ts";
 import { findWork } from "./work.ts";
 import { abandonedIn } from "./abandoned.ts";
-import { abandonedError, type Report } from "../reports.ts";
+import { abandonedError, type AbandonedReport } from "../reports.ts";
 import { holdsIn } from "./activity_holds.ts";
 import { blockedIn } from "./blocked_queues.ts";
 import { markersIn } from "./markers.ts";
@@ -147,7 +147,7 @@ function firstWaitAlarm({ rows, ledger }: AgentData): Work[] {
     .slice(0, 1).flatMap((id) => ledger.findWork(id) ?? []);
 }
 
-function statusOfRequest({ type, key, since }: Report, now: number): PendingItem {
+function statusOfRequest({ type, key, since }: AbandonedReport, now: number): PendingItem {
   const ageMs = Math.max(0, Math.round(now - since));
   return {
     kind: "request",

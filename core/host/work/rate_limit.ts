@@ -13,7 +13,7 @@ import { declarationOf } from "../../contract/activity.ts";
 import { timerMsMax } from "../../contract/agent.ts";
 import { Queue } from "../queue.ts";
 import { rateName } from "../records/ledger.ts";
-import type { Pace, Step } from "../step.ts";
+import type { RateLimitState, Step } from "../step.ts";
 import { markersIn, removeMarker, setMarker } from "./markers.ts";
 
 /** The timer for the next start that `perSecond` allows. Its key is the activity's name. */
@@ -44,7 +44,7 @@ function intervalMsOf(step: Step, name: string): number {
 }
 
 /** The state of an activity's rate limit; undefined if it has none. */
-export const paceOf = ({ attempts }: Step, name: string): Pace | undefined =>
+export const paceOf = ({ attempts }: Step, name: string): RateLimitState | undefined =>
   attempts.paces?.get(name);
 
 /** At an agent's start, works out when each activity with `perSecond` has last started. */
@@ -74,7 +74,7 @@ export function resumePaces(step: Step): void {
 }
 
 /** The time that a start at this moment counts for. It is in the future if none is allowed yet. */
-function nextStartAt(step: Step, name: string, { lastAt }: Pace): number {
+function nextStartAt(step: Step, name: string, { lastAt }: RateLimitState): number {
   const dueAt = lastAt === -Infinity ? lastAt : lastAt + intervalMsOf(step, name);
   return step.now - dueAt > stallMs ? step.now : Math.max(dueAt, step.now - catchUpMs);
 }
@@ -121,7 +121,7 @@ export function confirmStart(step: Step, name: string, id: string): void {
   if (pace?.unconfirmed.delete(id)) pace.confirmed.push(step.now);
 }
 
-function storeLastStart(step: Step, name: string, { lastAt }: Pace): void {
+function storeLastStart(step: Step, name: string, { lastAt }: RateLimitState): void {
   if (perSecondOf(step, name) >= storedBelow) return;
   setMarker(step, rateName, name, step.wallNow - (step.now - lastAt));
 }

@@ -10,13 +10,13 @@ import {
   isCollection,
   isWithin,
   parsePath,
-  type Path,
-  type Step,
+  type PathSegment,
+  type SchemaPath,
   valuesAt,
   valuesBelow,
 } from "../state/paths.ts";
 import { isOmitted } from "../state/omissions.ts";
-import { type Conversion, type Use, useOf } from "./probe.ts";
+import { type FieldUse, type ProbedUpgrade, useOf } from "./probe.ts";
 
 /** The state of an entity, or of an agent without `keyedBy`, as the code of `version` has recorded it. */
 export interface StoredState {
@@ -24,7 +24,7 @@ export interface StoredState {
   readonly version: number;
 }
 
-export interface Finding {
+export interface FieldFinding {
   /**
    * - `default`, `absent`: the field is missing, and has a default, or is optional.
    * - `lost`: no field of the schema gets its value.
@@ -37,7 +37,7 @@ export interface Finding {
   readonly path: string;
   readonly detail?: string | undefined;
   /** How `upgrade` treats a value that it loses. */
-  readonly use?: Use;
+  readonly use?: FieldUse;
   /** Whether `upgrade` reads a lost value, and sets a new field beside it that no converted one accounts for. */
   readonly mayBeCompared?: boolean;
   /** Whether a lost value is an array, a Set or a Map. */
@@ -57,7 +57,7 @@ const nestedProbesMax = 64;
  *
  * @throws {Error} if `upgrade` does.
  */
-export function compareState(agent: AgentDefinition, stored: StoredState): Finding[] {
+export function compareState(agent: AgentDefinition, stored: StoredState): FieldFinding[] {
   const { state: old, version } = stored;
   const updates = agent["~updates"];
   assert(updates !== undefined, "only a schema can be compared with a state");
@@ -70,7 +70,7 @@ export function compareState(agent: AgentDefinition, stored: StoredState): Findi
   const distinct = new Map(
     updates.differencesOf(next).map((one) => [`${one.kind} ${one.path}`, one]),
   );
-  const found = Array.from(distinct.values(), ({ kind, path, detail, gap }): Finding => (
+  const found = Array.from(distinct.values(), ({ kind, path, detail, gap }): FieldFinding => (
     kind === "unknown"
       ? { kind: "lost", path, isCollection: valuesAt(next, parsePath(path)).some(isCollection) }
       : { kind, path, detail, isSimple: gap !== undefined && typeof gap.value !== "object" }
@@ -83,10 +83,10 @@ export function compareState(agent: AgentDefinition, stored: StoredState): Findi
   const run = (state: Fields): number => digestOf(removePaths(copyData(upgrade(state)), unknown));
   // Records of the author's may have changed a value that equals its default here.
   const complete = updates.hasRecord ? undefined : (state: Fields) => updates.complete(state);
-  const isReset = ({ kind, path }: Finding): boolean =>
+  const isReset = ({ kind, path }: FieldFinding): boolean =>
     (kind === "default" || kind === "absent") &&
     isOmitted(parsePath(path), { old, next, complete });
-  const ofSchema = found.map((finding): Finding =>
+  const ofSchema = found.map((finding): FieldFinding =>
     isReset(finding) ? { ...finding, kind: "reset" } : finding
   );
   const probed = probeFields({ old, run, result: digestOf(known) }, known, ofSchema);
@@ -99,7 +99,7 @@ export function compareState(agent: AgentDefinition, stored: StoredState): Findi
   return [...ofSchema.filter(({ kind, path }) => kind !== "lost" || !isExplained(path)), ...probed];
 }
 
-function removePaths(state: Fields, paths: readonly Path[]): Fields {
+function removePaths(state: Fields, paths: readonly SchemaPath[]): Fields {
   for (const path of paths) {
     for (const holder of valuesAt(state, path.slice(0, -1))) {
       if (isFields(holder)) delete holder[String(path.at(-1))];
@@ -109,19 +109,23 @@ function removePaths(state: Fields, paths: readonly Path[]): Fields {
 }
 
 /** Probes each field of the old state that differs in `known`, the upgraded state without its unknown fields. */
-function probeFields(conversion: Conversion, known: Fields, found: readonly Finding[]): Finding[] {
-  const findings: Finding[] = [];
+function probeFields(
+  conversion: ProbedUpgrade,
+  known: Fields,
+  found: readonly FieldFinding[],
+): FieldFinding[] {
+  const findings: FieldFinding[] = [];
   const open = [{
-    path: [] as Path,
+    path: [] as SchemaPath,
     before: [conversion.old] as unknown[],
     after: [known] as unknown[],
   }];
   let nestedProbes = 0;
   for (const parent of open) {
-    const lost: Finding[] = [];
+    const lost: FieldFinding[] = [];
     let unexplained = namesIn(parent.after).difference(namesIn(parent.before)).size;
     for (const step of stepsBelow(parent.path, parent.before, found)) {
-      const path: Path = [...parent.path, step];
+      const path: SchemaPath = [...parent.path, step];
       const before = valuesBelow(parent.before, step);
       const after = valuesBelow(parent.after, step);
       if (before.length === 0 || digestOf(before) === digestOf(after)) continue;
@@ -151,7 +155,11 @@ function probeFields(conversion: Conversion, known: Fields, found: readonly Find
 const namesIn = (values: readonly unknown[]): Set<string> =>
   new Set(values.filter(isFields).flatMap(Object.keys));
 
-function stepsBelow(path: Path, values: readonly unknown[], found: readonly Finding[]): Step[] {
+function stepsBelow(
+  path: SchemaPath,
+  values: readonly unknown[],
+  found: readonly FieldFinding[],
+): PathSegment[] {
   const names = namesIn(values);
   const elements = formatPath([...path, anyElement]);
   const hasElements = values.some(isCollection) || names.size > fieldsMax ||

@@ -10,16 +10,16 @@ import {
   setProperty,
 } from "../../data/data.ts";
 import { mapValues } from "../../data/record.ts";
-import { type Path, valuesAt } from "../state/paths.ts";
+import { type SchemaPath, valuesAt } from "../state/paths.ts";
 
 /**
  * - `converted`: the result depends on the value.
  * - `read`: the code reads the field, to no visible effect. It may parse it, drop it, or compare it with a constant.
  * - `ignored`: at most, the code copies it with all other fields.
  */
-export type Use = "converted" | "read" | "ignored";
+export type FieldUse = "converted" | "read" | "ignored";
 
-export interface Conversion {
+export interface ProbedUpgrade {
   readonly old: Fields;
   /** Runs `upgrade`, which may change its argument. Returns a digest of the part of its result that the schema names. */
   readonly run: (old: Fields) => number;
@@ -35,7 +35,11 @@ const variations = [
 ] as const;
 
 /** How `upgrade` uses the field `name` of the objects at `parent`. */
-export function useOf({ old, run, result }: Conversion, parent: Path, name: string): Use {
+export function useOf(
+  { old, run, result }: ProbedUpgrade,
+  parent: SchemaPath,
+  name: string,
+): FieldUse {
   const outcomeOf = (edit: (holder: Fields) => void): "same" | "differs" | "throws" => {
     const copy = copyData(old);
     for (const holder of new Set(valuesAt(copy, parent))) {

@@ -1,12 +1,12 @@
 // Counts the findings of an agent's entities by field, in bounded memory, and decides which of them stop a deploy.
 
-import type { Finding } from "./compare.ts";
+import type { FieldFinding } from "./compare.ts";
 import { formatPath, isWithin, parsePath } from "../state/paths.ts";
 
 /** What a deploy does to one field. */
-export interface FieldChange {
+export interface FieldImpact {
   readonly path: string;
-  readonly kind: Exclude<Finding["kind"], "absent" | "converted">;
+  readonly kind: Exclude<FieldFinding["kind"], "absent" | "converted">;
   /** How many entities it happens to, and the keys of the first. */
   readonly count: number;
   readonly keys: readonly string[];
@@ -23,14 +23,14 @@ export interface FieldReport {
   readonly isKeyed: boolean;
   /** Without `keyedBy`, the state of each shard counts as one. */
   readonly entities: number;
-  readonly changes: readonly FieldChange[];
+  readonly changes: readonly FieldImpact[];
 }
 
 export const isRefused = ({ changes }: FieldReport): boolean =>
   changes.some(({ verdict }) => verdict === "refused");
 
 interface Count {
-  readonly finding: Finding;
+  readonly finding: FieldFinding;
   count: number;
   keys: readonly string[];
   /** Whether the field was ever lost without `upgrade` reading it. */
@@ -49,7 +49,7 @@ export class FieldTally {
   entities = 0;
   readonly #counts = new Map<string, Count>();
 
-  add(key: string, findings: readonly Finding[]): void {
+  add(key: string, findings: readonly FieldFinding[]): void {
     this.entities++;
     const counted = new Set<Count>();
     const missing = findings.filter(({ kind }) => kind === "default" || kind === "absent");
@@ -81,8 +81,8 @@ export class FieldTally {
   }
 
   /** @param accepted The paths whose values may be lost. */
-  changes(accepted: readonly string[] = []): FieldChange[] {
-    return [...this.#counts.values()].flatMap((total): FieldChange[] => {
+  changes(accepted: readonly string[] = []): FieldImpact[] {
+    return [...this.#counts.values()].flatMap((total): FieldImpact[] => {
       const { finding: { kind, path, detail }, count, keys, isIgnored, missing } = total;
       if (kind === "absent" || kind === "converted") return [];
       // A conversion such as `status === "paid"` shows only in some entities.
@@ -106,7 +106,7 @@ export class FieldTally {
     }).sort((a, b) => a.path < b.path ? -1 : Number(a.path > b.path));
   }
 
-  #countOf(finding: Finding): Count {
+  #countOf(finding: FieldFinding): Count {
     const { kind } = finding;
     const hasRoom = this.#counts.size < countsMax || this.#counts.has(`${kind} ${finding.path}`);
     const path = hasRoom ? finding.path : otherFields;
@@ -126,7 +126,7 @@ function addTo(total: Count, more: Count): void {
 }
 
 /** Whether two fields are alike, and are in the same object, or have the same name in different objects. */
-function mayBeRenamed(from: Finding, to: Finding): boolean {
+function mayBeRenamed(from: FieldFinding, to: FieldFinding): boolean {
   if (from.isCollection && to.isSimple) return false;
   const old = parsePath(from.path);
   const next = parsePath(to.path);

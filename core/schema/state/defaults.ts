@@ -1,7 +1,7 @@
 // The defaults of a state at any depth, which an entity shows where it has stored no value.
 
 import { encodeData } from "../../data/data.ts";
-import type { Field, ValueType } from "./value_type.ts";
+import type { FieldType, ValueType } from "./value_type.ts";
 
 /** Getters may make new schemas without end. */
 const typesMax = 2000;
@@ -19,7 +19,7 @@ export function defaultsByField(state: ValueType): Map<string, string[]> {
   return defaults;
 }
 
-function describe([name, { makeDefault }]: readonly [string | number, Field]): string[] {
+function describe([name, { makeDefault }]: readonly [string | number, FieldType]): string[] {
   const value = makeDefault?.();
   return value === undefined ? [] : [`${name} ${encodeData(value)}`];
 }
@@ -35,7 +35,7 @@ function typesIn(root: ValueType, enters = (_: ValueType) => true): ValueType[] 
   return [...types];
 }
 
-function fieldsIn(type: ValueType): (readonly [string | number, Field])[] {
+function fieldsIn(type: ValueType): (readonly [string | number, FieldType])[] {
   if (type.kind === "object") return [...type.fields];
   return type.kind === "array" ? [...type.items.entries()] : [];
 }

@@ -7,16 +7,16 @@
 import { copyData, dataDepthMax, dateAt, type Fields, isFields } from "../../data/data.ts";
 import { ownValue } from "../../data/record.ts";
 import { unlessThrown } from "../../error.ts";
-import type { ArrayShape, Field, ObjectShape, ValueType } from "./value_type.ts";
+import type { ArrayShape, FieldType, ObjectShape, ValueType } from "./value_type.ts";
 import { isEqual } from "../../data/equal.ts";
-import { anyElement, formatPath, type Step } from "./paths.ts";
+import { anyElement, formatPath, type PathSegment } from "./paths.ts";
 
 /**
  * How one place of a stored state differs from the schema.
  *
  * @internal
  */
-export interface Difference {
+export interface SchemaDifference {
   /**
    * `default`: missing, and gains a default. `absent`: missing, and optional. `unknown`: stored, but not named by the
    * schema. `misfit`: missing or wrongly typed, so that no handler may get the state.
@@ -35,7 +35,11 @@ export interface Difference {
 }
 
 /** @param isThorough Whether to find absent and unknown fields too, which do no harm to a handler. */
-export function differencesOf(type: ValueType, value: unknown, isThorough = false): Difference[] {
+export function differencesOf(
+  type: ValueType,
+  value: unknown,
+  isThorough = false,
+): SchemaDifference[] {
   const found = new Comparison().of(type, value, isThorough);
   return found.some(isMisfit) ? new Comparison(isOutputOf).of(type, value, isThorough) : found;
 }
@@ -54,10 +58,11 @@ function isOutputOf(type: ValueType, value: unknown): boolean {
   return [value, undefined].some((input) => unlessThrown(() => isResultFor(input)));
 }
 
-export const isMisfit = ({ kind }: Difference): boolean => kind === "misfit";
+export const isMisfit = ({ kind }: SchemaDifference): boolean => kind === "misfit";
 
 /** A misfit in words, such as `durable.lines[].units is a string, expected a number`. */
-export const describeMisfit = ({ path, detail }: Difference): string => `durable.${path} ${detail}`;
+export const describeMisfit = ({ path, detail }: SchemaDifference): string =>
+  `durable.${path} ${detail}`;
 
 /** The option of a union that a value is closest to; undefined if it is like none. */
 export function optionFor(options: readonly ValueType[], value: unknown): ValueType | undefined {
@@ -73,10 +78,10 @@ export function optionFor(options: readonly ValueType[], value: unknown): ValueT
 }
 
 class Comparison {
-  #found: Difference[] = [];
+  #found: SchemaDifference[] = [];
   #isThorough = false;
   readonly #overrules: typeof isOutputOf | undefined;
-  readonly #path: Step[] = [];
+  readonly #path: PathSegment[] = [];
   /** The values that each recursive type has met, since a state may have cycles. */
   #met: Map<ValueType, Set<unknown>> | undefined;
 
@@ -86,7 +91,7 @@ class Comparison {
   }
 
   /** The differences of a value at the present path. They are not added to those found so far. */
-  of(type: ValueType, value: unknown, isThorough = this.#isThorough): Difference[] {
+  of(type: ValueType, value: unknown, isThorough = this.#isThorough): SchemaDifference[] {
     const outer = this.#found;
     const wasThorough = this.#isThorough;
     const found = this.#found = [];
@@ -132,7 +137,7 @@ class Comparison {
     }
   }
 
-  #part(step: Step, type: ValueType, value: unknown): void {
+  #part(step: PathSegment, type: ValueType, value: unknown): void {
     if (isPrimitiveOf(type, value)) return;
     this.#path.push(step);
     this.#compare(type, value);
@@ -163,7 +168,7 @@ class Comparison {
     }
   }
 
-  #field({ type, isOptional, makeDefault }: Field, object: Fields, name: string): void {
+  #field({ type, isOptional, makeDefault }: FieldType, object: Fields, name: string): void {
     if (isPrimitiveOf(type, object[name])) return;
     const stored = ownValue(object, name);
     this.#path.push(name);
@@ -178,7 +183,7 @@ class Comparison {
     this.#path.pop();
   }
 
-  #default(type: ValueType, gap: NonNullable<Difference["gap"]>): void {
+  #default(type: ValueType, gap: NonNullable<SchemaDifference["gap"]>): void {
     if (gap.value === undefined) {
       return this.#add({ kind: "misfit", detail: "is missing, and its default is not constant" });
     }
@@ -195,7 +200,7 @@ class Comparison {
       : options.filter((option) => hasKind(option, value));
     if (alike.length === 1 && alike[0] !== undefined) return this.#compare(alike[0], value);
     if (alike.length === 0) return this.#misfit(union, value);
-    const results: Difference[][] = [];
+    const results: SchemaDifference[][] = [];
     for (const option of alike) {
       const found = this.of(option, value, true);
       if (found.every(({ kind }) => kind === "absent")) return this.#addAll(found);
@@ -269,11 +274,11 @@ class Comparison {
     });
   }
 
-  #add(difference: Omit<Difference, "path">): void {
+  #add(difference: Omit<SchemaDifference, "path">): void {
     this.#found.push({ ...difference, path: formatPath(this.#path) });
   }
 
-  #addAll(differences: readonly Difference[]): void {
+  #addAll(differences: readonly SchemaDifference[]): void {
     for (const each of differences) {
       if (this.#isThorough || each.kind === "default" || isMisfit(each)) this.#found.push(each);
     }
@@ -281,14 +286,14 @@ class Comparison {
 }
 
 /** Sets the missing defaults, in place. */
-export function fillDefaults(differences: readonly Difference[]): void {
+export function fillDefaults(differences: readonly SchemaDifference[]): void {
   for (const { gap } of differences) if (gap !== undefined) gap.object[gap.name] = gap.value;
 }
 
-const isUnknown = ({ kind }: Difference): boolean => kind === "unknown";
+const isUnknown = ({ kind }: SchemaDifference): boolean => kind === "unknown";
 
 /** The index of the result with the fewest misfits, then unknown fields, then missing defaults. */
-function closest(results: readonly (readonly Difference[])[]): number {
+function closest(results: readonly (readonly SchemaDifference[])[]): number {
   const weights = { misfit: 1e10, unknown: 1e5, default: 1, absent: 0 };
   const distances = results.map((found) => found.reduce((sum, { kind }) => sum + weights[kind], 0));
   return distances.indexOf(Math.min(...distances));

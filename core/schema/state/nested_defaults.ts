@@ -6,11 +6,11 @@
 //     a property that is not enumerable, and so is not stored unless `apply` changes it.
 
 import { copyData, defineField, encodeData, type Fields, isFields } from "../../data/data.ts";
-import { type Difference, differencesOf, fillDefaults, isMisfit } from "./differences.ts";
+import { differencesOf, fillDefaults, isMisfit, type SchemaDifference } from "./differences.ts";
 import { type Fit, quickFitOf } from "./quick_fit.ts";
 import type { ValueType } from "./value_type.ts";
 
-type Gap = NonNullable<Difference["gap"]>;
+type Gap = NonNullable<SchemaDifference["gap"]>;
 
 export class NestedDefaults {
   readonly #type: ValueType;
@@ -33,9 +33,9 @@ export class NestedDefaults {
   }
 
   /** How a state differs from the type. A default that cannot be filled in counts as a misfit. */
-  differencesOf(state: Fields, isThorough: boolean): Difference[] {
+  differencesOf(state: Fields, isThorough: boolean): SchemaDifference[] {
     const found = differencesOf(this.#type, state, isThorough);
-    const isNested = ({ gap }: Difference) => gap !== undefined && gap.object !== state;
+    const isNested = ({ gap }: SchemaDifference) => gap !== undefined && gap.object !== state;
     if (!found.some(isNested)) return found;
     const { owners, sharing } = ownersIn(state);
     // An update stores a field as a tree, so later changes by `apply` would reach only one of the places.
@@ -48,12 +48,12 @@ export class NestedDefaults {
   }
 
   /** The misfit that {@linkcode complete} would return. The state stays as it is. */
-  findMisfit(state: Fields): Difference | undefined {
+  findMisfit(state: Fields): SchemaDifference | undefined {
     return this.#fits(state) ? undefined : this.differencesOf(state, false).find(isMisfit);
   }
 
   /** Completes a state that has all of its own fields. Returns its first misfit. */
-  complete(state: Fields): Difference | undefined {
+  complete(state: Fields): SchemaDifference | undefined {
     this.#unhide(state);
     if (this.#fits(state)) return undefined;
     const found = this.differencesOf(state, false);

@@ -3,10 +3,10 @@
 
 import { copyData, type Fields, isFields } from "../../data/data.ts";
 import { digestOf } from "../../data/digest.ts";
-import { type Path, valuesAt } from "./paths.ts";
+import { type SchemaPath, valuesAt } from "./paths.ts";
 
 /** A state before and after `upgrade`. */
-export interface Upgraded {
+export interface UpgradedState {
   readonly old: Fields;
   readonly next: Fields;
   /** Fills in the defaults of a state. Without it, even a value that equals its default is lost. */
@@ -17,7 +17,7 @@ export interface Upgraded {
  * Whether a field of the schema had a value, and is not even named after `upgrade`. Elements are
  * not paired, since `upgrade` may sort or filter them.
  */
-export function isOmitted(path: Path, { old, next, complete }: Upgraded): boolean {
+export function isOmitted(path: SchemaPath, { old, next, complete }: UpgradedState): boolean {
   // Replacing null by a missing field is a conversion.
   const before = valuesAt(old, path).filter((value) => value !== null);
   if (before.length === 0) return false;

@@ -12,7 +12,7 @@ import { StoredParts } from "./stored_parts.ts";
 import {
   anyType,
   type ArrayShape,
-  type Field,
+  type FieldType,
   type ObjectShape,
   type ValueType,
 } from "./value_type.ts";
@@ -148,7 +148,7 @@ function mergedObjects(options: readonly ValueType[]): ObjectShape | undefined {
 const valuesOf = (entries: readonly [unknown, unknown][]): unknown[] =>
   entries.map(([, value]) => value);
 
-function parseField(field: Field, value: unknown, stored: StoredParts): Verdict {
+function parseField(field: FieldType, value: unknown, stored: StoredParts): Verdict {
   return value === undefined ? field.parseMissing() : parsePart(field.type, value, stored);
 }
 

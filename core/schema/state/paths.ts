@@ -6,14 +6,14 @@ import { ownValue } from "../../data/record.ts";
 /** The step to each element of an array or a Set, and to each value of a Map or a record. */
 export const anyElement: unique symbol = Symbol("anyElement");
 
-export type Step = string | typeof anyElement;
-export type Path = readonly Step[];
+export type PathSegment = string | typeof anyElement;
+export type SchemaPath = readonly PathSegment[];
 
-export function formatPath(path: Path): string {
+export function formatPath(path: SchemaPath): string {
   return path.map((step, at) => step === anyElement ? "[]" : at === 0 ? step : `.${step}`).join("");
 }
 
-export function parsePath(text: string): Path {
+export function parsePath(text: string): SchemaPath {
   return (text.match(/\[\]|[^.[\]]+/g) ?? []).map((step) => step === "[]" ? anyElement : step);
 }
 
@@ -27,7 +27,7 @@ export const isCollection = (
   Array.isArray(value) || value instanceof Set || value instanceof Map;
 
 /** The defined values one step below `values`. */
-export function valuesBelow(values: readonly unknown[], step: Step): unknown[] {
+export function valuesBelow(values: readonly unknown[], step: PathSegment): unknown[] {
   return values.flatMap((value) => {
     if (isFields(value)) {
       return step === anyElement ? Object.values(value) : [ownValue(value, step)];
@@ -37,5 +37,5 @@ export function valuesBelow(values: readonly unknown[], step: Step): unknown[] {
   }).filter((value) => value !== undefined);
 }
 
-export const valuesAt = (state: unknown, path: Path): unknown[] =>
+export const valuesAt = (state: unknown, path: SchemaPath): unknown[] =>
   path.reduce<unknown[]>(valuesBelow, [state]);

@@ -1,10 +1,22 @@
 // Builds the type of a schema from its nodes. A schema that no reader understands may give any value.
 
 import { anything, type Schema } from "../schema.ts";
-import { type Member, type ObjectNode, type Parser, parserOf, type SchemaNode } from "../node.ts";
+import {
+  type ObjectNode,
+  type Parser,
+  parserOf,
+  type SchemaMember,
+  type SchemaNode,
+} from "../node.ts";
 import { nodeOf, resolved } from "../node_of.ts";
 import { type QuickCheck, quickCheck } from "../quick_check.ts";
-import { anyType, type Field, hasSameEncoding, type Shape, type ValueType } from "./value_type.ts";
+import {
+  anyType,
+  type FieldType,
+  hasSameEncoding,
+  type Shape,
+  type ValueType,
+} from "./value_type.ts";
 import { copyData } from "../../data/data.ts";
 
 /** Gives the type of a schema within the one that is being read. */
@@ -118,7 +130,7 @@ function shapeOf(
 const hasBranches = (code: unknown): boolean =>
   /\?|\|\||&&|\b(if|switch|catch)\b/.test(String(code));
 
-function readField({ schema, ifMissing }: Member, read: ReadType): Field {
+function readField({ schema, ifMissing }: SchemaMember, read: ReadType): FieldType {
   const type = read(schema);
   const parseMissing = () => {
     if (ifMissing === "accept") return anyType.parse(undefined);

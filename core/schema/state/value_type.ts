@@ -7,7 +7,7 @@ import type { ObjectNode, Parser } from "../node.ts";
 export const hasSameEncoding = (one: unknown, other: unknown): boolean =>
   one === other || encodeData(one) === encodeData(other);
 
-export interface Field {
+export interface FieldType {
   readonly type: ValueType;
   readonly isOptional: boolean;
   /** Parses a missing value. */
@@ -18,7 +18,7 @@ export interface Field {
 
 export interface ObjectShape {
   readonly kind: "object";
-  readonly fields: ReadonlyMap<string, Field>;
+  readonly fields: ReadonlyMap<string, FieldType>;
   /** The types of all other fields, as in a record; or what the schema does with such a field. */
   readonly rest: { readonly key: ValueType; readonly value: ValueType } | ObjectNode["rest"];
 }
@@ -26,7 +26,7 @@ export interface ObjectShape {
 /** An array, or a tuple. */
 export interface ArrayShape {
   readonly kind: "array";
-  readonly items: readonly Field[];
+  readonly items: readonly FieldType[];
   /** The type of the elements after `items`; undefined if there may be none. */
   readonly element: ValueType | undefined;
 }

@@ -12,7 +12,7 @@ import { unlessThrown } from "../../error.ts";
 import { hasSameEncoding } from "../state/value_type.ts";
 
 /** An old state, and what `upgrade` and the later records of `apply` have made of it. */
-export interface Conversion {
+export interface StateConversion {
   readonly old: Fields;
   readonly state: Fields;
 }
@@ -21,7 +21,7 @@ export interface Conversion {
 export type Convert = (old: Fields) => Fields;
 
 /** Gives the old state what `apply` has changed, so that the fields which `upgrade` derives from that are right. */
-export function withApplied({ old, state }: Conversion, convert: Convert): Conversion {
+export function withApplied({ old, state }: StateConversion, convert: Convert): StateConversion {
   const before = convert(old);
   let after = before;
   for (const name of changedFields(before, state)) {
@@ -42,7 +42,7 @@ export function withApplied({ old, state }: Conversion, convert: Convert): Conve
  * @param converts For the version of the old state, and for that of the update.
  */
 export function afterUpdate(
-  { old, state }: Conversion,
+  { old, state }: StateConversion,
   fields: Fields,
   converts: { readonly old: Convert; readonly update: Convert },
 ): Fields {

@@ -6,8 +6,8 @@
 
 import {
   afterUpdate,
-  type Conversion,
   type Convert,
+  type StateConversion,
   withApplied,
   withFields,
 } from "./conversion.ts";
@@ -16,7 +16,7 @@ import { copyData, type Data, type Fields, isFields } from "../../data/data.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf } from "../../error.ts";
 
-export interface Origin {
+export interface ConversionOrigin {
   /** Empty if the code has no `upgrade`. */
   readonly state: Fields;
   /** Set once an older update has changed it. More may follow, so a row must keep it. */
@@ -50,9 +50,14 @@ export class Converter {
   }
 
   /** Returns the origin after the update. */
-  applyOlder(state: Fields, fields: Fields, version: number, found: Origin | undefined): Origin {
+  applyOlder(
+    state: Fields,
+    fields: Fields,
+    version: number,
+    found: ConversionOrigin | undefined,
+  ): ConversionOrigin {
     let origin = found ?? { state: copyData(this.#states.recorded(state)) };
-    let failure: Pick<Origin, "problem"> = {};
+    let failure: Pick<ConversionOrigin, "problem"> = {};
     try {
       if (!origin.isApplied) {
         this.#states.replace(state, this.#convertFrom(version)(withFields(origin.state, fields)));
@@ -77,7 +82,7 @@ export class Converter {
   }
 
   /** Applies an older update if a sample of the old state is enough for that, and returns whether it was. */
-  #applySampled(state: Fields, fields: Fields, origin: Origin): boolean {
+  #applySampled(state: Fields, fields: Fields, origin: ConversionOrigin): boolean {
     const { sampling, problem, version } = origin;
     if (sampling === undefined || problem !== undefined) return false;
     const conversion = this.#conversionOf(state, origin);
@@ -87,7 +92,7 @@ export class Converter {
     return true;
   }
 
-  #conversionOf(state: Fields, origin: Origin): Conversion {
+  #conversionOf(state: Fields, origin: ConversionOrigin): StateConversion {
     return { old: origin.state, state: this.#states.recorded(state) };
   }
 
@@ -96,7 +101,7 @@ export class Converter {
    *
    * @throws {Error} if `upgrade` has failed.
    */
-  close(state: Fields, { isOpen, sampling, ...origin }: Origin): Origin {
+  close(state: Fields, { isOpen, sampling, ...origin }: ConversionOrigin): ConversionOrigin {
     if (origin.problem !== undefined) throw new Error(origin.problem);
     if (!isOpen || !origin.isApplied) return origin;
     const before = this.#conversionOf(state, origin);
@@ -108,7 +113,7 @@ export class Converter {
   }
 
   /** What `upgrade` has made of the old state of a closed origin, without the changes of `apply`. */
-  resultOf(state: Fields, origin: Origin): Fields {
+  resultOf(state: Fields, origin: ConversionOrigin): Fields {
     if (origin.isApplied) return this.#convertFrom(origin.version)(origin.state);
     return this.#states.recorded(state);
   }

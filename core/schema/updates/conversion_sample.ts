@@ -3,7 +3,13 @@
 // `upgrade` gets a sample of the old state, with the first elements of each collection. That serves only for updates which
 // change nothing that depends on the other elements. After the last of them, the whole state is converted to confirm it.
 
-import { afterUpdate, changedFields, type Conversion, type Convert, merge } from "./conversion.ts";
+import {
+  afterUpdate,
+  changedFields,
+  type Convert,
+  merge,
+  type StateConversion,
+} from "./conversion.ts";
 import { copyData, type Fields, isFields } from "../../data/data.ts";
 import { filterFields } from "./state_schema.ts";
 import { unlessThrown } from "../../error.ts";
@@ -20,7 +26,10 @@ export interface Sampling {
 }
 
 /** Undefined if the state has no long collection, or `upgrade` refuses a sample. */
-export function beginSampling({ old, state }: Conversion, convert: Convert): Sampling | undefined {
+export function beginSampling(
+  { old, state }: StateConversion,
+  convert: Convert,
+): Sampling | undefined {
   if (!isLong(state)) return undefined;
   try {
     const inexact = changedFields(onSample(convert)(old), convert(old));
@@ -32,7 +41,7 @@ export function beginSampling({ old, state }: Conversion, convert: Convert): Sam
 
 /** The converted fields that an older update changes; undefined if only the whole state can tell. */
 export function sampledChanges(
-  { old, state: whole }: Conversion,
+  { old, state: whole }: StateConversion,
   fields: Fields,
   { inexact }: Sampling,
   convert: Convert,
@@ -52,7 +61,7 @@ export function sampledChanges(
 
 /** The converted state, corrected wherever the whole old state gives another result than its samples did. */
 export function endSampling(
-  { old, state }: Conversion,
+  { old, state }: StateConversion,
   { short }: Sampling,
   convert: Convert,
 ): Fields {

@@ -6,7 +6,7 @@
 
 import { ApplyCheck } from "./apply_check.ts";
 import { changedFields } from "./conversion.ts";
-import { Converter, type Origin } from "./conversion_origin.ts";
+import { type ConversionOrigin, Converter } from "./conversion_origin.ts";
 import {
   copyData,
   type Data,
@@ -23,7 +23,7 @@ import { weakField } from "../../data/weak_field.ts";
 import { assert, messageOf } from "../../error.ts";
 import { quickCheck, withQuickCheck } from "../quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema.ts";
-import { describeMisfit, type Difference } from "../state/differences.ts";
+import { describeMisfit, type SchemaDifference } from "../state/differences.ts";
 import { defaultsByField } from "../state/defaults.ts";
 import { NestedDefaults } from "../state/nested_defaults.ts";
 import { isOmitted } from "../state/omissions.ts";
@@ -97,13 +97,13 @@ class StateUpdates implements Updates {
   readonly #own: OwnParts;
   readonly #implied = new WeakMap<Fields, Set<string>>();
   /** The origins of complete states. Any other state has its origin as a field. */
-  readonly #origins = new WeakMap<Fields, Origin>();
+  readonly #origins = new WeakMap<Fields, ConversionOrigin>();
   /** The states that an update of this version has changed. Any other may still be old on a disk, or on another replica. */
   readonly #marked = new WeakSet<Fields>();
   readonly #converter: Converter;
   readonly #nested: NestedDefaults;
   /** The states that no record has changed since they were completed, each with its first misfit or null. */
-  readonly #verdicts = weakField<Difference | null>();
+  readonly #verdicts = weakField<SchemaDifference | null>();
   /** Undefined if the author has no `apply`. */
   readonly #applyCheck: ApplyCheck | undefined;
 
@@ -131,7 +131,7 @@ class StateUpdates implements Updates {
   }
 
   /** Completes a state if a record has changed it, and returns its first misfit. */
-  #verdictOn(state: unknown): Difference | null | undefined {
+  #verdictOn(state: unknown): SchemaDifference | null | undefined {
     const known = isObject(state) ? this.#verdicts.get(state) : null;
     if (known !== undefined || !isFields(state)) return known;
     this.#completeFields(state);
@@ -158,14 +158,14 @@ class StateUpdates implements Updates {
     this.#applyCheck?.afterStep(state as Fields);
   }
 
-  differencesOf(recorded: unknown): Difference[] {
+  differencesOf(recorded: unknown): SchemaDifference[] {
     if (!isFields(recorded)) return [];
     return this.#nested.differencesOf(filterFields(recorded, (name) => name !== originField), true);
   }
 
   #completeFields(state: Fields): void {
     if (originField in state) {
-      this.#origins.set(state, state[originField] as Origin);
+      this.#origins.set(state, state[originField] as ConversionOrigin);
       delete state[originField];
     }
     const { defaults } = this.#schema;
@@ -230,7 +230,11 @@ class StateUpdates implements Updates {
     }
     const old = filterFields(stored, (name) => name !== originField);
     if (this.#isBlank(old)) return old;
-    const origin: Origin = { state: this.#hasUpgrade ? copyData(old) : {}, version, isOpen: true };
+    const origin: ConversionOrigin = {
+      state: this.#hasUpgrade ? copyData(old) : {},
+      version,
+      isOpen: true,
+    };
     return {
       ...this.#hasUpgrade ? this.#converter.upgraded(old as Data, version) : old,
       [originField]: origin,
@@ -258,7 +262,7 @@ class StateUpdates implements Updates {
   }
 
   /** @throws {TypeError} if `upgrade` has omitted a field that had a value, and that the schema still has. */
-  #requireNoOmission(state: Fields, origin: Origin): void {
+  #requireNoOmission(state: Fields, origin: ConversionOrigin): void {
     const next = this.#converter.resultOf(state, origin);
     const nested = this.#nested.differencesOf(next, true)
       .filter(({ kind }) => kind === "default" || kind === "absent").map(({ path }) => path);
@@ -271,12 +275,12 @@ class StateUpdates implements Updates {
     throw new TypeError(`upgrade() omits durable.${formatPath(omitted)}. ${omissionAdvice}`);
   }
 
-  #originOf(state: Fields): Origin | undefined {
-    return this.#origins.get(state) ?? state[originField] as Origin | undefined;
+  #originOf(state: Fields): ConversionOrigin | undefined {
+    return this.#origins.get(state) ?? state[originField] as ConversionOrigin | undefined;
   }
 
   /** Prepares a state for a change, and removes its origin. */
-  #takeOrigin(state: Fields): Origin | undefined {
+  #takeOrigin(state: Fields): ConversionOrigin | undefined {
     this.#verdicts.set(state, undefined);
     this.#nested.restore(state);
     const origin = this.#originOf(state);
@@ -285,7 +289,11 @@ class StateUpdates implements Updates {
   }
 
   /** Applies a record that is no update. Returns the origin after that. */
-  #applyRecord(state: Fields, record: unknown, origin: Origin | undefined): Origin | undefined {
+  #applyRecord(
+    state: Fields,
+    record: unknown,
+    origin: ConversionOrigin | undefined,
+  ): ConversionOrigin | undefined {
     if (origin?.problem !== undefined) return { ...origin, isApplied: true };
     const wasBlank = this.#isBlank(state);
     this.#applyOwn(state, record);
@@ -302,8 +310,8 @@ class StateUpdates implements Updates {
   #applyUpdate(
     state: Fields,
     record: UpdateRecord,
-    origin: Origin | undefined,
-  ): Origin | undefined {
+    origin: ConversionOrigin | undefined,
+  ): ConversionOrigin | undefined {
     const [{ [updateField]: written, version = 1 }] = record;
     const fields = fromJsonValue(written, 0, {}) as Fields;
     const isOlder = version < this.#own.version;

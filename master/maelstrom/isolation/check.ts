@@ -6,18 +6,18 @@ import type { Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import type { Call } from "../../../sim/checker/history.ts";
 import { formatMs } from "../../../sim/world/event.ts";
-import { asked, fateOf, type Finding, finding, listed } from "../workload.ts";
+import { asked, fateOf, finding, listed, type WorkloadViolation } from "../workload.ts";
 import { type Cycle, findCycle } from "./cycles.ts";
 import {
   byKey,
-  Evidence,
+  IsolationEvidence,
   type KeyUse,
+  type MicroOperation,
   type Sentence,
   shown,
-  type Step,
   type Txn,
 } from "./evidence.ts";
-import { type CycleKind, type Flaw, flaws, models, type Rules } from "./models.ts";
+import { type Anomaly, type CycleKind, flaws, models, type Rules } from "./models.ts";
 
 /** What a key holds: a list or a register. */
 export interface Datatype {
@@ -25,10 +25,10 @@ export interface Datatype {
   readonly verb: string;
   /** Normalizes the value that a read returned; undefined if it is not a valid value. */
   valueOf(answer: Json): Json | undefined;
-  examine(use: KeyUse, evidence: Evidence, rules: Rules): void;
+  examine(use: KeyUse, evidence: IsolationEvidence, rules: Rules): void;
 }
 
-const meanings: Readonly<Record<Flaw | CycleKind, string>> = {
+const meanings: Readonly<Record<Anomaly | CycleKind, string>> = {
   "unwritten-value": "a read of a value that was never written",
   "duplicate-elements": "an append that took effect twice",
   "dirty-update": "a write on top of one that failed",
@@ -57,7 +57,7 @@ export function checkTransactions(
   calls: readonly Call[],
   datatype: Datatype,
   model: string,
-): Finding | undefined {
+): WorkloadViolation | undefined {
   const rules = models.get(model);
   assert(rules !== undefined, "the model of a run is known");
   const txns: Txn[] = [];
@@ -70,7 +70,7 @@ export function checkTransactions(
     }
     txns.push({ index, call, fate: fateOf(call), steps });
   }
-  const evidence = new Evidence();
+  const evidence = new IsolationEvidence();
   for (const use of byKey(txns)) datatype.examine(use, evidence, rules);
   const found = flaws.flatMap((flaw) => {
     const sentence = evidence.flaws.get(flaw);
@@ -99,7 +99,7 @@ export function checkTransactions(
 /**
  * The steps of a transaction; undefined if the answer is not the request with its reads filled in.
  */
-function stepsOf(call: Call, datatype: Datatype): Step[] | undefined {
+function stepsOf(call: Call, datatype: Datatype): MicroOperation[] | undefined {
   const request = partsOf(asked(call, "txn")).map(partsOf)
     .map(([verb, key = null, value = null]) => ({ isRead: verb === "r", key, value }));
   if (fateOf(call) !== "done") return request.filter(({ isRead }) => !isRead);

@@ -5,13 +5,13 @@ import type { Json } from "../../../core/data/data.ts";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
 import { txnListAppend, txnRwRegister } from "../workloads/txn.ts";
-import { txnDefaults, type TxnOptions, type Workload } from "../workload.ts";
+import { type MaelstromWorkload, txnDefaults, type TxnOptions } from "../workload.ts";
 import { models } from "./models.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 
 type Step = [verb: string, key: number, value: Json];
 
-const start = (workload: Workload, options: Partial<TxnOptions>, seed = 1) =>
+const start = (workload: MaelstromWorkload, options: Partial<TxnOptions>, seed = 1) =>
   workload.start({
     random: seededRandom(BigInt(seed)),
     nodes: [],
@@ -49,9 +49,9 @@ function callsOf(text: string): Call[] {
   );
 }
 
-const linesOf = (workload: Workload, calls: Call[], model: string) =>
+const linesOf = (workload: MaelstromWorkload, calls: Call[], model: string) =>
   start(workload, { models: [model] }).check(calls, [])?.lines;
-const anomalyOf = (workload: Workload, calls: Call[], model: string) =>
+const anomalyOf = (workload: MaelstromWorkload, calls: Call[], model: string) =>
   linesOf(workload, calls, model)?.[0]?.replace(/^The history is not \S+ ([^,]+),.*/, "$1");
 
 /** The anomaly, a model that forbids it, one that allows it, and the history. */
@@ -65,7 +65,7 @@ const session = (model: string) => `strong-session-${model}`;
 const strong = (model: string) => `strong-${model}`;
 
 // deno-fmt-ignore
-const canaries = new Map<Workload, Canary[]>([[txnListAppend, [
+const canaries = new Map<MaelstromWorkload, Canary[]>([[txnListAppend, [
   ["unwritten-value", uncommitted, undefined, "r1=[7]"],
   ["unwritten-value", uncommitted, undefined, "r1=[1]; a1=1"],
   ["duplicate-elements", uncommitted, undefined, "a1=1; r1=[1,1]"],
@@ -152,7 +152,12 @@ Deno.test("checkTransactions() refuses an answer that is another transaction", (
  * snapshot from its start, where the first to commit wins. Some transactions fail, and some get no
  * answer, before or after they take effect.
  */
-function simulate(workload: Workload, seed: number, count: number, isSnapshot: boolean): Call[] {
+function simulate(
+  workload: MaelstromWorkload,
+  seed: number,
+  count: number,
+  isSnapshot: boolean,
+): Call[] {
   const random = seededRandom(BigInt(seed));
   const options = {
     keyCount: randomInteger(random, 1, 5),

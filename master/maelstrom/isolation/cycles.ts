@@ -4,12 +4,19 @@
 
 import { assert } from "../../../core/error.ts";
 import { type Dependency, endUs, type Txn } from "./evidence.ts";
-import { components, type Graph, type Hop, shortestPath } from "./graph.ts";
-import { type CycleKind, cycleKinds, forbids, type Order, orders, type Rules } from "./models.ts";
+import { components, type FilteredGraph, type Hop, shortestPath } from "./graph.ts";
+import {
+  type CycleKind,
+  cycleKinds,
+  forbids,
+  orders,
+  type Rules,
+  type TransactionOrder,
+} from "./models.ts";
 
 export interface Cycle {
   readonly kind: CycleKind;
-  readonly order: Order;
+  readonly order: TransactionOrder;
   readonly dependencies: readonly Dependency[];
 }
 
@@ -60,7 +67,7 @@ class Search {
   readonly #edges: Edge[][];
   readonly #isFree = (vertex: number) => vertex >> 1 >= this.#txns.length;
 
-  constructor(txns: readonly Txn[], dependencies: readonly Dependency[], order: Order) {
+  constructor(txns: readonly Txn[], dependencies: readonly Dependency[], order: TransactionOrder) {
     this.#txns = txns;
     this.#edges = txns.map(() => []);
     for (const dependency of dependencies) this.#add(dependency);
@@ -68,11 +75,11 @@ class Search {
     if (order === "realtime") this.#addMoments();
   }
 
-  mayHave(kind: CycleKind, order: Order): boolean {
+  mayHave(kind: CycleKind, order: TransactionOrder): boolean {
     return components(this.#graph(kind, order)).some((component) => component >= 0);
   }
 
-  find(kind: CycleKind, order: Order): Dependency[] | undefined {
+  find(kind: CycleKind, order: TransactionOrder): Dependency[] | undefined {
     const graph = this.#graph(kind, order);
     const parts = components(graph);
     const start = parts.findIndex((part) => part >= 0);
@@ -94,7 +101,7 @@ class Search {
    * @param isExact If false, the search gives up after linear time. The search for G-nonadjacent
    * then finds what it missed.
    */
-  findSingle(order: Order, isExact: boolean): Dependency[] | undefined {
+  findSingle(order: TransactionOrder, isExact: boolean): Dependency[] | undefined {
     const graph = this.#graph("G-single", order);
     const others = this.#graph("G1c", order);
     const parts = components(graph);
@@ -117,7 +124,7 @@ class Search {
    * The graph whose cycles are those up to this kind. For G-single it has those of G-nonadjacent,
    * too.
    */
-  #graph(kind: CycleKind, order: Order): Graph<Edge> {
+  #graph(kind: CycleKind, order: TransactionOrder): FilteredGraph<Edge> {
     const rankMax = orders.indexOf(order);
     const hasOdd = kind === "G-single" || kind === "G-nonadjacent";
     return {
@@ -178,7 +185,7 @@ class Search {
   }
 }
 
-function within(graph: Graph<Edge>, has: (vertex: number) => boolean): Graph<Edge> {
+function within(graph: FilteredGraph<Edge>, has: (vertex: number) => boolean): FilteredGraph<Edge> {
   return {
     ...graph,
     follow(vertex, edge) {
@@ -188,7 +195,7 @@ function within(graph: Graph<Edge>, has: (vertex: number) => boolean): Graph<Edg
   };
 }
 
-function ended(from: Txn, to: Txn, order: Order): Dependency {
+function ended(from: Txn, to: Txn, order: TransactionOrder): Dependency {
   return {
     from,
     to,
@@ -227,7 +234,7 @@ function simplified(cycle: readonly Dependency[]): readonly Dependency[] {
   return joined;
 }
 
-function strongest(dependencies: readonly Dependency[]): Order {
+function strongest(dependencies: readonly Dependency[]): TransactionOrder {
   return orders.findLast((order) => dependencies.some((each) => each.order === order)) ?? "data";
 }
 

@@ -3,13 +3,13 @@
 import type { Json } from "../../../core/data/data.ts";
 import { printable } from "../../../core/text/escape.ts";
 import type { Call } from "../../../sim/checker/history.ts";
-import type { Flaw, Order } from "./models.ts";
+import type { Anomaly, TransactionOrder } from "./models.ts";
 
 /**
  * A step of a transaction. Within a key, each value is written only once, so a read identifies its
  * writer.
  */
-export interface Step {
+export interface MicroOperation {
   readonly isRead: boolean;
   readonly key: Json;
   readonly value: Json;
@@ -21,7 +21,7 @@ export interface Txn {
   readonly call: Call;
   readonly fate: "done" | "refused" | "unknown";
   /** The transaction's steps; only its writes unless `fate` is "done". */
-  readonly steps: readonly Step[];
+  readonly steps: readonly MicroOperation[];
 }
 
 /**
@@ -39,11 +39,11 @@ export interface Dependency {
    */
   readonly kind: "ww" | "wr" | "rw" | "ended";
   /** The order that this dependency assumes. */
-  readonly order: Order;
+  readonly order: TransactionOrder;
   readonly why: Sentence;
 }
 
-export interface Write {
+export interface TransactionWrite {
   readonly txn: Txn;
   readonly value: Json;
   /** The index of this step in its transaction. */
@@ -59,16 +59,16 @@ export interface Read {
   /** The transaction's previous read of the key. */
   readonly previous: Read | undefined;
   /** What the transaction has written to the key before this read. */
-  readonly written: readonly Write[];
+  readonly written: readonly TransactionWrite[];
   /** The transaction's last write to the key, before or after this read. */
-  final: Write | undefined;
+  final: TransactionWrite | undefined;
 }
 
 /** All reads and writes of one key. */
 export interface KeyUse {
   /** The key as a report names it, such as `key 3`. */
   readonly key: string;
-  readonly writes: Map<Json, Write>;
+  readonly writes: Map<Json, TransactionWrite>;
   readonly reads: Read[];
 }
 
@@ -79,22 +79,32 @@ export interface KeyUse {
  */
 export const successorsMax = 16;
 
-export class Evidence {
+export class IsolationEvidence {
   /** The first example of each anomaly. */
-  readonly flaws: Map<Flaw, Sentence> = new Map();
+  readonly flaws: Map<Anomaly, Sentence> = new Map();
   readonly dependencies: Dependency[] = [];
 
-  flaw(flaw: Flaw, sentence: Sentence): void {
+  flaw(flaw: Anomaly, sentence: Sentence): void {
     if (!this.flaws.has(flaw)) this.flaws.set(flaw, sentence);
   }
 
-  depend(kind: Dependency["kind"], from: Txn, to: Txn, why: Sentence, order: Order = "data"): void {
+  depend(
+    kind: Dependency["kind"],
+    from: Txn,
+    to: Txn,
+    why: Sentence,
+    order: TransactionOrder = "data",
+  ): void {
     if (from === to || from.fate === "refused" || to.fate === "refused") return;
     this.dependencies.push({ from, to, kind, order, why });
   }
 
   /** Finds the write of a value that a read has seen, and records any anomaly in seeing it. */
-  source({ key, writes }: KeyUse, { txn, position }: Read, value: Json): Write | undefined {
+  source(
+    { key, writes }: KeyUse,
+    { txn, position }: Read,
+    value: Json,
+  ): TransactionWrite | undefined {
     const write = writes.get(value);
     const saw: Sentence = (name) => `${name(txn)} saw ${shown(value)} in ${key}`;
     if (write === undefined || write.txn.call.invokeUs > endUs(txn)) {
@@ -110,7 +120,7 @@ export class Evidence {
   }
 
   /** Notes that `write` is the last one that `read` has seen. */
-  readFrom(key: string, { txn, value }: Read, write: Write): void {
+  readFrom(key: string, { txn, value }: Read, write: TransactionWrite): void {
     if (write.txn === txn) return;
     const saw: Sentence = (name) => `${name(txn)} read ${shown(value)} in ${key}`;
     const wrote: Sentence = (name) => `${name(write.txn)} wrote ${shown(write.value)}`;
@@ -152,7 +162,7 @@ export function byKey(txns: readonly Txn[]): Iterable<KeyUse> {
         { key: `key ${shown(key)}`, writes: new Map(), reads: [] };
       uses.set(key, use);
       const reads: Read[] = [];
-      let written: readonly Write[] = [];
+      let written: readonly TransactionWrite[] = [];
       for (const [position, { isRead, value }] of steps) {
         if (isRead) {
           reads.push({ txn, value, position, previous: reads.at(-1), written, final: undefined });

@@ -4,7 +4,7 @@
 /**
  * A graph whose edges are filtered by `follow`, so that one list of edges can serve many graphs.
  */
-export interface Graph<E> {
+export interface FilteredGraph<E> {
   readonly size: number;
   edges(vertex: number): readonly E[];
   /** Where an edge leads from this vertex; undefined if it may not be taken. */
@@ -15,7 +15,7 @@ export interface Graph<E> {
  * The strongly connected component of each vertex, or -1 if the vertex is on no cycle (Tarjan,
  * 1972).
  */
-export function components<E>(graph: Graph<E>): Int32Array {
+export function components<E>(graph: FilteredGraph<E>): Int32Array {
   const found = new Int32Array(graph.size).fill(-1);
   const rank = new Int32Array(graph.size);
   const low = new Int32Array(graph.size);
@@ -67,7 +67,7 @@ export interface Hop<E> {
  * @param isFree Whether entering a vertex adds nothing to the length.
  */
 export function shortestPath<E>(
-  graph: Graph<E>,
+  graph: FilteredGraph<E>,
   { from, to, isFree }: { from: number; to: number; isFree: (vertex: number) => boolean },
 ): Hop<E>[] | undefined {
   const reached = new Map<number, Hop<E>>();

@@ -4,18 +4,18 @@
 import type { Json } from "../../../core/data/data.ts";
 import {
   endUs,
-  type Evidence,
+  type IsolationEvidence,
   type KeyUse,
   type Read,
   shown,
   successorsMax,
-  type Write,
+  type TransactionWrite,
 } from "./evidence.ts";
 import { forbids, type Rules } from "./models.ts";
 
 const listOf = ({ value }: Read): readonly Json[] => Array.isArray(value) ? value : [];
 
-export function examineList(use: KeyUse, evidence: Evidence, rules: Rules): void {
+export function examineList(use: KeyUse, evidence: IsolationEvidence, rules: Rules): void {
   const { key, reads, writes } = use;
   let longest: Read | undefined;
   for (const read of reads) {
@@ -45,7 +45,7 @@ export function examineList(use: KeyUse, evidence: Evidence, rules: Rules): void
   const unseen = !forbids(rules, "G-single") ? [] : [...writes.values()]
     .filter(({ txn, value }) => txn.fate === "done" && !seen.has(value))
     .sort((a, b) => endUs(a.txn) - endUs(b.txn)).slice(0, successorsMax);
-  const after = (length: number): readonly Write[] =>
+  const after = (length: number): readonly TransactionWrite[] =>
     length < versions.length ? versions.slice(length, length + 1) : unseen;
   for (const [index, { txn, value }] of versions.entries()) {
     for (const next of after(index + 1)) {
@@ -73,9 +73,9 @@ export function examineList(use: KeyUse, evidence: Evidence, rules: Rules): void
   }
 }
 
-function examineElements(use: KeyUse, read: Read, evidence: Evidence): void {
+function examineElements(use: KeyUse, read: Read, evidence: IsolationEvidence): void {
   const seen = new Set<Json>();
-  let last: Write | undefined;
+  let last: TransactionWrite | undefined;
   for (const value of listOf(read)) {
     if (seen.has(value)) {
       evidence.flaw(
@@ -107,7 +107,7 @@ function examineElements(use: KeyUse, read: Read, evidence: Evidence): void {
  * Checks internal consistency: a read must equal the transaction's previous read, if there is one,
  * plus what it has appended since.
  */
-function examineOwn(key: string, read: Read, evidence: Evidence): void {
+function examineOwn(key: string, read: Read, evidence: IsolationEvidence): void {
   const { previous, written, txn } = read;
   const list = listOf(read);
   const since = written.slice(previous?.written.length).map(({ value }) => value);

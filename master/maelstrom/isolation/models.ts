@@ -11,7 +11,7 @@ export type CycleKind = typeof cycleKinds[number];
  * Each includes those before it.
  */
 export const orders = ["data", "process", "realtime"] as const;
-export type Order = typeof orders[number];
+export type TransactionOrder = typeof orders[number];
 
 /** The anomalies that are not cycles, the most basic first. */
 export const flaws = [
@@ -25,13 +25,13 @@ export const flaws = [
   "lost-update",
   "incompatible-order",
 ] as const;
-export type Flaw = typeof flaws[number];
+export type Anomaly = typeof flaws[number];
 
 /** What a model forbids. */
 export interface Rules {
-  readonly flaws: readonly Flaw[];
+  readonly flaws: readonly Anomaly[];
   readonly cycles: CycleKind;
-  readonly order: Order;
+  readonly order: TransactionOrder;
   /** Whether the model forbids more than these rules check. Elle checks no more of it either. */
   readonly isPartial?: boolean;
 }

@@ -4,33 +4,38 @@
 
 import {
   endUs,
-  type Evidence,
+  type IsolationEvidence,
   type KeyUse,
   type Read,
   type Sentence,
   shown,
   successorsMax,
+  type TransactionWrite,
   type Txn,
-  type Write,
 } from "./evidence.ts";
-import type { Order, Rules } from "./models.ts";
+import type { Rules, TransactionOrder } from "./models.ts";
 
 /** A value that a transaction has left in the register. */
 interface Version {
-  readonly write: Write;
+  readonly write: TransactionWrite;
   readonly reads: Read[];
   /** The writes of the transactions that had read this version. */
-  readonly updates: Write[];
+  readonly updates: TransactionWrite[];
   /** Among this version's writer and readers, the first to end and the last to begin. */
   first: Txn;
   last: Txn;
 }
 
-export function examineRegister(use: KeyUse, evidence: Evidence, rules: Rules): void {
+export function examineRegister(use: KeyUse, evidence: IsolationEvidence, rules: Rules): void {
   const { key } = use;
   const versions = versionsOf(use, evidence);
   evidence.findLostUpdate(use);
-  const overwrite = (read: Read, next: Write, reason: Sentence, order?: Order) =>
+  const overwrite = (
+    read: Read,
+    next: TransactionWrite,
+    reason: Sentence,
+    order?: TransactionOrder,
+  ) =>
     evidence.depend(
       "rw",
       read.txn,
@@ -73,8 +78,8 @@ export function examineRegister(use: KeyUse, evidence: Evidence, rules: Rules): 
 }
 
 /** The versions that were certainly written, sorted by the time at which that became certain. */
-function versionsOf(use: KeyUse, evidence: Evidence): readonly Version[] {
-  const versions = new Map<Write | undefined, Version>();
+function versionsOf(use: KeyUse, evidence: IsolationEvidence): readonly Version[] {
+  const versions = new Map<TransactionWrite | undefined, Version>();
   for (const write of use.writes.values()) {
     const { txn, isFinal } = write;
     if (!isFinal || txn.fate === "refused") continue;
@@ -102,7 +107,7 @@ function versionsOf(use: KeyUse, evidence: Evidence): readonly Version[] {
 function examineOwn(
   key: string,
   { txn, value, previous, written }: Read,
-  evidence: Evidence,
+  evidence: IsolationEvidence,
 ): void {
   const isWritten = written.length > (previous?.written.length ?? 0);
   const own = isWritten ? written.at(-1) : previous;

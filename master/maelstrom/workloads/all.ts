@@ -1,7 +1,7 @@
 // All workloads, by the names that Maelstrom gives them.
 
 import { identityOf } from "../message.ts";
-import { answered, asked, fateOf, finding, nodeOf, type Workload } from "../workload.ts";
+import { answered, asked, fateOf, finding, type MaelstromWorkload, nodeOf } from "../workload.ts";
 import { gCounter, pnCounter } from "./counters.ts";
 import { broadcast, gSet } from "./gathering.ts";
 import { kafka } from "./kafka.ts";
@@ -11,7 +11,7 @@ import { randomInteger } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
 import { isEqual } from "../../../core/data/equal.ts";
 
-export const echo: Workload = {
+export const echo: MaelstromWorkload = {
   doc: "Answer with the text that was sent",
   answers: { echo: { echo: "any" } },
   // Maelstrom counts an error or a timeout as a wrong echo.
@@ -30,7 +30,7 @@ export const echo: Workload = {
   }),
 };
 
-export const uniqueIds: Workload = {
+export const uniqueIds: MaelstromWorkload = {
   doc: "Make ids that no other node makes, and that are never repeated",
   answers: { generate: { id: "any" } },
   start: () => ({
@@ -53,7 +53,7 @@ export const uniqueIds: Workload = {
   }),
 };
 
-export const workloads: ReadonlyMap<string, Workload> = new Map([
+export const workloads: ReadonlyMap<string, MaelstromWorkload> = new Map([
   ["echo", echo],
   ["unique-ids", uniqueIds],
   ["broadcast", broadcast],

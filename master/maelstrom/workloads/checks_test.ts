@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import type { Json } from "../../../core/data/data.ts";
 import { seededRandom } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
-import type { Body } from "../message.ts";
+import type { MaelstromBody } from "../message.ts";
 import { clientName } from "../workload.ts";
 import { workloads } from "./all.ts";
 
@@ -12,7 +12,11 @@ import { workloads } from "./all.ts";
  * A request to a node, and its answer without its type; undefined without an answer, a number for
  * an error.
  */
-type Step = readonly [node: string, request: Body, answer?: Body | number | undefined];
+type Step = readonly [
+  node: string,
+  request: MaelstromBody,
+  answer?: MaelstromBody | number | undefined,
+];
 
 /** Calls one after the other. Each node has one client. */
 function callsOf(steps: readonly Step[], startUs = 0): Call[] {
@@ -63,7 +67,7 @@ Deno.test("unique-ids: ids of any kind are different", () => {
 });
 
 Deno.test("broadcast: each node has all messages in the end, and no others", () => {
-  const send = (message: number): Body => ({ type: "broadcast", message });
+  const send = (message: number): MaelstromBody => ({ type: "broadcast", message });
   const read = (
     node: string,
     ...messages: number[]
@@ -96,7 +100,7 @@ Deno.test("g-set: an element that was there and is gone in the end is lost", () 
 });
 
 Deno.test("counters: the sum is that of all numbers, with or without those that were not answered", () => {
-  const add = (delta: number): Body => ({ type: "add", delta });
+  const add = (delta: number): MaelstromBody => ({ type: "add", delta });
   const read = (value: number): Step => ["n0", { type: "read" }, { value }];
   const adds: Step[] = [["n0", add(5), {}], ["n1", add(-2), {}], ["n0", add(10)], [
     "n0",
@@ -116,7 +120,7 @@ Deno.test("counters: the sum is that of all numbers, with or without those that 
 
 Deno.test("lin-kv: a missing key is an answer, other errors tell nothing", () => {
   const write: Step = ["n0", { type: "write", key: 1, value: 2 }, {}];
-  const read = (answer?: Body | number): Step => ["n1", { type: "read", key: 1 }, answer];
+  const read = (answer?: MaelstromBody | number): Step => ["n1", { type: "read", key: 1 }, answer];
   const cas: Step = ["n1", { type: "cas", key: 1, from: 5, to: 6 }, 22];
   assertEquals(
     judge("lin-kv", [read(20), write, cas, read({ value: 2 }), read(11), read()]),
@@ -128,7 +132,7 @@ Deno.test("lin-kv: a missing key is an answer, other errors tell nothing", () =>
   assertEquals(judge("lin-kv", [write, read({ value: 3 })]), wrong);
   const swap = (
     from: number,
-    answer: Body | number,
+    answer: MaelstromBody | number,
   ): Step => ["n1", { type: "cas", key: 1, from, to: 6 }, answer];
   assertEquals(judge("lin-kv", [write, swap(5, {})]), wrong);
   // As in Maelstrom, a refused cas has not happened, whatever its reason.

@@ -7,17 +7,20 @@ import {
   answered,
   asked,
   fateOf,
-  type Finding,
   finding,
+  type MaelstromWorkload,
   nodeOf,
-  type Workload,
+  type WorkloadViolation,
 } from "../workload.ts";
 import { addsAndReads } from "./gathering.ts";
 
-export const gCounter: Workload = counter("Keep a sum to which numbers are added at any node", 0);
-export const pnCounter: Workload = counter("The same, with negative numbers, too", -5);
+export const gCounter: MaelstromWorkload = counter(
+  "Keep a sum to which numbers are added at any node",
+  0,
+);
+export const pnCounter: MaelstromWorkload = counter("The same, with negative numbers, too", -5);
 
-function counter(doc: string, deltaMin: number): Workload {
+function counter(doc: string, deltaMin: number): MaelstromWorkload {
   return {
     doc,
     answers: { add: {}, read: { value: "integer" } },
@@ -32,7 +35,7 @@ const deltaOf = (call: Call) => Number(asked(call, "delta"));
 const valueOf = (call: Call) => Number(answered(call, "value"));
 
 /** Finds a read outside the range of sums that the additions so far could give. */
-function findImpossible(calls: readonly Call[]): Finding | undefined {
+function findImpossible(calls: readonly Call[]): WorkloadViolation | undefined {
   const adds = calls.filter((call) => asked(call, "type") === "add" && fateOf(call) !== "refused");
   const reads = calls.filter((call) => asked(call, "type") === "read" && fateOf(call) === "done");
   let least = 0;
@@ -56,7 +59,10 @@ function findImpossible(calls: readonly Call[]): Finding | undefined {
  * Finds a final read that is not the sum of all additions. An unanswered addition may or may not be
  * included.
  */
-function findWrongSum(calls: readonly Call[], finals: readonly Call[]): Finding | undefined {
+function findWrongSum(
+  calls: readonly Call[],
+  finals: readonly Call[],
+): WorkloadViolation | undefined {
   const adds = calls.filter((call) => asked(call, "type") === "add");
   let sums = new Set([0]);
   let known = 0;

@@ -5,17 +5,17 @@ import { count } from "../../../core/text/wording.ts";
 import type { Json } from "../../../core/data/data.ts";
 import type { Random } from "../../../core/random.ts";
 import type { Call } from "../../../sim/checker/history.ts";
-import type { Body } from "../message.ts";
+import type { MaelstromBody } from "../message.ts";
 import {
   asked,
-  type Context,
   fateOf,
-  type Finding,
   finding,
   listed,
+  type MaelstromWorkload,
   nodeOf,
-  type Trial,
-  type Workload,
+  type WorkloadRun,
+  type WorkloadSettings,
+  type WorkloadViolation,
 } from "../workload.ts";
 
 /** The names of the message types and fields of a workload that gathers elements. */
@@ -30,7 +30,7 @@ interface Names {
 const broadcastNames: Names = { add: "broadcast", element: "message", all: "messages" };
 const setNames: Names = { add: "add", element: "element", all: "value" };
 
-export const broadcast: Workload = {
+export const broadcast: MaelstromWorkload = {
   doc: "Spread each message to all nodes",
   answers: { broadcast: {}, read: { messages: "array" } },
   start: (context) => ({
@@ -39,13 +39,13 @@ export const broadcast: Workload = {
   }),
 };
 
-export const gSet: Workload = {
+export const gSet: MaelstromWorkload = {
   doc: "Keep a set to which elements are added at any node",
   answers: { add: {}, read: { value: "array" } },
   start: (context) => gather(setNames, context),
 };
 
-function gather(names: Names, { random }: Context): Trial {
+function gather(names: Names, { random }: WorkloadSettings): WorkloadRun {
   let next = 0;
   return {
     ...addsAndReads(random, () => ({ type: names.add, [names.element]: next++ })),
@@ -55,7 +55,10 @@ function gather(names: Names, { random }: Context): Trial {
 }
 
 /** Clients that add half of the time, and read otherwise. After the last fault they only read. */
-export function addsAndReads(random: Random, add: () => Body): Pick<Trial, "client" | "final"> {
+export function addsAndReads(
+  random: Random,
+  add: () => MaelstromBody,
+): Pick<WorkloadRun, "client" | "final"> {
   return {
     *client() {
       for (;;) yield random() < 0.5 ? add() : { type: "read" };
@@ -73,7 +76,7 @@ function additionsIn({ add, element }: Names, calls: readonly Call[]): Map<strin
 }
 
 /** Finds a read with an element that no client had added, or with a duplicate. */
-function findInvented(names: Names, calls: readonly Call[]): Finding | undefined {
+function findInvented(names: Names, calls: readonly Call[]): WorkloadViolation | undefined {
   const added = additionsIn(names, calls);
   for (const read of calls) {
     const seen = new Set<string>();
@@ -96,7 +99,7 @@ function findLost(
   names: Names,
   calls: readonly Call[],
   finals: readonly Call[],
-): Finding | undefined {
+): WorkloadViolation | undefined {
   const { element, all } = names;
   const seen = new Set(calls.flatMap((call) => listed(call, all).map(key)));
   const added = [...additionsIn(names, calls)]

@@ -8,13 +8,13 @@ import { byAnswer, type Call, isObject } from "../../../sim/checker/history.ts";
 import {
   answered,
   asked,
-  type Client,
   fateOf,
-  type Finding,
   finding,
+  type MaelstromWorkload,
   nodeOf,
+  type RequestGenerator,
   txnDefaults,
-  type Workload,
+  type WorkloadViolation,
 } from "../workload.ts";
 
 /**
@@ -26,7 +26,7 @@ const stepsMax = 4;
 /** How many keys one final poll asks for. A node may take long to return all keys at once. */
 const keysPerPollMax = 10;
 
-export const kafka: Workload = {
+export const kafka: MaelstromWorkload = {
   doc: "Keep logs, and how far each was read",
   answers: {
     send: { offset: "integer" },
@@ -54,7 +54,7 @@ export const kafka: Workload = {
       return key;
     };
     return {
-      *client(): Client {
+      *client(): RequestGenerator {
         for (let next = fromStart(present.map(({ key }) => key));;) {
           for (let step = 0; step < stepsMax; step++) {
             yield { type: "send", key: drawKey(), msg: ++messages };
@@ -75,7 +75,7 @@ export const kafka: Workload = {
           );
         }
       },
-      *final(): Client {
+      *final(): RequestGenerator {
         const all = [...used];
         const batches = Array.from(
           { length: Math.max(1, Math.ceil(all.length / keysPerPollMax)) },
@@ -177,7 +177,7 @@ const nameOf = (key: string, message: Json) => `${JSON.stringify(message)} of ke
  * Finds a log that is not a list of [offset, message], or a committed offset that is not an
  * integer.
  */
-function findMalformed(calls: readonly Call[]): Finding | undefined {
+function findMalformed(calls: readonly Call[]): WorkloadViolation | undefined {
   const isPair = (pair: Json) =>
     Array.isArray(pair) && pair.length === 2 && Number.isInteger(pair[0]);
   // Go writes an empty list as null.
@@ -199,7 +199,7 @@ function findMalformed(calls: readonly Call[]): Finding | undefined {
 }
 
 /** Finds a polled message that no client had sent, or whose send definitely failed (G1a). */
-function findUnsent(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
+function findUnsent(sends: readonly Send[], reads: readonly Read[]): WorkloadViolation | undefined {
   const sent = new Map(sends.map(({ key, message, call }) => [nameOf(key, message), call]));
   for (const { key, messages, call } of reads) {
     for (const [offset, message] of messages) {
@@ -216,7 +216,7 @@ function findUnsent(sends: readonly Send[], reads: readonly Read[]): Finding | u
 }
 
 /** Finds two messages at one offset, or one message at two offsets. */
-function findDouble(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
+function findDouble(sends: readonly Send[], reads: readonly Read[]): WorkloadViolation | undefined {
   const all = [
     ...sends,
     ...reads.flatMap(({ key, messages, call }) =>
@@ -247,7 +247,10 @@ function findDouble(sends: readonly Send[], reads: readonly Read[]): Finding | u
 /**
  * Finds offsets that do not increase within an answer, or from one send of a client to its next.
  */
-function findBackwards(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
+function findBackwards(
+  sends: readonly Send[],
+  reads: readonly Read[],
+): WorkloadViolation | undefined {
   for (const { key, from, messages, call } of reads) {
     let next = from;
     for (const [offset] of messages) {
@@ -279,7 +282,10 @@ function findBackwards(sends: readonly Send[], reads: readonly Read[]): Finding 
  * Finds a message that a poll skipped although it returned a later one, so that its client never
  * gets it.
  */
-function findSkipped(sends: readonly Send[], reads: readonly Read[]): Finding | undefined {
+function findSkipped(
+  sends: readonly Send[],
+  reads: readonly Read[],
+): WorkloadViolation | undefined {
   const known = new Map<string, Map<number, Call>>();
   const logOf = (key: string) => known.getOrInsertComputed(key, () => new Map());
   for (const { key, offset, call } of sends) {
@@ -309,7 +315,7 @@ function findSkipped(sends: readonly Send[], reads: readonly Read[]): Finding | 
 }
 
 /** Finds an offset that is reported as committed, although no client has committed that much. */
-function findUncommitted(calls: readonly Call[]): Finding | undefined {
+function findUncommitted(calls: readonly Call[]): WorkloadViolation | undefined {
   const commits = calls.filter((call) => asked(call, "type") === "commit_offsets");
   const lists = calls.filter((call) =>
     asked(call, "type") === "list_committed_offsets" && fateOf(call) === "done"
@@ -333,7 +339,10 @@ function findUncommitted(calls: readonly Call[]): Finding | undefined {
 }
 
 /** Finds a message that a node has accepted, but that some node's final polls do not return. */
-function findUnread(sends: readonly Send[], finals: readonly Call[]): Finding | undefined {
+function findUnread(
+  sends: readonly Send[],
+  finals: readonly Call[],
+): WorkloadViolation | undefined {
   for (const [node, calls] of Map.groupBy(finals, nodeOf)) {
     const reads = calls.flatMap(readsOf);
     const places = new Set(

@@ -4,8 +4,8 @@ import type { Json } from "../../../core/data/data.ts";
 import { randomInteger } from "../../../core/random.ts";
 import { inOriginal, translate } from "../../../sim/checker/known_models.ts";
 import { checkLinearizable, verdictLines } from "../../../sim/checker/linearizable.ts";
-import type { Body } from "../message.ts";
-import { asked, type Workload } from "../workload.ts";
+import type { MaelstromBody } from "../message.ts";
+import { asked, type MaelstromWorkload } from "../workload.ts";
 
 /**
  * How many keys are in use at a time, and how many requests each gets before a new one takes its
@@ -14,7 +14,7 @@ import { asked, type Workload } from "../workload.ts";
 const keysMax = 3;
 const requestsPerKey = 150;
 
-export const linKv: Workload = {
+export const linKv: MaelstromWorkload = {
   doc: "Keep a linearizable key-value store",
   answers: { read: { value: "any" }, write: {}, cas: {} },
   answerMsMax: 1000,
@@ -25,7 +25,7 @@ export const linKv: Workload = {
     const unwritten = new Set<Json>();
     let requests = 0;
     let values = 0;
-    const draw = (): Body & { readonly key: number } => {
+    const draw = (): MaelstromBody & { readonly key: number } => {
       const key = Math.floor(requests++ / (keysMax * requestsPerKey)) * keysMax +
         randomInteger(random, 0, keysMax - 1);
       const kind = random();

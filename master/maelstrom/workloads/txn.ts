@@ -7,9 +7,9 @@ import { checkTransactions, type Datatype } from "../isolation/check.ts";
 import { examineList } from "../isolation/lists.ts";
 import { models } from "../isolation/models.ts";
 import { examineRegister } from "../isolation/registers.ts";
-import { txnDefaults, type TxnOptions, type Workload } from "../workload.ts";
+import { type MaelstromWorkload, txnDefaults, type TxnOptions } from "../workload.ts";
 
-export const txnListAppend: Workload = transactional(
+export const txnListAppend: MaelstromWorkload = transactional(
   "Run transactions that read and append to lists",
   {
     verb: "append",
@@ -19,7 +19,7 @@ export const txnListAppend: Workload = transactional(
   },
 );
 
-export const txnRwRegister: Workload = transactional(
+export const txnRwRegister: MaelstromWorkload = transactional(
   "Run transactions that read and write registers",
   {
     verb: "w",
@@ -30,7 +30,7 @@ export const txnRwRegister: Workload = transactional(
   },
 );
 
-function transactional(doc: string, datatype: Datatype): Workload {
+function transactional(doc: string, datatype: Datatype): MaelstromWorkload {
   return {
     doc,
     answers: { txn: { txn: "array" } },

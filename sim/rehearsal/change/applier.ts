@@ -1,14 +1,14 @@
 // Simulates `ovid apply`: sends its messages to the config agents until the change is agreed.
 
-import type { Report } from "../../../agents/config_agent/protocol.ts";
+import type { ConfigReport } from "../../../agents/config_agent/protocol.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { type Change, fingerprintOf, type GridVersion } from "../../../core/grid/change.ts";
+import { type AgreedChange, fingerprintOf, type GridVersion } from "../../../core/grid/change.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import type { Staging } from "../../world/staging.ts";
 import type { World } from "../../world/world.ts";
-import type { Planned } from "./plans.ts";
+import type { PlannedChange } from "./plans.ts";
 
 /** How long the applier waits for an answer before it asks again. */
 const retryMs = 100;
@@ -19,7 +19,7 @@ export interface ApplierOptions {
   readonly random: Random;
   /** The applier's name as a client, which is also the id of its change. */
   readonly name: AgentId;
-  readonly planned: Planned;
+  readonly planned: PlannedChange;
   /** The boxes of the old and the new grid that the applier waits for. */
   readonly boxes: readonly BoxId[];
   /** After how many messages the applier is killed. */
@@ -37,8 +37,8 @@ const versionOf = (grid: Grid): GridVersion => (
 
 export class Applier {
   readonly #options: ApplierOptions;
-  readonly #reports = new Map<BoxId, Report>();
-  #change: Change | undefined;
+  readonly #reports = new Map<BoxId, ConfigReport>();
+  #change: AgreedChange | undefined;
   #phase: "enrol" | "standBy" | "propose" | "ended" = "enrol";
   #sent = 0;
 
@@ -47,7 +47,7 @@ export class Applier {
     this.#repeat();
   }
 
-  hear(box: BoxId, report: Report): void {
+  hear(box: BoxId, report: ConfigReport): void {
     this.#reports.set(box, report);
     const { progress } = report;
     const isAgreed = progress !== undefined && progress.stage >= 0 &&
@@ -71,7 +71,7 @@ export class Applier {
     });
   }
 
-  #makeChange(): Change {
+  #makeChange(): AgreedChange {
     const { name: id, planned: { number, from, to, earlier, plan } } = this.#options;
     return {
       number,

@@ -4,10 +4,10 @@
 import type { ConfigAgentRecord } from "../../../agents/config_agent/protocol.ts";
 import { entering, isConfigAgent } from "../../../core/grid/change.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { Aim } from "../../faults/aimed.ts";
+import type { CrashMoment } from "../../faults/aimed.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import { enteredNote } from "../../world/service_words.ts";
-import { type Planned, type Plans, stageName } from "./plans.ts";
+import { type PlannedChange, type Plans, stageName } from "./plans.ts";
 
 const promises = (box: string) => `${box} promises`;
 const votes = (box: string) => `${box} votes`;
@@ -16,11 +16,11 @@ const enters = (box: string, stage: string) => `${box} enters ${stage}`;
 const isDone = (task: string) => `"${task}" is done`;
 
 /** All moments of a run's changes at which a crash can be aimed, grouped by kind. */
-export function aimsOf({ changes }: Plans): Aim[][] {
+export function aimsOf({ changes }: Plans): CrashMoment[][] {
   return changes.flatMap(aimsIn).filter((kind) => kind.length > 0);
 }
 
-function aimsIn({ number, from, to, plan: { stages } }: Planned): Aim[][] {
+function aimsIn({ number, from, to, plan: { stages } }: PlannedChange): CrashMoment[][] {
   const boxes = [...new Set([...from.boxes, ...to.boxes])];
   const added = boxes.filter((box) => !from.boxes.includes(box));
   const own = ({ tasks }: (typeof stages)[number]) =>

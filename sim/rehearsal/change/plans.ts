@@ -9,21 +9,21 @@ import type { displacedAtStart, missedChange } from "../../../agents/config_agen
 import { configAgent } from "../../../agents/config_agent/config_agent.ts";
 import { hasTakenPart } from "../../../agents/stored_replica.ts";
 import {
+  type ChangeProgress,
   configAgentOn,
   configAgentType,
   fingerprintOf,
-  type Progress,
 } from "../../../core/grid/change.ts";
 import type { WrittenGrid } from "../../../core/config/change/difference.ts";
 import { placedAfter } from "../../../core/config/change/placed.ts";
-import { discardedIn, type Plan, planChange } from "../../../core/config/change/plan.ts";
+import { type ChangePlan, discardedIn, planChange } from "../../../core/config/change/plan.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { AgentEntry, Grid } from "../../../core/grid/grid.ts";
 import { type BoxId, compareBytes } from "../../../core/id.ts";
 import { groupOf, nameOfProxy, proxyOn, roleOf } from "../../../core/grid/parts.ts";
 import { withClients } from "../../grid/scenario.ts";
-import type { GridStages, Images, Setting } from "../../world/staging.ts";
+import type { GridStages, ImagesByAgent, Setting } from "../../world/staging.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;
 
@@ -52,14 +52,14 @@ export interface ChangeSequence {
   /** For canaries: broken replacements for parts of the real code. */
   readonly broken?: {
     readonly withParts?: (definitions: Definitions, grid: Grid) => Definitions;
-    readonly plan?: (plan: Plan) => Plan;
+    readonly plan?: (plan: ChangePlan) => ChangePlan;
     readonly configAgent?: AgentDefinition;
     readonly starting?: Partial<StartingRules>;
   };
 }
 
 /** One change that a run may make. */
-export interface Planned {
+export interface PlannedChange {
   readonly number: number;
   readonly from: Grid;
   readonly to: Grid;
@@ -67,7 +67,7 @@ export interface Planned {
   readonly fingerprint: string;
   /** The fingerprints of the versions before `from`. */
   readonly earlier: readonly string[];
-  readonly plan: Plan;
+  readonly plan: ChangePlan;
   /** The `Setting.order` of the change's first stage. */
   readonly order: number;
 }
@@ -81,10 +81,10 @@ export function stageName(number: number, stage: number): string {
 /** The changes of a sequence, planned once for all runs. */
 export class Plans {
   readonly first: Grid;
-  readonly changes: readonly Planned[];
-  readonly rival: Planned | undefined;
+  readonly changes: readonly PlannedChange[];
+  readonly rival: PlannedChange | undefined;
   /** The changes, and the rival if there is one. */
-  readonly all: readonly Planned[];
+  readonly all: readonly PlannedChange[];
   /** The first grid and the grids of all stages, indexed by `Setting.order`. */
   readonly grids: readonly Grid[];
   readonly boxes: readonly BoxId[];
@@ -104,7 +104,7 @@ export class Plans {
     this.#sequence = sequence;
     this.#whole = new Map([...definitions].filter(([type]) => roleOf(type) === undefined));
     const grids = [first.grid];
-    const planned = (from: WrittenGrid, to: WrittenGrid, number: number): Planned => {
+    const planned = (from: WrittenGrid, to: WrittenGrid, number: number): PlannedChange => {
       const sound = planChange(from, to, this.#whole);
       const reasons = sound.refusals.map(({ found }) => found);
       if (reasons.length > 0) throw new RangeError(reasons.join("\n"));
@@ -124,7 +124,7 @@ export class Plans {
   }
 
   /** The planned change that a box's progress refers to. */
-  of({ change: { number, to } }: Progress): Planned {
+  of({ change: { number, to } }: ChangeProgress): PlannedChange {
     const found = this.all.find((each) =>
       each.number === number && each.fingerprint === to.fingerprint
     );
@@ -179,7 +179,12 @@ export class RunStages implements GridStages {
     this.all = { ...this.first, agents };
   }
 
-  settingOf(box: BoxId, progress: Progress | undefined, images: Images, isNew = false): Setting {
+  settingOf(
+    box: BoxId,
+    progress: ChangeProgress | undefined,
+    images: ImagesByAgent,
+    isNew = false,
+  ): Setting {
     const plans = this.#plans;
     const planned = progress && plans.of(progress);
     const stage = progress && planned?.plan.stages[progress.stage];

@@ -2,8 +2,8 @@
 // stage a little late. It also checks that all boxes go through the same changes, and never go
 // back.
 
-import type { Report } from "../../../agents/config_agent/protocol.ts";
-import { isConfigAgent, isFinished, type Progress } from "../../../core/grid/change.ts";
+import type { ConfigReport } from "../../../agents/config_agent/protocol.ts";
+import { type ChangeProgress, isConfigAgent, isFinished } from "../../../core/grid/change.ts";
 import { assert } from "../../../core/error.ts";
 import { byPresentNames, type Grid } from "../../../core/grid/grid.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
@@ -13,7 +13,7 @@ import { drawDelay } from "../../world/chance.ts";
 import { applyNote } from "../../world/service_words.ts";
 import { applierName, type Staging } from "../../world/staging.ts";
 import { Applier } from "./applier.ts";
-import { type Planned, type Plans, stageName } from "./plans.ts";
+import { type PlannedChange, type Plans, stageName } from "./plans.ts";
 import { momentsInRun } from "./moments.ts";
 
 /** The sizes that a change adds to those of a workload. */
@@ -44,14 +44,14 @@ export class Changing implements ChangePlay {
   call: (box: string) => void = () => {};
   restartFrom: ChangePlay["restartFrom"] = () => true;
   /** The latest change that a box has entered. */
-  agreed: Planned | undefined;
+  agreed: PlannedChange | undefined;
   readonly #stage: Stage<string>;
   readonly #staging: Staging;
   readonly #plans: Plans;
   readonly #clients: readonly BoxId[];
   readonly #appliers = new Map<AgentId, Applier>();
   /** The latest stage that each box has entered. */
-  readonly #entered = new Map<string, Progress>();
+  readonly #entered = new Map<string, ChangeProgress>();
   /** The id of each change that was agreed, by its number. */
   readonly #ids = new Map<number, string>();
   /** The `Setting.order` of the latest stage that a box has entered. */
@@ -71,7 +71,7 @@ export class Changing implements ChangePlay {
     this.#clients = world.grid.boxes.filter((box) => !plans.boxes.includes(box));
     this.#staging.onEntered = (box, progress) => this.#onEntered(box, progress);
     this.#staging.onReport = (box, { to, message }) =>
-      this.#appliers.get(to)?.hear(box, message.report as Report);
+      this.#appliers.get(to)?.hear(box, message.report as ConfigReport);
     const atMs = Math.ceil(safetyMs * applyAt / 100);
     for (const box of lost) {
       world.at(randomInteger(random, Math.ceil(atMs / 2), atMs), () => {
@@ -108,7 +108,7 @@ export class Changing implements ChangePlay {
   }
 
   /** The change that is under way, or else the one that comes next. */
-  get next(): Planned | undefined {
+  get next(): PlannedChange | undefined {
     return this.#isOver ? undefined : this.#plans.changes[Math.max(0, this.#begun - 1)];
   }
 
@@ -120,7 +120,7 @@ export class Changing implements ChangePlay {
   }
 
   /** The latest stage that a box has entered. */
-  enteredBy(box: BoxId): Progress | undefined {
+  enteredBy(box: BoxId): ChangeProgress | undefined {
     return this.#entered.get(box);
   }
 
@@ -196,11 +196,11 @@ export class Changing implements ChangePlay {
     return agreed?.plan.stages[stage]?.tasks.filter((task) => !done.includes(task)) ?? [];
   }
 
-  #boxesOf({ from, to }: Planned): BoxId[] {
+  #boxesOf({ from, to }: PlannedChange): BoxId[] {
     return [...new Set([...from.boxes, ...to.boxes])].filter((box) => this.core.includes(box));
   }
 
-  #behind(planned: Planned): BoxId[] {
+  #behind(planned: PlannedChange): BoxId[] {
     return [...this.#boxesOf(planned), ...this.#clients].filter((box) => {
       const progress = this.#entered.get(box);
       return progress?.change.number !== planned.number || !isFinished(progress);
@@ -219,7 +219,7 @@ export class Changing implements ChangePlay {
     }
   }
 
-  #apply(planned: Planned, mayBeKilled: boolean): void {
+  #apply(planned: PlannedChange, mayBeKilled: boolean): void {
     if ((this.agreed?.number ?? 0) >= planned.number) return;
     const { world, random, count, sizes: { applyKilled = 0 } } = this.#stage;
     const name = `${applierName}${this.#appliers.size + 1}` as AgentId;
@@ -242,7 +242,7 @@ export class Changing implements ChangePlay {
     this.#appliers.set(name, applier);
   }
 
-  #onEntered(box: BoxId, progress: Progress): void {
+  #onEntered(box: BoxId, progress: ChangeProgress): void {
     const { change: { number, id }, stage } = progress;
     const planned = this.#plans.of(progress);
     this.#entered.set(box, progress);
@@ -261,7 +261,7 @@ export class Changing implements ChangePlay {
   }
 
   /** Called when the first box has entered a stage. */
-  #onStage(planned: Planned, progress: Progress): void {
+  #onStage(planned: PlannedChange, progress: ChangeProgress): void {
     const { world, random, count, sizes: { stageCalls = 0 } } = this.#stage;
     if (planned !== this.agreed) {
       count(`change.${planned === this.#plans.rival ? "lost" : "agreed"}`);

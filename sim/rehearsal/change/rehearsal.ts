@@ -18,7 +18,8 @@ import { changeScenario } from "./scenario.ts";
 import { assert } from "../../../core/error.ts";
 
 /** A grid file with its code. */
-export interface Rehearsed extends WrittenGrid, Pick<GridSimulation, "definitions" | "stackOf"> {
+export interface RehearsedGrid
+  extends WrittenGrid, Pick<GridSimulation, "definitions" | "stackOf"> {
   /** The grid's "simulation" with its modules; undefined if the grid has none. */
   readonly parts?: Omit<GridSimulation, "grid" | "definitions"> | undefined;
 }
@@ -52,8 +53,8 @@ const noClients: Workload = { sizes: {}, play: () => ({ committed: () => 1, done
  * @throws {RangeError} with a line for each reason, if the change would be refused.
  */
 export function rehearsalOfChange(
-  old: Rehearsed,
-  next: Rehearsed,
+  old: RehearsedGrid,
+  next: RehearsedGrid,
   options: ChangeOptions = {},
 ): ChangeRehearsal {
   const given = next.parts ?? old.parts;
@@ -85,7 +86,7 @@ export function rehearsalOfChange(
 /**
  * Removes the scripted clients if the old grid lacks some agent, since they may ask any new agent.
  */
-function withFittingClients(old: GridSimulation, next: Rehearsed): GridSimulation {
+function withFittingClients(old: GridSimulation, next: RehearsedGrid): GridSimulation {
   const agents = ownAgentsOf(old.grid, old.definitions);
   if (ownAgentsOf(next.grid, next.definitions).keys().every((name) => agents.has(name))) return old;
   return { ...old, scriptedClients: [], simulation: { ...old.simulation, scriptedClients: [] } };
@@ -102,7 +103,7 @@ function scenarioBefore(parts: GridSimulation): Scenario | undefined {
 /**
  * Why the simulation's clients could not work through even a correct change; undefined if they can.
  */
-function whyNoClients(running: GridSimulation, old: Rehearsed, next: Rehearsed) {
+function whyNoClients(running: GridSimulation, old: RehearsedGrid, next: RehearsedGrid) {
   const { workload, faults: { spares } } = running.simulation;
   const { victims = [] } = exposureOf(running);
   const hasSpares = (["kill", "powerCut"] as const).every((kind) => spares.includes(kind));
@@ -141,7 +142,7 @@ function restarts(entry: AgentEntry, grid: Grid): boolean {
  * The stand-ins of both grids. If an agent is only in a grid without a "simulation", all of its
  * activities fail.
  */
-function standInsOf(old: Rehearsed, next: Rehearsed): StandIns | undefined {
+function standInsOf(old: RehearsedGrid, next: RehearsedGrid): StandIns | undefined {
   const absent = ownAgentsOfAll([old, next])
     .flatMap(([name, { activities }]) =>
       activities === undefined ? [] : [[name, absentSystem(activities)] as const]

@@ -8,14 +8,14 @@ import { relationOf } from "../../../agents/config_agent/on_box.ts";
 import {
   displacedAtStart,
   missedChange,
-  type Runs,
   runsCompared,
   runsRegardless,
+  type StartSource,
 } from "../../../agents/config_agent/starting.ts";
 import {
+  type ChangeProgress,
   fingerprintOf,
   isConfigAgent,
-  type Progress,
   standingBy,
 } from "../../../core/grid/change.ts";
 import { assert } from "../../../core/error.ts";
@@ -41,7 +41,7 @@ export interface WrongFilesOptions {
 /** A running box that a starting box can ask about the current version of the grid. */
 interface Peer {
   readonly box: BoxId;
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
   /** The version that this box runs, or is changing to. */
   readonly version: Grid;
 }
@@ -52,7 +52,7 @@ interface Start {
   readonly file: Grid;
   /** The agents that have data on its disk. */
   readonly agents: ReadonlySet<AgentId>;
-  readonly progress: Progress | undefined;
+  readonly progress: ChangeProgress | undefined;
   /** The version that the box last ran on this disk. */
   readonly last: Grid | undefined;
   readonly heard: readonly Peer[];
@@ -167,7 +167,7 @@ export class WrongFiles {
   /**
    * Decides what a box runs, as `findStartingPoint` does, but without reading other boxes' folders.
    */
-  #decide(start: Start): { readonly runs: Runs; readonly news: Progress | undefined } {
+  #decide(start: Start): { readonly runs: StartSource; readonly news: ChangeProgress | undefined } {
     const { box, file, agents, heard } = start;
     const fingerprint = fingerprintOf(file);
     const news = this.#rules.missedChange(heard, { box, fingerprint, progress: start.progress });
@@ -182,7 +182,7 @@ export class WrongFiles {
     return { runs, news };
   }
 
-  #keptVersion(start: Start, progress: Progress | undefined): Grid | undefined {
+  #keptVersion(start: Start, progress: ChangeProgress | undefined): Grid | undefined {
     const { plans } = this.#options;
     const { box, file, agents } = start;
     const heard = start.heard.filter((each) =>

@@ -5,10 +5,10 @@ import type { AgentEntry } from "../../../core/grid/grid.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
 import { consensusOf } from "../../world/upgrade.ts";
 import type { World } from "../../world/world.ts";
-import type { Program } from "../../world/definitions.ts";
+import type { GridProgram } from "../../world/definitions.ts";
 
 /** The replicas and spares of each group. */
-export function groupsIn({ grid, definitions }: Program): AgentEntry[][] {
+export function groupsIn({ grid, definitions }: GridProgram): AgentEntry[][] {
   const replicas = [...grid.agents.values()]
     .filter(({ type }) => consensusOf(definitions.get(type)) !== undefined);
   return [...Map.groupBy(replicas, ({ attrs }) => JSON.stringify(attrs.replicas)).values()];
@@ -28,7 +28,7 @@ export function hasVersion(world: World, replica: string): boolean {
  * state machine still follows its old rules. An agent with `boxes` has no old rules once its old
  * code is gone.
  */
-export function upgradeTest(next: Program): (world: World) => boolean {
+export function upgradeTest(next: GridProgram): (world: World) => boolean {
   const machines = groupsIn(next).filter((group) =>
     !group.some(({ type }) => roleOf(type) !== undefined)
   );

@@ -12,7 +12,7 @@ import {
   shardIn,
   wholeType,
 } from "../../../core/grid/parts.ts";
-import type { Program } from "../../world/definitions.ts";
+import type { GridProgram } from "../../world/definitions.ts";
 
 /** The properties of an agent that an upgrade must not change. */
 interface Placed {
@@ -22,7 +22,7 @@ interface Placed {
 }
 
 /** All reasons why `next` is no upgrade of `old`, a sentence each. */
-export function findMismatches(old: Program, next: Program): string[] {
+export function findMismatches(old: GridProgram, next: GridProgram): string[] {
   const before = placesIn(old);
   const after = placesIn(next);
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((id) => {
@@ -49,7 +49,7 @@ export function findMismatches(old: Program, next: Program): string[] {
 }
 
 /** The placement of each agent of a grid. An agent with `boxes` is one entry under its own name. */
-function placesIn({ grid, definitions }: Program): Map<string, Placed> {
+function placesIn({ grid, definitions }: GridProgram): Map<string, Placed> {
   const entries = [...grid.agents.values()];
   const executors = entries.filter(({ type }) => roleOf(type) === "executor");
   const homes = Map.groupBy(executors, ({ attrs }) => String(attrs.name));

@@ -19,7 +19,7 @@ import type { Play, Stage } from "../../search/scenario.ts";
 import { consensusOf, refusal, sameVersionAdvice } from "../../world/upgrade.ts";
 import type { World } from "../../world/world.ts";
 import { groupsIn, hasVersion } from "./groups.ts";
-import type { Program } from "../../world/definitions.ts";
+import type { GridProgram } from "../../world/definitions.ts";
 import { FieldCheck, readOnlyStorage } from "../../../agents/field_check.ts";
 import { confirmed } from "../../../agents/stored_contents.ts";
 
@@ -45,8 +45,8 @@ const compareMs = 20;
 export function rehearsed(
   play: Play,
   stage: Stage<string>,
-  next: Program,
-  old: Program,
+  next: GridProgram,
+  old: GridProgram,
   acceptedLosses: readonly string[],
 ): Play {
   const { world, random, violated, sizes: { upgradeCalls = 0 } } = stage;
@@ -99,7 +99,7 @@ export function rehearsed(
 export function checkFields(
   world: World,
   boxes: readonly BoxId[],
-  next: Program,
+  next: GridProgram,
   acceptedLosses: readonly string[] = [],
 ): FieldReport[] {
   const check = new FieldCheck(next.grid, next.definitions);
@@ -119,7 +119,7 @@ export function checkFields(
 function refusedFields(
   world: World,
   box: BoxId,
-  next: Program,
+  next: GridProgram,
   accepted: readonly string[],
 ): string {
   try {
@@ -131,7 +131,12 @@ function refusedFields(
 }
 
 /** Why a box that has run `old` would refuse to start with the code of `next`. */
-function findMisreading(world: World, box: BoxId, next: Program, old: Program): string | undefined {
+function findMisreading(
+  world: World,
+  box: BoxId,
+  next: GridProgram,
+  old: GridProgram,
+): string | undefined {
   const disk = world.dataOn(box);
   const images = byPresentNames(disk.images(), next.grid);
   for (const entry of agentsOf(next.grid, box)) {
@@ -154,7 +159,7 @@ function findMisreading(world: World, box: BoxId, next: Program, old: Program): 
  * Returns a test of whether the replicas of every group have the new version, and agree. Call the
  * test after each event, once all requests are answered.
  */
-export function agreementIn(program: Program, stage: Stage<string>): () => boolean {
+export function agreementIn(program: GridProgram, stage: Stage<string>): () => boolean {
   const { world } = stage;
   /** The groups that have not been seen to agree. */
   let open = groupsIn(program).map((group) => judgeOf(group, program, stage));
@@ -172,7 +177,7 @@ export function agreementIn(program: Program, stage: Stage<string>): () => boole
 }
 
 /** Whether a replica keeps the records of an agent whose version the upgrade raises. */
-function isRaised(replica: AgentId, old: Program, next: Program): boolean {
+function isRaised(replica: AgentId, old: GridProgram, next: GridProgram): boolean {
   const [before, after] = [old, next].map(({ grid, definitions }) =>
     definitions.get(wholeType(grid.agents.get(replica)?.type ?? ""))?.version
   );
@@ -181,7 +186,7 @@ function isRaised(replica: AgentId, old: Program, next: Program): boolean {
 
 function judgeOf(
   group: readonly AgentEntry[],
-  { definitions }: Program,
+  { definitions }: GridProgram,
   { world, violated }: Pick<Stage<string>, "world" | "violated">,
 ): Judge {
   const boxes = new Map(group.map(({ id, box }) => [id, box]));

@@ -22,7 +22,7 @@ import { sample } from "../../workload/operations.ts";
 import { answersOf, fill } from "../../workload/template.ts";
 import type { MailTransition } from "../../workload/mail.ts";
 import { withheld } from "../../workload/open_requests.ts";
-import type { Program } from "../../world/definitions.ts";
+import type { GridProgram } from "../../world/definitions.ts";
 import { bodyFor } from "../../../core/schema/fields/message.ts";
 import { isEqual } from "../../../core/data/equal.ts";
 
@@ -31,7 +31,7 @@ type Noting = Pick<Context<unknown, Protocol, never, never, never, never>, "from
 type Line = TerminalSettings["lines"][number];
 
 /** A program, and the "simulation" of its grid file if it has one. */
-export interface Release extends Program {
+export interface ProgramVersion extends GridProgram {
   readonly simulation?: Simulation | undefined;
 }
 
@@ -96,7 +96,10 @@ export function withholdingNewRequests(
 }
 
 /** The definition behind the name of an agent, also of one that lives on several boxes. */
-function definitionOf(name: string, { grid, definitions }: Program): AgentDefinition | undefined {
+function definitionOf(
+  name: string,
+  { grid, definitions }: GridProgram,
+): AgentDefinition | undefined {
   return definitions.get(typeOf(agentId(name), grid) ?? "");
 }
 
@@ -112,8 +115,8 @@ export interface Adapted<T> {
 /** The messages for the time before and during an upgrade. */
 export function mailTransition(
   { to, messages }: MailSettings,
-  old: Release,
-  next: Release,
+  old: ProgramVersion,
+  next: ProgramVersion,
 ): Adapted<Omit<MailTransition, "isOver">> {
   const targets = [to].flat().flatMap((name) => {
     const before = definitionOf(name, old);
@@ -173,7 +176,7 @@ export function mailTransition(
 }
 
 /** The fields that messages of this type have, by the protocols of all agents. */
-function fieldsIn({ definitions }: Program, type: string): string[] {
+function fieldsIn({ definitions }: GridProgram, type: string): string[] {
   return [...definitions.values()].flatMap(({ protocol }) => {
     const schema = ownValue(protocol, type);
     return (schema && fieldNamesOf(schema)) ?? [];
@@ -184,7 +187,10 @@ function fieldsIn({ definitions }: Program, type: string): string[] {
  * The lines to type until all boxes are upgraded. A line has no schema, so only the old workload
  * shows which lines the old code knows.
  */
-export function terminalTransition({ lines }: TerminalSettings, old: Release): Adapted<Line[]> {
+export function terminalTransition(
+  { lines }: TerminalSettings,
+  old: ProgramVersion,
+): Adapted<Line[]> {
   const { workload } = old.simulation ?? {};
   const former = typeof workload === "object" && workload.type === "terminal" ? workload.lines : [];
   const textOf = (each: Line) => typeof each === "string" ? each : each.line;

@@ -29,12 +29,12 @@ import { differenceOf } from "../../../core/text/difference.ts";
 import type { StackOf } from "../../world/thrown.ts";
 import { consensusOf } from "../../world/upgrade.ts";
 import { groupsIn, upgradeTest } from "./groups.ts";
-import type { Program } from "../../world/definitions.ts";
+import type { GridProgram } from "../../world/definitions.ts";
 import { findMismatches } from "./mismatch.ts";
 import { rehearsed, upgradeCallsRange } from "./play.ts";
 import {
   mailTransition,
-  type Release,
+  type ProgramVersion,
   terminalTransition,
   withholdingNewRequests,
 } from "./requests.ts";
@@ -42,7 +42,7 @@ import { completeWhole } from "../../../core/schema/updates/updates.ts";
 import { answerBodyFor } from "../../../core/schema/fields/message.ts";
 
 /** The grid that an upgrade begins with. */
-export interface OldRelease extends Release {
+export interface OldRelease extends ProgramVersion {
   /** See `WorldOptions.stackOf`. */
   readonly stackOf?: StackOf;
   /** The fields whose stored values the upgrade may lose, as `--accept-loss` names them. */
@@ -128,7 +128,7 @@ export function rehearsalOf(next: GridSimulation, old: OldRelease): Rehearsal {
 }
 
 /** The boxes to upgrade: all except those that must not crash and have nothing new to run. */
-function upgradedBoxes(next: GridSimulation, old: Program): readonly string[] {
+function upgradedBoxes(next: GridSimulation, old: GridProgram): readonly string[] {
   const { victims } = exposureOf(next);
   const isSame = ({ id, type, attrs, routes }: AgentEntry) => {
     const before = old.grid.agents.get(id);
@@ -160,7 +160,7 @@ function restartNotices(next: GridSimulation, boxes: readonly string[]): string[
  */
 function workloadFor(
   next: GridSimulation,
-  old: Release,
+  old: ProgramVersion,
 ): { workload: Workload; notices: readonly string[] } {
   const { workload: settings } = next.simulation;
   if (typeof settings === "string") {
@@ -191,7 +191,7 @@ function workloadFor(
 /**
  * Each definition in the old grid, with the one that replaces it. A part counts as its whole agent.
  */
-function replacements(next: Program, old: Program) {
+function replacements(next: GridProgram, old: GridProgram) {
   return [...old.grid.agents.values()].flatMap(({ id, type: part }) => {
     const type = wholeType(part);
     const before = old.definitions.get(type);
@@ -202,7 +202,7 @@ function replacements(next: Program, old: Program) {
   });
 }
 
-function oldDefinitions(next: Program, old: Program): Program["definitions"] {
+function oldDefinitions(next: GridProgram, old: GridProgram): GridProgram["definitions"] {
   const { agents, boxes } = old.grid;
   const isClient = (id: string) =>
     !agents.has(agentId(id)) && !boxes.some((box) => agents.has(proxyOn(box, agentId(id))));
@@ -218,9 +218,9 @@ function oldDefinitions(next: Program, old: Program): Program["definitions"] {
  * protocol has, but a proxy passes on the messages of an executor, which may run the other version.
  */
 function withOpenProxies(
-  definitions: Program["definitions"],
-  own: Program,
-  other: Program,
+  definitions: GridProgram["definitions"],
+  own: GridProgram,
+  other: GridProgram,
 ): Map<string, AgentDefinition> {
   const all = new Map(definitions);
   for (const { type, after } of replacements(other, own)) {
@@ -243,7 +243,7 @@ function withOpenProxies(
 /**
  * Invariants are written for the new code, so they see an old state as its `upgrade` would make it.
  */
-function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["shown"]> {
+function asUpgraded(next: GridProgram, old: GridProgram): NonNullable<GridSimulation["shown"]> {
   const all = replacements(next, old);
   return ({ type, version, "~updates": updates }, state) => {
     const after = all.find(({ before }) => before.type === type && before.version === version)
@@ -266,7 +266,7 @@ function asUpgraded(next: Program, old: Program): NonNullable<GridSimulation["sh
 /** Lets the replicas make checkpoints in a short run, unless the grid says how often. */
 function withCheckpoints(
   grid: Grid,
-  { definitions }: Program,
+  { definitions }: GridProgram,
   { checkpoint }: Sizes<string>,
 ): Grid {
   if (checkpoint === undefined) return grid;

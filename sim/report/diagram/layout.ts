@@ -131,7 +131,7 @@ export function linkChangeAt(events: readonly WorldEvent[], index: number): Link
 }
 
 /** A row of a diagram. All its events happen at the same time. */
-export interface Row {
+export interface DiagramRow {
   readonly atUs: number;
   /** How long nothing happened before this row, if that was long. */
   readonly pauseUs: number;
@@ -139,7 +139,7 @@ export interface Row {
 
 /** The row of each event of an excerpt. Row -1 is before all rows. */
 export interface Layout {
-  readonly rows: readonly Row[];
+  readonly rows: readonly DiagramRow[];
   /** The row of each event. Link events that are drawn as one share a row. */
   readonly rowOf: ReadonlyMap<WorldEvent, number>;
   /** The row in which each message was sent. */
@@ -235,7 +235,7 @@ function pauseUsMin(shown: readonly WorldEvent[]): number {
 
 /** Finds free rows, from top to bottom. */
 class Placer {
-  readonly rows: Row[] = [];
+  readonly rows: DiagramRow[] = [];
   readonly #pauseUsMin: number;
   /** The first row of the current time that is not reserved for a single event. */
   #first = 0;

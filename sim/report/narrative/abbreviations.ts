@@ -6,7 +6,7 @@
  * How many characters a text may have, and how many of its start and its end are shown if it has
  * more.
  */
-export interface Cut {
+export interface Truncation {
   readonly lengthMax: number;
   readonly start: number;
   readonly end: number;
@@ -22,15 +22,15 @@ type Range = readonly [from: number, to: number];
 
 /** UUIDs, and hexadecimal tokens and hashes. */
 export const idPattern: RegExp = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{32,}/gi;
-const idCut: Cut = { lengthMax: 0, start: 8, end: 4 };
+const idCut: Truncation = { lengthMax: 0, start: 8, end: 4 };
 
 const stringPattern = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
 /** The limits for a JSON string, including its quotes. */
-export const stringCut: Cut = { lengthMax: 50, start: 25, end: 15 };
+export const stringCut: Truncation = { lengthMax: 50, start: 25, end: 15 };
 
 /** The limits for the name of an entity in a title or above a state, which leave an id whole. */
-export const nameCut: Cut = { lengthMax: 100, start: 60, end: 30 };
+export const nameCut: Truncation = { lengthMax: 100, start: 60, end: 30 };
 
 /** How many characters are shown before and after the position at which two texts differ. */
 const context = { before: 4, from: 8 };
@@ -39,7 +39,7 @@ const context = { before: 4, from: 8 };
  * Returns a function that shortens each of these texts to a unique form, and leaves other texts as
  * they are.
  */
-export function shortenerOf(texts: Iterable<string>, cut: Cut): (text: string) => string {
+export function shortenerOf(texts: Iterable<string>, cut: Truncation): (text: string) => string {
   const shown = new Map<string, Range[]>();
   for (const text of texts) {
     const { length } = text;
@@ -71,7 +71,11 @@ export function abbreviatorOf(texts: readonly string[]): (text: string) => strin
   return (text) => withShortStrings(withShortIds(text));
 }
 
-function replacerOf(texts: readonly string[], pattern: RegExp, cut: Cut): (text: string) => string {
+function replacerOf(
+  texts: readonly string[],
+  pattern: RegExp,
+  cut: Truncation,
+): (text: string) => string {
   const shorten = shortenerOf(texts.flatMap((text) => text.match(pattern) ?? []), cut);
   return (text) => text.replaceAll(pattern, shorten);
 }
@@ -84,7 +88,7 @@ function firstDifference([first = "", ...others]: readonly string[]): number {
 }
 
 /** These parts of a text, with an ellipsis for each gap. */
-function excerpt(text: string, ranges: readonly Range[], { gap = "…" }: Cut): string {
+function excerpt(text: string, ranges: readonly Range[], { gap = "…" }: Truncation): string {
   // Do not split a surrogate pair.
   const boundary = (at: number): number => (text.codePointAt(at - 1) ?? 0) > 0xffff ? at + 1 : at;
   let result = "";

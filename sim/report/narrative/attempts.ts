@@ -6,24 +6,24 @@ import type { Note } from "../../../core/messages/envelope.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import { attemptNotes, shortId } from "../../world/service_words.ts";
 import type { StandIns } from "../../world/devices/stand_in.ts";
-import type { Entity, Entry } from "./entry.ts";
+import type { NarratedEntity, StoryEntry } from "./entry.ts";
 import type { Life, Lives } from "./lives.ts";
 import type { Log } from "./log.ts";
-import { describeChange, type Snapshot, snapshotOf } from "./state_change.ts";
+import { describeChange, snapshotOf, type StateCopy } from "./state_change.ts";
 
 /** Notes that get no entry, since the attempt's error says the same. */
 const impliedNotes = ["fault.failBefore", "fault.failAfter"];
 
 interface Activity {
   readonly name: string;
-  readonly entity: Entity;
-  readonly step: Entry;
+  readonly entity: NarratedEntity;
+  readonly step: StoryEntry;
   /** The run of the agent that started the current attempt; undefined if no attempt is running. */
   life?: Life | undefined;
   isOver?: boolean;
 }
 
-export class Attempts {
+export class AttemptNarrator {
   readonly #log: Log;
   readonly #lives: Lives;
   readonly #standIns: StandIns;
@@ -31,7 +31,7 @@ export class Attempts {
   /**
    * The stand-in that is acting. It acts after its note, so its effect is read at the next event.
    */
-  #acting: { entry: Entry; name: string; before: Snapshot } | undefined;
+  #acting: { entry: StoryEntry; name: string; before: StateCopy } | undefined;
 
   constructor(log: Log, lives: Lives, standIns: StandIns) {
     this.#log = log;
@@ -45,7 +45,7 @@ export class Attempts {
   }
 
   /** Called when a handler receives the result. Returns the step that began the activity. */
-  end(id: string): Entry | undefined {
+  end(id: string): StoryEntry | undefined {
     const activity = this.#activities.get(id);
     if (activity !== undefined) activity.isOver = true;
     return activity?.step;
@@ -65,7 +65,7 @@ export class Attempts {
     entry.effects.push(`${name} acts, and ${change ? `now has ${change}` : "changes nothing"}`);
   }
 
-  #snapshotOf(standIn: string): Snapshot {
+  #snapshotOf(standIn: string): StateCopy {
     return snapshotOf(this.#log.world.activities.states.get(standIn));
   }
 
@@ -116,7 +116,7 @@ export class Attempts {
     if (words !== undefined) this.#add(id, activity, `an attempt ${words}`);
   }
 
-  #add(id: string, { name, entity, step }: Activity, ...effects: string[]): Entry {
+  #add(id: string, { name, entity, step }: Activity, ...effects: string[]): StoryEntry {
     return this.#log.add("attempt", `${name} ${shortId(id)}`, { entity, effects, cause: step });
   }
 }

@@ -11,23 +11,23 @@ import { stringCut } from "./abbreviations.ts";
  *
  * @internal
  */
-export interface Entity {
+export interface NarratedEntity {
   readonly agent: string;
   readonly key: string | undefined;
 }
 
 /** Something that an entity has lost through a fault, such as a timer or an uncommitted step. */
-export interface Loss {
-  readonly entity: Entity;
+export interface FaultLoss {
+  readonly entity: NarratedEntity;
   readonly what: string;
   /** Whether Ovid recovers from the loss, for example by repeating an attempt. */
   readonly isRepeated?: boolean;
   /** The step that had created the lost thing, or that is itself lost. */
-  readonly step?: Entry | undefined;
+  readonly step?: StoryEntry | undefined;
 }
 
 /** Something that has happened in a run, and can become one line of its story. */
-export interface Entry {
+export interface StoryEntry {
   /**
    * `step`: a handler has run. `attempt`: an attempt of an activity. `delay`: a message was held
    * up. `outage`: a link or a box stops, slows down or recovers, and keeps its state. `wait`: an
@@ -37,7 +37,7 @@ export interface Entry {
   readonly atUs: number;
   /** How much time the run had skipped by then. */
   readonly skippedMs: number;
-  entity?: Entity;
+  entity?: NarratedEntity;
   /** What has happened, such as the message that a handler has taken. */
   head: string;
   /** For a step, as in the definition: `on.add`. */
@@ -47,7 +47,7 @@ export interface Entry {
   /** The effects of the step or attempt, in words. */
   readonly effects: string[];
   /** The step that sent this entry's message, or began its activity. */
-  cause?: Entry | undefined;
+  cause?: StoryEntry | undefined;
   /** Whether the step has changed a state, or started any work. */
   changes?: boolean;
   /** Set for a timeout, a failure, a duplicate, and a message or an answer that never came. */
@@ -64,7 +64,7 @@ export interface Entry {
   isUndone?: boolean;
   /** The simulated clients that the step serves or answers. */
   readonly clients: string[];
-  readonly losses: Loss[];
+  readonly losses: FaultLoss[];
 }
 
 /** The fields between a workflow and its child that only Ovid reads. */
@@ -80,7 +80,7 @@ export const nameOfType = (type: unknown): string =>
  * The name of an entity, as `orders key1`. A long or unusual key is quoted, so that it is shortened
  * as in a message.
  */
-export function nameOf({ agent, key }: Entity): string {
+export function nameOf({ agent, key }: NarratedEntity): string {
   if (key === undefined) return agent;
   const quoted = JSON.stringify(key);
   const isPlain = /^[\w.@-]+$/.test(key) && quoted.length <= stringCut.lengthMax;

@@ -1,7 +1,7 @@
 // Finds the entities that a failure is about.
 
 import { wordsOf } from "../../world/service_words.ts";
-import type { Entity, Entry } from "./entry.ts";
+import type { NarratedEntity, StoryEntry } from "./entry.ts";
 
 /** What was recorded about the invariant that failed last. */
 export interface InvariantReads {
@@ -31,9 +31,9 @@ export interface Clues {
   /**
    * The steps that threw the failure's error, or served the calls with wrong or missing answers.
    */
-  readonly steps: readonly Entry[];
+  readonly steps: readonly StoryEntry[];
   /** Whether the failed invariant was reading an entity when it failed. */
-  readonly wasRead: (entity: Entity) => boolean;
+  readonly wasRead: (entity: NarratedEntity) => boolean;
   /** What should have happened, such as the `doc` of the failed invariant. */
   readonly expected: string;
   /** The `type` of an agent's definition. */
@@ -41,7 +41,7 @@ export interface Clues {
 }
 
 /** The entities that a failure is about; empty if nothing points to any. */
-export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
+export function focusOf(entries: readonly StoryEntry[], clues: Clues): NarratedEntity[] {
   const { text, steps, wasRead } = clues;
   const all = [...new Set(entries.flatMap(({ entity }) => entity ?? []))];
   const words = wordsOf(text.replaceAll(/\.(?=\s|$)/g, ""));
@@ -59,7 +59,7 @@ export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
   const isMisleading = steps.length === 0 && named.length > 0 && !named.some(wasRead);
   const found = isMisleading ? [] : known;
   const others = named.filter(({ key }) => !found.some((each) => each.key === key));
-  const isLinked = (other: Entity): boolean =>
+  const isLinked = (other: NarratedEntity): boolean =>
     entries.some(({ entity, cause }) =>
       found.some((each) =>
         (entity === each && cause?.entity === other) || (entity === other && cause?.entity === each)
@@ -77,10 +77,10 @@ export function focusOf(entries: readonly Entry[], clues: Clues): Entity[] {
   ];
 }
 
-type Test = (entity: Entity) => boolean;
+type Test = (entity: NarratedEntity) => boolean;
 
 /** Applies each test in turn, unless no entity would be left. */
-function narrow(entities: Entity[], tests: readonly Test[]): Entity[] {
+function narrow(entities: NarratedEntity[], tests: readonly Test[]): NarratedEntity[] {
   return tests.reduce((left, test) => left.some(test) ? left.filter(test) : left, entities);
 }
 
@@ -100,6 +100,6 @@ function mentionsIn({ text, expected, typeOf }: Clues): Test[] {
 }
 
 /** Whether a failure has the key of an entity right after its agent or type: `invoice key1`. */
-function isLabelled({ agent, key }: Entity, { text, typeOf }: Clues): boolean {
+function isLabelled({ agent, key }: NarratedEntity, { text, typeOf }: Clues): boolean {
   return [agent, typeOf(agent)].some((name) => mentions(text, `${name} ${key}`));
 }

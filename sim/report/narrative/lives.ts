@@ -9,7 +9,7 @@ import type { RecordingContext } from "../../../core/host/handlers/context.ts";
 import { Host } from "../../../core/host/host.ts";
 import { describeGroup, groupOf } from "../../../core/grid/parts.ts";
 import { placesOf } from "../../world/workflow_runs.ts";
-import type { Entry, Loss } from "./entry.ts";
+import type { FaultLoss, StoryEntry } from "./entry.ts";
 import { entryAt, type Log } from "./log.ts";
 
 /** An agent or a shard from one start to the next. */
@@ -25,10 +25,10 @@ export interface Life {
    */
   readonly stage: number;
   /** What the agent would lose in a crash now, under arbitrary unique keys. */
-  readonly volatile: Map<string, Loss>;
+  readonly volatile: Map<string, FaultLoss>;
   /** The steps that changed the stored data, with {@linkcode versionOf} before and after. */
-  readonly steps: { readonly step: Entry; readonly before: number; readonly after: number }[];
-  end?: Entry;
+  readonly steps: { readonly step: StoryEntry; readonly before: number; readonly after: number }[];
+  end?: StoryEntry;
 }
 
 /** A number that identifies the stored data: the count of records with a store, else a digest. */

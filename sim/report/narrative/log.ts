@@ -4,30 +4,30 @@ import type { WholeAgents } from "../../../core/host/whole_agents.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { isAskerType } from "../../world/plain_grid.ts";
 import type { World } from "../../world/world.ts";
-import type { Entity, Entry } from "./entry.ts";
+import type { NarratedEntity, StoryEntry } from "./entry.ts";
 
 /** Makes an entry for the given time, without adding it to a log. */
 export function entryAt(
   { nowUs: atUs, skippedMs }: Pick<World, "nowUs" | "skippedMs">,
-  kind: Entry["kind"],
+  kind: StoryEntry["kind"],
   head: string,
-): Entry {
+): StoryEntry {
   return { kind, head, atUs, skippedMs, effects: [], losses: [], clients: [] };
 }
 
 export class Log {
-  readonly entries: Entry[] = [];
-  readonly #entities = new Map<string, Entity>();
+  readonly entries: StoryEntry[] = [];
+  readonly #entities = new Map<string, NarratedEntity>();
 
   constructor(readonly world: World, readonly whole: WholeAgents) {}
 
-  add(kind: Entry["kind"], head: string, more?: Partial<Entry>): Entry {
+  add(kind: StoryEntry["kind"], head: string, more?: Partial<StoryEntry>): StoryEntry {
     const entry = { ...entryAt(this.world, kind, head), ...more };
     this.entries.push(entry);
     return entry;
   }
 
-  entity(agent: string, key: string | undefined): Entity {
+  entity(agent: string, key: string | undefined): NarratedEntity {
     return this.#entities.getOrInsertComputed(JSON.stringify([agent, key]), () => ({ agent, key }));
   }
 

@@ -6,7 +6,7 @@ import { digestOf } from "../../../core/data/digest.ts";
 import { answerField, requestTagOf } from "../../../core/contract/tags.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { Fate, Mail } from "../../world/event.ts";
-import type { Entity, Entry } from "./entry.ts";
+import type { NarratedEntity, StoryEntry } from "./entry.ts";
 import type { Log } from "./log.ts";
 
 const reasons: { readonly [fate in Fate]?: string } = {
@@ -16,13 +16,13 @@ const reasons: { readonly [fate in Fate]?: string } = {
   unsent: "its sender crashes",
 };
 
-export interface Sent {
-  readonly entity: Entity;
-  readonly step: Entry;
+export interface NarratedMessage {
+  readonly entity: NarratedEntity;
+  readonly step: StoryEntry;
   readonly type: string;
   readonly isQuestion: boolean;
   /** The last step that received the message. */
-  taker?: Entry;
+  taker?: StoryEntry;
 }
 
 /** The key of a sent message: a question's number, or a digest of any other message. */
@@ -35,14 +35,14 @@ function idOf(from: string, to: string, message: AnyMessage | number): string {
 
 export class Messages {
   readonly #log: Log;
-  readonly #sent = new Map<string, Sent[]>();
+  readonly #sent = new Map<string, NarratedMessage[]>();
 
   constructor(log: Log) {
     this.#log = log;
     log.world.observe((event) => event.kind === "mail" && this.#onMail(event));
   }
 
-  add(to: string, message: AnyMessage | number, sent: Sent): void {
+  add(to: string, message: AnyMessage | number, sent: NarratedMessage): void {
     this.#sent.getOrInsertComputed(idOf(sent.entity.agent, to, message), () => []).push(sent);
   }
 
@@ -50,7 +50,11 @@ export class Messages {
    * Finds a sent message. Of equal ones, it takes the latest that has not arrived, or else the
    * last.
    */
-  find(from: string, to: string, message: AnyMessage | number | undefined): Sent | undefined {
+  find(
+    from: string,
+    to: string,
+    message: AnyMessage | number | undefined,
+  ): NarratedMessage | undefined {
     const all = message === undefined ? undefined : this.#sent.get(idOf(from, to, message));
     return all?.findLast(({ taker, step }) => !taker && !step.isUndone) ?? all?.at(-1);
   }

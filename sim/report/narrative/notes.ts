@@ -10,7 +10,7 @@ import {
   remarkNote,
   revivalWords,
 } from "../../world/service_words.ts";
-import { type Entity, formatValue } from "./entry.ts";
+import { formatValue, type NarratedEntity } from "./entry.ts";
 import type { Log } from "./log.ts";
 import { describeStuck } from "./workflow_words.ts";
 
@@ -54,7 +54,12 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
  * Adds the step in which a workflow run got stuck on a former leader. A story omits the steps of
  * such a box, but this one ends the simulation.
  */
-function addUntoldStuck(log: Log, entity: Entity, box: string, detail: Note["detail"]): void {
+function addUntoldStuck(
+  log: Log,
+  entity: NarratedEntity,
+  box: string,
+  detail: Note["detail"],
+): void {
   const { error, line } = fieldsOf(detail);
   const stuck = describeStuck(String(error), typeof line === "string" ? line : undefined);
   const last = log.entries.findLast((entry) => entry.entity === entity && entry.kind === "step");

@@ -24,63 +24,63 @@ import type { Run } from "../../../core/workflow/run.ts";
 import { asRun } from "../../../core/workflow/views.ts";
 import { type RunEnd, WorkflowEnds } from "./workflow_ends.ts";
 import { tellWorkflowCall } from "./workflow_words.ts";
-import { Attempts } from "./attempts.ts";
+import { AttemptNarrator } from "./attempts.ts";
 import {
-  type Entity,
-  type Entry,
   formatMessage,
   formatValue,
   nameOf,
   nameOfType,
+  type NarratedEntity,
+  type StoryEntry,
 } from "./entry.ts";
 import { type Life, Lives, versionOf } from "./lives.ts";
 import { entryAt, type Log } from "./log.ts";
-import { Messages, type Sent } from "./messages.ts";
+import { Messages, type NarratedMessage } from "./messages.ts";
 import { addNote, addRemark } from "./notes.ts";
-import { describeChange, describeUpdate, type Snapshot, snapshotOf } from "./state_change.ts";
+import { describeChange, describeUpdate, snapshotOf, type StateCopy } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
-import type { ContextCall, HandlerCall, Tracer } from "./traced.ts";
+import type { ContextCall, TracedCall, Tracer } from "./traced.ts";
 
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;
 
 /** A step while its handler runs. */
 interface Running {
-  readonly step: Entry;
+  readonly step: StoryEntry;
   readonly ctx: RecordingContext;
   readonly life: Life;
   /** The state that the handler received, with snapshots of it from before the handler ran. */
-  seen?: { readonly state: object; readonly durable: Snapshot; readonly volatile: Snapshot };
+  seen?: { readonly state: object; readonly durable: StateCopy; readonly volatile: StateCopy };
 }
 
 /** A request or a query: its first step, the latest that served it, and those that answered. */
 interface Served {
   readonly name: string;
   readonly text: string;
-  readonly first: Entry;
-  last: Entry;
-  readonly answers: Entry[];
+  readonly first: StoryEntry;
+  last: StoryEntry;
+  readonly answers: StoryEntry[];
 }
 
 /** A request that is unanswered at the end of a run is reported only if it is at least this old. */
 const unansweredUs = 5_000_000;
 
-export interface Recording {
-  readonly entries: readonly Entry[];
-  readonly runEnds: ReadonlyMap<Entity, RunEnd>;
+export interface RecordedStory {
+  readonly entries: readonly StoryEntry[];
+  readonly runEnds: ReadonlyMap<NarratedEntity, RunEnd>;
 }
 
 export class Recorder {
   readonly log: Log;
   readonly #agents: ReadonlyMap<string, AgentDefinition>;
   readonly #lives: Lives;
-  readonly #attempts: Attempts;
+  readonly #attempts: AttemptNarrator;
   readonly #messages: Messages;
   readonly #workflowEnds: WorkflowEnds;
-  readonly #questions = new Map<string, Sent & { readonly to: string }>();
+  readonly #questions = new Map<string, NarratedMessage & { readonly to: string }>();
   readonly #served = new Map<string, Served>();
   /** The steps that have last set each timer and alarm. */
-  readonly #setters = new Map<string, Entry>();
+  readonly #setters = new Map<string, StoryEntry>();
   #running: Running | undefined;
   /** The moment of the world at which time was last skipped. */
   #skippedAtUs: number | undefined;
@@ -90,7 +90,7 @@ export class Recorder {
     this.log = log;
     this.#agents = agents;
     this.#lives = new Lives(this.log);
-    this.#attempts = new Attempts(this.log, this.#lives, standIns);
+    this.#attempts = new AttemptNarrator(this.log, this.#lives, standIns);
     this.#messages = new Messages(this.log);
     this.#workflowEnds = new WorkflowEnds(this.log, agents);
     log.world.observe((event) => this.#onEvent(event));
@@ -124,7 +124,7 @@ export class Recorder {
   };
 
   /** Completes and returns the recording. Call it once, when the run is over. */
-  conclude(): Recording {
+  conclude(): RecordedStory {
     this.#attempts.settle();
     // Skipped time is shown on the next line, so a failure right after a skip needs a line of its
     // own.
@@ -143,7 +143,7 @@ export class Recorder {
    * Records why the handler runs. Returns the number of the question whose outcome it handles, if
    * any.
    */
-  #begin({ step, ctx }: Running, call: HandlerCall): number | undefined {
+  #begin({ step, ctx }: Running, call: TracedCall): number | undefined {
     const { part, name, args } = call;
     const number = questionIn(call);
     step.handler = `${part}.${name}`;
@@ -170,7 +170,7 @@ export class Recorder {
     return number;
   }
 
-  #receive(step: Entry, ctx: RecordingContext, message: AnyMessage): void {
+  #receive(step: StoryEntry, ctx: RecordingContext, message: AnyMessage): void {
     const { from, self, scope, asked, instance } = ctx;
     const sent = this.#messages.find(from, self, scope?.caller?.number ?? asked) ??
       this.#messages.find(from, self, message);
@@ -277,7 +277,7 @@ export class Recorder {
 
   #send(
     { step, ctx, life }: Running,
-    entity: Entity,
+    entity: NarratedEntity,
     targets: readonly AgentId[],
     call: ContextCall,
   ): void {
@@ -311,7 +311,7 @@ export class Recorder {
 
   #finish(
     { step, ctx, life, seen }: Running,
-    { part }: HandlerCall,
+    { part }: TracedCall,
     before: number,
   ): void {
     const { entity } = step;
@@ -379,7 +379,7 @@ function requestId({ self }: RecordingContext, { agent, number, shard, id }: Cal
 }
 
 /** The number of the question that a handler may end. */
-function questionIn({ part, name, args, ctx }: HandlerCall): number | undefined {
+function questionIn({ part, name, args, ctx }: TracedCall): number | undefined {
   const work = ctx.scope?.work?.[1];
   if (work?.kind === "question") return work.number;
   if (part === "onTimer" && name === "ask.timeout") return Number(args[2]);
@@ -389,21 +389,21 @@ function questionIn({ part, name, args, ctx }: HandlerCall): number | undefined 
   return isAnswer ? answeredNumberOf(args[1] as AnyMessage) : undefined;
 }
 
-function snapshotsOf(state: object): { durable: Snapshot; volatile: Snapshot } {
+function snapshotsOf(state: object): { durable: StateCopy; volatile: StateCopy } {
   const { durable, ...volatile } = fieldsOf(ownState(state));
   return { durable: snapshotOf(durable), volatile: snapshotOf(volatile) };
 }
 
-function addChange(step: Entry, effect: string): void {
+function addChange(step: StoryEntry, effect: string): void {
   step.effects.push(effect);
   step.changes = true;
 }
 
-function markThrown(step: Entry, error: unknown): void {
+function markThrown(step: StoryEntry, error: unknown): void {
   step.thrown = messageOf(error).split("\n", 1)[0] || "Error";
 }
 
-function forgetVolatile({ volatile }: Life, entity: Entity): void {
+function forgetVolatile({ volatile }: Life, entity: NarratedEntity): void {
   for (const [id, loss] of volatile) {
     if (loss.entity === entity && !loss.isRepeated) volatile.delete(id);
   }

@@ -5,16 +5,16 @@ import { entriesIn } from "../../../core/text/difference.ts";
 import { formatValue } from "./entry.ts";
 
 /** A copy of a state for comparison: the copies of its parts by name, or the text of a leaf. */
-export interface Snapshot {
+export interface StateCopy {
   readonly value: unknown;
-  readonly content: Map<string, Snapshot> | string;
+  readonly content: Map<string, StateCopy> | string;
 }
 
 const depthMax = 8;
 const changesMax = 3;
 const wholeUpdateLengthMax = 90;
 
-export function snapshotOf(value: unknown, depth = 0): Snapshot {
+export function snapshotOf(value: unknown, depth = 0): StateCopy {
   const isPlain = typeof value !== "object" || value === null || value instanceof Date;
   if (isPlain || depth === depthMax) {
     return {
@@ -22,7 +22,7 @@ export function snapshotOf(value: unknown, depth = 0): Snapshot {
       content: typeof value === "string" ? JSON.stringify(value) : formatValue(value),
     };
   }
-  const content = new Map<string, Snapshot>();
+  const content = new Map<string, StateCopy>();
   for (const [name, part] of entriesIn(value)) content.set(`${name}`, snapshotOf(part, depth + 1));
   return { value, content };
 }
@@ -32,8 +32,8 @@ export function snapshotOf(value: unknown, depth = 0): Snapshot {
  * have changed since `after` was taken.
  */
 export function describeChange(
-  before: Snapshot,
-  after: Snapshot,
+  before: StateCopy,
+  after: StateCopy,
   rename = (name: string): string => name,
 ): string | undefined {
   const changes = changesOf(before, after, []).map(([path, now]) =>
@@ -47,7 +47,7 @@ export function describeChange(
  * Describes the fields of an update. A long one shows only what it changes, since most of a
  * collection usually stays the same.
  */
-export function describeUpdate(fields: unknown, before: Snapshot, durable: unknown): string {
+export function describeUpdate(fields: unknown, before: StateCopy, durable: unknown): string {
   const whole = formatValue(fields);
   if (whole.length <= wholeUpdateLengthMax) return whole;
   const changes = changesOf(before, snapshotOf(durable), [])
@@ -59,16 +59,16 @@ export function describeUpdate(fields: unknown, before: Snapshot, durable: unkno
   return isWithinField && text.length < whole.length ? text : whole;
 }
 
-function formatChange(path: readonly string[], now: Snapshot | undefined): string {
+function formatChange(path: readonly string[], now: StateCopy | undefined): string {
   const place = path.join(".");
   return now === undefined ? `no ${place}` : `${place} = ${formatValue(now.value)}`;
 }
 
 function changesOf(
-  before: Snapshot | undefined,
-  after: Snapshot | undefined,
+  before: StateCopy | undefined,
+  after: StateCopy | undefined,
   path: readonly string[],
-): (readonly [path: readonly string[], now: Snapshot | undefined])[] {
+): (readonly [path: readonly string[], now: StateCopy | undefined])[] {
   const was = before?.content;
   const is = after?.content;
   if (typeof was !== "object" || typeof is !== "object") return was === is ? [] : [[path, after]];

@@ -7,14 +7,14 @@ import { parseTimerKey } from "../../../core/host/work/entities.ts";
 import { formatSpan } from "../../../core/text/span.ts";
 import { shortId } from "../../world/service_words.ts";
 import { formatMessage, formatValue } from "./entry.ts";
-import type { ContextCall, HandlerCall } from "./traced.ts";
+import type { ContextCall, TracedCall } from "./traced.ts";
 
 /** The name of a timer or an alarm, with its key if it has one. */
 export const timerName = (name: unknown, key: unknown): string =>
   key === undefined ? `${name}` : `${name} ${formatValue(key)}`;
 
 /** Describes why a handler runs, for any cause but a message or the outcome of a question. */
-export function describeTrigger({ part, name, args, ctx }: HandlerCall): string {
+export function describeTrigger({ part, name, args, ctx }: TracedCall): string {
   const [id = "", work] = ctx.scope?.work ?? [];
   if (part === "onTimer") {
     const isKeyed = ctx.instance.definition.keyedBy !== undefined;

@@ -5,8 +5,8 @@ import { plural } from "../../../core/text/wording.ts";
 import { printable } from "../../../core/text/escape.ts";
 import { formatSpan } from "../../../core/text/span.ts";
 import { formatMs } from "../../world/event.ts";
-import { type Cut, idPattern, nameCut, shortenerOf } from "./abbreviations.ts";
-import { type Entity, type Entry, nameOf } from "./entry.ts";
+import { idPattern, nameCut, shortenerOf, type Truncation } from "./abbreviations.ts";
+import { nameOf, type NarratedEntity, type StoryEntry } from "./entry.ts";
 import type { Lapse } from "./focus.ts";
 
 /** How many lines a story has at most, with its title. */
@@ -22,16 +22,16 @@ const runsMax = 2;
 const waitsMax = 4;
 
 /** The length limits of a line, and of each message, effect or error in it. */
-const lineCut: Cut = { lengthMax: 360, start: 260, end: 90, gap: " … " };
-const partCut: Cut = { lengthMax: 160, start: 110, end: 40, gap: " … " };
+const lineCut: Truncation = { lengthMax: 360, start: 260, end: 90, gap: " … " };
+const partCut: Truncation = { lengthMax: 160, start: 110, end: 40, gap: " … " };
 
 const ranks = { none: 0, query: 1, idle: 2, context: 3, change: 4, unusual: 5, failure: 6 };
 
 export interface TellOptions {
   /** The entities that the failure is about; empty for all. */
-  readonly focus: readonly Entity[];
+  readonly focus: readonly NarratedEntity[];
   /** The steps that the failure points to. */
-  readonly steps: readonly Entry[];
+  readonly steps: readonly StoryEntry[];
   /**
    * How many lines the story should have. It exceeds this only for changes of entities in `focus`.
    */
@@ -46,21 +46,21 @@ export interface TellOptions {
    * What each open workflow run waits for in the end. Only the runs that are in the story are
    * shown.
    */
-  readonly waits: readonly Entry[];
+  readonly waits: readonly StoryEntry[];
   /** Shortens the ids and the long strings of a text. */
   readonly abbreviate: (text: string) => string;
 }
 
 /** Entries that share one line, at the position of the first. */
 interface Line {
-  readonly entries: [Entry, ...Entry[]];
+  readonly entries: [StoryEntry, ...StoryEntry[]];
   rank: number;
 }
 
 /** Returns the title and the lines of a story. */
-export function tell(all: readonly Entry[], options: TellOptions): string[] {
+export function tell(all: readonly StoryEntry[], options: TellOptions): string[] {
   const { focus, room, lapse, abbreviate } = options;
-  const isOwn = (entity: Entity | undefined) =>
+  const isOwn = (entity: NarratedEntity | undefined) =>
     entity !== undefined && (focus.length === 0 || focus.includes(entity));
   const ranked = rank(all, isOwn, options);
   if (lapse !== undefined) lowerUnrelated(ranked, lapse);
@@ -105,14 +105,18 @@ function waitsOf(lines: readonly Line[], { waits, focus }: TellOptions): Line[] 
     .slice(0, waitsMax).map((wait) => ({ entries: [wait], rank: ranks.failure }));
 }
 
-type IsOwn = (entity: Entity | undefined) => boolean;
+type IsOwn = (entity: NarratedEntity | undefined) => boolean;
 
-function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<Entry, number> {
-  const ranked = new Map<Entry, number>();
-  const raise = (entry: Entry | undefined, rank: number) =>
+function rank(
+  all: readonly StoryEntry[],
+  isOwn: IsOwn,
+  options: TellOptions,
+): Map<StoryEntry, number> {
+  const ranked = new Map<StoryEntry, number>();
+  const raise = (entry: StoryEntry | undefined, rank: number) =>
     entry && ranked.set(entry, Math.max(rank, ranked.get(entry) ?? ranks.none));
   // The entries of the entities in focus, and all that they cause, directly or indirectly.
-  const followed = new Set<Entry | undefined>();
+  const followed = new Set<StoryEntry | undefined>();
   for (const entry of all) {
     const { cause, entity } = entry;
     if (isOwn(entity) || followed.has(cause)) followed.add(entry);
@@ -126,7 +130,7 @@ function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<En
       raise(cause, ranks.unusual);
     }
   }
-  const surprising = new Set<Entry | undefined>();
+  const surprising = new Set<StoryEntry | undefined>();
   for (const entry of all.toReversed()) {
     const own = ranked.get(entry) ?? ranks.none;
     for (const { step, isRepeated } of lossesOf(entry, isOwn)) if (!isRepeated) raise(step, own);
@@ -150,9 +154,9 @@ function rank(all: readonly Entry[], isOwn: IsOwn, options: TellOptions): Map<En
  * runs in the story, and of the steps that sent them.
  */
 function raiseRunControls(
-  all: readonly Entry[],
-  ranked: Map<Entry, number>,
-  focus: readonly Entity[],
+  all: readonly StoryEntry[],
+  ranked: Map<StoryEntry, number>,
+  focus: readonly NarratedEntity[],
 ): void {
   const controls = Map.groupBy(
     all.filter((each) => each.controlsRun && !each.isUndone),
@@ -171,14 +175,17 @@ function raiseRunControls(
  * Lowers the rank of each request if neither it nor its consequences changed the invariant's
  * result.
  */
-function lowerUnrelated(ranked: Map<Entry, number>, { heldAtUs, said, changedAtUs }: Lapse): void {
-  const rootOf = (entry: Entry): Entry => {
+function lowerUnrelated(
+  ranked: Map<StoryEntry, number>,
+  { heldAtUs, said, changedAtUs }: Lapse,
+): void {
+  const rootOf = (entry: StoryEntry): StoryEntry => {
     while (entry.cause !== undefined) entry = entry.cause;
     return entry;
   };
   const moments = new Set(changedAtUs);
   // If the invariant returns no reason, any step since it last held may have broken it.
-  const isRelated = ({ atUs }: Entry) =>
+  const isRelated = ({ atUs }: StoryEntry) =>
     said === false || moments.size === 0 ? atUs >= heldAtUs : moments.has(atUs);
   const related = new Set(ranked.keys().filter(isRelated).map(rootOf));
   for (const [entry, rank] of ranked) {
@@ -188,7 +195,7 @@ function lowerUnrelated(ranked: Map<Entry, number>, { heldAtUs, said, changedAtU
   }
 }
 
-function rankAlone(entry: Entry, isOwn: IsOwn): number {
+function rankAlone(entry: StoryEntry, isOwn: IsOwn): number {
   const { kind, changes, cause, effects } = entry;
   if (kind === "remark") return ranks.failure;
   if (entry.isUndone) return changes ? ranks.context : ranks.none;
@@ -213,7 +220,7 @@ function rankAlone(entry: Entry, isOwn: IsOwn): number {
 /**
  * The losses to show for an entry. What a lost step had created is left out, as it goes with it.
  */
-function lossesOf({ losses }: Entry, isOwn: IsOwn): Entry["losses"] {
+function lossesOf({ losses }: StoryEntry, isOwn: IsOwn): StoryEntry["losses"] {
   return losses.filter(({ entity, step, isRepeated }) =>
     isOwn(entity) && (isRepeated || !step?.isUndone)
   );
@@ -222,9 +229,13 @@ function lossesOf({ losses }: Entry, isOwn: IsOwn): Entry["losses"] {
 /**
  * Joins the attempts of an activity, and equal steps, unless their entity has changed in between.
  */
-function fold(all: readonly Entry[], ranked: ReadonlyMap<Entry, number>, isOwn: IsOwn): Line[] {
+function fold(
+  all: readonly StoryEntry[],
+  ranked: ReadonlyMap<StoryEntry, number>,
+  isOwn: IsOwn,
+): Line[] {
   const lines: Line[] = [];
-  const open = new Map<Entity | undefined, Map<string, Line>>();
+  const open = new Map<NarratedEntity | undefined, Map<string, Line>>();
   for (const entry of all) {
     const rank = ranked.get(entry) ?? ranks.none;
     if (rank === ranks.none) continue;
@@ -298,7 +309,7 @@ function format(
 }
 
 /** An entry's head, effects and error. An error that `stuck` already has is not repeated. */
-export function partsOf({ head, effects, thrown, stuck }: Entry): [head: string, ...string[]] {
+export function partsOf({ head, effects, thrown, stuck }: StoryEntry): [head: string, ...string[]] {
   return [head, ...effects, ...thrown && !stuck?.includes(thrown) ? [`THROWS ${thrown}`] : []];
 }
 

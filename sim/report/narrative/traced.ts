@@ -20,7 +20,7 @@ const parts = [
 ] as const;
 
 /** A handler that is about to run. */
-export interface HandlerCall {
+export interface TracedCall {
   readonly part: typeof parts[number] | "start" | "onStop" | "~failed";
   readonly name: string;
   readonly args: readonly unknown[];
@@ -36,7 +36,7 @@ export interface ContextCall {
 
 /** Wraps each handler. It must call `run`, which runs the handler, and return its result. */
 export type Tracer = (
-  call: HandlerCall,
+  call: TracedCall,
   run: (listen: (call: ContextCall) => void) => unknown,
 ) => unknown;
 
@@ -55,7 +55,7 @@ export function tracing(tracer: Tracer): (definition: AgentDefinition) => AgentD
 
 function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
   const wrap =
-    (part: HandlerCall["part"], name: string, handler: Handler) => (...args: unknown[]) => {
+    (part: TracedCall["part"], name: string, handler: Handler) => (...args: unknown[]) => {
       const ctx = args.find((each) => each instanceof RecordingContext);
       if (ctx === undefined) return Reflect.apply(handler, undefined, args);
       return tracer({ part, name, args, ctx }, (listen) => {

@@ -9,7 +9,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { formatSpan } from "../../../core/text/span.ts";
 import { isOpen, type Run } from "../../../core/workflow/run.ts";
 import { linesOfRun, openRunsIn } from "../../world/workflow_runs.ts";
-import type { Entity, Entry } from "./entry.ts";
+import type { NarratedEntity, StoryEntry } from "./entry.ts";
 import { entryAt, type Log } from "./log.ts";
 import { atLine, describeFailure, describeStuck, nameStep } from "./workflow_words.ts";
 
@@ -28,13 +28,13 @@ export interface RunEnd {
    * For an open run: the entry that says what it waits for. It has `isUnusual` if a replay gets
    * stuck.
    */
-  readonly entry?: Entry;
+  readonly entry?: StoryEntry;
 }
 
 /** A step in which a run has ended. */
 interface Ending {
-  readonly step: Entry;
-  readonly entity: Entity;
+  readonly step: StoryEntry;
+  readonly entity: NarratedEntity;
   readonly definition: AgentDefinition;
   /** The run just before it ended, since ending drops its history. */
   readonly before: Run;
@@ -59,7 +59,7 @@ export class WorkflowEnds {
   }
 
   /** Called after each context call of such a step, to notice when the run ends. */
-  follow(step: Entry, definition: AgentDefinition, run: Run): void {
+  follow(step: StoryEntry, definition: AgentDefinition, run: Run): void {
     const before = this.#before;
     const { entity } = step;
     if (entity !== undefined && before !== undefined && isOpen(before) && !isOpen(run)) {
@@ -72,8 +72,8 @@ export class WorkflowEnds {
    * Adds the line of code to each step in which a run has failed, and returns how each run stands.
    * Call it once, when the simulation is over.
    */
-  conclude(): Map<Entity, RunEnd> {
-    const ends = new Map<Entity, RunEnd>();
+  conclude(): Map<NarratedEntity, RunEnd> {
+    const ends = new Map<NarratedEntity, RunEnd>();
     for (const { step, entity, definition, before, after } of this.#endings) {
       const { status, output, error = "" } = after;
       const line = status === "failed"
@@ -94,9 +94,9 @@ export class WorkflowEnds {
     return ends;
   }
 
-  #endOfOpen(entity: Entity, run: Run, lines: CodeLines | undefined): RunEnd {
+  #endOfOpen(entity: NarratedEntity, run: Run, lines: CodeLines | undefined): RunEnd {
     const { wallNow } = this.#log.world;
-    const entryOf = (head: string): Entry => ({
+    const entryOf = (head: string): StoryEntry => ({
       ...entryAt(this.#log.world, "wait", head),
       entity,
     });

@@ -4,7 +4,7 @@
 import { formatSpan } from "../../../core/text/span.ts";
 import type { RunRecord } from "../../../core/workflow/records.ts";
 import { nameOfStep, type Run, type RunStatus } from "../../../core/workflow/run.ts";
-import { type Entry, formatValue } from "./entry.ts";
+import { formatValue, type StoryEntry } from "./entry.ts";
 import type { ContextCall } from "./traced.ts";
 
 /** ` at trip.ts:12:5`, or nothing. */
@@ -25,7 +25,7 @@ export function nameStep({ steps }: Run, at: number): string {
  * call should be described as for any other agent.
  */
 export function tellWorkflowCall(
-  entry: Entry,
+  entry: StoryEntry,
   { method, args: [first] }: ContextCall,
   run: Run,
 ): boolean {

@@ -5,13 +5,13 @@
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { randomInteger } from "../../../core/random.ts";
 import type { Stage } from "../../search/scenario.ts";
-import { type Asking, resultOf, type Steps } from "./script_runner.ts";
+import { type Asking, resultOf, type ScriptPart } from "./script_runner.ts";
 import type { GobbyLog } from "./log.ts";
 
 type Judging = Stage<never> & { readonly log: GobbyLog };
 
 /** Makes several calls at once on a key that nothing else writes. Each put stores its own index. */
-export function* burst(stage: Judging, key: string): Steps<void> {
+export function* burst(stage: Judging, key: string): ScriptPart<void> {
   const { random, count } = stage;
   const asks = Array.from({ length: randomInteger(random, 3, 8) }, (_, index): Asking => {
     const put = { kind: "put", key, value: String(index) };

@@ -7,7 +7,13 @@ import type { GobbyOutcome, GobbyResult } from "../../../agents/gobby/machine/re
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { defineScenario, type Play, type Scenario } from "../../search/scenario.ts";
-import { type Asking, type News, resultOf, type Script, ScriptRunner } from "./script_runner.ts";
+import {
+  type Asking,
+  type GobbyNotification,
+  resultOf,
+  type RunnerScript,
+  ScriptRunner,
+} from "./script_runner.ts";
 import { boxOf } from "../suite.ts";
 import { farCase } from "./far.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";
@@ -78,7 +84,7 @@ function count(stage: JudgedStage): Play {
 
 /** Does each operation once, and checks each answer. */
 function useAll({ world, judge, violated }: JudgedStage): Play {
-  const heard: News[] = [];
+  const heard: GobbyNotification[] = [];
   let asked = 0;
   const runner = new ScriptRunner({
     world,
@@ -98,7 +104,7 @@ function useAll({ world, judge, violated }: JudgedStage): Play {
   function want(found: unknown, wanted: unknown, what: string): void {
     if (found !== wanted) violated(`${what} is ${String(found)}, expected ${String(wanted)}`);
   }
-  function* script(): Script {
+  function* script(): RunnerScript {
     yield* call("a put", "stored", { ask: { kind: "put", key: "a", value: "1" } });
     const { entry } = yield* call("a get", "entry", { ask: { kind: "get", key: "a" } });
     want(entry?.value, "1", "the value of a");

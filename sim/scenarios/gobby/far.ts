@@ -6,7 +6,7 @@ import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { pick } from "../../../core/random.ts";
 import { defineScenario, type Scenario, type Sizes, type Stage } from "../../search/scenario.ts";
 import { LeaseWatch } from "../lease/judge.ts";
-import { runSteps, type Steps } from "../steps.ts";
+import { runSteps, type ScenarioScript } from "../steps.ts";
 import { boxOf, namesOf } from "../suite.ts";
 import { gobbyAgents, gobbyGrid } from "./grid.ts";
 import { GobbyJudge } from "./judge.ts";
@@ -48,10 +48,10 @@ function spreadOverRegions({ world, sizes: { regions, distance } }: FarStage): v
   });
 }
 
-function* steps(stage: FarStage, nodes: readonly string[], user: GobbyUser): Steps {
+function* steps(stage: FarStage, nodes: readonly string[], user: GobbyUser): ScenarioScript {
   const { world, random, violated } = stage;
   const watch = new LeaseWatch(stage, { nodes, maxLeaseMs: leaseMs, clockDriftPpm: 10_000 });
-  function* serve(): Steps {
+  function* serve(): ScenarioScript {
     yield { what: "a master", withinMs: 5000, reached: () => watch.owner(nodes) !== undefined };
     user.want(1);
     yield { what: "an increment", withinMs: 20_000, reached: () => user.done };

@@ -4,10 +4,10 @@
 
 import type { KeyEntry } from "../../../agents/gobby/machine/event.ts";
 import type { Comparison } from "../../../agents/gobby/machine/operation.ts";
-import type { StepResult } from "../../../agents/gobby/machine/result.ts";
+import type { TransactionStepResult } from "../../../agents/gobby/machine/result.ts";
 import { pick } from "../../../core/random.ts";
 import type { Stage } from "../../search/scenario.ts";
-import { resultOf, type Steps } from "./script_runner.ts";
+import { resultOf, type ScriptPart } from "./script_runner.ts";
 
 const prefix = "pair.";
 const key = `${prefix}a`;
@@ -17,7 +17,7 @@ const gets = keys.map((key) => ({ kind: "get", key }));
 /**
  * Reads the pair, writes it twice on the same condition, and perhaps deletes it. `value` is unique.
  */
-export function* changePair(stage: Stage<never>, value: string): Steps<void> {
+export function* changePair(stage: Stage<never>, value: string): ScriptPart<void> {
   const { random, violated } = stage;
   const read = resultOf(yield { ask: { kind: "transaction", if: [], then: gets, else: [] } });
   if (read?.kind !== "transaction") return;
@@ -41,7 +41,7 @@ export function* changePair(stage: Stage<never>, value: string): Steps<void> {
 }
 
 /** Reads a single key, and then writes it twice with the same `ifRevision`. */
-export function* changeSingle({ random, violated }: Stage<never>, value: string): Steps<void> {
+export function* changeSingle({ random, violated }: Stage<never>, value: string): ScriptPart<void> {
   const read = resultOf(yield { ask: { kind: "get", key: "single" } });
   if (read?.kind !== "entry") return;
   const ifRevision = read.entry?.modifyRevision ?? 0;
@@ -60,12 +60,15 @@ export function* changeSingle({ random, violated }: Stage<never>, value: string)
 }
 
 /** Whether a put has stored the version right after that of `entry`. */
-function follows(put: StepResult, entry: KeyEntry | null): boolean {
+function follows(put: TransactionStepResult, entry: KeyEntry | null): boolean {
   return put.kind === "stored" && put.version === (entry?.version ?? 0) + 1;
 }
 
 /** The entry of the first key. Fails unless the other one has the same. */
-function entryOfPair({ violated }: Stage<never>, results: readonly StepResult[]): KeyEntry | null {
+function entryOfPair(
+  { violated }: Stage<never>,
+  results: readonly TransactionStepResult[],
+): KeyEntry | null {
   const [a, b] = results.map((result) => result.kind === "entry" ? result.entry : undefined);
   const withoutKey = (entry?: KeyEntry | null) => JSON.stringify(entry && { ...entry, key: "" });
   if (a !== undefined && withoutKey(a) === withoutKey(b)) return a;

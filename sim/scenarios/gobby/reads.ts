@@ -4,7 +4,7 @@
 // must see exactly the state at that revision.
 
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
-import type { Evidence, ServerState } from "../../../agents/gobby/server/state.ts";
+import type { FreshnessProof, ServerState } from "../../../agents/gobby/server/state.ts";
 import type { Json } from "../../../core/data/data.ts";
 import type { Gobby } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyOutcome } from "../../../agents/gobby/machine/result.ts";
@@ -26,7 +26,7 @@ export class GobbyReads {
   /** The servers by their boxes. */
   readonly #servers: ReadonlyMap<string, string>;
   /** What each server last knew about the age of its replica's copy. */
-  readonly #evidence = new Map<string, Evidence>();
+  readonly #evidence = new Map<string, FreshnessProof>();
   /**
    * By server, the position in the log that it knew of before its present step. Its next local read
    * must include that position.
@@ -232,7 +232,7 @@ export class GobbyReads {
     }
   }
 
-  #momentOf(server: string, { at }: Evidence): number {
+  #momentOf(server: string, { at }: FreshnessProof): number {
     const { world } = this.#options;
     const clock = world.clock(world.boxOf(server));
     // While a machine is suspended, only its wall clock advances.

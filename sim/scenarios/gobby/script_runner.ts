@@ -54,14 +54,14 @@ export interface Asking {
 }
 
 /** What a script yields: a request, whose outcome it is resumed with, or a pause. */
-export type Move =
+export type ScriptAction =
   | Asking
   | { readonly pauseMs: number }
   /** Concurrent requests. The script goes on when `outcomes` has the outcome of each. */
   | { readonly asks: readonly Asking[]; readonly outcomes: AskOutcome[] };
 
 /** A part of a script, and what it returns. */
-export type Steps<T> = Generator<Move, T, AskOutcome | undefined>;
+export type ScriptPart<T> = Generator<ScriptAction, T, AskOutcome | undefined>;
 
 /** The result of a request; undefined if it has failed. */
 export function resultOf(outcome: AskOutcome | undefined): GobbyResult | undefined {
@@ -69,15 +69,15 @@ export function resultOf(outcome: AskOutcome | undefined): GobbyResult | undefin
 }
 
 /** What a runner does from one start of its box to the next crash. */
-export type Script = Steps<void>;
+export type RunnerScript = ScriptPart<void>;
 
 /** Messages that come without a request. */
-export type News = DirectMessage<
+export type GobbyNotification = DirectMessage<
   Pick<typeof gobbyClientProtocol, "watching" | "events" | "watchEnded" | "session" | "revoked">
 >;
 
-export type Told =
-  | News
+export type RunnerInput =
+  | GobbyNotification
   | { readonly type: "answer"; readonly id: number; readonly outcome: AskOutcome };
 
 export interface ScriptRunnerOptions {
@@ -86,8 +86,8 @@ export interface ScriptRunnerOptions {
   readonly agent: string;
   readonly box: string;
   /** Creates the script to run after each start of the box, and on `wake`. */
-  readonly script: () => Script;
-  readonly heard: (news: News) => void;
+  readonly script: () => RunnerScript;
+  readonly heard: (news: GobbyNotification) => void;
   readonly answered?: (asked: Asking, outcome: AskOutcome) => void;
   /** Called when the box crashes: unanswered requests and all watches are lost. */
   readonly crashed: () => void;
@@ -95,7 +95,7 @@ export interface ScriptRunnerOptions {
 
 export class ScriptRunner {
   readonly #options: ScriptRunnerOptions;
-  #script: Script | undefined;
+  #script: RunnerScript | undefined;
   /** The requests without an answer, by their ids, and where to put each outcome. */
   readonly #awaited = new Map<number, (outcome: AskOutcome) => void>();
   #ids = 0;
@@ -137,7 +137,7 @@ export class ScriptRunner {
     }
   }
 
-  #onPrinted(message: Told): void {
+  #onPrinted(message: RunnerInput): void {
     if (message.type !== "answer") return this.#options.heard(message);
     const take = this.#awaited.get(message.id);
     if (take === undefined) return;

@@ -5,7 +5,7 @@ import type { GobbyOperation } from "../../../agents/gobby/machine/operation.ts"
 import type { AskOutcome } from "../../../agents/gobby/protocol.ts";
 import type { Stage } from "../../search/scenario.ts";
 import { boxOf, namesOf } from "../suite.ts";
-import type { Asking, News, Told } from "./script_runner.ts";
+import type { Asking, GobbyNotification, RunnerInput } from "./script_runner.ts";
 
 export interface GobbyStage extends Stage<never> {
   readonly servers: readonly string[];
@@ -56,7 +56,7 @@ export type UserRequest = Omit<Asking, "ask"> & { readonly operation: GobbyOpera
 export function watchUsers(
   { world, users }: GobbyStage,
   onRequest: (user: string, request: UserRequest) => (outcome: AskOutcome) => void,
-  onNews: (user: string, news: News) => void,
+  onNews: (user: string, news: GobbyNotification) => void,
 ): void {
   const awaited = new Map<string, (outcome: AskOutcome) => void>();
   world.observe((event) => {
@@ -68,7 +68,7 @@ export function watchUsers(
     } else if (event.kind === "output" && users.includes(event.output.agent)) {
       const { agent, output: { output } } = event.output;
       if (output.type !== "print") return;
-      const told: Told = JSON.parse(output.text);
+      const told: RunnerInput = JSON.parse(output.text);
       if (told.type !== "answer") return onNews(agent, told);
       awaited.get(`${agent} ${told.id}`)?.(told.outcome);
       awaited.delete(`${agent} ${told.id}`);

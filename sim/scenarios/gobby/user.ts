@@ -11,11 +11,11 @@ import { type Random, randomInteger } from "../../../core/random.ts";
 import { isEqual } from "../../../core/data/equal.ts";
 import {
   type Asking,
-  type News,
+  type GobbyNotification,
   resultOf,
-  type Script,
+  type RunnerScript,
+  type ScriptPart,
   ScriptRunner,
-  type Steps,
 } from "./script_runner.ts";
 import { burst } from "./burst.ts";
 import type { GobbyJudge } from "./judge.ts";
@@ -124,7 +124,7 @@ export class GobbyUser {
     return log.of(watching.target, watching.next, Infinity).length === 0;
   }
 
-  *#script(): Script {
+  *#script(): RunnerScript {
     const { random, think, onlyCounts, locks, name } = this.#options;
     while (this.#turns > 0 || this.#wanted > 0) {
       yield { pauseMs: think() };
@@ -172,7 +172,7 @@ export class GobbyUser {
    * Locks, reads, adds one, writes under the token, releases. Returns whether the write was
    * answered.
    */
-  *#increment(lock: string, counter: string): Steps<boolean> {
+  *#increment(lock: string, counter: string): ScriptPart<boolean> {
     const { random, judge, box, count, onlyCounts } = this.#options;
     const isTry = !onlyCounts && random() < 0.2;
     const acquire = {
@@ -204,7 +204,7 @@ export class GobbyUser {
     operation: LockOperation,
     session = false,
     deadlineMs?: number,
-  ): Steps<GobbyResult | undefined> {
+  ): ScriptPart<GobbyResult | undefined> {
     const { name: client, locking, world, log, violated } = this.#options;
     const invokeUs = world.nowUs;
     const deadline = deadlineMs === undefined ? {} : { deadlineMs };
@@ -223,7 +223,7 @@ export class GobbyUser {
     return result;
   }
 
-  *#write(lock: string, counter: string, token: number): Steps<boolean> {
+  *#write(lock: string, counter: string, token: number): ScriptPart<boolean> {
     const { random, judge, count, onlyCounts } = this.#options;
     // Also increment a store outside Gobby, which is protected only by fencing tokens.
     const external = judge.read(lock, token);
@@ -261,7 +261,7 @@ export class GobbyUser {
    * value. A read could miss a write that is still under way, so this first makes another write:
    * after that, the earlier one cannot happen any more.
    */
-  *#hasWritten(counter: string, before: number, token: number): Steps<boolean> {
+  *#hasWritten(counter: string, before: number, token: number): ScriptPart<boolean> {
     const { name, count } = this.#options;
     count("write of unknown outcome");
     for (let tries = 0; tries < 3; tries++) {
@@ -280,7 +280,7 @@ export class GobbyUser {
   }
 
   /** Makes a call on a plain key. The history of these calls must be possible for a plain store. */
-  *#callStore(): Steps<void> {
+  *#callStore(): ScriptPart<void> {
     const { random, name, keys, history, world } = this.#options;
     const key = `key${randomInteger(random, 1, keys)}`;
     const value = `${name}.${++this.#values}`;
@@ -299,7 +299,7 @@ export class GobbyUser {
   }
 
   /** Makes `times` reads, some of which accept stale answers. */
-  *#read(times: number): Steps<void> {
+  *#read(times: number): ScriptPart<void> {
     const { random, keys, locks } = this.#options;
     const isOld = random();
     for (let left = times; left > 0; left--) {
@@ -323,7 +323,7 @@ export class GobbyUser {
   }
 
   /** Makes conditional writes, or requests past events, the session and the status. */
-  *#otherCalls(): Steps<void> {
+  *#otherCalls(): ScriptPart<void> {
     const { random, name, log, violated } = this.#options;
     const turn = random();
     const value = `${name}.${++this.#values}`;
@@ -357,7 +357,7 @@ export class GobbyUser {
   }
 
   /** Puts an ephemeral key or one with a time to live, or compacts the history. */
-  *#expiringCalls(): Steps<void> {
+  *#expiringCalls(): ScriptPart<void> {
     const { random, name } = this.#options;
     const value = `${name}.${++this.#values}`;
     const turn = random();
@@ -381,7 +381,7 @@ export class GobbyUser {
    * Acquires a lock, shared or exclusive, holds it for a while and releases it. It may give up
    * while it waits.
    */
-  *#share(): Steps<void> {
+  *#share(): ScriptPart<void> {
     const { random, locks } = this.#options;
     const mode = random() < 0.5 ? "shared" : "exclusive";
     const waitMs = randomInteger(random, 0, 300);
@@ -443,7 +443,7 @@ export class GobbyUser {
     this.#gaveUpIn = 0;
   }
 
-  #onNews(news: News): void {
+  #onNews(news: GobbyNotification): void {
     const { violated, count, log, name } = this.#options;
     const watching = this.#watching;
     if (news.type === "session") return count(`session ${news.state}`);

@@ -9,7 +9,7 @@ import { kv } from "../../../agents/machine/kv.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
-import { Caller } from "../../workload/typist.ts";
+import { TerminalCaller } from "../../workload/typist.ts";
 import type { Stage } from "../../search/scenario.ts";
 
 /** The agent at whose terminal the bursts are typed. */
@@ -63,7 +63,7 @@ function validateBurst(
 }
 
 /** A client on `box` that makes one burst after another. */
-export function burstCaller(stage: Stage<"machine" | "requests">, box: string): Caller {
+export function burstCaller(stage: Stage<"machine" | "requests">, box: string): TerminalCaller {
   const { random, sizes, history, world, count, violated } = stage;
   const machine = sizes.machine === 0 ? kv : counter;
   const refusal = validateRequest({ machine, lengths }, { kind: "apply", operation: refused }, 0);
@@ -71,7 +71,7 @@ export function burstCaller(stage: Stage<"machine" | "requests">, box: string): 
   let operations: Json[] = [];
   /** The ids of the burst's calls in the history. The Caller records the first call itself. */
   let calls: (number | undefined)[] = [];
-  return new Caller({
+  return new TerminalCaller({
     ...stage,
     name: burstAgent,
     agent: burstAgent,

@@ -14,7 +14,7 @@ import { vrAsker } from "./asker.ts";
 import { World } from "../../world/world.ts";
 
 /** Sequential messages, and sequential syncs, between a request and its answer without faults. */
-export interface Steps {
+export interface CriticalPath {
   readonly delays: number;
   readonly syncs: number;
 }
@@ -71,7 +71,7 @@ export function comparedScenario(name: string, definition: AgentDefinition): Sce
 }
 
 /** How many sequential messages and syncs one operation takes in this protocol. */
-export function stepsOf(definition: AgentDefinition): Steps {
+export function stepsOf(definition: AgentDefinition): CriticalPath {
   return { delays: latencyMs(definition, 1000, 0), syncs: latencyMs(definition, 0, 1000) };
 }
 

@@ -7,13 +7,13 @@ import { promisedMs } from "../../../agents/group/lease.ts";
 import { groupRules } from "../../../agents/group/rules.ts";
 import type { Grant, GroupState } from "../../../agents/group/step.ts";
 import { agentId } from "../../../core/id.ts";
-import type { Configuration } from "../../workload/replicated.ts";
+import type { EpochMembers } from "../../workload/replicated.ts";
 import type { World } from "../../world/world.ts";
 
-/** How `LeaseWatch` reads a replica's state in one protocol. */
-export interface Leadership<S> {
+/** How `LeaderLeaseWatch` reads a replica's state in one protocol. */
+export interface LeadershipReader<S> {
   /** The configuration in which the replica leads; undefined if it does not lead. */
-  leads(state: S, agent: string): Configuration | undefined;
+  leads(state: S, agent: string): EpochMembers | undefined;
   /** The leader to whom the replica makes its promises; undefined if it makes none. */
   follows(state: S): string | undefined;
   /** Whether the replica in `state` supports a later leader than `leader`. */
@@ -39,8 +39,8 @@ function endOfGrant({ until, wallUntil }: Grant, clock: ReturnType<World["clock"
   return Math.min(clock.reaches(until), clock.wallReaches(wallUntil));
 }
 
-export class LeaseWatch<S extends GroupState> {
-  readonly #leadership: Leadership<S>;
+export class LeaderLeaseWatch<S extends GroupState> {
+  readonly #leadership: LeadershipReader<S>;
   readonly #world: World;
   readonly #violated: (what: string) => never;
   /** By leader, until when it may serve reads locally, in microseconds of true time. */
@@ -55,7 +55,7 @@ export class LeaseWatch<S extends GroupState> {
   readonly #judged = new WeakSet<Grant>();
   #epoch = 0;
 
-  constructor(leadership: Leadership<S>, world: World, violated: (what: string) => never) {
+  constructor(leadership: LeadershipReader<S>, world: World, violated: (what: string) => never) {
     this.#leadership = leadership;
     this.#world = world;
     this.#violated = violated;
@@ -106,7 +106,7 @@ export class LeaseWatch<S extends GroupState> {
   }
 
   /** Checks that no new grant that a leader relies on outlasts the follower's promise. */
-  #judgeGrants(agent: string, state: S, { members }: Configuration, nowUs: number): void {
+  #judgeGrants(agent: string, state: S, { members }: EpochMembers, nowUs: number): void {
     for (const [helper, grant] of state.grants) {
       if (this.#judged.has(grant)) continue;
       this.#judged.add(grant);

@@ -1,5 +1,5 @@
 import { assertThrows } from "@std/assert";
-import { LeaseWatch } from "./leases.ts";
+import { LeaderLeaseWatch } from "./leases.ts";
 import { ScriptedWorld, violated } from "../../../tests/rigs/scripted_world.ts";
 
 /** As in Multi-Paxos, a replica has left a leader if it follows any other. */
@@ -17,7 +17,7 @@ const replica = (epoch: number, leader: string) => (
 Deno.test("LeaseWatch holds a replica to its promise while a leader of an earlier epoch goes on", () => {
   const breaksPromise = (rivalEpoch: number) => {
     const states = { r0: replica(2, "r0"), r1: replica(2, "r0"), r2: replica(rivalEpoch, "r2") };
-    const watch = new LeaseWatch(leadership, new ScriptedWorld(states), violated);
+    const watch = new LeaderLeaseWatch(leadership, new ScriptedWorld(states), violated);
     for (const agent of ["r0", "r1", "r2"]) watch.judgeLeaders(agent, 0);
     states.r1.leader = "r3";
     watch.judgeLeaders("r1", 0);
@@ -30,7 +30,7 @@ Deno.test("LeaseWatch holds a replica to its promise while a leader of an earlie
 Deno.test("LeaseWatch holds no replica to a promise from the epoch before", () => {
   const breaksPromise = (epoch: number) => {
     const states = { r0: replica(2, "r0"), r1: replica(epoch, "r0") };
-    const watch = new LeaseWatch(leadership, new ScriptedWorld(states), violated);
+    const watch = new LeaderLeaseWatch(leadership, new ScriptedWorld(states), violated);
     for (const agent of ["r0", "r1"]) watch.judgeLeaders(agent, 0);
     states.r1 = replica(2, "r2");
     watch.judgeLeaders("r1", 0);

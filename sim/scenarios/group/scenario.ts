@@ -16,7 +16,7 @@ import { modelOf } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import type { Exposure, Play, Sizes, Stage } from "../../search/scenario.ts";
 import { type Judge, mostOf } from "../../workload/replicated.ts";
-import { Caller, Typist } from "../../workload/typist.ts";
+import { TerminalCaller, Typist } from "../../workload/typist.ts";
 import type { World } from "../../world/world.ts";
 import { playOf } from "../../workload/workload.ts";
 
@@ -218,10 +218,10 @@ function moveLeaders({ world, sizes, safetyMs, random }: Stage<keyof GroupSizes>
 /**
  * A client that makes one request after another, until enough were carried out after the faults.
  */
-export function callerOf(name: string, stage: Stage<keyof GroupSizes>): Caller {
+export function callerOf(name: string, stage: Stage<keyof GroupSizes>): TerminalCaller {
   const { random, sizes } = stage;
   let asked = 0;
-  return new Caller({
+  return new TerminalCaller({
     ...stage,
     name,
     agent: name,

@@ -14,7 +14,7 @@ import { excessIn } from "../../checker/at_most_once.ts";
 import { kvModel } from "../../checker/model.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { defineScenario, type Scenario } from "../../search/scenario.ts";
-import { Caller } from "../../workload/typist.ts";
+import { TerminalCaller } from "../../workload/typist.ts";
 import { playOf } from "../../workload/workload.ts";
 
 /**
@@ -84,7 +84,7 @@ export function kvsScenarioOf(replica: AgentDefinition): Scenario {
       let values = 0;
       const callers = namesOf("", sizes.clients).map((number) => {
         const name = `c${number}`;
-        return new Caller({
+        return new TerminalCaller({
           ...stage,
           name,
           agent: `tty${number}`,

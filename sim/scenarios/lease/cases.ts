@@ -5,7 +5,7 @@
 import { leaseNode } from "../../../agents/lease/node.ts";
 import { mostOf } from "../../workload/replicated.ts";
 import { boxOf, gridOf, namesOf } from "../suite.ts";
-import { runSteps, type Steps } from "../steps.ts";
+import { runSteps, type ScenarioScript } from "../steps.ts";
 import { defineScenario, type Scenario, type Stage } from "../../search/scenario.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
 import { LeaseWatch } from "./judge.ts";
@@ -58,7 +58,7 @@ function* stepsOfCase(
   { kills, restarts, loss = 0 }: Case,
   nodes: readonly string[],
   watch: LeaseWatch,
-): Steps {
+): ScenarioScript {
   const owner = () => watch.owner(nodes);
   const roundMs = times.roundMs + nodes.length * times.retryMs;
   const slackMs = roundMs * (loss > 0 ? rounds.lossy : rounds.lossless);

@@ -4,7 +4,7 @@
 // paper.
 
 import { fieldsOf } from "../../../core/data/record.ts";
-import type { Ballot } from "../../../agents/lease/protocol.ts";
+import type { LeaseBallot } from "../../../agents/lease/protocol.ts";
 import {
   type AcceptedLease,
   isHigher,
@@ -20,14 +20,14 @@ import { boxOf } from "../suite.ts";
 /** A node that believes it owns the lease. */
 interface Belief {
   readonly agent: string;
-  readonly ballot: Ballot;
+  readonly ballot: LeaseBallot;
   /** The true time at which the lease ends by the node's own clock. */
   readonly endUs: number;
 }
 
 /** What an acceptor has said about a ballot, and when. */
 interface Answer {
-  readonly ballot: Ballot;
+  readonly ballot: LeaseBallot;
   readonly atUs: number;
 }
 
@@ -252,18 +252,18 @@ export class LeaseWatch {
     if (
       fate === "delivered" && (message.type === "released" || message.type === "proposeRequest")
     ) {
-      this.#expectKept(to, message.ballot as Ballot, message.type === "released", atUs);
+      this.#expectKept(to, message.ballot as LeaseBallot, message.type === "released", atUs);
     }
     if (fate === "unsent" || this.agents.get(box) !== from) return;
     if (!votingTypes.has(message.type)) return;
     const { ballot, answer, accepted, leaseMs } = message;
     if (message.type === "proposeRequest") {
-      return this.#recordLimit(box, ballot as Ballot, Number(leaseMs), atUs);
+      return this.#recordLimit(box, ballot as LeaseBallot, Number(leaseMs), atUs);
     }
     const isOpen = fieldsOf(answer).kind === "open";
     if (!isOpen && accepted !== true) return;
     // A lease_node sent this message, so its schema has checked it.
-    const said: Answer = { ballot: ballot as Ballot, atUs: sentAtUs };
+    const said: Answer = { ballot: ballot as LeaseBallot, atUs: sentAtUs };
     const starts = this.#startsOf(box);
     const life = starts.findLastIndex((startUs) => startUs <= sentAtUs) + 1;
     this.#judgeSilence(from, sentAtUs - (starts[life - 1] ?? 0));
@@ -295,7 +295,7 @@ export class LeaseWatch {
    * before any acceptor can, and the timer must end first even if the owner's clock is slow and the
    * acceptor's is fast.
    */
-  #recordLimit(box: string, ballot: Ballot, leaseMs: number, atUs: number): void {
+  #recordLimit(box: string, ballot: LeaseBallot, leaseMs: number, atUs: number): void {
     const countedMs = leaseMs * (1 - this.#drift) / (1 + this.#drift);
     this.#limits.getOrInsert(keyOf(ballot), this.#world.clock(box).now(atUs) + countedMs);
   }
@@ -314,7 +314,7 @@ export class LeaseWatch {
    * only the lease that its proposer gave up, not a later one. Section 3: until a lease is over by
    * the acceptor's clock, it accepts no other node's.
    */
-  #expectKept(box: string, ballot: Ballot, isReleased: boolean, atUs: number): void {
+  #expectKept(box: string, ballot: LeaseBallot, isReleased: boolean, atUs: number): void {
     const agent = this.agents.get(box);
     if (agent === undefined) return;
     const accepted = this.lease(agent)?.acceptor.accepted;
@@ -368,8 +368,8 @@ function countBefore(answers: readonly Answer[], said: Answer): number {
   return answers.findLastIndex(({ atUs }) => atUs < said.atUs) + 1;
 }
 
-const keyOf = ({ number, node, life }: Ballot) => `${number} ${node} ${life}`;
+const keyOf = ({ number, node, life }: LeaseBallot) => `${number} ${node} ${life}`;
 
-function describe({ number, node }: Ballot): string {
+function describe({ number, node }: LeaseBallot): string {
   return `${number} of ${node}`;
 }

@@ -19,7 +19,7 @@ import type { World } from "../../world/world.ts";
 import type { WorldEvent } from "../../world/event.ts";
 import { LeaseWatch } from "./judge.ts";
 import { pauseMsMax } from "../../../agents/lease/proposer.ts";
-import { type Condition, late, type Steps } from "../steps.ts";
+import { type AwaitedCondition, late, type ScenarioScript } from "../steps.ts";
 
 /**
  * The drift of clocks, indexed by the size `drift`. The maximum is far more than that of real
@@ -269,7 +269,7 @@ function* stepsAfterFaults(
   { leaseMs, maxLeaseMs, roundMs, retryMs, clockDriftPpm }: ReturnType<typeof timesOf>,
   nodes: number,
   agents: readonly string[],
-): Steps {
+): ScenarioScript {
   // The true time that the slowest clock takes for `ms`, plus the rounds that a node needs to win.
   const within = (ms: number) =>
     (ms + roundsMax * (roundMs + nodes * retryMs)) / (1 - clockDriftPpm / 1_000_000);
@@ -317,8 +317,11 @@ function* stepsAfterFaults(
  * Runs the steps, testing each one's condition after every event. Returns a function that tells
  * whether all are done.
  */
-function runStepsByEvents({ world, count }: Stage<keyof LeaseSizes>, steps: Steps): () => boolean {
-  let awaited: Condition | undefined;
+function runStepsByEvents(
+  { world, count }: Stage<keyof LeaseSizes>,
+  steps: ScenarioScript,
+): () => boolean {
+  let awaited: AwaitedCondition | undefined;
   let ended = false;
   // Take the next step in an event of its own, since an observer may be called in the middle of a
   // box's step.

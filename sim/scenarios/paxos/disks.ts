@@ -4,10 +4,10 @@
 
 import type { Count } from "../../faults/injector.ts";
 import { type Ballot, bottom, compareBallots } from "../../../agents/paxos/ballot.ts";
-import { type Value, valueSchema } from "../../../agents/paxos/protocol.ts";
+import { type SlotValue, valueSchema } from "../../../agents/paxos/protocol.ts";
 import {
-  type Configuration,
   logEnd,
+  type PaxosConfiguration,
   type PaxosRecord,
   type PaxosState,
 } from "../../../agents/paxos/state.ts";
@@ -34,12 +34,12 @@ interface Disk {
   crashed: boolean;
 }
 
-const textOf = (value: Value) => JSON.stringify(value);
+const textOf = (value: SlotValue) => JSON.stringify(value);
 
 export class PaxosDisks {
   /** By slot: the one value that a quorum has accepted in one ballot. */
   readonly chosen = new Map<number, Accepted>();
-  readonly #configurations = new Map<number, Configuration>();
+  readonly #configurations = new Map<number, PaxosConfiguration>();
   /** The last slot in which any acceptor has accepted something, by configuration. */
   readonly #ends = new Map<number, number>();
   readonly #disks = new Map<string, Disk>();
@@ -60,11 +60,11 @@ export class PaxosDisks {
     this.#violated = violated;
   }
 
-  configuration(epoch: number): Configuration | undefined {
+  configuration(epoch: number): PaxosConfiguration | undefined {
     return this.#configurations.get(epoch);
   }
 
-  configured(configuration: Configuration, window: number): void {
+  configured(configuration: PaxosConfiguration, window: number): void {
     const { epoch, start } = configuration;
     if (this.#configurations.get(epoch)?.start === start) return;
     this.#configurations.set(epoch, configuration);

@@ -10,7 +10,11 @@ import {
   compareBallots,
   isSameBallot,
 } from "../../../agents/paxos/ballot.ts";
-import { type Application, type PaxosState, recordSchema } from "../../../agents/paxos/state.ts";
+import {
+  type PaxosApplication,
+  type PaxosState,
+  recordSchema,
+} from "../../../agents/paxos/state.ts";
 import { type DeepReadonly, encodeData, type Json } from "../../../core/data/data.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 import { type AgentId, agentId } from "../../../core/id.ts";
@@ -21,7 +25,7 @@ import type { Mail, WorldEvent } from "../../world/event.ts";
 import { z } from "zod";
 import { type Paxos, paxosProtocol } from "../../../agents/paxos/protocol.ts";
 import { GroupJudge, paxosGroup } from "../../workload/replicated.ts";
-import { type Leadership, LeaseWatch } from "../group/leases.ts";
+import { LeaderLeaseWatch, type LeadershipReader } from "../group/leases.ts";
 import { type Accepted, PaxosDisks, show } from "./disks.ts";
 
 /** The fields that p1b and p2b share; only a p2b has `slot`. */
@@ -36,8 +40,8 @@ const readAnswer = quickParse(answerSchema);
 const readPing = quickParse(paxosProtocol.ping);
 const readRecord = quickParse(recordSchema);
 
-/** How `LeaseWatch` reads the state of a Paxos member. */
-const leadership: Leadership<PaxosState> = {
+/** How `LeaderLeaseWatch` reads the state of a Paxos member. */
+const leadership: LeadershipReader<PaxosState> = {
   leads({ leader, executed, application }) {
     // A leader answers no reads before it has executed the slots that it has adopted.
     const isCurrent = leader?.scout === undefined && executed >= (leader?.adoptedTop ?? Infinity);
@@ -59,7 +63,7 @@ const leadership: Leadership<PaxosState> = {
  * Whether a group has only one member, or had before its last change. Such a group decides in
  * memory, and a crash may undo that.
  */
-function isAlone({ configuration, old }: DeepReadonly<Application>): boolean {
+function isAlone({ configuration, old }: DeepReadonly<PaxosApplication>): boolean {
   return configuration.members.length === 1 || old.length === 1;
 }
 
@@ -90,7 +94,7 @@ export class PaxosWatch {
   readonly group: GroupJudge<PaxosState>;
   readonly #disks: PaxosDisks;
   readonly #reports: PaxosReports;
-  readonly #leases: LeaseWatch<PaxosState>;
+  readonly #leases: LeaderLeaseWatch<PaxosState>;
   readonly #count: Count;
   readonly #violated: (what: string) => never;
   /**
@@ -123,7 +127,7 @@ export class PaxosWatch {
     this.#violated = violated;
     this.#disks = new PaxosDisks(count, violated);
     this.#reports = new PaxosReports(count, violated);
-    this.#leases = new LeaseWatch(leadership, world, violated);
+    this.#leases = new LeaderLeaseWatch(leadership, world, violated);
     world.observe((event) => this.#onEvent(event));
   }
 

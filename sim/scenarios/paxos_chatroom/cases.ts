@@ -7,7 +7,7 @@ import { paxosController } from "../../../agents/course/goovid/paxos_chatroom/co
 import { routesTo } from "../../../agents/course/goovid/paxos_chatroom/grid.ts";
 import { paxosReplica } from "../../../agents/course/goovid/paxos_chatroom/replica.ts";
 import { faultNames } from "../../../core/config/fault_kinds.ts";
-import { runSteps, type Steps } from "../steps.ts";
+import { runSteps, type ScenarioScript } from "../steps.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { type PlainAgent, plainGrid } from "../../world/plain_grid.ts";
 import { defineScenario, type Scenario, type Stage } from "../../search/scenario.ts";
@@ -143,7 +143,7 @@ function* stepsOfCase(
   { world, sizes, count, violated }: Stage<"nodes">,
   { absent, script, steps = [], withinMs }: Case,
   issued: Map<number, number>,
-): Steps {
+): ScenarioScript {
   const present = upTo(sizes.nodes).filter((node) => node !== absent);
   if (absent !== undefined) world.crash(boxOf(absent));
   if (script !== undefined) { for (const node of present) issued.set(node, script); }

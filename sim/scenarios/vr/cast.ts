@@ -7,13 +7,13 @@ import { z } from "zod";
 import { vrClient } from "../../../agents/group/client/client.ts";
 import {
   callOutcomeSchema,
-  type Command,
   type CommandOutcome,
   commandSchema,
+  type GroupCommand,
   memberSchema,
   outcomeSchema,
 } from "../../../agents/group/protocol.ts";
-import { type Entry, entrySchema } from "../../../agents/vr/protocol.ts";
+import { entrySchema, type VrEntry } from "../../../agents/vr/protocol.ts";
 import { vrReplica } from "../../../agents/built_in_replicas.ts";
 import { opNumber, type ReplicaState } from "../../../agents/vr/state.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
@@ -207,7 +207,7 @@ function join(words: readonly string[]): string {
 /** Formats the last few entries of a log with their op-numbers and, if `stamped`, their views. */
 function formatSuffix(
   after: number,
-  list: readonly DeepReadonly<Entry>[],
+  list: readonly DeepReadonly<VrEntry>[],
   stamped = true,
   most = entriesMax,
 ): string {
@@ -218,12 +218,12 @@ function formatSuffix(
   return `[${list.length > most ? "..; " : ""}${words.slice(-most).join("; ")}]`;
 }
 
-function formatEntry({ client, command, shared }: DeepReadonly<Entry>): string {
+function formatEntry({ client, command, shared }: DeepReadonly<VrEntry>): string {
   if (command === null) return shared?.operations.map(formatOperation).join(", ") ?? "";
   return command.kind === "open" ? `open ${client}` : formatCommand(command);
 }
 
-function formatCommand(command: DeepReadonly<Command>): string {
+function formatCommand(command: DeepReadonly<GroupCommand>): string {
   switch (command.kind) {
     case "open":
       return "open";

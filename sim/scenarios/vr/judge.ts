@@ -3,13 +3,13 @@
 // each view has one primary.
 
 import type { AnyMachine } from "../../../agents/machine/machine.ts";
-import { type Entry, entrySchema, vrProtocol } from "../../../agents/vr/protocol.ts";
+import { entrySchema, type VrEntry, vrProtocol } from "../../../agents/vr/protocol.ts";
 import { vrRules } from "../../../agents/vr/rules.ts";
 import {
-  type Application,
   entryAt,
   opNumber,
   type ReplicaState,
+  type VrApplication,
 } from "../../../agents/vr/state.ts";
 import type { Stage } from "../../search/scenario.ts";
 import { GroupJudge, vrGroup } from "../../workload/replicated.ts";
@@ -19,7 +19,7 @@ import type { Mail, WorldEvent } from "../../world/event.ts";
 import { execute } from "../../../agents/vr/records.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { excessIn } from "../../checker/at_most_once.ts";
-import { type Leadership, LeaseWatch } from "../group/leases.ts";
+import { LeaderLeaseWatch, type LeadershipReader } from "../group/leases.ts";
 import { Unsynced } from "../group/unsynced.ts";
 import { nameOf, VrLogs } from "./logs.ts";
 
@@ -47,8 +47,8 @@ interface Seen {
   unsyncedPlaces: number;
 }
 
-/** How `LeaseWatch` reads the state of a VR replica. */
-const leadership: Leadership<ReplicaState> = {
+/** How `LeaderLeaseWatch` reads the state of a VR replica. */
+const leadership: LeadershipReader<ReplicaState> = {
   leads({ status, view, durable: { epoch, replicas } }, agent) {
     const isPrimary = status === "normal" && vrRules.primaryOf(replicas, view) === agent;
     return isPrimary ? { epoch, members: replicas } : undefined;
@@ -78,7 +78,7 @@ export class VrWatch {
   /** The latest view that any primary has begun. */
   #latest = { epoch: 0, view: 0 };
   readonly #promises: VrPromises;
-  readonly #leases: LeaseWatch<ReplicaState>;
+  readonly #leases: LeaderLeaseWatch<ReplicaState>;
   readonly #logs: VrLogs;
   readonly #violated: (what: string) => never;
 
@@ -90,7 +90,7 @@ export class VrWatch {
     this.#violated = violated;
     this.#promises = new VrPromises((agent) => this.group.member(agent), violated);
     this.#logs = new VrLogs(violated);
-    this.#leases = new LeaseWatch(leadership, world, violated);
+    this.#leases = new LeaderLeaseWatch(leadership, world, violated);
     world.observe((event) => this.#onEvent(event));
   }
 
@@ -363,7 +363,7 @@ export class VrWatch {
     const [agent = ""] = agents;
     const replica = this.group.member(agent);
     if (replica?.application === undefined) return false;
-    const log: Entry[] = [];
+    const log: VrEntry[] = [];
     for (let op = 1; op <= replica.commit; op++) {
       const known = this.#committed[op];
       // The judge did not see this entry being committed, so it cannot rebuild the log.
@@ -496,15 +496,15 @@ export class VrPromises {
  * @param state Its state after that.
  */
 export function findExecutedTwice(
-  log: readonly Entry[],
-  state: Application["state"],
+  log: readonly VrEntry[],
+  state: VrApplication["state"],
   machine: AnyMachine,
 ): string | undefined {
   const twice = excessIn(
     log.filter(({ command }) => command === null || command.kind === "apply").map(nameOf),
   );
   if (twice === undefined) return undefined;
-  const once: Application = { state: machine.initial(), sessions: new Map(), epoch: 0 };
+  const once: VrApplication = { state: machine.initial(), sessions: new Map(), epoch: 0 };
   log.forEach((entry, index) => execute(once, entry, index + 1, machine, vrRules));
   return encodeData(once.state) === encodeData(state) ? undefined : twice;
 }

@@ -1,14 +1,14 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import type { Entry } from "../../../agents/vr/protocol.ts";
+import type { VrEntry } from "../../../agents/vr/protocol.ts";
 import { counter } from "../../../agents/machine/counter.ts";
 import { newDurable, newVolatile } from "../../../agents/vr/state.ts";
 import { ScriptedWorld, violated } from "../../../tests/rigs/scripted_world.ts";
 import { findExecutedTwice, VrWatch } from "./judge.ts";
 import { VrLogs } from "./logs.ts";
 
-const open: Entry = { client: "c", session: 0, request: 1, view: 0, command: { kind: "open" } };
+const open: VrEntry = { client: "c", session: 0, request: 1, view: 0, command: { kind: "open" } };
 
-function add(request: number, session = 1, view = 0): Entry {
+function add(request: number, session = 1, view = 0): VrEntry {
   const command = { kind: "apply", operation: { kind: "add", amount: 1 } } as const;
   return { client: "c", session, request, view, command };
 }
@@ -76,7 +76,7 @@ function watching(r0: object) {
 }
 
 /** A replica in the view of `entry`, which is its op 5. */
-function logging(entry: Entry, more = {}) {
+function logging(entry: VrEntry, more = {}) {
   const state = replica(2, entry.view, more);
   state.durable.log = [entry];
   return state;
@@ -100,7 +100,7 @@ function assertCrashUndoes(first: object, second: object, violation: string) {
 }
 
 Deno.test("VrWatch lets a crash undo what a group of one has not synced", () => {
-  const alone = (entry: Entry) => {
+  const alone = (entry: VrEntry) => {
     const state = logging(entry, { commit: 5 });
     state.durable.replicas = state.durable.replicas.slice(0, 1);
     return state;
@@ -109,7 +109,7 @@ Deno.test("VrWatch lets a crash undo what a group of one has not synced", () => 
 });
 
 Deno.test("VrWatch lets a crash undo a commit that has not left its box", () => {
-  const committed = (entry: Entry) => logging(entry, { commit: 5 });
+  const committed = (entry: VrEntry) => logging(entry, { commit: 5 });
   assertCrashUndoes(committed(add(1)), committed(add(2, 1, 1)), "as op 5, which was");
 });
 

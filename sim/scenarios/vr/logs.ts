@@ -3,7 +3,7 @@
 // among a quorum's, plus what its primary adds. A replica with another view's log seldom does harm
 // at once, so the logs themselves are checked.
 
-import type { Entry, Vr } from "../../../agents/vr/protocol.ts";
+import type { Vr, VrEntry } from "../../../agents/vr/protocol.ts";
 import { vrRules } from "../../../agents/vr/rules.ts";
 import { entryAt, opNumber, type ReplicaState } from "../../../agents/vr/state.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
@@ -144,6 +144,6 @@ function isLater(a: Vote, b: Vote): boolean {
   return a.lastNormal > b.lastNormal || (a.lastNormal === b.lastNormal && a.op > b.op);
 }
 
-export function nameOf({ client, session, request }: DeepReadonly<Entry>): string {
+export function nameOf({ client, session, request }: DeepReadonly<VrEntry>): string {
   return `request ${request} of ${client} in session ${session}`;
 }

@@ -7,17 +7,17 @@ import type { Node } from "@babel/types";
 import { decode, encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
 import type { Script } from "../../../box/plugins/rewriter.ts";
-import { findProbes, type Probe } from "./probes.ts";
+import { type CoverageProbe, findProbes } from "./probes.ts";
 
 /** A place in a user's file. Lines count from 1. */
-export interface Place {
+export interface SourcePosition {
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
 /** The place of a probe in the user's file. */
-export interface Site extends Place {
+export interface Site extends SourcePosition {
   /** Identifies the function that has this site, within its module. */
   readonly owner: number;
 }
@@ -56,7 +56,7 @@ export function instrument(script: Script, noteOf: (index: number) => string): I
   const files = map.sources.map((source) =>
     source.startsWith("file:") ? fromFileUrl(source) : resolve(dirname(file), source)
   );
-  const placeOf = (node: Node): Place | undefined => {
+  const placeOf = (node: Node): SourcePosition | undefined => {
     const { line = 0, column = 0 } = node.loc?.start ?? {};
     const all = lines[line - 1] ?? [];
     const [, source = -1, ownLine = 0, ownColumn = 0] = all.find(([at]) => at >= column) ??
@@ -89,7 +89,7 @@ export function instrument(script: Script, noteOf: (index: number) => string): I
   };
 }
 
-function wrapping({ kind }: Probe, note: string): [before: string, after: string] {
+function wrapping({ kind }: CoverageProbe, note: string): [before: string, after: string] {
   if (kind === "expression") return [`(${note},`, ")"];
   return kind === "body" ? [`{${note};`, "}"] : [`${note};`, ""];
 }

@@ -10,7 +10,7 @@ import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { instrument, type Site } from "./instrument.ts";
 
 /** Whether each line of handler code ran, by file path and line number, both sorted. */
-export type Lines = ReadonlyMap<string, ReadonlyMap<number, boolean>>;
+export type CoveredLines = ReadonlyMap<string, ReadonlyMap<number, boolean>>;
 
 /**
  * By the key of a site, which kinds of code ran it: a bit mask of `byHandlers`, `byOthers` and
@@ -158,7 +158,7 @@ export class LineCoverage implements Rewriter {
    * The coverage so far. A line is covered if handlers ran all its sites. A function that ran, but
    * never for a handler, is omitted.
    */
-  get lines(): Lines {
+  get lines(): CoveredLines {
     const hitsOf = (site: Site) => this.#hits.get(keyOf(site)) ?? 0;
     const counted = this.#modules
       .flatMap(({ sites }) => [...Map.groupBy(sites, ({ owner }) => owner).values()])

@@ -5,7 +5,7 @@ import type { Node, Program } from "@babel/types";
 import { childrenOf, isFunction } from "../../../box/plugins/compile/syntax.ts";
 
 /** A node that gets a coverage probe. */
-export interface Probe {
+export interface CoverageProbe {
   readonly node: Node;
   /**
    * A `statement` is one in a list of statements; a `body` is the single statement after `if` or a
@@ -28,8 +28,8 @@ const schemaMethods =
 const withoutRun = /^(?:BlockStatement|EmptyStatement|FunctionDeclaration)$/;
 
 /** The probes of a module, each before those within it. */
-export function findProbes(program: Program): Probe[] {
-  const probes: Probe[] = [];
+export function findProbes(program: Program): CoverageProbe[] {
+  const probes: CoverageProbe[] = [];
   const statements = new Set<Node>();
   const visit = (parent: Node, outer: Node | undefined, isQuoted: boolean): void => {
     const owner = isFunction(parent) ? parent : outer;
@@ -54,7 +54,7 @@ function kindOf(
   role: string,
   parent: Node,
   isQuoted: boolean,
-): Probe["kind"] | undefined {
+): CoverageProbe["kind"] | undefined {
   if (withoutRun.test(node.type)) return undefined;
   const isBranch = role === "consequent" || role === "alternate";
   switch (parent.type) {

@@ -2,15 +2,15 @@
 // fields and the form of the value.
 
 import { isCredential, isId, isTime, likenessOf, subjectOf } from "../values/field_names.ts";
-import { type Field, fits, type Scalar } from "../values/scalars.ts";
+import { fits, type Scalar, type ScalarSlot } from "../values/scalars.ts";
 import { timeIn } from "../values/times.ts";
-import type { Value } from "./facts.ts";
+import type { FactValue } from "./facts.ts";
 import type { Habits } from "./habits.ts";
 import type { Offer } from "./offers.ts";
 
 /** A request field that needs a value, with what its name and its schema say about that value. */
 export interface Want {
-  readonly field: Field;
+  readonly field: ScalarSlot;
   readonly subject: readonly string[];
   /** A `reference` probably needs a value that exists already. The `key` names the receiver. */
   readonly kind: "key" | "reference" | "time" | "other";
@@ -19,7 +19,7 @@ export interface Want {
 }
 
 /** A known value that could fill a field. */
-export interface Candidate extends Value {
+export interface FieldCandidate extends FactValue {
   /**
    * The subject of the field in which the value first appeared, if a service generated the value.
    */
@@ -38,13 +38,13 @@ export const likenessMin = 0.5;
  */
 const amountMax = 100_000_000;
 
-export function wantOf(field: Field, offer: Offer, keyFields: ReadonlySet<string>): Want {
+export function wantOf(field: ScalarSlot, offer: Offer, keyFields: ReadonlySet<string>): Want {
   const kind = field.isTopLevel && field.name === offer.keyedBy ? "key" : kindOf(field, keyFields);
   const subjects = offer.fields.map(({ name }) => subjectOf(name));
   return { field, subject: subjectOf(field.name), kind, subjects };
 }
 
-export function kindOf(field: Field, keyFields: ReadonlySet<string>): Want["kind"] {
+export function kindOf(field: ScalarSlot, keyFields: ReadonlySet<string>): Want["kind"] {
   const { name, type, rule: { format = "" } } = field;
   if (isTime(name) || format.startsWith("date")) return "time";
   if (format === "time" || format === "duration") return "other";
@@ -52,7 +52,7 @@ export function kindOf(field: Field, keyFields: ReadonlySet<string>): Want["kind
   return isNamed || (type === "string" && hasForm(field)) ? "reference" : "other";
 }
 
-const hasForm = ({ rule }: Field) => (rule.format ?? rule.pattern) !== undefined;
+const hasForm = ({ rule }: ScalarSlot) => (rule.format ?? rule.pattern) !== undefined;
 
 /** Whether a text looks like an id or a code, and not like a word or a sentence. */
 export const isToken = (value: Scalar): boolean =>
@@ -62,7 +62,7 @@ export const isToken = (value: Scalar): boolean =>
 /**
  * How well a value suits a field: 0 if it is useless, 1 if it came from a field of the same name.
  */
-export function affinityOf(want: Want, candidate: Candidate, habits: Habits): number {
+export function affinityOf(want: Want, candidate: FieldCandidate, habits: Habits): number {
   const { value, subject, origin, isPart, isFar } = candidate;
   if ((timeIn(value) !== undefined) !== (want.kind === "time")) return 0;
   const likeness = isPart ? 0 : likenessOf(want.subject, subject);
@@ -85,7 +85,7 @@ export function affinityOf(want: Want, candidate: Candidate, habits: Habits): nu
  * holds, such as a balance. A plain text may name a person.
  */
 function affinityToOther(
-  { value, origin, isFar }: Candidate,
+  { value, origin, isFar }: FieldCandidate,
   likeness: number,
   habits: Habits,
 ): number {
@@ -118,7 +118,7 @@ function affinityOfGenerated(
 
 function affinityToReference(
   want: Want,
-  candidate: Candidate,
+  candidate: FieldCandidate,
   likeness: number,
   habits: Habits,
 ): number {
@@ -135,7 +135,7 @@ function affinityToReference(
  * Converts a value to the type of a field; undefined if it does not fit. For example, a code may be
  * emailed as a text and wanted as a number.
  */
-export function valueAs(field: Field, value: Scalar): Scalar | undefined {
+export function valueAs(field: ScalarSlot, value: Scalar): Scalar | undefined {
   let converted = value;
   if (typeof value === "string") {
     if (field.type !== "string" && /^\d{1,15}$/.test(value)) converted = Number(value);

@@ -1,15 +1,15 @@
 // Makes the message of a request whose type and receiver are chosen.
 
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import type { Json } from "../../../core/data/data.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
 import { randomInteger } from "../../../core/random.ts";
-import type { Field, Scalar, Supply } from "../values/scalars.ts";
-import type { Aim, Entity } from "./knowledge.ts";
+import type { FieldValues } from "../values/attempts.ts";
+import type { Scalar, ScalarSlot, ValueSupply } from "../values/scalars.ts";
+import type { KnownEntity, RequestTarget } from "./knowledge.ts";
 import { isStart, type Offer } from "./offers.ts";
 import { type Anchor, Recall, type RequestSources } from "./recall.ts";
 
-export interface GeneratedRequest extends Aim {
+export interface GeneratedRequest extends RequestTarget {
   readonly offer: Offer;
   readonly message: AnyMessage;
   /** For each field, where its value came from, as `FIELD from SOURCE`. */
@@ -17,21 +17,19 @@ export interface GeneratedRequest extends Aim {
   /** Set once a handler has received the request without answering it. */
   isWaiting?: true;
   /** The entity that the request has created, once it has. */
-  created?: Entity;
+  created?: KnownEntity;
 }
 
-export type Fields = { readonly [field: string]: Json };
-
 /** What is already decided about a request before its fields are drawn. */
-export interface Outline {
+export interface RequestOutline {
   readonly offer: Offer;
   /** The receiving entity; undefined if it does not exist yet. */
-  readonly entity: Entity | undefined;
+  readonly entity: KnownEntity | undefined;
   /**
    * The fields that are already chosen. If they lack the key, the request goes to a new entity, or
    * to one that `anchor` names.
    */
-  readonly fixed: Fields;
+  readonly fixed: FieldValues;
   readonly anchor?: Anchor | undefined;
 }
 
@@ -48,7 +46,7 @@ export class Composer {
   }
 
   /** Draws a request for an outline; undefined if no message was found that the schema accepts. */
-  compose(outline: Outline, wallNow: number): GeneratedRequest | undefined {
+  compose(outline: RequestOutline, wallNow: number): GeneratedRequest | undefined {
     const { agent } = outline.offer;
     const { request, isNumbered } = this.#draw(outline, wallNow);
     if (request === undefined || !isNumbered || !this.#exists(request)) return request;
@@ -57,18 +55,21 @@ export class Composer {
     return this.#draw(outline, wallNow).request;
   }
 
-  #exists({ agent, key }: Aim): boolean {
+  #exists({ agent, key }: RequestTarget): boolean {
     return this.#options.knowledge.entitiesOf(agent).some((each) => each.key === key);
   }
 
   /** `isNumbered` tells whether the request has the key for the agent's next entity. */
-  #draw(outline: Outline, wallNow: number): { request?: GeneratedRequest; isNumbered: boolean } {
+  #draw(
+    outline: RequestOutline,
+    wallNow: number,
+  ): { request?: GeneratedRequest; isNumbered: boolean } {
     const { offer, offer: { agent, type, keyedBy }, fixed } = outline;
     const { random, keys, keyFields, habits } = this.#options;
     const recall = new Recall({ ...this.#options, ...outline });
     let isNumbered = false;
     let isKey = false;
-    const supply: Supply = {
+    const supply: ValueSupply = {
       ...habits,
       random,
       wallNow,
@@ -99,7 +100,11 @@ export class Composer {
   }
 
   /** A key that other entities have named, such as the id of an order that its cart has made. */
-  #recallKey({ offer, anchor }: Outline, field: Field, recall: Recall): Scalar | undefined {
+  #recallKey(
+    { offer, anchor }: RequestOutline,
+    field: ScalarSlot,
+    recall: Recall,
+  ): Scalar | undefined {
     if (isStart(offer)) return undefined;
     const key = recall.valueFor(field);
     const isNew = !this.#exists({ agent: offer.agent, key: entityKeyOf(key) });

@@ -3,7 +3,7 @@
 import { subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
 
-export interface Value {
+export interface FactValue {
   /** What the value's field is about: `["quote"]` for `quoteId`, and for a key of `quotes`. */
   readonly subject: readonly string[];
   readonly value: Scalar;
@@ -12,7 +12,7 @@ export interface Value {
 }
 
 /** The values of one object. */
-export type Fact = readonly Value[];
+export type Fact = readonly FactValue[];
 
 /** How much of one message or state is looked at. */
 const limits = { values: 120, depth: 5, textLength: 2000, parts: 4 };
@@ -22,7 +22,7 @@ const isFieldName = (key: string) => /^[a-z_]+\d?$/i.test(key) && !/^key\d$/.tes
 
 /** Collects the facts of values, up to a limit on the number of values in total. */
 export class FactReader {
-  readonly facts: Value[][] = [];
+  readonly facts: FactValue[][] = [];
   #left = limits.values;
 
   /** Whether the limits have left nothing out. */
@@ -40,7 +40,7 @@ export class FactReader {
     this.#read(value, subject, this.facts[0] ??= [], 0);
   }
 
-  #read(value: unknown, subject: readonly string[], fact: Value[], depth: number): void {
+  #read(value: unknown, subject: readonly string[], fact: FactValue[], depth: number): void {
     if (this.#left <= 0) return;
     if (typeof value === "number" || typeof value === "string") {
       this.#left--;
@@ -56,7 +56,7 @@ export class FactReader {
     for (const [key, part] of entries) {
       if (this.#left <= 0) return;
       if (isList || value instanceof Map || !isFieldName(key)) {
-        const element: Value[] = [];
+        const element: FactValue[] = [];
         this.facts.push(element);
         this.#left--;
         if (!isList) this.#read(key, subject, element, depth + 1);

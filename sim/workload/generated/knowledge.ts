@@ -15,21 +15,21 @@ import type { Step } from "../../../core/host/step.ts";
 import { ownState } from "../../../core/host/whole_agents.ts";
 import { asRun } from "../../../core/workflow/views.ts";
 import type { StepObserver } from "../../checks/purity/step_checks.ts";
-import type { Use } from "../../checks/purity/tape.ts";
+import type { TapedCall } from "../../checks/purity/tape.ts";
 import { subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
-import { type Fact, FactReader, type Value } from "./facts.ts";
+import { type Fact, FactReader, type FactValue } from "./facts.ts";
 import { phaseOf, phaseOfRun } from "./phase.ts";
 
 /** The target of a request: an entity, or an agent without entities. */
-export interface Aim {
+export interface RequestTarget {
   readonly agent: string;
   readonly key: string | undefined;
   /** Set if the target is asked because one of its alarms is about to fire, or has just fired. */
   readonly isAtDeadline?: true;
 }
 
-export interface Entity extends Aim {
+export interface KnownEntity extends RequestTarget {
   /** The entity's key, as a fact with the subject of the key field. */
   readonly identity: Fact;
   phase: string;
@@ -40,14 +40,14 @@ export interface Entity extends Aim {
 }
 
 /** A fact, with those of its values (`made`) that are new and that no client has sent. */
-export interface News {
+export interface NewFact {
   readonly fact: Fact;
-  readonly made: readonly Value[];
+  readonly made: readonly FactValue[];
 }
 
 /** What clients learn from one handler that has returned. */
 export interface Observation {
-  readonly entity: Entity;
+  readonly entity: KnownEntity;
   /** The message that the handler received, if any. */
   readonly message: AnyMessage | undefined;
   /** The phase of the entity before the handler ran. */
@@ -58,7 +58,7 @@ export interface Observation {
   readonly hasAnswered: boolean;
   /** Whether the handler has cleared an alarm, and set none. */
   readonly endsWait: boolean;
-  readonly news: readonly News[];
+  readonly news: readonly NewFact[];
 }
 
 /** How many entities of an agent, and how many facts of an entity's steps, are remembered. */
@@ -86,9 +86,9 @@ const requestLogRecord = /^\[\["(noticed|waits|answered|kept)"/;
 
 export class Knowledge {
   /** By agent, the entities that have changed, the latest last. */
-  readonly #entities = new Map<string, Entity[]>();
+  readonly #entities = new Map<string, KnownEntity[]>();
   /** The entities that have not changed, and have answered with values. */
-  readonly #unchanged: Entity[] = [];
+  readonly #unchanged: KnownEntity[] = [];
   /** Every value that has appeared in a step. */
   readonly #values = new Set<Scalar>();
   /**
@@ -103,17 +103,17 @@ export class Knowledge {
   }
 
   /** The entities of an agent that have changed, the latest last. */
-  entitiesOf(agent: string): readonly Entity[] {
+  entitiesOf(agent: string): readonly KnownEntity[] {
     return this.#entities.get(agent) ?? [];
   }
 
   /** All entities that have values. */
-  get entities(): Entity[] {
+  get entities(): KnownEntity[] {
     return [this.#unchanged, ...this.#entities.values()].flat();
   }
 
-  find({ agent, key }: Aim): Entity | undefined {
-    const isIt = (each: Entity) => each.key === key && each.agent === agent;
+  find({ agent, key }: RequestTarget): KnownEntity | undefined {
+    const isIt = (each: KnownEntity) => each.key === key && each.agent === agent;
     return this.entitiesOf(agent).find(isIt) ?? this.#unchanged.find(isIt);
   }
 
@@ -165,7 +165,7 @@ export class Knowledge {
   };
 
   /** Remembers the values of a step. Returns the facts that contain new values. */
-  #read(entity: Entity, { call, uses, message, about, hasEffect }: Reading): News[] {
+  #read(entity: KnownEntity, { call, uses, message, about, hasEffect }: Reading): NewFact[] {
     const reader = new FactReader();
     // The plain `id` in the answer to `addComment` is that of a comment.
     const subject = [...new Set([...subjectOf(message?.type ?? "").slice(1), ...about])];
@@ -198,26 +198,26 @@ export class Knowledge {
     return news;
   }
 
-  forget(entity: Entity): void {
+  forget(entity: KnownEntity): void {
     for (const list of [this.#entities.get(entity.agent) ?? [], this.#unchanged]) {
       if (list.includes(entity)) list.splice(list.indexOf(entity), 1);
     }
   }
 
-  #promote(entity: Entity): void {
+  #promote(entity: KnownEntity): void {
     this.forget(entity);
     keep(this.#entities.getOrInsert(entity.agent, []), entity, limits.entities);
   }
 }
 
-function isRecord({ method, text }: Use, isOfWorkflow: boolean): boolean {
+function isRecord({ method, text }: TapedCall, isOfWorkflow: boolean): boolean {
   if (method === "append") return !(isOfWorkflow && requestLogRecord.test(text));
   return method === "update" || method === "delete";
 }
 
 interface Reading {
   readonly call: HandlerCall;
-  readonly uses: readonly Use[];
+  readonly uses: readonly TapedCall[];
   readonly message: AnyMessage | undefined;
   /** What the entity is, such as `["listing"]`. */
   readonly about: readonly string[];

@@ -6,8 +6,8 @@ import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { likenessOf, subjectOf } from "../values/field_names.ts";
 import type { Scalar } from "../values/scalars.ts";
 import { isToken, kindOf, likenessMin, valueAs } from "./affinity.ts";
-import { FactReader, type Value } from "./facts.ts";
-import type { Entity, News } from "./knowledge.ts";
+import { FactReader, type FactValue } from "./facts.ts";
+import type { KnownEntity, NewFact } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
 import type { Anchor } from "./recall.ts";
 
@@ -39,7 +39,7 @@ export class Leads {
     return [...this.#ofKeys, ...this.#ofValues].filter(({ offer }) => offers.includes(offer));
   }
 
-  add(entity: Entity, { fact, made }: News): void {
+  add(entity: KnownEntity, { fact, made }: NewFact): void {
     for (const offer of this.#offers) {
       const values = made.filter((each) => this.#takes(offer, entity, each)).map(({ value }) =>
         value
@@ -54,7 +54,7 @@ export class Leads {
    * Adds leads for the key of an entity that has reached another phase. Requests to other agents
    * that name the entity may now do more than before.
    */
-  addKey(entity: Entity): void {
+  addKey(entity: KnownEntity): void {
     const { identity: fact, identity: [key] } = entity;
     if (key === undefined) return;
     const leads = this.#offers
@@ -77,7 +77,7 @@ export class Leads {
     }
   }
 
-  #takes(offer: Offer, { agent }: Entity, { subject, value }: Value): boolean {
+  #takes(offer: Offer, { agent }: KnownEntity, { subject, value }: FactValue): boolean {
     const isOwn = offer.agent === agent;
     return offer.fields.some((field) =>
       kindOf(field, this.#keyFields) === "reference" && !(isOwn && field.name === offer.keyedBy) &&

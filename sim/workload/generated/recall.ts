@@ -3,18 +3,18 @@
 // later fields prefer values from the same object.
 
 import { pickWeighted, type Random } from "../../../core/random.ts";
-import type { Field, Scalar } from "../values/scalars.ts";
+import type { Scalar, ScalarSlot } from "../values/scalars.ts";
 import { nearby } from "../values/variants.ts";
 import { affinityOf, valueAs, type Want, wantOf } from "./affinity.ts";
 import type { Fact } from "./facts.ts";
 import type { Habits } from "./habits.ts";
-import type { Entity, Knowledge } from "./knowledge.ts";
+import type { Knowledge, KnownEntity } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
 import type { Scores } from "./scores.ts";
 
 /** A fact, and the entity that it is about. */
 export interface Anchor {
-  readonly entity: Entity;
+  readonly entity: KnownEntity;
   readonly fact: Fact;
 }
 
@@ -57,7 +57,7 @@ export interface RequestSources {
 interface RecallOptions extends RequestSources {
   readonly offer: Offer;
   /** The receiver. */
-  readonly entity: Entity | undefined;
+  readonly entity: KnownEntity | undefined;
   readonly anchor?: Anchor | undefined;
 }
 
@@ -90,7 +90,7 @@ export class Recall {
   }
 
   /** Picks a known value for a field; undefined if the field is to get a new value. */
-  valueFor(field: Field): Scalar | undefined {
+  valueFor(field: ScalarSlot): Scalar | undefined {
     const { random, offer, keyFields, knowledge } = this.#options;
     const want = wantOf(field, offer, keyFields);
     const isReferring = want.kind === "key" || want.kind === "reference";
@@ -116,7 +116,7 @@ export class Recall {
   }
 
   /** How often values from a source have had an effect in this field, as a weight; 1 if untried. */
-  #meritOf({ name }: Field, source: string): number {
+  #meritOf({ name }: ScalarSlot, source: string): number {
     const { tries, effects } = this.#options.scores.of(
       this.#options.offer,
       `${name} from ${source}`,
@@ -150,7 +150,7 @@ export class Recall {
       ),
     );
     const all: Option[] = [];
-    const add = (entity: Entity, fact: Fact, place: Place, kind: string) => {
+    const add = (entity: KnownEntity, fact: Fact, place: Place, kind: string) => {
       for (const each of fact) {
         const value = valueAs(want.field, each.value);
         if (value === undefined) continue;
@@ -187,7 +187,7 @@ export class Recall {
     return all;
   }
 
-  #placeOf(entity: Entity): Place {
+  #placeOf(entity: KnownEntity): Place {
     if (entity === this.#options.entity) return "receiver";
     if (this.#anchors.some((each) => each.entity === entity)) return "anchor";
     return this.#named.has(entity.key) ? "named" : "other";

@@ -6,9 +6,10 @@
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { pick, pickWeighted } from "../../../core/random.ts";
 import type { StepObserver } from "../../checks/purity/step_checks.ts";
-import { Composer, type Fields, type GeneratedRequest } from "./composer.ts";
+import type { FieldValues } from "../values/attempts.ts";
+import { Composer, type GeneratedRequest } from "./composer.ts";
 import { drawHabits, type Habits, weightOfType } from "./habits.ts";
-import { type Aim, type Entity, Knowledge, type Observation } from "./knowledge.ts";
+import { Knowledge, type KnownEntity, type Observation, type RequestTarget } from "./knowledge.ts";
 import { type Lead, Leads } from "./leads.ts";
 import { isStart, type Offer } from "./offers.ts";
 import { awaitsSignal, isOpenPhase } from "./phase.ts";
@@ -18,7 +19,7 @@ import type { RequestSources } from "./recall.ts";
 /** A candidate for the next request. Without `entity`, it goes to a key that has no entity yet. */
 interface Choice {
   readonly offer: Offer;
-  readonly entity: Entity | undefined;
+  readonly entity: KnownEntity | undefined;
   readonly weight: number;
   readonly lead?: Lead;
 }
@@ -50,7 +51,7 @@ export class GeneratedRequests {
   readonly #depth: Depth | undefined;
   readonly #composer: Composer;
   /** For each entity, the latest type of request that has changed it. */
-  readonly #latest = new WeakMap<Entity, Offer>();
+  readonly #latest = new WeakMap<KnownEntity, Offer>();
   /** For each agent, the phase of a key without an entity. */
   readonly #firstPhases = new Map<string, string>();
   #effective: readonly GeneratedRequest[] = [];
@@ -59,7 +60,7 @@ export class GeneratedRequests {
   #count = 0;
   readonly #chosenAt = new Map<Offer, number>();
   /** The entity that has changed last. */
-  #changed: Entity | undefined;
+  #changed: KnownEntity | undefined;
   /** Learns from a handler's step. It must be called for each step of the run. */
   readonly observe: StepObserver = this.#knowledge.observe;
 
@@ -81,7 +82,11 @@ export class GeneratedRequests {
    *
    * @param aim The entity to ask, because it is waiting for something or is near an alarm.
    */
-  next(offers: readonly Offer[], wallNow: number, aim?: Aim): GeneratedRequest | undefined {
+  next(
+    offers: readonly Offer[],
+    wallNow: number,
+    aim?: RequestTarget,
+  ): GeneratedRequest | undefined {
     const repeatShare = aim && !aim.isAtDeadline ? secondClickShare : this.#habits.repeatShare;
     let request = this.#options.random() < repeatShare
       ? this.#repeat(offers, wallNow, aim)
@@ -108,7 +113,7 @@ export class GeneratedRequests {
   #repeat(
     offers: readonly Offer[],
     wallNow: number,
-    aim: Aim | undefined,
+    aim: RequestTarget | undefined,
   ): GeneratedRequest | undefined {
     const { random } = this.#options;
     const all = [...this.#effective, ...aim ? this.#sent : []].filter(({ offer, agent, key }) =>
@@ -128,7 +133,7 @@ export class GeneratedRequests {
     const isElsewhere = changed !== undefined && changed === offer.keyedBy;
     if (isElsewhere && this.#isFull(offer)) return undefined;
     const entity = isElsewhere ? undefined : this.#knowledge.find(earlier);
-    return this.#composer.compose({ offer, entity, fixed: fixed as Fields }, wallNow);
+    return this.#composer.compose({ offer, entity, fixed: fixed as FieldValues }, wallNow);
   }
 
   #choose(choices: readonly Choice[], wallNow: number, key?: string): GeneratedRequest | undefined {
@@ -148,7 +153,10 @@ export class GeneratedRequests {
   }
 
   /** A key as the latest request to it had it, since that may be a number and not a text. */
-  #sentKey({ agent, keyedBy = "" }: Offer, key: string | undefined): Fields[string] | undefined {
+  #sentKey(
+    { agent, keyedBy = "" }: Offer,
+    key: string | undefined,
+  ): FieldValues[string] | undefined {
     if (key === undefined) return undefined;
     const sent = this.#sent.findLast((each) => each.agent === agent && each.key === key);
     return sent?.message[keyedBy] ?? key;
@@ -158,7 +166,7 @@ export class GeneratedRequests {
    * The choices for a target and for the entities that its state names. Clients often reach a
    * workflow run only through the entity that has started it.
    */
-  #choicesAt(offers: readonly Offer[], aim: Aim): Choice[] {
+  #choicesAt(offers: readonly Offer[], aim: RequestTarget): Choice[] {
     const entity = this.#knowledge.find(aim);
     const named = [aim.key, ...entity?.state.flat().map(({ value }) => String(value)) ?? []];
     return offers.flatMap((offer): Choice[] => {
@@ -220,17 +228,17 @@ export class GeneratedRequests {
   }
 
   /** The weight of creating another entity of an agent that already has `entities`. */
-  #shareOfNew({ keyedBy, isOfWorkflow }: Offer, entities: readonly Entity[]): number {
+  #shareOfNew({ keyedBy, isOfWorkflow }: Offer, entities: readonly KnownEntity[]): number {
     if (keyedBy === undefined) return entities.length === 0 ? 1 : 0;
     const inUse = entities.filter(({ phase }) => !isOfWorkflow || isOpenPhase(phase));
     return inUse.length < this.#options.keys ? 1 / (1 + inUse.length) : this.#habits.turnover;
   }
 
-  #phaseOf({ agent }: Offer, entity: Entity | undefined): string {
+  #phaseOf({ agent }: Offer, entity: KnownEntity | undefined): string {
     return entity?.phase ?? this.#firstPhases.get(agent) ?? "";
   }
 
-  #weightOf(offer: Offer, entity: Entity | undefined): number {
+  #weightOf(offer: Offer, entity: KnownEntity | undefined): number {
     const habit = weightOfType(this.#habits, offer);
     if (offer.isRead) {
       const { tries } = this.#scores.of(offer, `in ${this.#phaseOf(offer, entity)}`);
@@ -311,7 +319,7 @@ class Depth {
   readonly #options: RequestSources;
   /** For each type of request, its latest effect on an entity that existed. */
   readonly #effects = new Map<Offer, { readonly phase: string; readonly endsWait: boolean }>();
-  readonly #spared = new Map<Entity, Map<Offer, boolean>>();
+  readonly #spared = new Map<KnownEntity, Map<Offer, boolean>>();
 
   constructor(options: RequestSources) {
     this.#options = options;
@@ -326,7 +334,7 @@ class Depth {
    * Whether an agent has enough live entities after this many requests. At least two are allowed,
    * so that they can compete.
    */
-  areEnough(entities: readonly Entity[], requests: number): boolean {
+  areEnough(entities: readonly KnownEntity[], requests: number): boolean {
     const room = Math.max(2, this.#options.keys) + Math.floor(requests / requestsPerEntity);
     return entities.filter(({ agent, phase }) => !this.#isFinal(agent, phase)).length >= room;
   }
@@ -343,7 +351,7 @@ class Depth {
   /**
    * Whether an entity gets this type of request only around its alarms, as it would end it early.
    */
-  spares(entity: Entity, offer: Offer): boolean {
+  spares(entity: KnownEntity, offer: Offer): boolean {
     const effect = this.#effects.get(offer);
     const cutsShort = effect && (effect.endsWait || this.#isFinal(offer.agent, effect.phase));
     return cutsShort === true && this.#spared.getOrInsertComputed(entity, () => new Map())

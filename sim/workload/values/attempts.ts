@@ -4,21 +4,22 @@
 import type { Json } from "../../../core/data/data.ts";
 import { pick } from "../../../core/random.ts";
 import { type SchemaIssue, stepsOf } from "../../../core/schema/schema.ts";
-import { drawByRule, type Leaf, type Path, type Remedy, type Rule } from "./rules.ts";
-import { drawNumber, drawText, type Supply } from "./scalars.ts";
+import type { Path } from "../../../core/text/wording.ts";
+import { drawByRule, type DrawRule, type Leaf, type Remedy } from "./rules.ts";
+import { drawNumber, drawText, type ValueSupply } from "./scalars.ts";
 
-export type Fields = { readonly [field: string]: Json };
+export type FieldValues = { readonly [field: string]: Json };
 
 /** The schema for which values are drawn. */
-export interface Target {
+export interface DrawTarget {
   /** The JSON Schema; undefined if the schema's library cannot produce one. */
-  readonly root: Rule | undefined;
+  readonly root: DrawRule | undefined;
   /** The fields that every drawn value must have. */
-  readonly fixed: Fields | undefined;
+  readonly fixed: FieldValues | undefined;
   issuesOf(value: Json): readonly SchemaIssue[];
 }
 
-export interface Attempt {
+export interface DrawnValue {
   readonly value: Json;
   readonly issues: readonly SchemaIssue[];
   /** The leaves of the last value that was drawn whole. */
@@ -34,10 +35,10 @@ const tries = { whole: 20, repairs: 40 };
  * @param remedies Called only once the first value has been refused.
  */
 export function* attempts(
-  target: Target,
-  supply: Supply,
+  target: DrawTarget,
+  supply: ValueSupply,
   remedies: () => ReadonlyMap<string, Remedy>,
-): Generator<Attempt> {
+): Generator<DrawnValue> {
   const { root } = target;
   let value: Json = null;
   let issues: readonly SchemaIssue[] = [];
@@ -54,14 +55,14 @@ export function* attempts(
   }
 }
 
-export const withFixed = ({ fixed }: Target, value: Json): Json =>
+export const withFixed = ({ fixed }: DrawTarget, value: Json): Json =>
   fixed === undefined ? value : { ...fixed, ...objectIn(value), ...fixed };
 
 const objectIn = (value: Json | undefined) =>
-  (typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}) as Fields;
+  (typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}) as FieldValues;
 
 /** A copy of `value` with a random value of any type at `path`. */
-function repaired(value: Json, path: Path, supply: Supply): Json {
+function repaired(value: Json, path: Path, supply: ValueSupply): Json {
   return replaced(value, path, (name) => {
     const scalars = [
       drawText({ name, type: "string", rule: {} }, supply),

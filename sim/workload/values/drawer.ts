@@ -6,16 +6,16 @@ import { withinLimit } from "../../../core/contract/time_limit.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { bodyFor } from "../../../core/schema/fields/message.ts";
 import { type Schema, toJsonSchema, validate } from "../../../core/schema/schema.ts";
-import { attempts, type Fields } from "./attempts.ts";
+import { attempts, type FieldValues } from "./attempts.ts";
 import { findRemedies } from "./remedies.ts";
-import { fieldsOfRule, type Remedy, type Rule } from "./rules.ts";
-import type { Field, Supply } from "./scalars.ts";
+import { type DrawRule, fieldsOfRule, type Remedy } from "./rules.ts";
+import type { ScalarSlot, ValueSupply } from "./scalars.ts";
 
 /**
  * Draws a value that includes the `fixed` fields; if these have `type`, it is a message. Returns
  * undefined if no valid value was found.
  */
-export type Drawer = (supply: Supply, fixed?: Fields) => Json | undefined;
+export type Drawer = (supply: ValueSupply, fixed?: FieldValues) => Json | undefined;
 
 /** Makes a function that draws values by the first schema, and keeps those that all accept. */
 export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
@@ -45,10 +45,10 @@ export function drawerOf(schemas: readonly Schema<unknown>[]): Drawer {
 }
 
 /** The number and text fields of a schema, except constants and enums. */
-export function fieldsIn(schema: Schema<unknown> | undefined): Field[] {
+export function fieldsIn(schema: Schema<unknown> | undefined): ScalarSlot[] {
   return fieldsOfRule(ruleOf(schema));
 }
 
-function ruleOf(schema: Schema<unknown> | undefined): Rule | undefined {
+function ruleOf(schema: Schema<unknown> | undefined): DrawRule | undefined {
   return schema && toJsonSchema(schema);
 }

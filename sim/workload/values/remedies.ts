@@ -6,12 +6,13 @@
 import type { Json } from "../../../core/data/data.ts";
 import { randomInteger, seededRandom } from "../../../core/random.ts";
 import { type SchemaIssue, stepsOf } from "../../../core/schema/schema.ts";
+import type { Path } from "../../../core/text/wording.ts";
 import { firstWallMs } from "../../world/clock.ts";
-import { attempts, replaced, type Target, withFixed } from "./attempts.ts";
+import { attempts, type DrawTarget, replaced, withFixed } from "./attempts.ts";
 import { guess } from "./guesses.ts";
 import { Hints } from "./hints.ts";
-import { drawByRule, type Leaf, type Path, placeOf, type Remedy, type Rule } from "./rules.ts";
-import type { Supply } from "./scalars.ts";
+import { drawByRule, type DrawRule, type Leaf, placeOf, type Remedy } from "./rules.ts";
+import type { ValueSupply } from "./scalars.ts";
 
 const limits = {
   /**
@@ -32,7 +33,7 @@ const limits = {
  * The rules that are tried before any guess. Their values vary more, and their times follow the
  * run's clock.
  */
-const plainRules: readonly Rule[] = [
+const plainRules: readonly DrawRule[] = [
   { type: "string" },
   ...["email", "uri", "uuid", "date-time", "date", "duration"].map((format) => ({ format })),
   { type: "integer" },
@@ -47,7 +48,7 @@ interface Gap {
 }
 
 /** Finds a rule for each place whose draws are all refused, keyed by {@linkcode placeOf}. */
-export function findRemedies(target: Target): ReadonlyMap<string, Remedy> {
+export function findRemedies(target: DrawTarget): ReadonlyMap<string, Remedy> {
   const search = new Search(target);
   const remedies = new Map<string, Remedy>();
   const tried = new Set<string>();
@@ -79,9 +80,9 @@ function concerns(issue: SchemaIssue, path: Path): boolean {
 }
 
 class Search {
-  readonly #target: Target;
+  readonly #target: DrawTarget;
   readonly #random = seededRandom(0n);
-  readonly #supply: Supply = {
+  readonly #supply: ValueSupply = {
     random: this.#random,
     key: () => randomInteger(this.#random, 1, 3),
     keyFields: new Set(),
@@ -90,7 +91,7 @@ class Search {
     wideShare: 0.3,
   };
 
-  constructor(target: Target) {
+  constructor(target: DrawTarget) {
     this.#target = target;
   }
 
@@ -122,7 +123,7 @@ class Search {
   }
 
   /** The share of the draws by a rule that are accepted. */
-  shareOf(rule: Rule, gap: Gap, draws = limits.draws): number {
+  shareOf(rule: DrawRule, gap: Gap, draws = limits.draws): number {
     const parts = Array.from({ length: draws }, () => drawByRule(rule, this.#supply, {}, gap.name));
     return parts.filter((part) => part !== "" && this.#issuesWith(gap, part).length === 0).length /
       draws;

@@ -3,27 +3,34 @@
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { pick, randomInteger } from "../../../core/random.ts";
+import type { Path } from "../../../core/text/wording.ts";
 import { subjectOf } from "./field_names.ts";
-import { drawNumber, drawText, type Field, type ScalarRule, type Supply } from "./scalars.ts";
+import {
+  drawNumber,
+  drawText,
+  type ScalarRule,
+  type ScalarSlot,
+  type ValueSupply,
+} from "./scalars.ts";
 import { timeIn } from "./times.ts";
 import { respelled } from "./variants.ts";
 
 /** The keywords of JSON Schema 2020-12 that guide a draw. */
-export interface Rule extends ScalarRule {
+export interface DrawRule extends ScalarRule {
   readonly $ref?: string;
   readonly type?: string | readonly string[];
   readonly const?: Json;
   readonly enum?: readonly Json[];
   readonly examples?: readonly Json[];
-  readonly anyOf?: readonly Rule[];
-  readonly oneOf?: readonly Rule[];
-  readonly allOf?: readonly Rule[];
-  readonly properties?: { readonly [field: string]: Rule };
+  readonly anyOf?: readonly DrawRule[];
+  readonly oneOf?: readonly DrawRule[];
+  readonly allOf?: readonly DrawRule[];
+  readonly properties?: { readonly [field: string]: DrawRule };
   readonly required?: readonly string[];
-  readonly propertyNames?: Rule;
-  readonly additionalProperties?: Rule;
-  readonly prefixItems?: readonly Rule[];
-  readonly items?: Rule;
+  readonly propertyNames?: DrawRule;
+  readonly additionalProperties?: DrawRule;
+  readonly prefixItems?: readonly DrawRule[];
+  readonly items?: DrawRule;
   readonly minItems?: number;
   readonly maxItems?: number;
 }
@@ -34,8 +41,8 @@ const depths = { lean: 5, max: 16 };
 const itemsMax = 20;
 
 /** The number and text fields of a JSON Schema, except constants and enums. */
-export function fieldsOfRule(root: Rule | undefined): Field[] {
-  const visit = (rule: Rule, name: string, depth: number): Field[] => {
+export function fieldsOfRule(root: DrawRule | undefined): ScalarSlot[] {
+  const visit = (rule: DrawRule, name: string, depth: number): ScalarSlot[] => {
     if (depth > depths.lean || (rule.const ?? rule.enum) !== undefined) return [];
     const { $ref, anyOf = [], oneOf = [], allOf = [], prefixItems = [], items = [] } = rule;
     const parts = [$ref ? resolve($ref, root) : [], anyOf, oneOf, allOf, prefixItems, items].flat();
@@ -49,19 +56,16 @@ export function fieldsOfRule(root: Rule | undefined): Field[] {
   return visit(root ?? {}, "", 0);
 }
 
-const isScalarType = (type: string): type is Field["type"] =>
+const isScalarType = (type: string): type is ScalarSlot["type"] =>
   type === "string" || type === "integer" || type === "number";
 
 /** The name of a nested field. A plain `id` within `item` is named `item.id`. */
 const nameWithin = (outer: string, field: string) =>
   outer !== "" && subjectOf(field).length === 0 ? `${outer}.${field}` : field;
 
-/** The keys and indices that lead to a part of a value. */
-export type Path = readonly (string | number)[];
-
 /** A number or a text that was drawn. */
 export interface Leaf {
-  readonly field: Field;
+  readonly field: ScalarSlot;
   readonly path: Path;
 }
 
@@ -70,7 +74,7 @@ export const placeOf = ({ field: { rule }, path }: Leaf): string =>
   JSON.stringify([path.map((step) => typeof step === "number" ? 0 : step), rule]);
 
 /** How to draw at a place whose own rule gives nothing that the schema accepts. */
-export type Remedy = Rule & { readonly accepted?: readonly Json[] };
+export type Remedy = DrawRule & { readonly accepted?: readonly Json[] };
 
 export interface DrawOptions {
   /** Replacement rules for some places, keyed by {@linkcode placeOf}. */
@@ -81,8 +85,8 @@ export interface DrawOptions {
 
 /** @param field The name of the value's own field. */
 export function drawByRule(
-  root: Rule,
-  supply: Supply,
+  root: DrawRule,
+  supply: ValueSupply,
   options: DrawOptions = {},
   field = "",
 ): Json {
@@ -90,8 +94,8 @@ export function drawByRule(
 }
 
 interface Place {
-  readonly root: Rule;
-  readonly supply: Supply;
+  readonly root: DrawRule;
+  readonly supply: ValueSupply;
   readonly options: DrawOptions;
   readonly path: Path;
   readonly field: string;
@@ -102,7 +106,7 @@ interface Place {
   readonly drawn: { time?: number | undefined };
 }
 
-function draw(rule: Rule, outer: Place): Json {
+function draw(rule: DrawRule, outer: Place): Json {
   if (outer.depth > depths.max) return null;
   const place = { ...outer, depth: outer.depth + 1 };
   const { random } = place.supply;
@@ -134,7 +138,7 @@ function draw(rule: Rule, outer: Place): Json {
   }
 }
 
-function drawScalar(type: Field["type"], rule: Remedy, place: Place): Json {
+function drawScalar(type: ScalarSlot["type"], rule: Remedy, place: Place): Json {
   const { supply, drawn, path, options: { remedies, leaves } } = place;
   const field = { name: place.field, type, rule, isTopLevel: place.objects === 1 };
   const remedy = remedies?.get(placeOf({ field, path }));
@@ -157,13 +161,13 @@ function drawScalar(type: Field["type"], rule: Remedy, place: Place): Json {
 }
 
 /** See RFC 6901. */
-function resolve(pointer: string, root: Rule | undefined): Rule {
+function resolve(pointer: string, root: DrawRule | undefined): DrawRule {
   const steps = pointer.split("/").slice(1)
     .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
   return steps.reduce((at, step) => fieldsOf(at[step]), fieldsOf(root));
 }
 
-function merged(first: Rule, second: Rule): Rule {
+function merged(first: DrawRule, second: DrawRule): DrawRule {
   const required = [...first.required ?? [], ...second.required ?? []];
   return {
     ...first,
@@ -173,20 +177,23 @@ function merged(first: Rule, second: Rule): Rule {
   };
 }
 
-function drawLength({ minItems = 0, maxItems = Infinity }: Rule, { supply, depth }: Place): number {
+function drawLength(
+  { minItems = 0, maxItems = Infinity }: DrawRule,
+  { supply, depth }: Place,
+): number {
   const { random, boundaryShare } = supply;
   if (depth > depths.lean) return minItems;
   if (random() < boundaryShare) return maxItems <= itemsMax && random() < 0.5 ? maxItems : minItems;
   return Math.max(minItems, Math.min(maxItems, randomInteger(random, 1, 3)));
 }
 
-function drawList(rule: Rule, place: Place): Json {
+function drawList(rule: DrawRule, place: Place): Json {
   const rules = rule.prefixItems ??
     Array.from({ length: drawLength(rule, place) }, () => rule.items ?? {});
   return rules.map((each, index) => draw(each, { ...place, path: [...place.path, index] }));
 }
 
-function drawObject(rule: Rule, place: Place): Json {
+function drawObject(rule: DrawRule, place: Place): Json {
   const { properties = {}, required = [], propertyNames, additionalProperties } = rule;
   const { supply: { random, keyFields }, depth } = place;
   const named = Object.keys(properties).filter((field) =>

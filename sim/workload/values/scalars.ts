@@ -23,7 +23,7 @@ export interface ScalarRule {
 }
 
 /** A place in a schema for a number or a text. */
-export interface Field {
+export interface ScalarSlot {
   /**
    * The field's name. A list's elements have the list's name, and a plain `id` is prefixed with its
    * object's name.
@@ -36,7 +36,7 @@ export interface Field {
 }
 
 /** The randomness, probabilities and known values from which values are drawn. */
-export interface Supply extends TimeSupply {
+export interface ValueSupply extends TimeSupply {
   /** The share of values that are at a bound. */
   readonly boundaryShare: number;
   /** The share of flags that are true; default 0.6. */
@@ -48,7 +48,7 @@ export interface Supply extends TimeSupply {
   /** Draws the number of a key, from 1. */
   key(): number;
   /** A value from earlier in the run; undefined if the field is to get a new one. */
-  recall?(field: Field): Scalar | undefined;
+  recall?(field: ScalarSlot): Scalar | undefined;
 }
 
 /**
@@ -64,11 +64,11 @@ const unboundedMax = { count: 10_000, large: 10_000_000 };
 
 const lengthMax = 1000;
 
-export const isName = (field: string, { keyFields }: Supply): boolean =>
+export const isName = (field: string, { keyFields }: ValueSupply): boolean =>
   keyFields.has(field) || isId(field);
 
 /** The step between the numbers of a field, and the least and the most of them. */
-function rangeOf({ type, rule }: Field): { step: number; least: number; most: number } {
+function rangeOf({ type, rule }: ScalarSlot): { step: number; least: number; most: number } {
   const { multipleOf, exclusiveMinimum = -Infinity, exclusiveMaximum = Infinity } = rule;
   // Fractions are multiples of 0.25, since their sums are exact in floating point.
   const step = multipleOf ?? (type === "integer" ? 1 : 0.25);
@@ -80,7 +80,7 @@ function rangeOf({ type, rule }: Field): { step: number; least: number; most: nu
 }
 
 /** Whether a field's rule allows a value. Its schema may still refuse that. */
-export function fits(field: Field, value: Scalar): boolean {
+export function fits(field: ScalarSlot, value: Scalar): boolean {
   const { type, rule: { minLength = 0, maxLength = Infinity, multipleOf, format, pattern } } =
     field;
   if (typeof value === "string") {
@@ -93,7 +93,7 @@ export function fits(field: Field, value: Scalar): boolean {
 }
 
 /** @param previous The time in an earlier field of the same value. */
-export function drawNumber(field: Field, supply: Supply, previous?: number): number {
+export function drawNumber(field: ScalarSlot, supply: ValueSupply, previous?: number): number {
   const { random } = supply;
   const { name, rule, rule: { multipleOf } } = field;
   const { step, least, most } = rangeOf(field);
@@ -127,7 +127,7 @@ export function drawNumber(field: Field, supply: Supply, previous?: number): num
 /**
  * A number from the whole range of a field: uniform, or with a random number of digits, or round.
  */
-function drawSpread(field: Field, random: Random): number {
+function drawSpread(field: ScalarSlot, random: Random): number {
   const { step, least, most } = rangeOf(field);
   const hasLeast = least > -boundMax;
   const hasMost = most < boundMax;
@@ -153,7 +153,7 @@ function drawSpread(field: Field, random: Random): number {
 }
 
 /** @param previous The time in an earlier field of the same value. */
-export function drawText(field: Field, supply: Supply, previous?: number): string {
+export function drawText(field: ScalarSlot, supply: ValueSupply, previous?: number): string {
   const { random } = supply;
   const { name, rule: { minLength = 0, maxLength = Infinity, pattern } } = field;
   const key = supply.key();
@@ -179,7 +179,7 @@ export function drawText(field: Field, supply: Supply, previous?: number): strin
 }
 
 /** The formats to try for a field: its own, or what its name and its pattern suggest. */
-function formatsOf({ name, rule: { format, pattern } }: Field): readonly string[] {
+function formatsOf({ name, rule: { format, pattern } }: ScalarSlot): readonly string[] {
   if (format !== undefined && format !== "regex") return [format];
   if (isTime(name)) return ["date-time", "date"];
   if (/url$/i.test(name)) return ["uri"];
@@ -211,7 +211,7 @@ function textOfFormat(
   format: string,
   key: number,
   isOfBirth: boolean,
-  supply: Supply,
+  supply: ValueSupply,
   previous: number | undefined,
 ): string | undefined {
   switch (format) {

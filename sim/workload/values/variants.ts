@@ -2,7 +2,7 @@
 // normalized.
 
 import { pick, type Random } from "../../../core/random.ts";
-import { type Field, fits, isName, type Scalar, type Supply } from "./scalars.ts";
+import { fits, isName, type Scalar, type ScalarSlot, type ValueSupply } from "./scalars.ts";
 import { dayMs, timeIn } from "./times.ts";
 
 /**
@@ -12,7 +12,7 @@ import { dayMs, timeIn } from "./times.ts";
  * @param others The other values of the object that `value` came from.
  */
 export function nearby(
-  field: Field,
+  field: ScalarSlot,
   value: Scalar,
   others: readonly Scalar[],
   random: Random,
@@ -36,7 +36,7 @@ export function nearby(
  * Usually returns the value itself. A text sometimes gets another case, a surrounding space, or
  * another Unicode form.
  */
-export function respelled(field: Field, value: Scalar, supply: Supply): Scalar {
+export function respelled(field: ScalarSlot, value: Scalar, supply: ValueSupply): Scalar {
   const { random, spellingShare = 0 } = supply;
   if (typeof value !== "string" || spellingShare === 0 || timeIn(value) !== undefined) return value;
   // Another spelling of an id mostly names nothing, so its request is wasted.

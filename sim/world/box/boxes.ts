@@ -19,7 +19,7 @@ const linkOptions: OptionTable<OneWay> = {
  * Reads the state of one agent without looking up its box each time. Checkers read states many
  * times for each event.
  */
-export class Probe {
+export class StateProbe {
   box: SimulatedBox;
   readonly #agent: AgentId;
 
@@ -34,11 +34,11 @@ export class Probe {
   }
 }
 
-export class Boxes {
+export class SimulatedBoxes {
   #grid: Grid;
   readonly #all: Grid;
   readonly #boxes = new Map<string, SimulatedBox>();
-  readonly #probes = new Map<string, Probe>();
+  readonly #probes = new Map<string, StateProbe>();
 
   /** @param all A grid that also has the agents that a grid change adds or removes. */
   constructor(grid: Grid, all: Grid, make: (box: BoxId) => SimulatedBox) {
@@ -96,11 +96,11 @@ export class Boxes {
   }
 
   /** @throws {RangeError} if the grid has no such agent. */
-  probe(agent: string): Probe {
+  probe(agent: string): StateProbe {
     const known = this.#probes.get(agent);
     if (known !== undefined) return known;
     const { id, box } = this.entry(agent);
-    return this.#probes.getOrInsert(agent, new Probe(this.get("find", box), id));
+    return this.#probes.getOrInsert(agent, new StateProbe(this.get("find", box), id));
   }
 
   /** The box of an agent; undefined if the grid has no such agent. */

@@ -11,7 +11,7 @@ const waitingMax = 200_000;
 const stepLength = 500;
 
 /** The events that wait for a box, in order of arrival. @internal */
-export class Inbox {
+export class BoxInbox {
   /** How long each step takes. */
   stepUs = 0;
   /**
@@ -34,7 +34,7 @@ export class Inbox {
   readonly #callBack: (atUs: number) => void;
   readonly #step: (inputs: readonly Input[]) => void;
 
-  /** @param callBack Calls {@linkcode Inbox.catchUp} at that time. */
+  /** @param callBack Calls {@linkcode BoxInbox.catchUp} at that time. */
   constructor(
     time: { readonly nowUs: number },
     callBack: (atUs: number) => void,

@@ -3,8 +3,8 @@
 import { openLinkMs } from "../../../core/grid/timing.ts";
 import type { PeerState } from "../../../core/host/peer_state.ts";
 import type { BoxId } from "../../../core/id.ts";
-import type { Network } from "../network.ts";
-import type { Boxes } from "./boxes.ts";
+import type { SimulatedNetwork } from "../network.ts";
+import type { SimulatedBoxes } from "./boxes.ts";
 
 /**
  * As with TCP, a link closes only if the peer's process ends and that news can travel. A simulated
@@ -12,8 +12,8 @@ import type { Boxes } from "./boxes.ts";
  */
 export function peerStateOf(
   self: BoxId,
-  boxes: () => Boxes,
-  network: Network,
+  boxes: () => SimulatedBoxes,
+  network: SimulatedNetwork,
   waitsOnOpenLinks = false,
 ): PeerState {
   return {

@@ -24,21 +24,21 @@ import type { PeerState } from "../../../core/host/peer_state.ts";
 import { questionNote, resultNote } from "../../../core/host/work_rules.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 import { deriveSeed, randomInteger, seededRandom } from "../../../core/random.ts";
-import type { Program } from "../definitions.ts";
+import type { GridProgram } from "../definitions.ts";
 import { Capacity } from "../disk/capacity.ts";
 import { Clock, firstWallMs, skewUsMax, standstillPpm } from "../clock.ts";
-import { compactBytesDefault, Disk } from "../disk/disk.ts";
+import { compactBytesDefault, SimulatedDisk } from "../disk/disk.ts";
 import { drive, type UnstampedEvent } from "./driver.ts";
-import type { Handlers } from "../handlers.ts";
-import { Inbox } from "./inbox.ts";
+import type { HandlerObservers } from "../handlers.ts";
+import { BoxInbox } from "./inbox.ts";
 import { operatorName } from "../inspections.ts";
 import type { Operator } from "../operator.ts";
 import type { Load } from "../load.ts";
-import type { Network } from "../network.ts";
+import type { SimulatedNetwork } from "../network.ts";
 import { durableStatesIn, replaceBySnapshot } from "./own_snapshot.ts";
 import { enteredNote } from "../service_words.ts";
-import type { Images, Setting, Staging } from "../staging.ts";
-import { TimeOfDay } from "./time_of_day.ts";
+import type { ImagesByAgent, Setting, Staging } from "../staging.ts";
+import { SimulatedTimeOfDay } from "./time_of_day.ts";
 import type { Timeline } from "../timeline.ts";
 import type { BoxEvent, WorldEvent } from "../event.ts";
 import { type Code, isNewerData, refusal, requireSameStates } from "../upgrade.ts";
@@ -66,9 +66,9 @@ export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code
   /** Decides which grid the box runs, if the grid changes in this run. */
   readonly staging: Staging | undefined;
   readonly operator: Pick<Operator, "take" | "onResult" | "onQuestion">;
-  readonly handlers: Handlers;
+  readonly handlers: HandlerObservers;
   readonly timeline: SimulatedTime;
-  readonly network: Network;
+  readonly network: SimulatedNetwork;
   readonly output: (output: Output) => void;
   /** Times the attempts of activities, if given. Observers never see the `overdue` command. */
   readonly overdue?: ((agent: AgentId, attempt: OverdueAttempt) => void) | undefined;
@@ -125,10 +125,10 @@ export type CrashReason =
 /** A box of a simulated world: it has a host while it is up, and always a disk. */
 export class SimulatedBox {
   readonly id: BoxId;
-  readonly disk: Disk;
+  readonly disk: SimulatedDisk;
   /** @internal */
-  readonly inbox: Inbox;
-  readonly timeOfDay: TimeOfDay = new TimeOfDay({
+  readonly inbox: BoxInbox;
+  readonly timeOfDay: SimulatedTimeOfDay = new SimulatedTimeOfDay({
     now: () => this.#now,
     wallNow: () => this.#clock.wallNow(this.#time.nowUs),
   });
@@ -158,12 +158,12 @@ export class SimulatedBox {
     this.id = options.box;
     this.#old = options.old?.boxes.includes(this.id) ? options.old : undefined;
     const random = seededRandom(deriveSeed(options.seed, `${options.box} disk`));
-    this.disk = new Disk(random, options.disk ?? {});
+    this.disk = new SimulatedDisk(random, options.disk ?? {});
     const skewRandom = seededRandom(deriveSeed(options.seed, `${options.box} skew`));
     const skewUs = randomInteger(skewRandom, -skewUsMax, skewUsMax);
     this.#clock = new Clock(random, 0, 0, (options.startedAt ?? firstWallMs) + skewUs / 1000);
     const catchUp = (atUs: number) => this.#at(atUs, () => this.inbox.catchUp(), "ready");
-    this.inbox = new Inbox(options.timeline, catchUp, (inputs) => this.#step(inputs));
+    this.inbox = new BoxInbox(options.timeline, catchUp, (inputs) => this.#step(inputs));
   }
 
   get up(): boolean {
@@ -305,7 +305,7 @@ export class SimulatedBox {
     return { ...hooks, acting: this.#options.handlers.actingOn(this.id, isWhole, hooks.acting) };
   }
 
-  #boot(host: Host, images: Images): Batch {
+  #boot(host: Host, images: ImagesByAgent): Batch {
     this.#booting = host;
     try {
       return host.boot(this.#now, images);
@@ -323,7 +323,7 @@ export class SimulatedBox {
    * Enters a stage of a grid change, unless the box is in a later one, and deletes the data that
    * the box no longer needs.
    */
-  enter(settingOf: (images: Images) => Setting, entered: () => void, afterUs = 0): void {
+  enter(settingOf: (images: ImagesByAgent) => Setting, entered: () => void, afterUs = 0): void {
     const life = this.#life;
     if (life === undefined) return;
     this.#at(this.#time.nowUs + afterUs, () => {
@@ -346,7 +346,7 @@ export class SimulatedBox {
     });
   }
 
-  #regrid(life: Life, setting: Setting, images: Images): void {
+  #regrid(life: Life, setting: Setting, images: ImagesByAgent): void {
     this.#isRegridding = true;
     const { ended, batch } = life.host.regrid(this.#now, setting.grid, setting.definitions);
     this.#isRegridding = false;
@@ -530,7 +530,7 @@ export class SimulatedBox {
   }
 
   /** The grid and definitions that the box runs now. */
-  get #program(): Program {
+  get #program(): GridProgram {
     return this.#life?.setting ?? this.#old ?? this.#options;
   }
 

@@ -6,7 +6,7 @@ import type { HostOptions } from "../../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../../core/id.ts";
 
 /** @internal */
-export class TimeOfDay {
+export class SimulatedTimeOfDay {
   /** How far the wall clock is set ahead, or behind if negative. The offset survives restarts. */
   aheadMs = 0;
   readonly #clock: { now(): number; wallNow(): number };

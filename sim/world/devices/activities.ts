@@ -75,7 +75,7 @@ export interface ActivityWorld extends HttpWorld {
  *
  * @internal
  */
-export interface Trouble {
+export interface PrescribedOutcome {
   /** Whether the stand-in acts before the outcome below. */
   readonly acts: boolean;
   /** If set, the attempt fails with this error. */
@@ -92,7 +92,7 @@ export interface Trouble {
 }
 
 /** @internal */
-export interface Attempt {
+export interface SimulatedAttempt {
   readonly box: BoxId;
   readonly agent: AgentId;
   /** How often, before this attempt, its box had crashed or a grid change had ended its agent. */
@@ -142,7 +142,7 @@ export function requireStandIns(
   }
 }
 
-const interruptionOf = ({ start: { id, run } }: Attempt): ActivityEvent => ({
+const interruptionOf = ({ start: { id, run } }: SimulatedAttempt): ActivityEvent => ({
   type: "interrupted",
   id,
   run,
@@ -158,7 +158,9 @@ export class SimulatedActivities {
    *
    * @internal
    */
-  troubleOf: ((attempt: Attempt, hasFault: boolean) => Trouble | undefined) | undefined;
+  troubleOf:
+    | ((attempt: SimulatedAttempt, hasFault: boolean) => PrescribedOutcome | undefined)
+    | undefined;
   /** The state of each stand-in, by its name. */
   readonly states: ReadonlyMap<string, unknown>;
   /** The callbacks that have not arrived yet. @internal */
@@ -170,9 +172,9 @@ export class SimulatedActivities {
   readonly #interrupts: Random;
   readonly #lives = new Map<string, number>();
   /** The hanging attempts, each with the function that resumes it once its host abandons it. */
-  readonly #hanging = new Map<Attempt, () => void>();
+  readonly #hanging = new Map<SimulatedAttempt, () => void>();
   /** The attempts that have neither ended nor been abandoned. */
-  readonly #running = new Set<Attempt>();
+  readonly #running = new Set<SimulatedAttempt>();
   /** For each box that is stopping: the only agents that may start attempts. */
   readonly #admitted = new Map<BoxId, readonly AgentId[]>();
   #underWay = 0;
@@ -225,7 +227,7 @@ export class SimulatedActivities {
   onOverdue(box: BoxId, agent: AgentId, overdue: OverdueAttempt): void {
     const { id, run, timeoutMs } = overdue;
     const life = this.#lifeOf({ box, agent });
-    const isIt = (each: Attempt) =>
+    const isIt = (each: SimulatedAttempt) =>
       each.agent === agent && each.start.id === id && each.start.run === run;
     const { begunAt = -Infinity } = this.#running.values().find(isIt) ?? {};
     this.#afterMs(Math.max(0, begunAt + timeoutMs - this.#world.wallNow), () => {
@@ -235,7 +237,7 @@ export class SimulatedActivities {
     });
   }
 
-  #lifeOf({ box, agent }: Pick<Attempt, "box" | "agent">): number {
+  #lifeOf({ box, agent }: Pick<SimulatedAttempt, "box" | "agent">): number {
     return (this.#lives.get(box) ?? 0) + (this.#lives.get(`${box} ${agent}`) ?? 0);
   }
 
@@ -272,7 +274,7 @@ export class SimulatedActivities {
     );
   }
 
-  #release(isGivenUp: (attempt: Attempt) => boolean): void {
+  #release(isGivenUp: (attempt: SimulatedAttempt) => boolean): void {
     for (const attempt of this.#running) if (isGivenUp(attempt)) this.#running.delete(attempt);
     for (const [attempt, goOn] of this.#hanging) {
       if (!isGivenUp(attempt)) continue;
@@ -292,14 +294,14 @@ export class SimulatedActivities {
    * Sends an attempt's events to its host, or asks for the state if there are no events. Returns
    * the number of the call.
    */
-  #call(attempt: Attempt, events: readonly AnyMessage[] = []): number {
+  #call(attempt: SimulatedAttempt, events: readonly AnyMessage[] = []): number {
     const { id, run } = attempt.start;
     const number = ++this.#calls;
     this.#tell(attempt, { type: "call", id, run, number, events, wantsState: events.length === 0 });
     return number;
   }
 
-  #begin(attempt: Attempt): void {
+  #begin(attempt: SimulatedAttempt): void {
     this.#running.add(attempt);
     if (!attempt.reply && this.#readers.has(attempt.standIn?.activities[attempt.start.name])) {
       return this.#after(usual, () => attempt.call = this.#call(attempt));
@@ -335,7 +337,10 @@ export class SimulatedActivities {
     });
   }
 
-  #applyTrouble(attempt: Attempt, { acts, error, isFinal, isInterrupted, hold }: Trouble): void {
+  #applyTrouble(
+    attempt: SimulatedAttempt,
+    { acts, error, isFinal, isInterrupted, hold }: PrescribedOutcome,
+  ): void {
     const end = acts ? this.#act(attempt) : undefined;
     const answer = (event: ActivityEvent) => this.#after(usual, () => this.#answer(attempt, event));
     if (error !== undefined) answer(failed(attempt.start, error, isFinal));
@@ -343,7 +348,7 @@ export class SimulatedActivities {
     hold?.(() => answer(end ?? this.#act(attempt)), () => this.#running.has(attempt));
   }
 
-  #travel(attempt: Attempt, isLate: boolean, arrive: () => void): void {
+  #travel(attempt: SimulatedAttempt, isLate: boolean, arrive: () => void): void {
     if (!isLate) return this.#after(usual, arrive);
     this.#after(usual, () => {
       this.#note(attempt, "fault.lateAnswer");
@@ -365,7 +370,7 @@ export class SimulatedActivities {
     });
   }
 
-  #act(attempt: Attempt, { isHeard = true } = {}): ActivityEvent {
+  #act(attempt: SimulatedAttempt, { isHeard = true } = {}): ActivityEvent {
     const { start, standIn } = attempt;
     // Only the old code of an upgrade can have an activity that the grid does not know.
     if (standIn?.activities[start.name] === undefined) return failed(start, "no stand-in plays it");
@@ -391,19 +396,23 @@ export class SimulatedActivities {
     return end;
   }
 
-  #answer(attempt: Attempt, event: ActivityEvent): void {
+  #answer(attempt: SimulatedAttempt, event: ActivityEvent): void {
     const isAwaited = this.#running.delete(attempt);
     if (!attempt.isReplayed) this.#tell(attempt, event);
     else if (isAwaited) this.#begin({ ...attempt, isReplayed: false });
   }
 
-  #tell(attempt: Pick<Attempt, "box" | "agent" | "life">, event: ActivityEvent): void {
+  #tell(attempt: Pick<SimulatedAttempt, "box" | "agent" | "life">, event: ActivityEvent): void {
     const { box, agent, life } = attempt;
     if (life !== this.#lifeOf(attempt) || this.#world.grid.agents.get(agent)?.box !== box) return;
     this.#world.tell(agent, { device: "activity", event });
   }
 
-  #note({ box, agent, start }: Attempt, event: string, more?: { readonly input: Json }): void {
+  #note(
+    { box, agent, start }: SimulatedAttempt,
+    event: string,
+    more?: { readonly input: Json },
+  ): void {
     const { name, id, attempt } = start;
     const note = { agent, event, detail: { name, id, attempt, ...more } };
     this.#world.transcript.record({ kind: "note", atUs: this.#world.nowUs, box, note });

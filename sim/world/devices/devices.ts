@@ -10,7 +10,7 @@ import type { Grid } from "../../../core/grid/grid.ts";
 import type { HttpWorld } from "./http.ts";
 
 /** Collects what agents output to their devices. */
-export class Devices {
+export class SimulatedDevices {
   readonly #printed = new Map<AgentId, string[]>();
   readonly #files = new Map<BoxId, Map<string, string>>();
 

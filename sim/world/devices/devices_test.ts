@@ -1,13 +1,13 @@
 import { assertEquals } from "@std/assert";
 import { agentId } from "../../../core/id.ts";
-import { Devices } from "./devices.ts";
+import { SimulatedDevices } from "./devices.ts";
 import { boxId } from "../plain_grid.ts";
 
 const box = boxId("b1");
 const agent = agentId("a");
 
 Deno.test("Devices.take(): keeps what was printed in order, for each agent, without prompts", () => {
-  const devices = new Devices();
+  const devices = new SimulatedDevices();
   const print = (text: string) => ({ type: "print", text }) as const;
   devices.take(0, box, { agent, output: { device: "terminal", output: print("one") } });
   devices.take(1, box, { agent: agentId("b"), output: { device: "console", output: print("b") } });
@@ -21,7 +21,7 @@ Deno.test("Devices.take(): keeps what was printed in order, for each agent, with
 });
 
 Deno.test("Devices.take(): appends lines to files, with virtual time as their stamp", () => {
-  const devices = new Devices();
+  const devices = new SimulatedDevices();
   const append = (path: string, text: string, stamp = false) =>
     devices.take(12_345, box, {
       agent,
@@ -38,7 +38,7 @@ Deno.test("Devices.take(): appends lines to files, with virtual time as their st
 });
 
 Deno.test("Devices.take(): puts lines in the place of a file", () => {
-  const devices = new Devices();
+  const devices = new SimulatedDevices();
   const write = (...lines: string[]) =>
     devices.take(0, box, {
       agent,

@@ -3,16 +3,19 @@
 
 import { type SpaceLevel, spaceLevelOf } from "../../../core/host/disk/free_space.ts";
 import { isStoreError, rowsIn, type Store } from "../../../core/store.ts";
-import type { Disk } from "./disk.ts";
+import type { SimulatedDisk } from "./disk.ts";
 
 /** The free space on the disk of a box, from one start until the box goes down. */
 export class Capacity {
-  readonly #disk: Pick<Disk, "bytesSinceSnapshot" | "snapshotBytes">;
+  readonly #disk: Pick<SimulatedDisk, "bytesSinceSnapshot" | "snapshotBytes">;
   readonly #sizeOf: () => number;
   #storeBytes = 0;
   #level: SpaceLevel = "enough";
 
-  constructor(disk: Pick<Disk, "bytesSinceSnapshot" | "snapshotBytes">, sizeOf: () => number) {
+  constructor(
+    disk: Pick<SimulatedDisk, "bytesSinceSnapshot" | "snapshotBytes">,
+    sizeOf: () => number,
+  ) {
     this.#disk = disk;
     this.#sizeOf = sizeOf;
   }

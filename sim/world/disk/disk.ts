@@ -16,7 +16,7 @@ import {
 } from "../../../core/host/journal/journal_format.ts";
 import { MapStores } from "../../../core/host/rows/map_store.ts";
 import type { StoreRules } from "../../../core/host/store/rules.ts";
-import type { Change, Store } from "../../../core/store.ts";
+import type { RowChange, Store } from "../../../core/store.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";
 import { type Delay, drawDelay, requireDelay } from "../chance.ts";
 import { DiskDelay } from "./disk_delay.ts";
@@ -73,7 +73,7 @@ export interface DiskCounters {
 }
 
 /** What a box keeps through a crash. */
-export class Disk {
+export class SimulatedDisk {
   readonly counters: DiskCounters = {
     syncs: 0,
     records: 0,
@@ -235,7 +235,7 @@ export class Disk {
    */
   startTransaction(
     store: Store,
-    changes: readonly Change[],
+    changes: readonly RowChange[],
   ): [durationUs: number, end: () => boolean] {
     const chance = this.#random();
     const durationUs = this.timeOf(0) * (chance < transactions.late ? transactions.lateBy : 1);

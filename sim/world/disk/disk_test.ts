@@ -1,26 +1,26 @@
 import { assert, assertEquals, assertGreater, assertThrows } from "@std/assert";
 import { agentId } from "../../../core/id.ts";
 import { seededRandom } from "../../../core/random.ts";
-import { Disk, type DiskOptions } from "./disk.ts";
+import { type DiskOptions, SimulatedDisk } from "./disk.ts";
 
 const agent = agentId("a");
 
-function makeDisk(options: DiskOptions = {}, seed = 1n): Disk {
-  return new Disk(seededRandom(seed), options);
+function makeDisk(options: DiskOptions = {}, seed = 1n): SimulatedDisk {
+  return new SimulatedDisk(seededRandom(seed), options);
 }
 
-function write(disk: Disk, ...records: number[]): void {
+function write(disk: SimulatedDisk, ...records: number[]): void {
   disk.append(records.map((record) => ({ agent, record: String(record) })));
 }
 
-function sync(disk: Disk, ...records: number[]): void {
+function sync(disk: SimulatedDisk, ...records: number[]): void {
   write(disk, ...records);
   disk.startSync();
   disk.endSync();
 }
 
 /** The records that the disk holds. */
-function read(disk: Disk): number[] {
+function read(disk: SimulatedDisk): number[] {
   return disk.open().images.get(agent)?.records.map(Number) ?? [];
 }
 

@@ -6,7 +6,13 @@ import { digestOf } from "../../../core/data/digest.ts";
 import { MapStore } from "../../../core/host/rows/map_store.ts";
 import { mergeKeys } from "../../../core/host/rows/rows.ts";
 import { SortedMap } from "../../../core/host/rows/sorted_map.ts";
-import { type Change, type KeyRange, keysIn, type Store, type Table } from "../../../core/store.ts";
+import {
+  keysIn,
+  type RowChange,
+  type ScanBound,
+  type Store,
+  type Table,
+} from "../../../core/store.ts";
 import { checkedKeys, checkedValue, type FoundRow } from "../../../core/store_check.ts";
 
 export const damageKinds = ["lose", "garble", "revert"] as const;
@@ -36,7 +42,7 @@ export class SimulatedStore implements Store {
   readonly name: string;
   readonly #rows: MapStore;
   readonly #checks: StoreChecks;
-  readonly #history: (readonly Change[])[] = [];
+  readonly #history: (readonly RowChange[])[] = [];
   /** What a box finds in place of the true rows; undefined until the first damage. */
   #damaged: Map<Table, SortedMap<FoundRow>> | undefined;
   #isBoxReading = () => true;
@@ -61,7 +67,7 @@ export class SimulatedStore implements Store {
     return checkedValue(this.name, found, checksumOf);
   }
 
-  keys(table: Table, from: string, limit: number, range?: KeyRange): string[] {
+  keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
     const damaged = this.#damaged?.get(table);
     if (damaged === undefined || !this.#isBoxReading()) {
       return this.#rows.keys(table, from, limit, range);
@@ -72,7 +78,7 @@ export class SimulatedStore implements Store {
     return checkedKeys(this.name, table, { keys: scan("value"), expected: scan("expected") });
   }
 
-  commit(changes: readonly Change[]): void {
+  commit(changes: readonly RowChange[]): void {
     this.#rows.commit(changes);
     if (this.#history.push(changes) > historyMax) this.#history.shift();
     if (this.#damaged === undefined) return;

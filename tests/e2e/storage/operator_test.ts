@@ -10,7 +10,7 @@ import { dataFolder } from "../../../admin/folders.ts";
 import { requireGrid } from "../../../cli/grid/file.ts";
 import { command as restoreCommand } from "../../../cli/operate/restore.ts";
 import { asText } from "../../../cli/operate/status.ts";
-import { type Call, parseCall } from "../../../cli/shell/command.ts";
+import { parseCall, type ParsedArguments } from "../../../cli/shell/command.ts";
 import { OvidError } from "../../../core/error.ts";
 import { byPresentNames } from "../../../core/grid/grid.ts";
 import { agentId, type BoxId } from "../../../core/id.ts";
@@ -21,7 +21,7 @@ import { ovid, Workspace } from "../shared/support.ts";
 const at = (number: number) => `127.0.0.1:${5000 + number}` as BoxId;
 const three = [1, 2, 3];
 const five = [1, 2, 3, 4, 5];
-const noFlags = parseCall(boxCommand, []) as Call;
+const noFlags = parseCall(boxCommand, []) as ParsedArguments;
 
 /** Machines that know nothing of each other's folders. */
 class Site implements AsyncDisposable {
@@ -87,7 +87,9 @@ class Site implements AsyncDisposable {
   }
 
   async restore(...flags: string[]) {
-    await restoreCommand.run(parseCall(restoreCommand, [this.path, this.saved, ...flags]) as Call);
+    await restoreCommand.run(
+      parseCall(restoreCommand, [this.path, this.saved, ...flags]) as ParsedArguments,
+    );
   }
 
   /** Returns the sum. Only reads are repeated. */

@@ -10,7 +10,7 @@ import type {
 } from "../../../agents/gobby/machine/operation.ts";
 import type { GobbyEvent, SessionEnd } from "../../../agents/gobby/machine/event.ts";
 import type { GobbyLimits } from "../../../agents/gobby/machine/limits.ts";
-import type { GobbyResult, StepResult } from "../../../agents/gobby/machine/result.ts";
+import type { GobbyResult, TransactionStepResult } from "../../../agents/gobby/machine/result.ts";
 import {
   admits,
   type Claim,
@@ -279,7 +279,7 @@ function carryOut(
   step: TransactionStep,
   revision: number,
   budget: Budget,
-): StepResult {
+): TransactionStepResult {
   switch (step.kind) {
     case "get":
       return { kind: "entry", revision: twin.revision, entry: find(twin, step.key) ?? null };
@@ -336,7 +336,7 @@ function rangeOf(
   twin: Twin,
   { range, limit, after, keysOnly }: Extract<TransactionStep, { kind: "range" }>,
   budget: Budget,
-): StepResult {
+): TransactionStepResult {
   const { revision } = twin;
   const all = keysIn(twin, range);
   const later = all.filter((key) => after === undefined || key > after);

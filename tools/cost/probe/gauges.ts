@@ -4,12 +4,12 @@ import { Session } from "node:inspector/promises";
 import process from "node:process";
 import { StatementSync } from "node:sqlite";
 import { getHeapStatistics } from "node:v8";
-import { add, type Counts, type Reading } from "./protocol.ts";
+import { add, type CostReading, type Counts } from "./protocol.ts";
 
 export interface Gauge {
   /** Begins a period, which `read` ends. */
   reset(): void;
-  read(): Promise<Reading>;
+  read(): Promise<CostReading>;
 }
 
 /** Calls `observe` after each call of a method, with its first argument. Returns a function that ends this. */
@@ -34,7 +34,7 @@ export function startTiming(name: string): Gauge {
     reset(): void {
       before = process.cpuUsage();
     },
-    read(): Promise<Reading> {
+    read(): Promise<CostReading> {
       const { user, system } = process.cpuUsage(before);
       return Promise.resolve({ totals: { [name]: user + system }, functions: {} });
     },
@@ -55,7 +55,7 @@ export async function startCounting(): Promise<Gauge> {
       totals = {};
       bytesBefore = allocatedBytes();
     },
-    async read(): Promise<Reading> {
+    async read(): Promise<CostReading> {
       // Taking the coverage allocates and parses much, so the other totals are fixed first.
       const others = { ...totals, heap: allocatedBytes() - bytesBefore };
       const functions = await takeCalls(session);

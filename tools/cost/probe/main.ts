@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import type { CommitPath } from "../../../core/host/commit.ts";
 import { stopClocks } from "./clock.ts";
 import { type Gauge, spy, startCounting, startTiming } from "./gauges.ts";
-import type { ProbeCommand, ProbeSettings, Reading } from "./protocol.ts";
+import type { CostReading, ProbeCommand, ProbeSettings } from "./protocol.ts";
 
 const settings: ProbeSettings = JSON.parse(Deno.env.get("OVID_COST") ?? "");
 const isBox = Deno.args[0] === "box";
@@ -15,7 +15,7 @@ const firstTick = Promise.withResolvers<void>();
 let commitPath: CommitPath | undefined;
 let gauge: Gauge | undefined;
 
-async function read(): Promise<Reading> {
+async function read(): Promise<CostReading> {
   // What a store writes behind belongs to the operations that caused it.
   await new Promise<void>((done) => commitPath ? commitPath.flushAll(done) : done());
   gauge ??= settings.isTimed ? startTiming(isBox ? "boxes" : "activities") : await startCounting();

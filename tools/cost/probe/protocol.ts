@@ -4,13 +4,13 @@
 export type Counts = Record<string, number>;
 
 /** What has happened since the previous reading. */
-export interface Reading {
+export interface CostReading {
   readonly totals: Counts;
   /** The calls of each function. */
   readonly functions: Counts;
 }
 
-/** A tick sets the clock, and is answered with null. A read is answered with a {@linkcode Reading}. */
+/** A tick sets the clock, and is answered with null. A read is answered with a {@linkcode CostReading}. */
 export type ProbeCommand =
   | { readonly type: "tick"; readonly now: number; readonly wallNow: number }
   | { readonly type: "read" };

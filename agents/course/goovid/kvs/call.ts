@@ -3,7 +3,7 @@
 // which text they belong to. So an agent gets no text while it may still answer one of an older request.
 
 import type { AgentId } from "../../../../core/id.ts";
-import type { Request } from "./protocol.ts";
+import type { KvsRequest } from "./protocol.ts";
 
 /** How long an answer is awaited before the request is sent again; doubled each time, up to the maximum. */
 export const retryMsMin = 200;
@@ -19,17 +19,17 @@ export const lateMs = 1000;
 export const requestPort = 1;
 
 /** The current request, and the texts that were not answered yet. */
-export interface Caller {
-  current: Request | undefined;
+export interface KvsCallState {
+  current: KvsRequest | undefined;
   /** How many requests there have been, the current one included. */
   serial: number;
   /** How long the next try waits. */
   retryMs: number;
-  readonly texts: Map<AgentId, Texts>;
+  readonly texts: Map<AgentId, UnansweredTexts>;
 }
 
 /** Texts of one request that one agent has not answered. */
-export interface Texts {
+export interface UnansweredTexts {
   readonly serial: number;
   readonly count: number;
   /** Texts that are not answered by then count as lost. */
@@ -40,10 +40,10 @@ export interface Texts {
 export interface CallContext {
   readonly now: number;
   targets(route: string): readonly AgentId[];
-  accepts(agent: AgentId, type: Request["type"]): boolean;
+  accepts(agent: AgentId, type: KvsRequest["type"]): boolean;
   sendTo(
     agent: AgentId,
-    message: Request | { readonly type: "text"; readonly port: number; readonly text: string },
+    message: KvsRequest | { readonly type: "text"; readonly port: number; readonly text: string },
   ): void;
   setTimer(timer: "retry", ms: readonly [min: number, max: number]): void;
   clearTimer(timer: "retry"): void;
@@ -53,15 +53,20 @@ export interface CallContext {
 /** Where a caller's requests go, and how they are written as text. */
 export interface Callee {
   readonly route: string;
-  readonly wording: (request: Request) => string;
+  readonly wording: (request: KvsRequest) => string;
 }
 
-export function newCaller(): Caller {
+export function newCaller(): KvsCallState {
   return { current: undefined, serial: 0, retryMs: retryMsMin, texts: new Map() };
 }
 
 /** Sends a new request. The one before must have been answered. */
-export function call(caller: Caller, request: Request, callee: Callee, ctx: CallContext): void {
+export function call(
+  caller: KvsCallState,
+  request: KvsRequest,
+  callee: Callee,
+  ctx: CallContext,
+): void {
   caller.current = request;
   caller.serial++;
   caller.retryMs = retryMsMin;
@@ -69,7 +74,7 @@ export function call(caller: Caller, request: Request, callee: Callee, ctx: Call
 }
 
 /** Sends the current request, for the first time or again, and arms the timer of the next try. */
-export function tryAgain(caller: Caller, callee: Callee, ctx: CallContext): void {
+export function tryAgain(caller: KvsCallState, callee: Callee, ctx: CallContext): void {
   if (caller.current === undefined) return;
   const targets = ctx.targets(callee.route);
   if (targets.length === 0) ctx.note("kvs.unrouted", { route: callee.route });
@@ -80,7 +85,7 @@ export function tryAgain(caller: Caller, callee: Callee, ctx: CallContext): void
 }
 
 /** Ends the current request: it was answered. */
-export function finishRequest(caller: Caller, ctx: CallContext): void {
+export function finishRequest(caller: KvsCallState, ctx: CallContext): void {
   caller.current = undefined;
   ctx.clearTimer("retry");
 }
@@ -89,7 +94,12 @@ export function finishRequest(caller: Caller, ctx: CallContext): void {
  * Takes a text from `from` as the answer to its oldest unanswered text. Returns whether that belonged to the current
  * request. If not, the answer is late, and must be ignored.
  */
-export function takeText(caller: Caller, from: AgentId, callee: Callee, ctx: CallContext): boolean {
+export function takeText(
+  caller: KvsCallState,
+  from: AgentId,
+  callee: Callee,
+  ctx: CallContext,
+): boolean {
   const texts = caller.texts.get(from);
   if (texts === undefined) return false;
   if (texts.count > 1) caller.texts.set(from, { ...texts, count: texts.count - 1 });
@@ -102,8 +112,8 @@ export function takeText(caller: Caller, from: AgentId, callee: Callee, ctx: Cal
 }
 
 function sendCopy(
-  caller: Caller,
-  request: Request,
+  caller: KvsCallState,
+  request: KvsRequest,
   target: AgentId,
   { wording }: Callee,
   ctx: CallContext,

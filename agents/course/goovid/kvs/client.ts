@@ -9,8 +9,8 @@ import { virtualIdAttr } from "../../../ids.ts";
 import { setNewest } from "../../../maps.ts";
 import { call, type Callee, finishRequest, newCaller, takeText, tryAgain } from "./call.ts";
 import {
-  type Command,
   commandText,
+  type KvsCommand,
   type KvsOutcome,
   outcomeText,
   parseCommand,
@@ -20,10 +20,10 @@ import {
 import {
   isSameRequest,
   kvsProtocol,
-  type Mark,
+  type KvsRequest,
+  type KvsRequestId,
   markOf,
   nextSession,
-  type Request,
 } from "./protocol.ts";
 
 /** How many requests may wait. Further ones are dropped, and their senders ask again. */
@@ -34,9 +34,9 @@ export const originsMax = 1024;
 
 interface Ask {
   readonly from: AgentId;
-  readonly command: Command;
+  readonly command: KvsCommand;
   /** Undefined if the command came as text. Then this agent is its origin, and answers with a text. */
-  readonly mark: Mark | undefined;
+  readonly mark: KvsRequestId | undefined;
 }
 
 const parts = {
@@ -54,7 +54,7 @@ const parts = {
     /** The first is the current one. */
     asks: new Array<Ask>(),
     /** The last put of each origin that was answered, oldest first. */
-    answered: new Map<string, { readonly mark: Mark; readonly outcome: KvsOutcome }>(),
+    answered: new Map<string, { readonly mark: KvsRequestId; readonly outcome: KvsOutcome }>(),
     /** How many requests of its own this session has had. */
     requests: 0,
   }),
@@ -109,7 +109,7 @@ function replicas({ attrs }: ClientContext): Callee {
   return { route: "2", wording: (request) => `${attrs.myid} ${commandText(request)}` };
 }
 
-function takeRequest(state: Client, message: Request, ctx: ClientContext): void {
+function takeRequest(state: Client, message: KvsRequest, ctx: ClientContext): void {
   const mark = markOf(message);
   const problem = validateCommand(message);
   if (problem !== undefined) {
@@ -157,7 +157,7 @@ function askReplicas(state: Client, ctx: ClientContext): void {
   const { session } = state.durable;
   const mark = ask.mark ?? { origin: ctx.self, session, request: ++state.requests };
   const { command } = ask;
-  const request: Request = command.type === "put"
+  const request: KvsRequest = command.type === "put"
     ? { type: "put", ...mark, key: command.key, value: command.value }
     : { type: "get", ...mark, key: command.key };
   call(state, request, replicas(ctx), ctx);

@@ -7,7 +7,7 @@ import { splitWord } from "../../../words.ts";
 import type { kvsProtocol } from "./protocol.ts";
 
 /** A command. Its key is a word and its value a line of text, so that GoOvid's texts can carry both. */
-export type Command =
+export type KvsCommand =
   | { readonly type: "put"; readonly key: string; readonly value: string }
   | { readonly type: "get"; readonly key: string };
 
@@ -21,7 +21,7 @@ export const keyLengthMax = idLengthMax;
 export const valueLengthMax = 65_536;
 
 /** The command that a line spells, `put KEY VALUE` or `get KEY`; undefined if it is neither. */
-export function parseCommand(line: string): Command | undefined {
+export function parseCommand(line: string): KvsCommand | undefined {
   const [type, rest] = splitWord(line);
   const [key, value] = splitWord(rest);
   if (type === "put" && value !== "") return { type, key, value };
@@ -30,12 +30,12 @@ export function parseCommand(line: string): Command | undefined {
 }
 
 /** The line that {@linkcode parseCommand} reads. */
-export function commandText(command: Command): string {
+export function commandText(command: KvsCommand): string {
   return command.type === "put" ? `put ${command.key} ${command.value}` : `get ${command.key}`;
 }
 
 /** Why a command is not allowed; undefined if it is. */
-export function validateCommand(command: Command): string | undefined {
+export function validateCommand(command: KvsCommand): string | undefined {
   const { key } = command;
   if (key.length > keyLengthMax) {
     return `the key has ${key.length} characters, expected at most ${keyLengthMax}`;
@@ -83,7 +83,7 @@ export function replyText(outcome: KvsOutcome): string {
 }
 
 /** The outcome in a store's text, for a command of type `type`; undefined if the text answers something else. */
-export function parseReply(text: string, type: Command["type"]): KvsOutcome | undefined {
+export function parseReply(text: string, type: KvsCommand["type"]): KvsOutcome | undefined {
   const [word, rest] = splitWord(text);
   if (word === "putok" && type === "put") return { kind: "stored" };
   if (word === "getok" && type === "get") return { kind: "found", value: rest };

@@ -35,12 +35,12 @@ export const kvsProtocol = {
 };
 
 /** A command with its mark. */
-export type Request =
+export type KvsRequest =
   | Received<typeof kvsProtocol, "put">
   | Received<typeof kvsProtocol, "get">;
 
 /** What identifies a request. */
-export type Mark = Pick<Request, "origin" | "session" | "request">;
+export type KvsRequestId = Pick<KvsRequest, "origin" | "session" | "request">;
 
 /** The lower part of a session's number is random, the upper part counts. */
 const lots = 2 ** 24;
@@ -54,10 +54,10 @@ export function nextSession(after: number, random: () => number): number {
 }
 
 /** The mark of a request or an answer, alone. */
-export function markOf({ origin, session, request }: Mark): Mark {
+export function markOf({ origin, session, request }: KvsRequestId): KvsRequestId {
   return { origin, session, request };
 }
 
-export function isSameRequest(a: Mark, b: Mark): boolean {
+export function isSameRequest(a: KvsRequestId, b: KvsRequestId): boolean {
   return a.origin === b.origin && a.session === b.session && a.request === b.request;
 }

@@ -9,13 +9,13 @@ import { isToken, virtualId } from "../../../../core/id.ts";
 import { pathAttr } from "../paths.ts";
 import { splitWord } from "../../../words.ts";
 import {
-  type Command,
+  type KvsCommand,
   type KvsOutcome,
   parseCommand,
   replyText,
   validateCommand,
 } from "./command.ts";
-import { kvsProtocol, type Mark, markOf, type Request } from "./protocol.ts";
+import { kvsProtocol, type KvsRequest, type KvsRequestId, markOf } from "./protocol.ts";
 
 /** The most characters that all keys and values may have together. */
 export const storeLengthMax = 64 * 1024 * 1024;
@@ -112,7 +112,7 @@ function get({ durable }: Replica, key: string): KvsOutcome {
 /** Stores a value unless this request already did. Returns undefined if the origin no longer waits for the answer. */
 function putOnce(
   state: Replica,
-  message: Extract<Request, { type: "put" }>,
+  message: Extract<KvsRequest, { type: "put" }>,
   ctx: ReplicaContext,
 ): KvsOutcome | undefined {
   const { lastPuts } = state.durable;
@@ -132,9 +132,9 @@ function putOnce(
 
 function put(
   { durable }: Replica,
-  command: Extract<Command, { type: "put" }>,
+  command: Extract<KvsCommand, { type: "put" }>,
   client: string,
-  mark: Mark | undefined,
+  mark: KvsRequestId | undefined,
   ctx: ReplicaContext,
 ): KvsOutcome {
   const { key, value } = command;

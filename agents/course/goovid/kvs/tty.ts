@@ -6,8 +6,8 @@ import { defineAgent } from "../../../../core/definitions/define.ts";
 import { printableLines } from "../../../../core/text/escape.ts";
 import { call, type Callee, finishRequest, newCaller, takeText, tryAgain } from "./call.ts";
 import {
-  type Command,
   commandText,
+  type KvsCommand,
   outcomeText,
   parseCommand,
   validateCommand,
@@ -126,12 +126,12 @@ function takeNext(state: Terminal, ctx: TtyContext): void {
   }
 }
 
-function askStore(state: Terminal, command: Command, ctx: TtyContext): void {
+function askStore(state: Terminal, command: KvsCommand, ctx: TtyContext): void {
   const mark = { origin: ctx.self, session: state.durable.session, request: ++state.requests };
   call(state, { ...mark, ...commandOf(command) }, client, ctx);
 }
 
-function commandOf(command: Command): Command {
+function commandOf(command: KvsCommand): KvsCommand {
   return command.type === "put"
     ? { type: "put", key: command.key, value: command.value }
     : { type: "get", key: command.key };

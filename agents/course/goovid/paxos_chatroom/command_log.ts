@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { defineMachine } from "../../../machine/machine.ts";
-import { type Command, messageLengthMax } from "./texts.ts";
+import { type ChatCommand, messageLengthMax } from "./texts.ts";
 
 /** The most commands that a log may have. */
 export const commandsMax = 1_000_000;
@@ -17,7 +17,7 @@ const command = z.object({
 });
 
 export interface CommandLog {
-  readonly commands: Command[];
+  readonly commands: ChatCommand[];
   /** The characters of all messages. */
   length: number;
 }

@@ -8,7 +8,7 @@ export interface Dump {
 }
 
 /** A line in which two dumps differ. */
-export interface Difference {
+export interface DumpDifference {
   /** From 1. */
   readonly line: number;
   readonly first: { readonly name: string; readonly text: string };
@@ -19,11 +19,11 @@ export interface Difference {
 export const hole = "hole";
 
 /** The first line in which two dumps differ. A dump that ends sooner knows less, but does not differ. */
-export function findDifference(dumps: readonly Dump[]): Difference | undefined {
+export function findDifference(dumps: readonly Dump[]): DumpDifference | undefined {
   const all = dumps.map(({ name, text }) => ({ name, lines: linesOf(text) }));
   const longest = Math.max(0, ...all.map(({ lines }) => lines.length));
   for (let index = 0; index < longest; index++) {
-    let first: Difference["first"] | undefined;
+    let first: DumpDifference["first"] | undefined;
     for (const { name, lines } of all) {
       const text = lines[index];
       if (text === undefined || text === hole) continue;

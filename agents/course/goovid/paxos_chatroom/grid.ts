@@ -3,7 +3,7 @@
 
 import type { Json } from "../../../../core/data/data.ts";
 
-export interface GridOptions {
+export interface ChatroomGridOptions {
   /** How many replicas may fail. */
   readonly failures: number;
   readonly clients: number;
@@ -27,7 +27,7 @@ export interface GeneratedAgent {
 
 /** The grid, by the ids of its agents. Each virtual destination has the id of the agent behind it. */
 export function generateGrid(
-  { failures, clients: count, mode }: GridOptions,
+  { failures, clients: count, mode }: ChatroomGridOptions,
 ): Record<string, GeneratedAgent> {
   const replicas = Array.from({ length: 2 * failures + 1 }, (_, index) => 1 + index);
   const clients = Array.from({ length: count }, (_, index) => 100 + index);

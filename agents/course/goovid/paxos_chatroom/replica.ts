@@ -27,12 +27,17 @@ import {
   type PaxosState,
   recordSchema,
 } from "../../../paxos/state.ts";
-import { isLeading, type PaxosTimer, paxosTimers, type Step } from "../../../paxos/leadership.ts";
+import {
+  isLeading,
+  type PaxosStep,
+  type PaxosTimer,
+  paxosTimers,
+} from "../../../paxos/leadership.ts";
 import { lengths } from "../../../../core/data/lengths.ts";
 import { splitWord } from "../../../words.ts";
 import { type CommandLog, commandLog } from "./command_log.ts";
 import { chatroomRules, clientsMax } from "./rules.ts";
-import { type Command, committedText, dumpLine, parseCommand, parseCount } from "./texts.ts";
+import { type ChatCommand, committedText, dumpLine, parseCommand, parseCount } from "./texts.ts";
 
 /** How many slots a replica may be told to leave empty. */
 export const skippedMax = 1000;
@@ -72,7 +77,7 @@ const protocol = { ...paxosProtocol, text };
 
 interface Chatroom {
   /** The latest command of each client that is not executed yet, as far as this replica knows. */
-  readonly asked: Map<string, Command>;
+  readonly asked: Map<string, ChatCommand>;
   /** How many commands of the log this replica has handled, telling their clients if it leads. */
   told: number;
 }
@@ -121,7 +126,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
     record: recordSchema,
     durable: roles.durable,
     apply: roles.apply,
-    init: () => ({ ...newVolatile(), asked: new Map<string, Command>(), told: 0 }),
+    init: () => ({ ...newVolatile(), asked: new Map<string, ChatCommand>(), told: 0 }),
     start(state, ctx) {
       const problem = validateGrid(ctx);
       if (problem !== undefined) ctx.fail(problem);
@@ -197,13 +202,13 @@ function validateGrid(ctx: ReplicaContext): string | undefined {
 }
 
 /** The log of the commands that this replica has executed. */
-function logOf(step: Step): CommandLog {
+function logOf(step: PaxosStep): CommandLog {
   return applicationOf(step).state as unknown as CommandLog;
 }
 
 /** A client sends a command. */
 function takeCommand(
-  step: Step,
+  step: PaxosStep,
   state: Replica,
   { text }: Received<typeof protocol, "text">,
   ctx: ReplicaContext,
@@ -234,7 +239,7 @@ function isKept(outcome: Json): boolean {
 
 /** The controller sends an order. */
 function takeOrder(
-  step: Step,
+  step: PaxosStep,
   { text }: Received<typeof protocol, "text">,
   ctx: ReplicaContext,
 ): void {
@@ -251,7 +256,7 @@ function takeOrder(
 }
 
 /** Tells clients what was executed. If this replica leads, it also proposes their new commands. */
-function serve(step: Step, state: Replica, ctx: ReplicaContext): void {
+function serve(step: PaxosStep, state: Replica, ctx: ReplicaContext): void {
   tellClients(step, state, ctx);
   if (!propose(step, state)) return;
   settle(step);
@@ -259,7 +264,7 @@ function serve(step: Step, state: Replica, ctx: ReplicaContext): void {
 }
 
 /** Only the leader tells a client, since all others would say the same. A client that hears nothing asks them all. */
-function tellClients(step: Step, state: Replica, ctx: ReplicaContext): void {
+function tellClients(step: PaxosStep, state: Replica, ctx: ReplicaContext): void {
   const { commands } = logOf(step);
   for (; state.told < commands.length; state.told++) {
     const command = commands[state.told];
@@ -273,7 +278,7 @@ function tellClients(step: Step, state: Replica, ctx: ReplicaContext): void {
 }
 
 /** Queues new commands for a slot. Returns whether there were any. */
-function propose(step: Step, { asked }: Replica): boolean {
+function propose(step: PaxosStep, { asked }: Replica): boolean {
   if (!isLeading(step)) return false;
   const { pending } = step.state;
   const { sessions } = applicationOf(step);

@@ -8,19 +8,19 @@ import { splitWord } from "../../../words.ts";
 export const messageLengthMax = 10_000;
 
 /** A command of a client, `CLIENT REQ M`. Requests of one client are numbered, and it awaits one at a time. */
-export interface Command {
+export interface ChatCommand {
   readonly client: string;
   readonly request: number;
   readonly message: string;
 }
 
 /** The command as a client sends it. */
-export function commandText({ client, request, message }: Command): string {
+export function commandText({ client, request, message }: ChatCommand): string {
   return `${client} ${request} ${message}`;
 }
 
 /** Parses the command of a client; undefined if the text is not a command. */
-export function parseCommand(text: string): Command | undefined {
+export function parseCommand(text: string): ChatCommand | undefined {
   const [client, rest] = splitWord(text);
   const [number, message] = splitWord(rest);
   const request = parseCount(number);
@@ -30,19 +30,19 @@ export function parseCommand(text: string): Command | undefined {
 }
 
 /** The text that tells a client that its command was executed. */
-export function committedText({ client, request }: Omit<Command, "message">): string {
+export function committedText({ client, request }: Omit<ChatCommand, "message">): string {
   return `committed ${client} ${request}`;
 }
 
 /** The command that was executed; undefined if the text says something else. */
-export function parseCommitted(text: string): Omit<Command, "message"> | undefined {
+export function parseCommitted(text: string): Omit<ChatCommand, "message"> | undefined {
   const [, client, number = ""] = /^committed (\S+) (\d+)$/.exec(text) ?? [];
   const request = parseCount(number);
   return client === undefined || request === undefined ? undefined : { client, request };
 }
 
 /** The line of a command in a dump. */
-export function dumpLine({ client, request, message }: Command): string {
+export function dumpLine({ client, request, message }: ChatCommand): string {
   return `${client}, ${request} : '${message}'`;
 }
 
