@@ -8,7 +8,7 @@ function answersIn(text: string): string[] {
   return new AnswerDecoder().push(bytesOf(text));
 }
 
-Deno.test("Answers.push: ends an answer with its line, or after the length in front of it", () => {
+Deno.test("AnswerDecoder.push: ends an answer with its line, or after the length in front of it", () => {
   const cases: readonly (readonly [text: string, answers: string[]])[] = [
     ["alive 0\nmessages \n", ["alive 0", "messages "]],
     ["7-alive 0", ["alive 0"]],
@@ -23,14 +23,14 @@ Deno.test("Answers.push: ends an answer with its line, or after the length in fr
   for (const [text, answers] of cases) assertEquals(answersIn(text), answers, text);
 });
 
-Deno.test("Answers.push: takes a line for a line, whatever it begins with", () => {
+Deno.test("AnswerDecoder.push: takes a line for a line, whatever it begins with", () => {
   for (const line of ["2026-12-17 ready", "12", "-1", "7 alive 0", "1234567890-a", "7_alive 0"]) {
     assertEquals(answersIn(`${line}\nalive 0\n`), [line, "alive 0"]);
   }
   assertEquals(answersIn("\n\nhello\n"), ["", "", "hello"]);
 });
 
-Deno.test("Answers.push: gives the same answers wherever the packets end", () => {
+Deno.test("AnswerDecoder.push: gives the same answers wherever the packets end", () => {
   const answer = fc.constantFrom("alive 0\n", "7-alive 0", "11-messages é", "2026-1 x\n", "9\n");
   fc.assert(fc.property(fc.array(answer), fc.array(fc.nat(5)), (all, cuts) => {
     const bytes = bytesOf(all.join(""));
@@ -44,7 +44,7 @@ Deno.test("Answers.push: gives the same answers wherever the packets end", () =>
   }));
 });
 
-Deno.test("Answers.rest: gives what is not complete, its length included, and forgets it", () => {
+Deno.test("AnswerDecoder.rest: gives what is not complete, its length included, and forgets it", () => {
   for (const text of ["alive 0", "8-alive 0", "12", " "]) {
     const answers = new AnswerDecoder();
     assertEquals(answers.push(bytesOf(text)), []);
@@ -53,7 +53,7 @@ Deno.test("Answers.rest: gives what is not complete, its length included, and fo
   }
 });
 
-Deno.test("Answers.push: has a limit for lines and for answers with a length", () => {
+Deno.test("AnswerDecoder.push: has a limit for lines and for answers with a length", () => {
   for (const text of ["abcd", "9-abcd"]) {
     assertEquals(new AnswerDecoder(4).push(bytesOf(text)), []);
     assertThrows(() => new AnswerDecoder(3).push(bytesOf(text)), RangeError);

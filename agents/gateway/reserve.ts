@@ -9,7 +9,7 @@ import type { HttpRequest } from "../../core/contract/devices.ts";
 import { addCount } from "../maps.ts";
 
 /** Amounts are fractions of the reserve. */
-export interface BodyReserve {
+export interface PortReserve {
   free: number;
   /** What each group holds. A group without claims has no entry. */
   readonly held: Map<string, number>;
@@ -20,7 +20,7 @@ export interface BodyReserve {
 /** Shares are multiples of this power of two, so that their sums are exact. */
 const shareMin = 2 ** -20;
 
-export function newReserve(): BodyReserve {
+export function newReserve(): PortReserve {
   return { free: 1, held: new Map(), claims: new Map() };
 }
 
@@ -30,7 +30,7 @@ export function newReserve(): BodyReserve {
  * @param pathOf Names its groups, from the widest to the narrowest.
  */
 export function enterReserve(
-  reserve: BodyReserve,
+  reserve: PortReserve,
   { id, "~reserveShare": needed }: HttpRequest,
   pathOf: () => readonly unknown[],
 ): boolean {
@@ -45,14 +45,14 @@ export function enterReserve(
   return true;
 }
 
-export function leaveReserve(reserve: BodyReserve, exchange: number): void {
+export function leaveReserve(reserve: PortReserve, exchange: number): void {
   const claim = reserve.claims.get(exchange);
   if (claim === undefined) return;
   reserve.claims.delete(exchange);
   addHoldings(reserve, claim.groups, -claim.share);
 }
 
-function addHoldings(reserve: BodyReserve, groups: readonly string[], share: number): void {
+function addHoldings(reserve: PortReserve, groups: readonly string[], share: number): void {
   reserve.free -= share;
   for (const group of groups) addCount(reserve.held, group, share);
 }

@@ -5,7 +5,7 @@ import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
 import { httpLimits } from "../../core/contract/devices.ts";
 import type { Exposed } from "../../core/grid/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
-import type { RequestWindow } from "../../core/messages/retry.ts";
+import type { RequestSession } from "../../core/messages/retry.ts";
 import type { SendWindow } from "../../core/messages/send_window.ts";
 import type { Subscriber, Topic } from "../../core/messages/subscriber.ts";
 import { answerMs, type GatewayAnswer } from "../http/answer.ts";
@@ -13,7 +13,7 @@ import { loopbackUnlessPublic, portAttrs } from "../http/port.ts";
 import { agentIdAttr } from "../ids.ts";
 import type { Listing } from "./listing.ts";
 import type { HangUpStats } from "./hang_ups.ts";
-import { type BodyReserve, newReserve } from "./reserve.ts";
+import { newReserve, type PortReserve } from "./reserve.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -142,10 +142,10 @@ export interface Gateway {
   /** Tells this life of the gateway from all others. */
   life: string;
   /** Each agent has its own numbers, so that one that is down makes no other keep answers. */
-  readonly sessions: Map<AgentId, RequestWindow<Map<number, GatewayCall>>>;
+  readonly sessions: Map<AgentId, RequestSession<Map<number, GatewayCall>>>;
   /** The open calls of all sessions, by their exchanges: as many as the device allows. */
   readonly calls: Map<number, GatewayCall>;
-  readonly reserve: BodyReserve;
+  readonly reserve: PortReserve;
   /** The callers' hang-ups for each agent that has queued calls, until no call to it is open. */
   readonly patience: Map<AgentId, HangUpStats>;
   /** By agent and shard, so that a shard that is down holds back no calls of the others. */

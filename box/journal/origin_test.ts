@@ -49,7 +49,7 @@ Deno.test("Box ignores replicas whose data are from before a restore, but not th
   for (const folder of [restored, fresh]) await Deno.remove(folder, { recursive: true });
 });
 
-Deno.test("Origin learns of a release that it has missed, only from a peer of its restore", () => {
+Deno.test("RestoreOrigin learns of a release that it has missed, only from a peer of its restore", () => {
   using folder = temporary();
   const [name, other] = [drawRestoreName(["bills"]), drawRestoreName(["bills"])];
   const released = new RestoreOrigin(undefined, false);

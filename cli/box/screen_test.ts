@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { PromptScreen } from "./child_box.ts";
 
-Deno.test("Screen prints log lines above the prompt, until the user has answered it", () => {
+Deno.test("PromptScreen prints log lines above the prompt, until the user has answered it", () => {
   let shown = "";
   const screen = new PromptScreen((text) => shown += text);
   const take = () => [shown, shown = ""][0];

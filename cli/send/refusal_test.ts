@@ -48,7 +48,7 @@ Deno.test("describeRefusal() gives commands for the same boxes, without the used
   ]);
 });
 
-Deno.test("Tally shows one refusal for each set of choices, and failures beside them", () => {
+Deno.test("OutcomeTally shows one refusal for each set of choices, and failures beside them", () => {
   const tally = new OutcomeTally();
   tally.addRefusal("x", refusalOf("issue", "0"));
   for (let at = 0; at < 200; at++) tally.addRefusal(`o${at}`, refusalOf("charge", `${at}`));
@@ -73,7 +73,7 @@ Deno.test("Tally shows one refusal for each set of choices, and failures beside 
   ]);
 });
 
-Deno.test("Tally limits the refusals without choices, which crowd out no others", () => {
+Deno.test("OutcomeTally limits the refusals without choices, which crowd out no others", () => {
   const tally = new OutcomeTally();
   for (let at = 0; at < shownMax.groups + 2; at++) {
     tally.addRefusal(`o${at}`, { error: `Cannot repair the run: ${at}`, choices: [] });

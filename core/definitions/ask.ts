@@ -28,8 +28,8 @@ import {
   firstNumberMax,
   jitter,
   newSession,
+  type RequestSession,
   requestTag,
-  type RequestWindow,
 } from "../messages/retry.ts";
 import {
   fewQuestions,
@@ -86,7 +86,7 @@ interface Serving extends Served {
   askedForEntity?: number[];
 }
 
-interface Questions extends RequestWindow<Map<number, Question>> {
+interface Questions extends RequestSession<Map<number, Question>> {
   /** Set by the first question with an identity, where the session begins for receivers. */
   name?: string;
   /** Set once many questions were open at a time. */

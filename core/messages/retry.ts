@@ -19,7 +19,7 @@ export const jitter = 0.5;
 export const firstNumberMax = 2 ** 40;
 
 /** Requests with consecutive numbers. Each is in `open` from its first copy until it is answered or given up. */
-export interface RequestWindow<Open = { get(number: number): object | undefined }> {
+export interface RequestSession<Open = { get(number: number): object | undefined }> {
   /** The number of the latest request. */
   last: number;
   /** All requests up to this number have ended, so the receiver may forget their answers. */
@@ -34,18 +34,18 @@ export interface Backoff {
   readonly retryMsMax?: number;
 }
 
-export function newSession<Open>(open: Open, last = 0): RequestWindow<Open> {
+export function newSession<Open>(open: Open, last = 0): RequestSession<Open> {
   return { last, acked: last, open };
 }
 
 /** The `acked` for a copy of request `number`. It stops before the oldest open request. */
-export function acknowledge(session: RequestWindow, number: number): number {
+export function acknowledge(session: RequestSession, number: number): number {
   while (session.acked < number - 1 && !session.open.get(session.acked + 1)) session.acked++;
   return session.acked;
 }
 
 /** Numbers a new request, and returns its tag. */
-export function nextTag(session: RequestWindow, at: number, more?: TagOptions): RequestTag {
+export function nextTag(session: RequestSession, at: number, more?: TagOptions): RequestTag {
   const number = ++session.last;
   return requestTag(number, at, acknowledge(session, number), more);
 }

@@ -28,7 +28,7 @@ function makeNetwork(options: Partial<NodeNetworkOptions> = {}) {
   return { network, received, send, next };
 }
 
-Deno.test("Network: a partition stops what nodes of different sides say, and nothing else", () => {
+Deno.test("NodeNetwork: a partition stops what nodes of different sides say, and nothing else", () => {
   const { network, received, send } = makeNetwork();
   network.divide([["n0", "n1"], ["n0", "n2"]]);
   for (const [from] of places) for (const [to] of places) if (from !== to) send(from, to);
@@ -41,7 +41,7 @@ Deno.test("Network: a partition stops what nodes of different sides say, and not
   assertEquals(received.at(-1), "n0>n1");
 });
 
-Deno.test("Network: a partition stops messages that are on their way", async () => {
+Deno.test("NodeNetwork: a partition stops messages that are on their way", async () => {
   const { network, received, send, next } = makeNetwork({
     latency: { meanMs: 20, distribution: "constant" },
   });
@@ -55,7 +55,7 @@ Deno.test("Network: a partition stops messages that are on their way", async () 
   assertEquals(network.lost, 1);
 });
 
-Deno.test("Network: only messages between nodes are lost by chance, and those of services count too", () => {
+Deno.test("NodeNetwork: only messages between nodes are lost by chance, and those of services count too", () => {
   const { network, received, send } = makeNetwork({ loss: 1 });
   send("n0", "n1");
   send("n0", "lin-kv");
@@ -66,7 +66,7 @@ Deno.test("Network: only messages between nodes are lost by chance, and those of
   assertEquals([network.sent, network.lost], [3, 1]);
 });
 
-Deno.test("Network: a killed node gets nothing until it is restarted", () => {
+Deno.test("NodeNetwork: a killed node gets nothing until it is restarted", () => {
   const seen: string[] = [];
   const { network, received, send } = makeNetwork({
     onSend: ({ src }) => seen.push(`send ${src}`),

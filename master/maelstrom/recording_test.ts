@@ -9,7 +9,7 @@ const message = (atUs: number, length: number) => ({
   fate: "delivered",
 });
 
-Deno.test("Recording keeps the first events up to a total length, however long each is", () => {
+Deno.test("NetworkRecorder keeps the first events up to a total length, however long each is", () => {
   const recording = new NetworkRecorder(10_000);
   for (const [atUs, length] of [4000, 4000, 4000, 1, 1].entries()) {
     recording.add(message(atUs, length));

@@ -71,7 +71,7 @@ export interface FaultBase {
    * With random failures on top, few leaders would make progress.
    */
   readonly besideChurn: boolean;
-  /** Whether a run that has no other fault counts as calm: see `Plan.isCalm`. */
+  /** Whether a run that has no other fault counts as calm: see `RunPlan.isCalm`. */
   readonly isCalm: boolean;
 }
 

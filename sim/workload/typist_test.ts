@@ -3,7 +3,7 @@ import { ScriptedWorld } from "../../tests/rigs/scripted_world.ts";
 import { History } from "../checker/history.ts";
 import { TerminalCaller } from "./typist.ts";
 
-Deno.test("Caller asks once more after the faults, though they have used up its calls", () => {
+Deno.test("TerminalCaller asks once more after the faults, though they have used up its calls", () => {
   const world = new ScriptedWorld({});
   const stage = { world, random: () => 0.5, safetyMs: 1, history: new History(), count() {} };
   const next = () => ({ text: "get a", operation: "get" });

@@ -50,7 +50,7 @@ class Bench {
   }
 }
 
-Deno.test("Network: a link is FIFO unless told otherwise, whatever its delays", () => {
+Deno.test("SimulatedNetwork: a link is FIFO unless told otherwise, whatever its delays", () => {
   const bench = new Bench({ latency: { minUs: 0, maxUs: 10_000, heavyTail: true } });
   for (let i = 0; i < 1000; i++) bench.send(i * 10, i);
   const arrivals = bench.arrive();
@@ -59,7 +59,7 @@ Deno.test("Network: a link is FIFO unless told otherwise, whatever its delays", 
   assertEquals(bench.network.counters.reordered, 0);
 });
 
-Deno.test("Network: a share of messages is late, and is overtaken", () => {
+Deno.test("SimulatedNetwork: a share of messages is late, and is overtaken", () => {
   const late = { share: 0.1, minUs: 100_000, maxUs: 200_000 };
   const bench = new Bench({ latency: { minUs: 10, maxUs: 20 }, late });
   for (let number = 0; number < 1000; number++) bench.send(1000 * number, number);
@@ -70,7 +70,7 @@ Deno.test("Network: a share of messages is late, and is overtaken", () => {
   assertEquals(bench.network.counters.reordered, longer.length);
 });
 
-Deno.test("Network: reordering lets messages overtake each other", () => {
+Deno.test("SimulatedNetwork: reordering lets messages overtake each other", () => {
   const bench = new Bench({ latency: { minUs: 0, maxUs: 10_000 }, reorder: 0.2 });
   for (let i = 0; i < 1000; i++) bench.send(i * 10, i);
   const numbers = bench.arrive().map(({ number }) => Number(number));
@@ -80,7 +80,7 @@ Deno.test("Network: reordering lets messages overtake each other", () => {
   assert(reordered > 150 && reordered < 250, String(reordered));
 });
 
-Deno.test("Network: loss and duplication bite as often as they were asked to", () => {
+Deno.test("SimulatedNetwork: loss and duplication bite as often as they were asked to", () => {
   const bench = new Bench({ loss: 0.1, duplicate: 0.2 });
   for (let i = 0; i < 10_000; i++) bench.send(i, i);
   const arrivals = bench.arrive();
@@ -93,7 +93,7 @@ Deno.test("Network: loss and duplication bite as often as they were asked to", (
   assertEquals(lost.length, counters.lost);
 });
 
-Deno.test("Network: a probability of 1 or 0 leaves nothing to chance", () => {
+Deno.test("SimulatedNetwork: a probability of 1 or 0 leaves nothing to chance", () => {
   const always = new Bench({ loss: 1 });
   for (let i = 0; i < 100; i++) always.send(i, i);
   assertEquals(always.arrive(), []);
@@ -102,7 +102,7 @@ Deno.test("Network: a probability of 1 or 0 leaves nothing to chance", () => {
   assertEquals(never.arrive().length, 100);
 });
 
-Deno.test("Network: a duplicate is a copy of its own", () => {
+Deno.test("SimulatedNetwork: a duplicate is a copy of its own", () => {
   const bench = new Bench({ duplicate: 1 });
   bench.send(0, 7);
   const [first, second] = [bench.timeline.next(1000), bench.timeline.next(1000)];
@@ -110,7 +110,7 @@ Deno.test("Network: a duplicate is a copy of its own", () => {
   assert(first?.envelope.message !== second?.envelope.message);
 });
 
-Deno.test("Network: latency keeps to its range", () => {
+Deno.test("SimulatedNetwork: latency keeps to its range", () => {
   const bench = new Bench({ latency: { minUs: 50, maxUs: 60 } });
   for (let i = 0; i < 100; i++) bench.send(i * 100, i);
   for (const { atUs, number } of bench.arrive()) {
@@ -119,7 +119,7 @@ Deno.test("Network: latency keeps to its range", () => {
   }
 });
 
-Deno.test("Network.cut(): stops one direction, at the sending and at the arrival", () => {
+Deno.test("SimulatedNetwork.cut(): stops one direction, at the sending and at the arrival", () => {
   const bench = new Bench();
   bench.send(0, 1);
   bench.network.setCut(10, b1, b2, true);
@@ -134,7 +134,7 @@ Deno.test("Network.cut(): stops one direction, at the sending and at the arrival
   assertEquals(bench.arrive().map(({ fate }) => fate), ["delivered"]);
 });
 
-Deno.test("Network.cut(): is recorded once, and so is its end", () => {
+Deno.test("SimulatedNetwork.cut(): is recorded once, and so is its end", () => {
   const bench = new Bench();
   bench.network.setCut(0, b1, b2, false);
   for (const atUs of [1, 2]) bench.network.setCut(atUs, b1, b2, true);
@@ -145,14 +145,14 @@ Deno.test("Network.cut(): is recorded once, and so is its end", () => {
   ]);
 });
 
-Deno.test("Network.arrive(): mail for a box that is down is lost", () => {
+Deno.test("SimulatedNetwork.arrive(): mail for a box that is down is lost", () => {
   const bench = new Bench();
   bench.send(0, 1);
   assertEquals(bench.arrive(false).map(({ fate }) => fate), ["down"]);
   assertEquals(bench.network.counters.down, 1);
 });
 
-Deno.test("Network.dropUnsent(): a crash drops some, none or all last messages of a link", () => {
+Deno.test("SimulatedNetwork.dropUnsent(): a crash drops some, none or all last messages of a link", () => {
   const seen = new Set<number>();
   for (let seed = 0n; seed < 100n; seed++) {
     const bench = new Bench({}, seed);
@@ -172,7 +172,7 @@ Deno.test("Network.dropUnsent(): a crash drops some, none or all last messages o
   assertEquals([...seen].toSorted(), [0, 1, 2, 3, 4]);
 });
 
-Deno.test("Network: what happens on one link does not depend on the traffic of another", () => {
+Deno.test("SimulatedNetwork: what happens on one link does not depend on the traffic of another", () => {
   const arrivals = (others: number) => {
     const bench = new Bench({ loss: 0.5 });
     for (let i = 0; i < 100; i++) {
@@ -185,7 +185,7 @@ Deno.test("Network: what happens on one link does not depend on the traffic of a
   assertLess(arrivals(0).length, 100);
 });
 
-Deno.test("Network: refuses options out of range", () => {
+Deno.test("SimulatedNetwork: refuses options out of range", () => {
   for (
     const [options, name] of [
       [{ loss: 1.5 }, "network.loss"],

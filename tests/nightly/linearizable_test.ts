@@ -219,7 +219,7 @@ const adders = {
 } satisfies Record<string, (total: number, amount: number) => [number, Json]>;
 
 // Histories that the twin can judge are too easy to get beyond the plain search, so this calls the others itself.
-Deno.test("Search: agrees with the twin when it knows of sums, and invents nothing in haste", () => {
+Deno.test("LinearizationSearch: agrees with the twin when it knows of sums, and invents nothing in haste", () => {
   const amounts = fc.constantFrom([0, 1, 2, 3, 5], [0, -1, -2, -4], [0, 1, -1, 2, -3]);
   const deeds = amounts.chain((some) => deedsOf(fc.constantFrom(...some), { ...small, lies: 2 }));
   const seen = { yes: 0, no: 0, gap: 0, "no counter": 0 };

@@ -14,7 +14,7 @@ function queues(backlog: SendQueueLimit, count: number): { shares: Share[]; gave
   return { shares, gave };
 }
 
-Deno.test("Backlog: takes what fits, and not one more", () => {
+Deno.test("SendQueueLimit: takes what fits, and not one more", () => {
   const backlog = new SendQueueLimit(100);
   const { shares: [a, b] } = queues(backlog, 2);
   if (a === undefined || b === undefined) return;
@@ -24,7 +24,7 @@ Deno.test("Backlog: takes what fits, and not one more", () => {
   assertEquals([backlog.reserve(b, 2), backlog.reserve(b, 1), backlog.total], [false, true, 100]);
 });
 
-Deno.test("Backlog: the longest queue makes room for shorter ones, and never for a longer one", () => {
+Deno.test("SendQueueLimit: the longest queue makes room for shorter ones, and never for a longer one", () => {
   const backlog = new SendQueueLimit(100);
   const { shares: [a, b, c], gave } = queues(backlog, 3);
   if (a === undefined || b === undefined || c === undefined) return;
@@ -36,7 +36,7 @@ Deno.test("Backlog: the longest queue makes room for shorter ones, and never for
   assertEquals([a.size, b.size, c.size], [40, 45, 15]);
 });
 
-Deno.test("Backlog: what is longer than the limit may wait alone", () => {
+Deno.test("SendQueueLimit: what is longer than the limit may wait alone", () => {
   const backlog = new SendQueueLimit(100);
   const { shares: [a, b], gave } = queues(backlog, 2);
   if (a === undefined || b === undefined) return;
@@ -46,7 +46,7 @@ Deno.test("Backlog: what is longer than the limit may wait alone", () => {
   assertEquals([backlog.total, backlog.reserve(b, 60)], [50, false]);
 });
 
-Deno.test("Backlog: a queue that has left pays nothing, and costs nothing", () => {
+Deno.test("SendQueueLimit: a queue that has left pays nothing, and costs nothing", () => {
   const backlog = new SendQueueLimit(100);
   const { shares: [a, b], gave } = queues(backlog, 2);
   if (a === undefined || b === undefined) return;

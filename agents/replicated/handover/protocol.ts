@@ -63,7 +63,7 @@ export type Pull = Infer<typeof handoverProtocol["ovid.pull"]>;
 export type HandoverPart = Infer<typeof handoverProtocol["ovid.part"]>;
 
 /**
- * The schema of a received part as the target stores it: `Piece` in core/host/transfer/arrival.ts.
+ * The schema of a received part as the target stores it: `TransferChunk` in core/host/transfer/arrival.ts.
  */
 export const pieceSchema = z.object({
   source: count,

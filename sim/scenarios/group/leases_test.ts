@@ -14,7 +14,7 @@ const replica = (epoch: number, leader: string) => (
   { epoch, leader, grants: new Map(), promisedUntil: 100 }
 );
 
-Deno.test("LeaseWatch holds a replica to its promise while a leader of an earlier epoch goes on", () => {
+Deno.test("LeaderLeaseWatch holds a replica to its promise while a leader of an earlier epoch goes on", () => {
   const breaksPromise = (rivalEpoch: number) => {
     const states = { r0: replica(2, "r0"), r1: replica(2, "r0"), r2: replica(rivalEpoch, "r2") };
     const watch = new LeaderLeaseWatch(leadership, new ScriptedWorld(states), violated);
@@ -27,7 +27,7 @@ Deno.test("LeaseWatch holds a replica to its promise while a leader of an earlie
   assertThrows(() => breaksPromise(1), Error, "r1 votes against r0");
 });
 
-Deno.test("LeaseWatch holds no replica to a promise from the epoch before", () => {
+Deno.test("LeaderLeaseWatch holds no replica to a promise from the epoch before", () => {
   const breaksPromise = (epoch: number) => {
     const states = { r0: replica(2, "r0"), r1: replica(epoch, "r0") };
     const watch = new LeaderLeaseWatch(leadership, new ScriptedWorld(states), violated);

@@ -52,19 +52,19 @@ function typeInPause(world: World, ...lines: string[]): void {
   world.resume("b1");
 }
 
-Deno.test("Inbox: a batch goes ahead of the local mail that it causes", () => {
+Deno.test("BoxInbox: a batch goes ahead of the local mail that it causes", () => {
   const act = (world: World) => typeInPause(world, "1", "2");
   assertEquals(orderOf(false, act), ["a 1", "b 1", "a 2", "b 2"]);
   assertEquals(orderOf(true, act), ["a 1", "a 2", "b 1", "b 2"]);
 });
 
-Deno.test("Inbox: a budget that ends within a batch lets a timer in", () => {
+Deno.test("BoxInbox: a budget that ends within a batch lets a timer in", () => {
   const act = (world: World) => typeInPause(world, "arm", "slow", "2");
   assertEquals(orderOf(false, act), ["a slow", "b slow", "a 2", "b 2", "timer"]);
   assertEquals(orderOf(true, act), ["a slow", "timer", "b slow", "a 2", "b 2"]);
 });
 
-Deno.test("Inbox: a crash loses the local mail that waits for the budget", () => {
+Deno.test("BoxInbox: a crash loses the local mail that waits for the budget", () => {
   const act = (world: World) => {
     world.line("a", "slow");
     world.runFor(10);
@@ -74,7 +74,7 @@ Deno.test("Inbox: a crash loses the local mail that waits for the budget", () =>
   assertEquals(orderOf(true, act), ["a slow"]);
 });
 
-Deno.test("Inbox: local mail overtakes that for a relay, which waits for the sync", () => {
+Deno.test("BoxInbox: local mail overtakes that for a relay, which waits for the sync", () => {
   const act = (world: World) => world.line("a", "write");
   assertEquals(orderOf(false, act), ["a write", "relay write", "b write"]);
   assertEquals(orderOf(true, act), ["a write", "b write", "relay write"]);

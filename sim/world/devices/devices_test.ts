@@ -6,7 +6,7 @@ import { boxId } from "../plain_grid.ts";
 const box = boxId("b1");
 const agent = agentId("a");
 
-Deno.test("Devices.take(): keeps what was printed in order, for each agent, without prompts", () => {
+Deno.test("SimulatedDevices.take(): keeps what was printed in order, for each agent, without prompts", () => {
   const devices = new SimulatedDevices();
   const print = (text: string) => ({ type: "print", text }) as const;
   devices.take(0, box, { agent, output: { device: "terminal", output: print("one") } });
@@ -20,7 +20,7 @@ Deno.test("Devices.take(): keeps what was printed in order, for each agent, with
   assertEquals(devices.printed(agentId("c")), []);
 });
 
-Deno.test("Devices.take(): appends lines to files, with virtual time as their stamp", () => {
+Deno.test("SimulatedDevices.take(): appends lines to files, with virtual time as their stamp", () => {
   const devices = new SimulatedDevices();
   const append = (path: string, text: string, stamp = false) =>
     devices.take(12_345, box, {
@@ -37,7 +37,7 @@ Deno.test("Devices.take(): appends lines to files, with virtual time as their st
   assertEquals(devices.file(box, "log"), undefined);
 });
 
-Deno.test("Devices.take(): puts lines in the place of a file", () => {
+Deno.test("SimulatedDevices.take(): puts lines in the place of a file", () => {
   const devices = new SimulatedDevices();
   const write = (...lines: string[]) =>
     devices.take(0, box, {

@@ -24,7 +24,7 @@ function read(disk: SimulatedDisk): number[] {
   return disk.open().images.get(agent)?.records.map(Number) ?? [];
 }
 
-Deno.test("Disk.crash(): what was synced stays, what was not is gone", () => {
+Deno.test("SimulatedDisk.crash(): what was synced stays, what was not is gone", () => {
   const disk = makeDisk({ tornTails: false });
   assertEquals(read(disk), []);
   sync(disk, 1, 2);
@@ -40,7 +40,7 @@ Deno.test("Disk.crash(): what was synced stays, what was not is gone", () => {
   assertEquals(read(disk), [1, 2, 3, 6]);
 });
 
-Deno.test("Disk.crash(): may leave a torn tail, which the decoder of real boxes cuts", () => {
+Deno.test("SimulatedDisk.crash(): may leave a torn tail, which the decoder of real boxes cuts", () => {
   let [none, torn, all] = [0, 0, 0];
   for (let seed = 0n; seed < 200n; seed++) {
     const disk = makeDisk({}, seed);
@@ -67,7 +67,7 @@ Deno.test("Disk.crash(): may leave a torn tail, which the decoder of real boxes 
   assertGreater(all, 20);
 });
 
-Deno.test("Disk.crash(): a second crash finds as durable what the first one left", () => {
+Deno.test("SimulatedDisk.crash(): a second crash finds as durable what the first one left", () => {
   for (let seed = 0n; seed < 50n; seed++) {
     const disk = makeDisk({}, seed);
     write(disk, 1);
@@ -79,7 +79,7 @@ Deno.test("Disk.crash(): a second crash finds as durable what the first one left
   }
 });
 
-Deno.test("Disk: with lying syncs a crash may lose what they said was durable", () => {
+Deno.test("SimulatedDisk: with lying syncs a crash may lose what they said was durable", () => {
   let lost = 0;
   for (let seed = 0n; seed < 50n; seed++) {
     const disk = makeDisk({ syncs: false }, seed);
@@ -93,7 +93,7 @@ Deno.test("Disk: with lying syncs a crash may lose what they said was durable", 
   assertGreater(lost, 20);
 });
 
-Deno.test("Disk.startSync(): takes a time within its range", () => {
+Deno.test("SimulatedDisk.startSync(): takes a time within its range", () => {
   const disk = makeDisk({ sync: { minUs: 10, maxUs: 12 } });
   const seen = new Set<number | undefined>();
   for (let i = 0; i < 100; i++) {
@@ -104,7 +104,7 @@ Deno.test("Disk.startSync(): takes a time within its range", () => {
   assertEquals([...seen].toSorted(), [10, 11, 12]);
 });
 
-Deno.test("Disk.startSnapshot(): a snapshot takes the place of the journal before it, all at once", () => {
+Deno.test("SimulatedDisk.startSnapshot(): a snapshot takes the place of the journal before it, all at once", () => {
   const state = new Map([[agent, { version: 3, durable: ['["all",', "5]"] }]]);
   let [before, after] = [0, 0];
   for (let seed = 0n; seed < 100n; seed++) {
@@ -136,7 +136,7 @@ Deno.test("Disk.startSnapshot(): a snapshot takes the place of the journal befor
   assert(before > 20 && after > 20, `${before} before, ${after} after`);
 });
 
-Deno.test("Disk.limit(): a full disk takes nothing more, and keeps what it has", () => {
+Deno.test("SimulatedDisk.limit(): a full disk takes nothing more, and keeps what it has", () => {
   const disk = makeDisk({ tornTails: false });
   sync(disk, 1);
   disk.limit(0);
@@ -149,7 +149,7 @@ Deno.test("Disk.limit(): a full disk takes nothing more, and keeps what it has",
   assertEquals(read(disk), [1, 3]);
 });
 
-Deno.test("Disk.lose(): leaves an empty disk that works", () => {
+Deno.test("SimulatedDisk.lose(): leaves an empty disk that works", () => {
   const disk = makeDisk();
   sync(disk, 1);
   disk.startSnapshot(new Map([[agent, { version: 1, durable: ["1"] }]]), 1);
@@ -162,7 +162,7 @@ Deno.test("Disk.lose(): leaves an empty disk that works", () => {
   assertEquals(read(disk), [7]);
 });
 
-Deno.test("Disk: refuses options out of range", () => {
+Deno.test("SimulatedDisk: refuses options out of range", () => {
   assertThrows(() => makeDisk({ sync: { minUs: 1.5, maxUs: 2 } }), RangeError, "disk.sync");
   assertThrows(() => makeDisk({ compactBytes: 0 }), RangeError, "disk.compactBytes");
 });
