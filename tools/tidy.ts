@@ -1,5 +1,6 @@
 // Rejects what must never be committed: notes of unfinished work, large files, merge conflicts, the
-// names of a developer's own machine or registry, and docs that teach old releases or unsafe options.
+// names of a developer's own machine or registry, docs that teach old releases or unsafe options,
+// and two exported types with the same name.
 // A long source file only gets a warning, so that a small change does not force an unrelated split.
 
 import { join } from "@std/path";
@@ -22,6 +23,15 @@ const TEXT = /\.(ts|md|json|txt|lock)$|^\.ci\/run$|^LICENSE$/;
 /** The versions and commits of the releases that this code cannot work with, but for their data. */
 const OLD_RELEASES = releases.slice(0, releases.indexOf(latestRelease))
   .flatMap((release) => [release, commitOf(release)]);
+
+/** The source whose exported types need unique names. Examples and tests are separate programs. */
+const SOURCE = /^(?!examples\/|tests\/|.*_(test|bench)\.ts$).*\.ts$/;
+
+const EXPORTED_TYPE =
+  /^export (?:(?:declare|default|abstract|const) )*(?:interface|type|class|enum) (\w+)/;
+
+/** `ovid/sim` and `ovid/grid` each export a `Clock`, and renaming either would break programs. */
+const SIMULATED_CLOCK = { path: "sim/world/clock.ts", name: "Clock" };
 
 interface Refusal {
   readonly files: RegExp;
@@ -103,12 +113,34 @@ export function findUntidy(path: string, text: string): string[] {
   return problems;
 }
 
+/** Reports each exported type whose name an earlier file has taken. `texts` is keyed by path. */
+function findSharedTypeNames(texts: ReadonlyMap<string, string>): string[] {
+  const problems: string[] = [];
+  const firstPaths = new Map<string, string>();
+  for (const [path, text] of texts) {
+    if (!SOURCE.test(path)) continue;
+    linesOf(text).forEach((line, index) => {
+      const name = EXPORTED_TYPE.exec(line)?.[1];
+      if (name === undefined) return;
+      if (path === SIMULATED_CLOCK.path && name === SIMULATED_CLOCK.name) return;
+      const first = firstPaths.getOrInsert(name, path);
+      if (first === path) return;
+      const advice = "name each for what it is, or keep one if they are the same type";
+      problems.push(
+        `${path}:${index + 1}: exports the type "${name}", as ${first} does: ${advice}`,
+      );
+    });
+  }
+  return problems;
+}
+
 /** Checks all files below `root`. Problems fail the gate, and warnings do not. */
 export async function checkFiles(
   root: string,
 ): Promise<{ problems: string[]; warnings: string[] }> {
   const problems: string[] = [];
   const warnings: string[] = [];
+  const texts = new Map<string, string>();
   for (const path of await projectFiles(root)) {
     const { size } = await Deno.stat(join(root, path));
     if (size > FILE_BYTES_MAX && !BUILT.test(path)) {
@@ -118,6 +150,7 @@ export async function checkFiles(
     // This file and its test contain the forbidden text themselves.
     if (!TEXT.test(path) || path.startsWith("tools/tidy")) continue;
     const text = await Deno.readTextFile(join(root, path));
+    texts.set(path, text);
     problems.push(...findUntidy(path, text));
     const { length } = linesOf(text).filter((line) => !COMMENT.test(line));
     if (path.endsWith(".ts") && length > SOURCE_LINES_MAX) {
@@ -125,6 +158,7 @@ export async function checkFiles(
       warnings.push(`${path}: has ${length} lines, more than ${SOURCE_LINES_MAX}: ${advice}`);
     }
   }
+  problems.push(...findSharedTypeNames(texts));
   return { problems, warnings };
 }
 

@@ -120,3 +120,39 @@ Deno.test("findUntidy() keeps strict and recover out of the guide, examples and 
   const others = '`--strict`, `strict-serializable`, "strict": true, z.strictObject, and recover';
   for (const path of paths) assertEquals(findUntidy(path, others), []);
 });
+
+Deno.test("checkFiles() refuses a second exported type of the same name, of any kind", async () => {
+  const kinds = ["interface", "type", "class", "abstract class", "enum", "const enum"];
+  for (const kind of kinds) {
+    const { problems } = await check({
+      "box/a.ts": "export interface Step {}\n",
+      "core/b.ts": `// A comment.\nexport ${kind} Step<T>\n`,
+    });
+    assertEquals(
+      problems.map((problem) => problem.split(": ", 2)),
+      [["core/b.ts:2", 'exports the type "Step", as box/a.ts does']],
+      kind,
+    );
+  }
+});
+
+Deno.test("checkFiles() lets tests, examples, private types and re-exports repeat a name", async () => {
+  const step = "export interface Step {}\n";
+  const { problems } = await check({
+    "core/a.ts": step + step,
+    "core/a_test.ts": step,
+    "core/b.ts": "interface Step {}\nexport type Steps = Step[];\n",
+    "core/c.ts": 'export type { Step } from "./a.ts";\n',
+    "docs/a.md": step,
+    "examples/a/a.ts": step,
+    "tests/a.ts": step,
+  });
+  assertEquals(problems, []);
+});
+
+Deno.test("checkFiles() allows the two public types called Clock, and no third", async () => {
+  const clock = "export class Clock {}\n";
+  const files = { "sim/world/clock.ts": clock, "transport/clock.ts": clock };
+  assertEquals((await check(files)).problems, []);
+  assertEquals((await check({ ...files, "web/clock.ts": clock })).problems.length, 1);
+});
