@@ -48,13 +48,15 @@ import {
 import { listQuestionOf, operationQuestionOf } from "./lists.ts";
 
 const hooks = {
-  /** What the agents send is in their protocols, which the gateway does not have. */
+  /**
+   * Receives all messages of agents unvalidated, since the gateway does not have their protocols.
+   */
   "~relay": (state: Gateway, message: AnyMessage, ctx: GatewayContext) => {
     if (takeEvent(state, ctx, message)) return;
     noteAnswer(state, ctx);
     takeAnswer(state, ctx, message);
   },
-  /** It keeps its port and its connections when it exposes other agents. */
+  /** These attrs change without a restart, so the gateway keeps its port and its connections. */
   "~liveAttrs": ["expose", "list"],
   "~regrid"(state: Gateway, ctx: GatewayContext) {
     regridCalls(state, ctx);
@@ -108,7 +110,7 @@ export const gateway = defineAgent({
   },
 });
 
-/** The answer to a request; undefined if that comes later. */
+/** Routes an HTTP request. Returns its answer, or undefined if the answer is sent later. */
 function serve(
   state: Gateway,
   ctx: GatewayContext,

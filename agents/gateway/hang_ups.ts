@@ -1,8 +1,9 @@
 // Infers a `queueMs` for an agent from the callers that hang up, if the gateway's attrs set none.
 //
-// Once a queue is longer than its callers wait, nearly every answer comes too late. Refusing calls
-// early cures that, but would fail an import that is willing to wait. So a limit needs lasting
-// evidence, and it expires: while it holds, no caller waits long enough to show its timeout.
+// Once the wait in a queue exceeds its callers' timeout, nearly every answer comes too late.
+// Refusing calls early cures that, but would fail an import that is willing to wait. So a limit
+// needs lasting evidence. It also expires, because under a limit no caller waits long enough to
+// reveal its timeout.
 
 /** Hang-ups must outnumber answers in several windows in a row. A killed client fills only one. */
 const evidence = { windowMs: 250, windowsMin: 3, hangUpsMin: 16 } as const;
@@ -18,7 +19,10 @@ const queueShare = 3 / 8;
 export interface HangUpStats {
   /** The current window, and by how many its hang-ups outnumber its answers. */
   window: { readonly endsAt: number; excess: number };
-  /** The latest windows in a row with an excess, and the sum of the waits of their hang-ups. */
+  /**
+   * The latest consecutive windows with more hang-ups than answers, and how long those callers
+   * waited in total.
+   */
   streak: { windows: number; hangUps: number; waitedMs: number };
   limit: { readonly queueMs: number; readonly since: number; refusedAt: number } | undefined;
 }

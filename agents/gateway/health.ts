@@ -1,5 +1,5 @@
-// `GET /health`, for load balancers: whether any exposed agent or shard answers. If all had to, one that is down would take
-// every gateway out of service.
+// `GET /health`, for load balancers: succeeds if any exposed agent or shard answers. If all had to
+// answer, one agent that is down would take every gateway out of service.
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { internalsOf } from "../../core/host/handlers/context.ts";
@@ -14,7 +14,10 @@ import type { Gateway, GatewayContext } from "./state.ts";
 const asksMax = 3;
 const askMs = probeMs / asksMax;
 
-/** Returns undefined if the answer comes later. Probes that overlap share their questions. */
+/**
+ * Starts a health probe. Returns its refusal, or undefined if the answer is sent later. Concurrent
+ * probes share their questions to the agents.
+ */
 export function openProbe(
   state: Gateway,
   ctx: GatewayContext,
@@ -26,7 +29,10 @@ export function openProbe(
   if (state.health.asks === 0) askAgents(state, ctx);
 }
 
-/** The host of any agent answers an inspection, if only by a refusal. No handler runs, and nothing is stored. */
+/**
+ * Sends each exposed agent an inspection as a ping. Its host always answers, if only with a
+ * refusal. No handler runs, and nothing is stored.
+ */
 export function askAgents(state: Gateway, ctx: GatewayContext): void {
   if (state.health.asks++ === asksMax) {
     return endProbes(state, ctx, errorAnswer(503, "No exposed agent answers", true));
@@ -42,7 +48,7 @@ export function askAgents(state: Gateway, ctx: GatewayContext): void {
   ctx.setTimer("health", askMs);
 }
 
-/** An agent has answered something. */
+/** Answers the waiting probes as healthy, if the current message is from an exposed agent. */
 export function noteAnswer(state: Gateway, ctx: GatewayContext): void {
   if (state.health.asks > 0 && ctx.attrs.expose.includes(ctx.from)) {
     endProbes(state, ctx, healthy(internalsOf(ctx).disk));

@@ -1,5 +1,5 @@
-// Keeps the texts of errors that code has thrown from HTTP callers. Such a text may quote stored data, as that of
-// JSON.parse does. The log of the agent's box has it.
+// Hides the messages of thrown errors from HTTP callers, since they may quote stored data, as those
+// of JSON.parse do. The log of the agent's box has the full message.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
@@ -8,7 +8,7 @@ import { thrownField, withoutTags } from "../../core/contract/tags.ts";
 import type { Fields } from "../../core/data/data.ts";
 import type { FailedEntity } from "../../core/messages/inspection.ts";
 
-/** What a caller gets in place of such a text. */
+/** What a caller gets in place of a thrown error's message. */
 export const hiddenText = "the details are in the log";
 
 /** The part of a definition that says which errors of its runs are bugs; undefined for an agent that is no workflow. */

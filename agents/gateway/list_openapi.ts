@@ -70,7 +70,10 @@ export function describePlainList(): ListDescription {
   };
 }
 
-/** Describes the paths below it, each with the `body` of its POST. Options that the agent cannot serve are left out. */
+/**
+ * Describes the paths below `/AGENT/entities`, each with the `body` of its POST. Options that the
+ * agent cannot serve are omitted.
+ */
 export function describeListOperations(
   definition: AgentDefinition,
   asks: readonly AskSchemas[],

@@ -1,4 +1,5 @@
-// A list or a count that a gateway has under way. Each of its steps is a call of its own, and the HTTP client gets the sum.
+// A list or a count in progress. Each step is a separate call to the agent, and the HTTP client
+// gets the combined result.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { roughLength } from "../../core/data/lengths.ts";
@@ -28,7 +29,10 @@ interface OpenList {
   readonly progress: ListProgress<ListQuery, Entity>;
   /** The rough length of the page so far. */
   length: number;
-  /** The entities whose place is unknown, as of the latest step. They may belong in a page that ends early. */
+  /**
+   * The entities whose sort position is unknown, as of the latest step. A page that ends early may
+   * lack them.
+   */
   lost?: readonly FailedEntity[] | undefined;
 }
 
@@ -77,7 +81,9 @@ export function advanceListing(listing: Listing, result: object): GatewayAnswer 
   return listing.length >= pageLengthMax ? pageAnswer(listing) : undefined;
 }
 
-/** The short page of a list whose time is over; undefined if it has no cursor to go on from. */
+/**
+ * The partial page of a list that has timed out; undefined if there is no cursor to resume from.
+ */
 export function partialAnswer(listing: Listing | undefined): GatewayAnswer | undefined {
   const canResume = listing?.type === "ovid.list" && listing.progress.page.next !== undefined;
   return canResume ? pageAnswer(listing) : undefined;

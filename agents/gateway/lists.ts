@@ -118,7 +118,10 @@ export function operationQuestionOf(
 
 const isOperation = (name: string): name is ListOperation => Object.hasOwn(listOperations, name);
 
-/** The parameters that are options, and the operators that may end the name of any other. */
+/**
+ * How to read a query string: which parameters are options, and which operators may end the name of
+ * any other parameter.
+ */
 interface QuerySyntax {
   readonly names: readonly string[];
   readonly operators: readonly TextCondition[1][];
@@ -147,7 +150,10 @@ const parsers: Readonly<Record<string, (text: string) => unknown>> = {
   partial: (text) => text === "true" || (text === "false" ? false : text),
 };
 
-/** A field with the name of an option needs `where.` before it. */
+/**
+ * Parses a query string into options and conditions. A field that has the name of an option needs
+ * the prefix `where.`.
+ */
 function parseQuery(query: string, { names, operators }: QuerySyntax): Options {
   const options: Record<string, unknown> = {};
   const conditions: TextCondition[] = [];

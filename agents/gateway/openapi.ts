@@ -280,7 +280,7 @@ function addSchema(
 ): string {
   const { $schema: _, $id: _id, $defs, ...root } = (schema && toJsonSchema(schema)) ??
     { type: "object", description: "Its validator gives no JSON Schema" };
-  /** By their references so far: the name of each part, and its content. */
+  /** The component name and the content of each part of the schema, by its original `$ref`. */
   const parts = new Map<string, readonly [name: string, content: unknown]>();
   const add = (reference: string, wanted: string, content: unknown) => {
     const name = freeName(wanted, schemas);
@@ -302,7 +302,7 @@ function addSchema(
   return name;
 }
 
-/** A schema may name the field `type`, which bodies do not have. */
+/** Makes the field `type` optional in a schema, since an HTTP body takes its type from the path. */
 function withoutType(schema: Fields): Fields {
   const { required, anyOf, oneOf } = schema;
   return {
@@ -322,7 +322,7 @@ function withReferences(value: unknown, moved: (reference: string) => string): u
   });
 }
 
-/** A name of the characters that OpenAPI allows, which is not taken. */
+/** An unused component name like `wanted`, with only the characters that OpenAPI allows. */
 function freeName(wanted: string, taken: { has(name: string): boolean }): string {
   const plain = wanted.replace(/[^\w.-]/g, "_");
   let name = plain;

@@ -8,7 +8,7 @@
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { addCount } from "../maps.ts";
 
-/** Amounts are fractions of the reserve. */
+/** Who holds how much of the port's reserve. All amounts are fractions of the whole reserve. */
 export interface PortReserve {
   free: number;
   /** What each group holds. A group without claims has no entry. */

@@ -41,7 +41,9 @@ export const openApiPath = "/openapi.json";
 /** The last part of the path of an agent's events. */
 export const eventsName = "events";
 
-/** How much of a schema's complaint an answer repeats. It may quote the body. */
+/**
+ * How many characters of a validation error an answer includes. The error may quote the whole body.
+ */
 const problemLengthMax = 1000;
 
 /** The path of a request or a query. The name of an agent of a composite has slashes. */
@@ -49,7 +51,7 @@ export function pathOf(agent: string, type: string): string {
   return `/${[...agent.split("/"), type].map(encodeURIComponent).join("/")}`;
 }
 
-/** Undefined unless the path names an exposed agent. */
+/** Resolves a path of the form `/AGENT/NAME`; undefined unless it names an exposed agent. */
 export function targetOf(path: string, ctx: GatewayContext): RouteTarget | undefined {
   const last = path.lastIndexOf("/");
   const agent = decoded(path.slice(1, last)) as AgentId;
@@ -60,7 +62,7 @@ export function targetOf(path: string, ctx: GatewayContext): RouteTarget | undef
 }
 
 export function unknownPath(path: string, ctx: GatewayContext): GatewayAnswer {
-  // Who asks for /AGENT wants to know what it serves.
+  // For the path /AGENT, list the paths that this agent serves.
   const target = targetOf(`${path}/`, ctx);
   if (target !== undefined) return notFound(path, pathsOf(target.agent, target.definition));
   return notFound(path, [
@@ -138,7 +140,10 @@ function refuseForm(fields: AnyMessage, type: string, body: string): GatewayAnsw
   }
 }
 
-/** The agent checks the same again. Checked here, a mistake costs no commit, and is found while the agent is down. */
+/**
+ * Validates a body against the agent's schema. The agent validates it too, but an error found here
+ * costs no commit, and is found even while the agent is down.
+ */
 function refuseContent(fields: AnyMessage, definition: AgentDefinition): GatewayAnswer | undefined {
   const { protocol: { [fields.type]: schema }, keyedBy } = definition;
   if (schema && isBounded(quickCheck(schema))) return refuseMisfit(fields, definition);
@@ -178,7 +183,7 @@ export function invalid(source: "query" | "body", problem: string, field?: strin
   return errorAnswer(400, error, true, { code: "invalid", field });
 }
 
-/** A part of a path that is not valid percent-encoding names nothing. */
+/** Decodes a segment of a path. Invalid percent-encoding gives "", which matches no route. */
 export function decoded(text: string): string {
   return percentDecoded(text) ?? "";
 }

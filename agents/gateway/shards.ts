@@ -6,7 +6,7 @@ import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { GatewayCall, GatewayContext } from "./state.ts";
 
-/** Undefined if the agent is not divided at present. */
+/** How an agent is sharded at present; undefined if it has no shards. */
 export function shardingOf(agent: AgentId, ctx: GatewayContext): Sharding | undefined {
   const box = internalsOf(ctx).neighbour(ctx.self)?.entry.box;
   const proxy = box && internalsOf(ctx).neighbour(proxyOn(box, agent));
@@ -14,7 +14,10 @@ export function shardingOf(agent: AgentId, ctx: GatewayContext): Sharding | unde
   return typeof by === "string" && Array.isArray(shards) ? { by, into: shards.length } : undefined;
 }
 
-/** Undefined if the agent is not divided, and for a listing, which visits all shards. */
+/**
+ * The shard that a call goes to; undefined if the agent has no shards, or if the call is a listing,
+ * which visits all of them.
+ */
 export function shardFor(
   { agent, message, listing }: GatewayCall,
   ctx: GatewayContext,

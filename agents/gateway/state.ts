@@ -1,4 +1,5 @@
-// The attrs and the state of a gateway. Nothing in the state must outlive it: the agents remember the requests.
+// The attrs and the state of a gateway. None of the state is durable, since the agents themselves
+// deduplicate requests.
 
 import { z } from "zod";
 import type { AnyMessage, ContextOf } from "../../core/contract/agent.ts";
@@ -48,71 +49,79 @@ export interface GatewayQuestion {
   readonly fields: AnyMessage;
   /** The idempotency key of a request. */
   readonly key?: string | undefined;
-  /** What the schema here says against it. With a key, the agent may have answered it under an earlier schema. */
+  /**
+   * The answer for a body that fails the gateway's schema check. A request with an idempotency key
+   * is sent anyway, since the agent may have answered it under an earlier schema.
+   */
   readonly refusal?: GatewayAnswer | undefined;
-  /** The list or count of which this is a step. */
+  /** The list or count that this question is one step of. */
   readonly listing?: Listing | undefined;
-  /** Ends the error if the agent finds the question invalid. */
+  /** Advice that is appended to the error if the agent finds the question invalid. */
   readonly hint?: string | undefined;
 }
 
 /** A request or a query whose HTTP client waits for the answer. */
 export interface GatewayCall
   extends Exposed, Pick<GatewayQuestion, "agent" | "refusal" | "hint" | "listing"> {
-  /** Its number in the session with that agent. */
+  /** The call's sequence number in the session with its agent. */
   readonly number: number;
-  /** With its tag. Copies differ only in the time left. */
+  /** The message with its request tag. Retransmitted copies differ only in their deadline. */
   readonly message: AnyMessage;
-  /** The `traceparent` of its HTTP request; only with telemetry. */
+  /** The `traceparent` header of the HTTP request. It is set only with telemetry. */
   trace?: string;
   readonly exchange: number;
   readonly origin: string | undefined;
   /** The rough length of the message. */
   readonly length: number;
-  /** Set once it has been offered, if it is large. */
+  /**
+   * The send window of the call's shard. Only a large call has one, from its first attempt to send.
+   */
   large: LargeCalls | undefined;
   /** How many copies have been sent. */
   sent: number;
-  /** How many of them the agent has refused as overloaded. */
+  /** How many copies the agent has refused as overloaded. */
   refused: number;
-  /** Whether the agent has said that it waits in a queue. */
+  /** Whether the agent has reported that the call is queued. */
   wasQueued: boolean;
   readonly openedAt: number;
   repeatAt: number;
   endsAt: number;
 }
 
-/** The large calls under way to one shard, and those that wait for room among them, oldest first. */
+/**
+ * The large calls to one shard: those in flight, and those that wait for room in the window, oldest
+ * first.
+ */
 export interface LargeCalls {
   readonly window: SendWindow;
   readonly waiting: Set<GatewayCall>;
 }
 
-/** A request for events whose answer has not begun. */
+/** A request for an event stream that has not got its response headers yet. */
 export interface EventStreamRequest {
   readonly origin: string | undefined;
-  /** Its `Last-Event-ID`. */
+  /** The request's `Last-Event-ID` header. */
   readonly lastId: string | undefined;
-  /** Whether it asks as `EventSource` does. */
+  /** Whether the request's headers ask for a stream, as those of `EventSource` do. */
   readonly isEventSource: boolean;
   readonly endsAt: number;
 }
 
-/** The streams of one topic, by their exchanges. */
+/** The event streams of one topic, identified by their HTTP exchanges. */
 export interface Channel {
   readonly agent: AgentId;
   readonly topic: Topic;
-  /** Until the subscription holds. */
+  /** The requests that wait for the agent to confirm the subscription. */
   readonly waiting: Map<number, EventStreamRequest>;
   readonly open: Set<number>;
-  /** The id of the last event before `unsent`; undefined until the subscription holds. */
+  /** The id of the last event before `unsent`; undefined until the subscription is confirmed. */
   id: string | undefined;
-  /** What the open streams get next, and the id that they have then. */
+  /** The text that the open streams get next. `latestId` is the id of its last event. */
   unsent: string;
   latestId: string;
 }
 
-/** An agent whose events have been asked for. */
+/** An agent to whose events the gateway subscribes. */
 export interface Publisher {
   readonly agent: AgentId;
   readonly subscriber: Subscriber;
@@ -121,17 +130,17 @@ export interface Publisher {
 
 export interface Streams {
   readonly publishers: Map<AgentId, Publisher>;
-  /** The channel of each exchange: as many as the device allows. */
+  /** The channel of each HTTP exchange. The HTTP device's limit on exchanges bounds this map. */
   readonly channels: Map<number, Channel>;
-  /** The channels whose subscriptions do not hold yet. */
+  /** The channels whose subscriptions are not confirmed yet. */
   readonly starting: Set<Channel>;
-  /** Those without streams, oldest first, and when each ends. */
+  /** The channels without streams, oldest first, each with the time at which it closes. */
   readonly lingering: Map<Channel, number>;
-  /** Those with `unsent` text, oldest first. */
+  /** The channels with `unsent` text, oldest first. */
   readonly due: Set<Channel>;
   /** The text that is being written, and the streams that do not have it yet. */
   writing: { readonly text: string; readonly exchanges: number[] };
-  /** How many ids it has given out. */
+  /** How many event ids the gateway has assigned. */
   ids: number;
   heartbeatAt: number;
   /** Whether the timer `tick` is set. */
@@ -139,27 +148,39 @@ export interface Streams {
 }
 
 export interface Gateway {
-  /** Tells this life of the gateway from all others. */
+  /** Identifies this start of the gateway, in session names and event ids. */
   life: string;
-  /** Each agent has its own numbers, so that one that is down makes no other keep answers. */
+  /**
+   * One session for each agent. With shared sequence numbers, an agent that is down would make the
+   * others keep their answers.
+   */
   readonly sessions: Map<AgentId, RequestSession<Map<number, GatewayCall>>>;
-  /** The open calls of all sessions, by their exchanges: as many as the device allows. */
+  /**
+   * The open calls of all sessions, by HTTP exchange. The HTTP device's limit on exchanges bounds
+   * this map.
+   */
   readonly calls: Map<number, GatewayCall>;
   readonly reserve: PortReserve;
   /** The callers' hang-ups for each agent that has queued calls, until no call to it is open. */
   readonly patience: Map<AgentId, HangUpStats>;
-  /** By agent and shard, so that a shard that is down holds back no calls of the others. */
+  /**
+   * The send windows for large calls, by agent and shard, so that a shard that is down delays no
+   * calls to the others.
+   */
   readonly windows: Map<string, LargeCalls>;
   readonly streams: Streams;
   readonly health: {
-    /** The Origin of each probe that waits, by its exchange. */
+    /** The `Origin` header of each waiting health probe, by HTTP exchange. */
     readonly probes: Map<number, string | undefined>;
-    /** How often the agents have been asked for them. The timer `health` is set unless this is 0. */
+    /**
+     * How many rounds of questions the waiting probes have caused. The timer `health` is set unless
+     * this is 0.
+     */
     asks: number;
   };
   /** Whether the timer `look` is set. */
   isLooking: boolean;
-  /** Whether its box is about to stop. */
+  /** Whether the gateway's box is about to stop. */
   isStopping: boolean;
 }
 

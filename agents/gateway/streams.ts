@@ -1,9 +1,9 @@
-// Server-sent events: `GET /AGENT/events?key=KEY` for one entity, and without a key for all. The gateway is one subscriber of each agent
-// (core/messages/subscriber.ts), however many streams it has.
+// Server-sent events: `GET /AGENT/events?key=KEY` for one entity, and without a key for all. The
+// gateway subscribes to each agent once (core/messages/subscriber.ts), however many streams it has.
 //
-// The answer begins only when the subscription holds, so a reader that has the headers misses nothing in silence. Events
-// are written to a few hundred streams in each step, and those that come meanwhile share the next write. So a large
-// number of streams delays its own events, and not the gateway's requests.
+// The response begins only when the subscription is confirmed, so a reader that has the headers is
+// told of every gap. Each step writes to a few hundred streams, and events that arrive meanwhile
+// share the next write. So many streams delay only events, and not the gateway's requests.
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
@@ -49,17 +49,26 @@ export const started = { type: "ovid.started" } as const;
 /** How often each stream gets a comment, so that proxies keep it and a reader that has gone is noticed. */
 const heartbeatMs = 15_000;
 
-/** How long, and how many, channels without streams are kept, to tell a reader that comes back that it missed nothing. */
+/**
+ * A channel without streams is kept this long, so that a reader that reconnects can be told that it
+ * missed nothing. At most `lingeringMax` are kept.
+ */
 const lingerMs = 10_000;
 const lingeringMax = 10_000;
 
-/** To how many streams one step writes. */
+/** How many streams one step writes to. */
 const writesMax = 250;
 
-/** How many characters may wait for the streams of a channel. Beyond that they are missed. */
+/**
+ * How many characters a channel buffers for its streams. Beyond that, the buffered events are
+ * dropped and the readers are told of the gap.
+ */
 const unsentMax = 1 << 20;
 
-/** JSON has no line ends, so no text of a user can end the line or begin a field. */
+/**
+ * Frames an event. JSON has no raw line breaks, so a user's text cannot end the line or inject a
+ * field.
+ */
 const frameOf = (event: AnyMessage) => `data: ${JSON.stringify(event)}\n\n`;
 
 /** Takes a request for the events of an agent. Returns the answer that refuses it, if any. */
@@ -96,7 +105,10 @@ export function openStream(
   else turnAway(state, ctx, id, reader, crowdedAnswer(agent));
 }
 
-/** The events of all entities give away their keys, as a list does. */
+/**
+ * Whether a reader may stream the events of all entities. That reveals their keys, so it needs the
+ * same permission as a list.
+ */
 function mayStreamAll(agent: AgentId, ctx: GatewayContext): boolean {
   return ctx.attrs.list.includes(agent) ||
     internalsOf(ctx).declaredBy(agent)?.keyedBy === undefined;
@@ -107,7 +119,7 @@ function groupsOf({ agent, topic }: Channel, ctx: GatewayContext): unknown[] {
   return [agent, sharding && shardOf(topic, sharding.into), subscribeType, topic];
 }
 
-/** The reader has gone. */
+/** Forgets a stream that has ended, and lets its channel linger if it was the last one. */
 export function dropStream(state: Gateway, ctx: GatewayContext, exchange: number): void {
   const { channels, lingering } = state.streams;
   const channel = channels.get(exchange);
@@ -123,14 +135,17 @@ export function dropStream(state: Gateway, ctx: GatewayContext, exchange: number
   if (oldest !== undefined) closeChannel(state, ctx, oldest);
 }
 
-/** Takes a message from any agent. Returns whether it was about events. */
+/** Handles an agent's message if it belongs to a subscription. Returns whether it did. */
 export function takeEvent(state: Gateway, ctx: GatewayContext, message: AnyMessage): boolean {
   const publisher = state.streams.publishers.get(ctx.from);
   return publisher !== undefined &&
     hearAgent(publisher.subscriber, message, portsOf(state, ctx, publisher));
 }
 
-/** Does what is due, while there are channels. */
+/**
+ * Closes expired channels, times out waiting readers, renews subscriptions and sends heartbeats.
+ * The timer runs while there are channels.
+ */
 export function tickStreams(state: Gateway, ctx: GatewayContext): void {
   const { streams } = state;
   for (const [channel, endsAt] of streams.lingering) {
@@ -173,7 +188,11 @@ export function writeStreams({ streams }: Gateway, ctx: GatewayContext, most = w
   ctx.setTimer("write", 0);
 }
 
-/** Ends the streams of the agents that are no longer exposed, and of all keys of those no longer listed. The others may have moved. */
+/**
+ * Follows a change of the grid. Ends the streams of agents that are no longer exposed, and the
+ * all-keys streams of agents that are no longer listed. Renews the other subscriptions, since their
+ * agents may have moved.
+ */
 export function regridStreams(state: Gateway, ctx: GatewayContext): void {
   for (const publisher of state.streams.publishers.values()) {
     const { agent, subscriber } = publisher;
@@ -275,7 +294,8 @@ function portsOf(
     },
     refused(topic, why) {
       for (const [id, reader] of channels.get(topic)?.waiting ?? []) {
-        // Only a lack of room is worth another try.
+        // Only a full agent is worth a retry, so other refusals are final for a reconnecting reader
+        // too.
         const lastId = why === "full" ? reader.lastId : undefined;
         turnAway(state, ctx, id, { ...reader, lastId }, refusalAnswer(agent, why));
       }
@@ -283,7 +303,10 @@ function portsOf(
   };
 }
 
-/** No other channel, gateway or life has it, so only a reader that has all events of a channel knows its latest. */
+/**
+ * A new event id, unique across channels, gateways and restarts. So a reader that presents a
+ * channel's latest id has missed none of its events.
+ */
 function nextId(state: Gateway): string {
   return `${state.life}-${++state.streams.ids}`;
 }
@@ -300,7 +323,10 @@ function addText({ streams }: Gateway, ctx: GatewayContext, channel: Channel, te
   streams.due.add(channel);
 }
 
-/** The id and the word of a gap are one frame. Otherwise a reader that is cut off between them would never hear of it. */
+/**
+ * Sends a stream's headers and first frame. The id and the notice of a gap share that frame, or a
+ * reader that disconnects between them would never learn of the gap.
+ */
 function beginStream(
   ctx: GatewayContext,
   channel: Channel,
@@ -316,7 +342,10 @@ function beginStream(
   channel.open.add(id);
 }
 
-/** A reader that comes back is asked to try again, and so is any `EventSource` while the box stops. */
+/**
+ * Refuses a request for a stream. A reconnecting reader is asked to retry instead, and so is any
+ * `EventSource` while the box stops.
+ */
 function turnAway(
   state: Gateway,
   ctx: GatewayContext,
@@ -327,7 +356,7 @@ function turnAway(
   dropStream(state, ctx, id);
   const retries = lastId !== undefined || (isEventSource && answer === stoppingAnswer);
   if (!retries) return respond(ctx, id, answer, origin);
-  // No channel has this id, so the reader hears of the gap again when it is over.
+  // No channel has the id 0, so the reader is told of the gap again once it has reconnected.
   askToRetry(ctx, id, origin, `id: 0\n${frameOf(missed)}`);
 }
 

@@ -42,7 +42,7 @@ export const pieceEnd = "\t";
  */
 export class Capture {
   readonly #parts: (string | Sliced | SharingState)[] = [];
-  /** Why the data cannot be written. */
+  /** The error that encoding the data has thrown. It is rethrown when the pieces are read. */
   readonly #failure: { readonly error: unknown } | undefined;
   #isReleased = false;
 
@@ -78,7 +78,7 @@ export class Capture {
     yield text;
   }
 
-  /** Whether it still needs large parts of the data, and so keeps them in memory. */
+  /** Whether the capture still refers to large parts of the data, and so keeps them in memory. */
   get holdsData(): boolean {
     return !this.#isReleased && this.#parts.some((part) => typeof part !== "string");
   }
@@ -122,12 +122,15 @@ export class Capture {
 interface Items {
   readonly start: string;
   readonly values: readonly unknown[];
-  /** Their names, if they are properties. */
+  /** The names of the values, if they are an object's properties. */
   readonly names?: readonly string[];
   readonly end: string;
 }
 
-/** What a collection holds, the entries of a Map as pairs; undefined for what is written at once. */
+/**
+ * The items of a large collection, with a Map's entries as pairs; undefined for a value that is
+ * written at once.
+ */
 function itemsOf(value: unknown, entriesMin: number): Items | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   if (Array.isArray(value) || value instanceof Map || value instanceof Set) {
@@ -138,7 +141,8 @@ function itemsOf(value: unknown, entriesMin: number): Items | undefined {
   }
   if (!isPlainObject(value)) return undefined;
   const names = Object.keys(value);
-  // Other names need a special encoding, and are rare.
+  // Names that begin with "$" need a special encoding. They are rare, so such an object is written
+  // at once.
   if (names.some((name) => name.startsWith("$"))) return undefined;
   // Object.values() takes several times as long for a large object.
   return { start: "{", values: names.map((name) => value[name]), names, end: "}" };
@@ -180,7 +184,7 @@ interface Sliced {
 
 /** The elements of an array or a Set, or the properties of an object, as they were. */
 function sliceItems({ values, names }: Items, depth: number, slicing: Slicing): Sliced {
-  /** A copy of a value, or a capture of the few that are not JSON. */
+  /** Copies an item, or captures it in the rare case that it is not JSON. */
   const keep = (value: object): unknown => {
     try {
       return copyPlain(value);
@@ -250,7 +254,10 @@ class SharingState {
     this.#past = new PastState(state, slicing.entriesMin);
   }
 
-  /** Take the pieces of each part before the next part. */
+  /**
+   * The parts of the state's text. The caller must read all pieces of a part before it takes the
+   * next part.
+   */
   *parts(): Generator<Part, void> {
     yield* this.#partsOf(this.#state, this.#depth);
     this.release();
@@ -300,7 +307,7 @@ class SharingState {
   }
 }
 
-/** Runs pausing work to its end, for callers with nothing else to do in between. */
+/** Runs a generator to its end, for callers that have nothing to do in its pauses. */
 export function finish<T>(work: Generator<unknown, T>): T {
   for (;;) {
     const { done, value } = work.next();

@@ -24,7 +24,10 @@ function saveObjects(map: AnyMap): void {
   for (const key of guard?.keys ?? []) if (isObject(own.get.call(map, key))) guard?.save(key);
 }
 
-/** All guarded Maps share this prototype. One for each would give each a hidden class, and slow all code that uses Maps. */
+/**
+ * The prototype of all guarded Maps. A prototype for each Map would give each its own hidden class,
+ * and slow all code that uses Maps.
+ */
 const guarded: ThisType<AnyMap> = {
   __proto__: own,
   get(key: unknown) {

@@ -11,7 +11,9 @@ import { isKeptShared, keepShared } from "./sharing.ts";
 /** How many items are copied between two pauses. */
 const itemsAtOnce = 512;
 
-/** Ends the copy of a cycle, in data whose shared objects are not kept. */
+/**
+ * The depth at which a copy gives up. It ends a cycle in data whose shared objects are not tracked.
+ */
 const depthMax = 10_000;
 
 /** A collection whose items are being copied. */
@@ -87,7 +89,7 @@ export function itemsIn(collection: object): Iterable<unknown> {
   return Object.keys(collection).values().map((key) => [key, Reflect.get(collection, key)]);
 }
 
-/** Adds such an item to a collection. */
+/** Adds an item, in the form that {@linkcode itemsIn} gives, to a collection. */
 export function addItem(collection: object, item: unknown): void {
   const pair = item as [string, unknown];
   if (collection instanceof Map) collection.set(pair[0], pair[1]);

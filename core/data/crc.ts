@@ -1,6 +1,6 @@
 // The CRC-32C (Castagnoli, reflected) of RFC 3720, as journals and snapshots have it.
 
-/** Tables for eight bytes at a time: slice k is for a byte with k bytes behind it. */
+/** The tables of the slicing-by-8 algorithm: table k is for a byte that k more bytes follow. */
 export const crcTable = makeCrcTable();
 
 function makeCrcTable(): Int32Array {
@@ -36,7 +36,10 @@ export function crc32c(bytes: Uint8Array, before = 0): number {
   return ~crc >>> 0;
 }
 
-/** The same for a short text, which is several times as fast as encoding it first; undefined unless it is ASCII. */
+/**
+ * The CRC-32C of a short ASCII text, several times as fast as encoding it first; undefined for
+ * other text.
+ */
 export function crc32cOfAscii(text: string): number | undefined {
   let crc = ~0;
   for (let i = 0; i < text.length; i++) {

@@ -100,7 +100,10 @@ function sumOfJson(value: unknown, at: number, depth: number, seen?: Set<object>
   return sum;
 }
 
-/** The digest of a key. Going on after one that is too deep would take for ever in a cycle of Sets. */
+/**
+ * The digest of a key of a Map or a Set. A key that is too deep ends the outer digest too, since
+ * going on would take for ever in a cycle of Sets.
+ */
 function digestOfKey(outer: Digest, key: unknown, depth: number): number {
   const digest = beginDigest(key, depth);
   continueDigest(digest, Infinity);
@@ -148,7 +151,7 @@ function addNext(digest: Digest, top: Open): boolean {
   }
 }
 
-/** Adds a simple value, or the kind of one whose items follow. */
+/** Adds a primitive to the digest. For a collection, adds its kind, and its items follow later. */
 function add(digest: Digest, value: unknown, at: number, depth: number): void {
   digest.cost += valueCost;
   const path = mix(at, tagOf(value));

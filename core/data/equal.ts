@@ -40,7 +40,10 @@ export function isEqual(one: unknown, other: unknown, options: EqualOptions = {}
   );
 }
 
-/** A Buffer is stored as any other bytes, and a plain object may come from another realm. */
+/**
+ * The kind by which two objects are compared. A Buffer counts as any other bytes, and a plain
+ * object may come from another realm.
+ */
 function kindOf(value: object, ignoresClasses: boolean): unknown {
   const isBuiltIn = ignoresClasses || isPlainObject(value) || value instanceof Uint8Array;
   return isBuiltIn ? Object.prototype.toString.call(value) : Object.getPrototypeOf(value);

@@ -14,7 +14,7 @@ export function readJson(text: string): unknown {
   return text.includes("\\") && hasBackslashKey(value) ? readWithNumberedKeys(text) : value;
 }
 
-/** Every wrong key has a backslash. */
+/** Whether any key in a value has a backslash, as every key that V8 has misread does. */
 function hasBackslashKey(value: unknown): boolean {
   for (const rest = [value]; rest.length > 0;) {
     const part = rest.pop();
@@ -32,7 +32,10 @@ function hasBackslashKey(value: unknown): boolean {
   return false;
 }
 
-/** Shows the engine only plain keys, and puts the true ones back. The text must be JSON. */
+/**
+ * Parses valid JSON with numbers in place of its keys, which V8 cannot misread, and then restores
+ * the keys.
+ */
 function readWithNumberedKeys(text: string): unknown {
   const keys: string[] = [];
   const colon = /\s*:/y;

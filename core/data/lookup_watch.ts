@@ -10,12 +10,17 @@ const methods = {
   map: { lookups: ["get"], changes: ["set"] },
 };
 
-/** How many items are watched at a time, and up to how many keys and values each. */
+/** How many items are watched at a time, and how many keys and values each of them may have. */
 const limits = { items: 32, parts: 1000 };
 
-/** Gives collections methods of their own, until `release`. They are not enumerable, so no copy sees them. */
+/**
+ * Overrides the lookup methods of collections until `release`. The overrides are not enumerable, so
+ * no copy sees them.
+ */
 export class LookupWatch {
-  /** Undefined while the collections may change. */
+  /**
+   * The watch that gets the items that are looked up; undefined while the collections may change.
+   */
   #watch: MutationWatch | undefined;
   #items: object[] = [];
   readonly #hooked = new Map<object, PropertyDescriptorMap>();

@@ -6,7 +6,7 @@ import { isObject } from "./record.ts";
 /** A value that would not come back as it is. */
 export interface LostValue {
   readonly path: (string | number)[];
-  /** Such as "a getter". */
+  /** What the value is, such as "a getter". */
   readonly kind: string;
 }
 
@@ -20,7 +20,7 @@ export const lossAdvice: string =
  */
 export function findLoss(value: unknown, kept: unknown = value, depth = 0): LostValue | undefined {
   if (typeof kept === "function" || typeof kept === "symbol") return lost(kindName(kept));
-  // Whatever encodes the value refuses a deeper one.
+  // Deeper values need no search, since encoding refuses them.
   if (!isObject(value) || !isObject(kept) || depth > dataDepthMax) return undefined;
   if (!isStoredClass(value)) return lost(kindName(value));
   if (!isStoredClass(kept)) return lost(kindName(kept));

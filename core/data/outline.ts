@@ -10,7 +10,7 @@ export interface OutlineRoom {
   readonly entriesMax: number;
   /** How many characters of a text are shown; default 200. */
   readonly textLengthMax?: number;
-  /** How many parts are shown in all; counts down. */
+  /** How many more parts may be shown in total. Each part that is shown decrements it. */
   parts: number;
 }
 
@@ -62,7 +62,7 @@ export const keysOf = (state: object): Iterable<unknown> =>
 export const partOf = (state: object, key: unknown): unknown =>
   state instanceof Map ? state.get(key) : (state as Record<string, unknown>)[key as string];
 
-/** Whether a part is data. */
+/** Whether an outline shows a part: it omits undefined and functions. */
 export const isShown = (part: unknown): boolean => part !== undefined && typeof part !== "function";
 
 /** The name of an entry of a map. */

@@ -10,21 +10,24 @@ import { stringEnd } from "./json.ts";
 
 type Collection = Data[] | Map<Data, Data> | Set<Data> | { [key: string]: Data };
 
-/** A collection whose end has not arrived. It is put into the one around it only then. */
+/** A collection whose end has not been read yet. It is added to its parent only when it ends. */
 interface Open {
-  /** The text with which it begins. */
+  /** The text that opens the collection. */
   readonly start: keyof typeof ends;
-  /** Its name, if it is a property. */
+  /** The collection's property name, if its parent is an object. */
   readonly key: string;
-  /** Its items so far, in each copy. */
+  /** The items read so far: one collection for each copy that the reader makes. */
   readonly copies: readonly Collection[];
 }
 
 /** The progress of reading some data. It can make several copies, which share only their strings. */
 export interface DataReader extends DecodingState {
-  /** From the outermost to the innermost. The first is a list around the data. */
+  /**
+   * The unfinished collections, from the outermost to the innermost. The first is a list around the
+   * data.
+   */
   readonly open: Open[];
-  /** The beginning of the next item. */
+  /** The text that is not decoded yet: the beginning of the next item. */
   rest: string;
   /** Why the text cannot be read. A replica stores its reader, so this name stays. */
   fault?: string;
@@ -79,7 +82,7 @@ function offerEntries(
   take(open.slice(2, depth + 1).map(({ key }) => key).join(" "), entries);
 }
 
-/** Begins to read into this many copies. */
+/** A reader that makes `copies` copies of the data. */
 export function newDataReader(copies: number): DataReader {
   return { open: [opened("[", "", copies)], rest: "" };
 }
@@ -169,7 +172,7 @@ function opened(start: Open["start"], key: string, length: number): Open {
   return { start, key, copies: Array.from({ length }, () => decodeItems({ start }, "", {})) };
 }
 
-/** Some items of a collection, as one of the same kind; bytes as a list. */
+/** Decodes some items of a collection into a collection of the same kind. Bytes become a list. */
 function decodeItems(
   { start }: Pick<Open, "start">,
   items: string,

@@ -17,7 +17,7 @@ export function valueAt(root: unknown, path: readonly (string | number)[]): unkn
   return path.reduce((value, step) => ownValue(fieldsOf(value), String(step)), root);
 }
 
-/** An object with the same names, and other values. */
+/** An object with the same keys, and each value mapped. */
 export function mapValues<T, U>(
   fields: Readonly<Record<string, T>>,
   change: (value: T, name: string) => U,

@@ -18,7 +18,10 @@ function refuse(this: object): never {
   );
 }
 
-/** Methods that hide those which change a Map, a Set or a Date. They are not enumerable, so no copy or comparison sees them. */
+/**
+ * Overrides for the mutating methods of a Map, a Set or a Date, which throw. They are not
+ * enumerable, so no copy or comparison sees them.
+ */
 const refusing = (...names: string[]): PropertyDescriptorMap =>
   Object.fromEntries(names.map((name) => [name, { value: refuse }]));
 
@@ -51,7 +54,8 @@ function sealInto(watch: MutationWatch, value: object): void {
     for (const part of [...value.keys(), ...value instanceof Map ? value.values() : []]) {
       if (isObject(part)) sealInto(watch, part);
     }
-    // Other code has frozen it, and may have left its methods.
+    // Other code has frozen this object, so its mutating methods cannot be overridden and may still
+    // work.
     if (!Object.isExtensible(value)) return watch.add(value);
     Object.defineProperties(value, value instanceof Map ? mapMethods : setMethods);
   } else {

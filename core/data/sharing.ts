@@ -1,9 +1,10 @@
-// Keeps an object that a state holds in several places one object. It is written in full where the text first comes to
-// it, and after that as a reference, which counts back so many objects. So a tree is written as if there were no
-// references, and a reference means the same wherever the state is embedded.
+// Preserves the identity of an object that a state holds in several places. Its first occurrence is
+// written in full, and each later one as a back-reference, which says how many objects earlier it
+// began. So a tree is written without references, and a reference means the same wherever the state
+// is embedded.
 //
-// Only the durable states of agents are searched for such objects. The logs and machines of replicas share only what
-// never changes, and their encoding is part of the stored format.
+// Only the durable states of agents are searched for shared objects. The logs and machines of
+// replicas share only what never changes, and their encoding is part of the stored format.
 
 /** The objects within which identity counts. It is a mark on the data, since states travel inside other states. */
 // deno-lint-ignore ovid/pure -- A mark belongs to its object, and ends with it.
@@ -23,10 +24,16 @@ export function isKeptShared(value: unknown): boolean {
   return scopes.has(value as object);
 }
 
-/** The objects that one text has so far. */
+/**
+ * Numbers the objects that have been written to one text, so that a repeated one becomes a
+ * reference.
+ */
 export class Sharing {
   readonly #numbers = new Map<object, number>();
-  /** What to write for an object: a capture gives what it was. */
+  /**
+   * The content to write for an object. During a capture, that is its content when the capture
+   * began.
+   */
   readonly contentOf: (value: object) => object;
 
   constructor(contentOf = (value: object) => value) {
@@ -58,7 +65,7 @@ export class Reference {
   constructor(readonly back: number, readonly nesting: number) {}
 }
 
-/** What a reader remembers of its text. */
+/** What a decoder has learned about the text that it has read so far. */
 export interface DecodingState {
   /** Whether the data needs {@linkcode link}. */
   hasReferences?: boolean;
@@ -68,7 +75,7 @@ export interface DecodingState {
 interface Open {
   readonly object: object;
   readonly number: number;
-  /** Of a Map, keys and values in turn. */
+  /** The object's parts. For a Map, keys and values alternate. */
   readonly parts: unknown[];
   next: number;
   isChanged: boolean;

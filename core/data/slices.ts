@@ -62,7 +62,9 @@ export function nextSlice(slices: DataSlices, length: number): string {
   return text;
 }
 
-/** A key and its value are written like an array, which is no object of the data. */
+/**
+ * Begins a Map's entry. It is written like an array, but is not numbered as an object of the data.
+ */
 function beginPair(
   slices: DataSlices,
   items: readonly unknown[],

@@ -21,7 +21,10 @@ const digitOf = (bits: number): string => String.fromCharCode(48 + (bits & 63));
 /** Scratch space for one number. Allocating it would take most of the time of a key. */
 const view = new DataView(new ArrayBuffer(8));
 
-/** The bits of IEEE 754 sort as the number does, once the sign is flipped, and with it all others of a negative number. */
+/**
+ * A number's IEEE 754 bits in a form that sorts as the number does: the sign bit is flipped, and
+ * for a negative number all other bits too.
+ */
 function bitsOf(number: number): string {
   // Adding 0 turns -0 into 0.
   view.setFloat64(0, number + 0);
@@ -31,7 +34,10 @@ function bitsOf(number: number): string {
     .replace(/0+$/, "");
 }
 
-/** A sort key for the descending order, or back. Such a key ends with its only tilde. */
+/**
+ * Converts an ascending sort key to a descending one, or back. A descending key ends with its only
+ * tilde.
+ */
 export function inverted(sortKey: string): string {
   let text = "";
   for (let at = 0; at < sortKey.length; at++) {

@@ -6,16 +6,22 @@ import { dataDepthMax, isPlainObject, kindName } from "./data.ts";
 /** How many values the searches of one life of an agent may visit. */
 export interface SearchBudget {
   readonly first: number;
-  /** What each step that appends adds. A state that is too large for that is searched after every few steps. */
+  /**
+   * How much each step that appends a record adds to the budget. A state with more values than this
+   * is searched only every few steps.
+   */
   readonly perStep: number;
   /** A state with more values is not searched any more. */
   readonly valuesMax: number;
 }
 
-/** For tests and simulations. */
+/** The budget of tests and simulations. */
 export const checkingBudget: SearchBudget = { first: 50_000, perStep: 200, valuesMax: Infinity };
 
-/** For real boxes. It never skips a step and goes on, since it would then blame a record for an earlier one. */
+/**
+ * The budget of real boxes. It is never refilled: a search after skipped steps would blame a record
+ * for what an earlier one stored.
+ */
 export const servingBudget: SearchBudget = { first: 500_000, perStep: 0, valuesMax: 10_000 };
 
 /** Searches the durable state of one agent. */
@@ -55,9 +61,9 @@ function shownStep(step: string | number): string {
 interface Search {
   values: number;
   readonly valuesMax: number;
-  /** For each object so far, whether the search is still within it. */
+  /** For each visited object, whether the search is still inside it. */
   readonly isOpen: Map<object, boolean>;
-  /** The path of what was found, from its end. */
+  /** The path of the value that cannot be stored, last key first. */
   readonly path: (string | number)[];
 }
 

@@ -12,7 +12,7 @@ export interface Mutation {
   readonly key: string | number | undefined;
 }
 
-/** Objects, and what each held when it was added. */
+/** Detects changes to a set of objects, by remembering what each held when it was added. */
 export class MutationWatch {
   /** For each object: itself, the index at which the next one begins, and its keys and values. */
   #slots: unknown[] = [];
@@ -120,10 +120,10 @@ export class MutationWatch {
   }
 }
 
-/** A cleared watch keeps at most so many slots. */
+/** How many slots a cleared watch keeps for reuse, at most. */
 const keptSlotsMax = 1024;
 
-/** In a longer array, no named property is looked for, since that takes a copy of the array. */
+/** Longer arrays are not checked for named properties, since that takes a copy of the array. */
 const namedLengthMax = 64;
 
 /** How many items a collection has; 0 for any other object. */
@@ -133,7 +133,7 @@ function sizeOf(object: object): number {
   return object instanceof Uint8Array ? object.length : 0;
 }
 
-/** What an object holds that is neither an array nor a usual plain object. */
+/** The content of an object other than an array or an ordinary plain object. */
 function contentOf(object: object): unknown[] {
   if (object instanceof Uint8Array) return [new Uint8Array(object)];
   const parts: unknown[] = [];

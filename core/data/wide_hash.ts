@@ -23,7 +23,10 @@ export function wideHashOf(value: Json): string {
 const digitsOf = (number: number, count: number): string =>
   number.toString(36).padStart(count, "0");
 
-/** Each part begins with its kind and length, so no two values add the same words. */
+/**
+ * Appends a value's words. Each part begins with its kind and length, so no two values give the
+ * same words.
+ */
 function addValue(words: number[], value: Json | undefined): void {
   if (typeof value === "string") return addText(words, tags.text, value);
   if (typeof value !== "object" || value === null) return addText(words, tags.other, `${value}`);

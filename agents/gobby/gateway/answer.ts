@@ -18,7 +18,7 @@ const statuses: ReadonlyMap<Refusal["why"], number> = new Map([
   ["fenced", 412],
 ]);
 
-/** Limits that only a smaller request can keep. */
+/** The limits on the size of a request. Exceeding one gives 413. */
 const tooLarge: ReadonlySet<LimitName> = new Set<LimitName>([
   "keyLength",
   "valueLength",
@@ -27,7 +27,7 @@ const tooLarge: ReadonlySet<LimitName> = new Set<LimitName>([
   "transactionSteps",
 ]);
 
-/** What makes an outcome an error. */
+/** What a request expected, so that a different outcome becomes an HTTP error. */
 export interface Wish {
   /** The key that was read, if a missing entry is an error. */
   readonly absent?: string | undefined;
@@ -94,8 +94,8 @@ export function streamEnd(end: DeepReadonly<WatchEnd>): string {
 }
 
 /**
- * Sent when nothing happens, so that the gateway notices a reader that has gone. The reader learns how far it is: later,
- * older revisions may be compacted.
+ * A heartbeat, by which the gateway notices a reader that has disconnected. It also advances the
+ * reader's event id, since older revisions may be compacted before it reconnects.
  */
 export function streamBeat(next: number): string {
   return `: alive\nid: ${next - 1}\n\n`;

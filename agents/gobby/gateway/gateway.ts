@@ -48,9 +48,9 @@ const keepingOrReleasing: ReadonlySet<GobbyOperation["kind"]> = new Set(
 
 /** How long the gateway waits for any answer of its client. */
 const timeoutMs = answerMs + httpWaitMsMax + 5000;
-/** How often a stream sends a sign of life. */
+/** How often a stream sends a heartbeat. */
 const beatMs = 15_000;
-// Numbers start at random, since answers to an earlier life may still be on their way.
+// Request numbers start at random, since answers from before a restart may still be in flight.
 const askedMax = 2 ** 40;
 
 const unhealthy = errorAnswer(503, "Gobby does not answer", true);
@@ -64,32 +64,43 @@ interface Asked extends Wish {
   /** The HTTP exchange that waits for the answer; null if it was closed. */
   exchange: number | null;
   readonly origin: string | undefined;
-  /** The operation, if it takes something that must be given back when the HTTP client leaves before the answer. */
+  /**
+   * The operation, if it acquires a lock or opens a session. That is undone if the HTTP client
+   * disconnects before the answer.
+   */
   readonly taking: Gobby<"acquire" | "openSession"> | undefined;
 }
 
-/** A watch, by the number of its exchange. */
+/** The event stream of a watch. The watch has the number of its HTTP exchange. */
 interface Stream {
   readonly origin: string | undefined;
-  /** Whether its reader has had an earlier stream. */
+  /** Whether the reader is reconnecting after an earlier stream. */
   readonly isBack: boolean;
-  /** Where a reader that reconnects goes on; undefined until the stream has begun. */
+  /** The revision at which a reconnecting reader resumes; undefined until the stream has begun. */
   next: number | undefined;
 }
 
 interface GatewayState {
   asked: number;
-  /** At most {@linkcode gatewayAsksMax}. */
+  /** The requests in flight, by number. {@linkcode gatewayAsksMax} bounds this map. */
   readonly asks: Map<number, Asked>;
-  /** As many as the driver allows exchanges. */
+  /**
+   * The open event streams, by HTTP exchange. The HTTP device's limit on exchanges bounds this map.
+   */
   readonly streams: Map<number, Stream>;
-  /** The origin of each exchange that waits to hear of Gobby's health. */
+  /** The `Origin` header of each waiting health probe, by HTTP exchange. */
   readonly probes: Map<number, string | undefined>;
-  /** The number of the one question that they share, so that callers without a token cannot fill `asks`. */
+  /**
+   * The number of the status request that all waiting probes share. Probes need no token, so they
+   * must not be able to fill `asks`.
+   */
   probing: number | undefined;
-  /** Whether its box is about to stop. */
+  /** Whether the gateway's box is about to stop. */
   isStopping: boolean;
-  /** The number of its last question, which the client answers once it has withdrawn all waits for locks. */
+  /**
+   * The number of a stopping gateway's last request. The gobby_client answers it once it has
+   * withdrawn all waits for locks.
+   */
   withdrawing: number | undefined;
 }
 
@@ -195,8 +206,9 @@ export const gobbyGateway = defineAgent({
     },
   },
   /**
-   * Answers what it was asked before its box stops, and ends all waits for locks: their sessions may live on, by way of
-   * other boxes. New requests find other boxes.
+   * Answers the open requests before the box stops. Cancels all waits for locks, since their
+   * sessions may live on through other boxes. New requests are refused, so that they go to other
+   * boxes.
    */
   onStop(state, ctx) {
     state.isStopping = true;
@@ -315,7 +327,7 @@ function isFull({ asks }: GatewayState, quota: Quota): boolean {
   return count === max;
 }
 
-/** Ends the gateway of a box that stops, unless a client waits for an answer. */
+/** Stops the gateway if its box is stopping and no answer is awaited any more. */
 function stopIfAnswered(
   { asks, isStopping, withdrawing }: GatewayState,
   ctx: GatewayContext,
@@ -325,13 +337,13 @@ function stopIfAnswered(
   if (isStopping && !isAwaited) ctx.stop();
 }
 
-/** The operation that gives back what another one has taken. */
+/** The operation that undoes `taking`: it releases the lock, or closes the session. */
 function givingBack(
   taking: Asked["taking"],
   result: DeepReadonly<GobbyResult>,
 ): GobbyOperation | undefined {
   if (taking?.kind === "acquire") {
-    // By attempt number, since the session may have had the lock before.
+    // Withdraws only this attempt, since the session may have held the lock before it.
     const { session, key, attempt } = taking;
     return { kind: "withdraw", session, key, attempt };
   }

@@ -22,7 +22,7 @@ import type { Wish } from "./answer.ts";
 export interface WantedOperation extends Wish {
   readonly kind: "ask";
   readonly operation: GobbyOperation;
-  /** How old the answer may be, if it may be old. */
+  /** The greatest age of an answer that a stale read accepts. Other operations have none. */
   readonly maxAgeMs?: number;
 }
 
@@ -30,10 +30,10 @@ export interface WantedOperation extends Wish {
 export type RequestedAction =
   | WantedOperation
   | { readonly kind: "watch"; readonly target: EventTarget; readonly from: number | undefined }
-  /** It was certainly not carried out. */
+  /** A malformed request, which certainly had no effect. */
   | { readonly kind: "invalid"; readonly answer: GatewayAnswer };
 
-/** The longest wait for a lock by HTTP: it must be over before the answer is overdue. */
+/** The longest wait for a lock over HTTP. The wait must end before the HTTP exchange times out. */
 export const httpWaitMsMax = 30_000;
 
 /** How many characters an operation may have as JSON, beside the longest name of a client. */
@@ -41,12 +41,14 @@ export const requestLengthMax = lengths.answer - 6 * clientNameMax - 200;
 
 const defaultLimit = 100;
 
-/** For reads that accept any age. */
+/** The `maxAgeMs` of a stale read that accepts an answer of any age. */
 const anyAgeMs = 2 ** 40;
 
 type Fields = { readonly [name: string]: unknown };
 
-/** Only thrown and caught in this file. */
+/**
+ * Carries the answer to a malformed request up to {@linkcode wantedOf}. It never leaves this file.
+ */
 class RequestError extends Error {
   constructor(readonly answer: GatewayAnswer) {
     super(answer.body);
@@ -59,7 +61,7 @@ function refusal(status: number, error: string): RequestError {
 
 type Route = (request: HttpRequest, rest: string) => RequestedAction;
 
-/** By path and method. A path that ends in `/` goes on with a key or a number. */
+/** The routes, by path and method. A path that ends in `/` is followed by a key or a number. */
 export const routes: ReadonlyMap<string, ReadonlyMap<string, Route>> = new Map(
   Object.entries<{ readonly [method: string]: Route }>({
     "/v1/ask": { POST: (request) => wantOperation(bodyOf(request)) },
