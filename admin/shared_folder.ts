@@ -22,7 +22,7 @@ export interface SharedFolderChange {
   readonly to: string;
   /** The boxes of the running grid. */
   readonly boxes: readonly string[];
-  /** Those that the change adds. They may run already, from the second file. */
+  /** The boxes that the change adds. They may run already, from the second file. */
   readonly added: readonly string[];
   /** The one of the two files that a box was started from, if a box asks. */
   readonly own?: string | undefined;

@@ -29,7 +29,7 @@ export interface BoxLink {
   readonly address: string;
   /** The name of the box in the grid, once it is known. */
   box: string | undefined;
-  /** Undefined once the link has ended for good. */
+  /** The connection to the box; undefined once it has ended for good. */
   link?: ClientLink | undefined;
   /** Why the link cannot be used; undefined if it can. */
   problem: string | undefined;

@@ -29,7 +29,7 @@ export interface Launch extends Pick<StartCommand, "box" | "count" | "lab"> {
 export interface LaunchCommand {
   readonly command: string;
   readonly args: readonly string[];
-  /** Its whole environment. Default: that of this process. */
+  /** The whole environment of the new process. Default: that of this process. */
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   /**

@@ -36,7 +36,7 @@ export interface TestRun {
   /** The expected and the actual output; undefined if the test did not run. */
   readonly expected?: string;
   readonly actual?: string;
-  /** Undefined if the output is the expected one. */
+  /** How the output differs from the expected one; undefined if it does not. */
   readonly diff?: readonly ComparedLine[];
   /** Problems in the test's own files that did not invalidate the verdict. */
   readonly warnings?: readonly string[];

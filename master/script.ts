@@ -34,7 +34,7 @@ export interface StartCommand {
   readonly count?: number;
   /** The port on which the server takes commands; undefined for any free port. */
   readonly port?: number;
-  /** Undefined for the chatroom. */
+  /** How to launch a lab's server; undefined for the chatroom. */
   readonly lab?: LabLaunch;
 }
 

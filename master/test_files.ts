@@ -26,7 +26,7 @@ export type AnyLab = Lab | "chatroom";
 export interface ReadTest {
   readonly script: string;
   readonly expected: ExpectedOutput;
-  /** Undefined for the chatroom. */
+  /** The lab that the test belongs to; undefined for the chatroom. */
   readonly lab: Lab | undefined;
   readonly dialect: ScriptDialect;
   /** Problems in the test's files, each with file and line. */

@@ -12,11 +12,11 @@ import { isMajority } from "../../core/grid/majority.ts";
 export type ChangeSurvey =
   /** Too few boxes have reported. */
   | { readonly kind: "unknown" }
-  /** It runs the old grid. `latest` is the change that has led there, if any. */
+  /** The boxes run the old grid. `latest` is the change that has led there, if any. */
   | { readonly kind: "before"; readonly latest: ChangeProgress | undefined }
   /** A change to the new grid is under way. */
   | { readonly kind: "during"; readonly latest: ChangeProgress }
-  /** It runs the new grid. */
+  /** The boxes run the new grid. */
   | { readonly kind: "after"; readonly latest: ChangeProgress | undefined }
   /** A change to another grid is under way, or has ended. */
   | { readonly kind: "changed"; readonly latest: ChangeProgress }

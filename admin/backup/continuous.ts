@@ -102,7 +102,7 @@ class Run {
     this.#failed.signal.throwIfAborted();
   }
 
-  /** Undefined if there is no chain that can go on. */
+  /** Resumes the folder's chain of backups; undefined if no chain can be continued. */
   async #resume(): Promise<ChainTarget | undefined> {
     const last = lastPointOf(this.#chains.slice(-1));
     if (last === undefined) return undefined;

@@ -16,7 +16,7 @@ import { makePointSchema, type Point } from "./target.ts";
 export interface Chain {
   readonly name: string;
   readonly path: string;
-  /** Those that exist, by their numbers, ascending. */
+  /** The chain's existing pieces by number, in ascending order. */
   readonly pieces: Map<number, BackupPiece>;
 }
 

@@ -15,14 +15,14 @@ export type BoxDescriptions<D extends Description = Description> = ReadonlyMap<
 
 export interface FoundStore extends Readonly<Description["stores"][number]> {
   readonly box: BoxId;
-  /** Its group, or else its agent. The stores of one owner have about the same rows. */
+  /** The store's group, or else its agent. The stores of one owner have about the same rows. */
   readonly owner: string;
 }
 
 export interface FoundGroup {
   readonly name: string;
   readonly replicas: readonly string[];
-  /** Undefined unless a majority of them votes. */
+  /** The group's members; undefined unless a majority of them votes. */
   readonly members: readonly string[] | undefined;
   /** The replicas whose stores can stand for those of the others, the leader first. */
   readonly donors: readonly string[];

@@ -39,7 +39,10 @@ export function withGatewaysOf(file: LoadedGrid, running: LoadedGrid, box: BoxId
   return { ...running, grid: { ...running.grid, agents } };
 }
 
-/** Undefined if the file lacks the gateway, or lets it serve nothing that runs. */
+/**
+ * The attrs that a running gateway takes from the file; undefined if the file lacks the gateway, or
+ * lets it serve nothing that runs.
+ */
 function presentAttrs(
   { id, type, attrs: former }: AgentEntry,
   file: LoadedGrid,

@@ -41,7 +41,10 @@ import { ifPermitted } from "../../box/owner_only.ts";
 
 /** What a starting box knows of the versions of its grid. */
 export interface StartingPoint {
-  /** It runs its file, the version of `kept`, the stage of `stored.progress`, or no agent. */
+  /**
+   * What the box runs: its file, the version of `kept`, the stage of `stored.progress`, or no
+   * agent.
+   */
   readonly runs: StartSource;
   /** Why it does not run a file that was edited by hand. */
   readonly kept?: Kept | undefined;
@@ -62,10 +65,10 @@ export interface StartingPoint {
 /** A box that is about to start. */
 export interface Starting {
   readonly box: BoxId;
-  /** Its grid file. */
+  /** The box's grid file. */
   readonly file: LoadedGrid;
   readonly version: GridVersion;
-  /** Its journal, and what that has. */
+  /** The folder of the box's journal. */
   readonly folder: string;
   readonly images: ReadonlyMap<AgentId, DurableImage>;
   /** What the folder says of its grid. */

@@ -33,7 +33,7 @@ export interface StoredBox {
 export interface BoxInChange extends StoredBox {
   /** The name of its folder. */
   readonly folder: string;
-  /** Undefined if its config agent has stored nothing. */
+  /** The box's address; undefined if its config agent has stored nothing. */
   readonly address: string | undefined;
   readonly progress: ChangeProgress | undefined;
   /** Whether it has finished the latest change, and is in its grid. Any other box may have outdated data. */

@@ -20,9 +20,11 @@ export type Position = {
 
 /** What a config agent says of itself. */
 export type ConfigReport = {
-  /** Undefined before the first change. */
+  /** The progress of the latest change; undefined before the first one. */
   readonly progress?: ChangeProgress;
-  /** That of the version that the box runs, or has run before the change that is under way. */
+  /**
+   * The fingerprint of the version that the box runs, or ran before the change that is under way.
+   */
   readonly fingerprint: string;
   /** Whether the box has entered the stage of `progress`, and has discarded the data that it no longer needs. */
   readonly hasEntered: boolean;
@@ -108,7 +110,7 @@ export const configAgentProtocol = {
 
 export type ConfigAgentAttrs = {
   readonly box: string;
-  /** That of the box's grid file. */
+  /** The fingerprint of the box's grid file. */
   readonly fingerprint: string;
   /** Set if the box runs a file that was edited by hand after the last change. That version then replaces the stored one. */
   readonly edited?: GridVersion;
@@ -124,7 +126,7 @@ export const configAgentAttrs: Schema<ConfigAgentAttrs> = schema<ConfigAgentAttr
 export type Stored = {
   disk?: string;
   progress?: ChangeProgress;
-  /** Its part in the agreement on the next change. */
+  /** The ballot that the agent has promised in the agreement on the next change. */
   promised?: ChangeBallot;
   vote?: ChangeVote;
 };
@@ -143,7 +145,7 @@ export const configAgentRecord: Schema<ConfigAgentRecord> = schema<ConfigAgentRe
 
 /** The attempt of a config agent to get a change agreed. */
 export interface Proposal {
-  /** Its own change, until it hears of a vote. */
+  /** The proposed change: the agent's own, until it hears of a vote for another. */
   change: AgreedChange;
   /** The highest ballot of such a vote. */
   votedAt?: ChangeBallot;

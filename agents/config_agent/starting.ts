@@ -43,7 +43,7 @@ export function latestOf(heard: readonly Heard[]): ChangeProgress | undefined {
 /** A box that hears what others know. */
 export interface ListeningBox {
   readonly box: BoxId;
-  /** That of its file. */
+  /** The fingerprint of the box's grid file. */
   readonly fingerprint: string;
   readonly progress: ChangeProgress | undefined;
 }
@@ -68,7 +68,7 @@ export function missedChange(
 export interface Situation {
   readonly box: BoxId;
   readonly file: Grid;
-  /** Its own, or that of the change that it has missed. */
+  /** The box's own progress, or that of the change that it has missed. */
   readonly progress: ChangeProgress | undefined;
   /** Whether `relationOf` takes its file for an edited one. */
   readonly isEdited: boolean;
@@ -116,7 +116,7 @@ export interface KnownBoxes {
   readonly own?: { readonly box: BoxId; readonly agents: ReadonlySet<AgentId> } | undefined;
   /** The boxes that say that they run the version. */
   readonly runVersion: readonly BoxId[];
-  /** Those that say that they run the file. */
+  /** The boxes that say that they run the file. */
   readonly runFile: readonly BoxId[];
   /** The agents that have data on the disks of other boxes, where those can be read. */
   readonly disks?: Holdings;

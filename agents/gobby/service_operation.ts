@@ -82,7 +82,7 @@ export const answerShapes = {
   opened: { seat: count },
   /** `repeated`: it was carried out before, and this is the result from then. */
   done: { result: gobbyResult, repeated: z.boolean(), more: moreResults },
-  /** It was carried out, but its result is too long to send. */
+  /** The operation was carried out, but its result is too long to send. */
   tooLong: { length: count },
   /** A later request of the client was carried out. */
   stale: {},

@@ -27,11 +27,11 @@ export type LeaseBallot = z.infer<typeof ballotSchema>;
 
 /** An acceptor's answer to a prepare request: section 3, step 2. */
 export const answerSchema = z.discriminatedUnion("kind", [
-  /** It holds no other node's lease, and promises to accept nothing below the ballot. */
+  /** The acceptor holds no other node's lease, and promises to accept nothing below the ballot. */
   z.object({ kind: z.literal("open") }),
-  /** It holds another node's lease for `leftMs` more, and promises nothing. */
+  /** The acceptor holds another node's lease for `leftMs` more, and promises nothing. */
   z.object({ kind: z.literal("held"), leftMs: ms, number: count }),
-  /** It has promised a higher ballot, whose number is `number`. */
+  /** The acceptor has promised a higher ballot, whose number is `number`. */
   z.object({ kind: z.literal("refused"), number: count }),
 ]);
 

@@ -28,7 +28,7 @@ export interface LeaseAttempt {
   readonly ballot: LeaseBallot;
   /** When the prepare requests were sent: the lease is counted from here. */
   readonly askedAt: number;
-  /** The same moment by the wall clock. */
+  /** `askedAt` by the wall clock. */
   readonly askedAtWall: number;
   /** When the attempt is given up if it has not succeeded, unless the acceptors are far away. */
   endsAt: number;
@@ -78,7 +78,7 @@ export interface Proposer {
   /** Preempted attempts since a node last got the lease or found another node's lease. */
   thwarted: number;
   attempt: LeaseAttempt | undefined;
-  /** Its latest requests that no majority has answered, the oldest first. */
+  /** The proposer's latest requests that no majority has answered, oldest first. */
   readonly requests: TimedRequest[];
   /** How long a majority last took to answer, and until when that measurement counts. */
   roundTrip: { readonly ms: number; readonly until: number } | undefined;

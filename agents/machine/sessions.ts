@@ -33,13 +33,13 @@ export interface RequestIdentity {
 
 /** How a request relates to those executed before. */
 export type RequestFreshness =
-  /** It was not executed yet. */
+  /** The request has not been executed yet. */
   | { readonly kind: "fresh" }
-  /** It is the latest executed request, and this was its result. */
+  /** The request is the latest executed one, and this was its result. */
   | { readonly kind: "repeated"; readonly result: Json }
   /** A later request of the same session was executed, so the client no longer waits for this one. */
   | { readonly kind: "stale" }
-  /** Its session is not known: it was replaced, or forgotten. */
+  /** The request's session is unknown: it was replaced, or forgotten. */
   | { readonly kind: "expired" };
 
 /** The result of opening a session. */

@@ -30,7 +30,7 @@ export interface PaxosConfiguration {
   readonly epoch: number;
   /** Leaders and acceptors, in the order of their ballots. No agent is listed twice. */
   readonly members: readonly Member[];
-  /** Its first slot. It ends where the next configuration begins. */
+  /** The first slot of the range, which ends where the next configuration begins. */
   readonly start: number;
 }
 

@@ -89,7 +89,7 @@ export const parts = {
     statuses: new Map<AgentId, ReplicaStatus>(),
     /** Set while it is the coordinator. */
     leadership: undefined as CoordinatorTerm | undefined,
-    /** Its incarnation as a client of the group, and its session; 0 for none. */
+    /** The reconfigurer's incarnation as a client of the group, and its session; 0 for none. */
     life: 0,
     session: 0,
   }),

@@ -179,7 +179,10 @@ export interface VrVolatile extends GroupVolatile<VrApplication> {
   /** The view that each other replica has sent to this one while it recovers: section 4.3. */
   readonly recoveries: Map<AgentId, number>;
   transfer: Transfer | undefined;
-  /** Until when it renews no promise, because a replica that the primary may not hear wants a later view. */
+  /**
+   * The time until which the replica renews no promise, because another replica, which the primary
+   * may not hear, wants a later view.
+   */
   promisesAgainAt: number;
   /** The op-number of the log with which the view began: only at a primary. */
   viewOp: number;

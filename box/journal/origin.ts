@@ -94,7 +94,7 @@ export class RestoreOrigin {
       textIfThere(join(folder, releasedFileName)) === this.#hold.id;
   }
 
-  /** Undefined if the data come from no restore that holds activities. */
+  /** The restore's hold on activities; undefined if the data come from no restore with a hold. */
   get hold(): RestoreHold | undefined {
     return this.#hold;
   }

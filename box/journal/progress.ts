@@ -94,7 +94,10 @@ export function isSetBack({ id, starts }: StartHistory, remembered: Reached): bo
   return index < 0 || remembered.sequence > (starts[index + 1]?.found ?? Infinity);
 }
 
-/** Undefined if the journal `folder` has no readable file. Its box then begins a new history. */
+/**
+ * Reads the progress file in the journal `folder`; undefined if it has no readable one. The box
+ * then begins a new history.
+ */
 export function readProgress(folder: string): FolderProgress | undefined {
   const body = unlessThrown(() => readChecked("progress", join(folder, fileName), "Delete it"));
   return progressSchema.safeParse(jsonIfAny(body ?? "")).data;

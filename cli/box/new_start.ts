@@ -12,7 +12,10 @@ import type { BoxId } from "../../core/id.ts";
 import { readAddresses } from "../grid/addresses.ts";
 import { badValue, type ParsedArguments } from "../shell/command.ts";
 
-/** Undefined for developers, tests, masters and GoOvid's scripts, which delete data as a matter of course. */
+/**
+ * What this machine remembers of a box; undefined for developers, tests, masters and GoOvid's
+ * scripts, which routinely delete data.
+ */
 export function memoryOf(
   { path, grid }: LoadedGrid,
   call: ParsedArguments,

@@ -79,7 +79,7 @@ export async function exchange(question: QuestionToSend): Promise<Reply> {
   const { id, path, grid, client, transport, homes, addressOf, timeoutMs } = question;
   const answer: Answer = Promise.withResolvers();
   const startedAt = performance.now();
-  /** Undefined until a box that has the agent has sent its welcome. */
+  /** The sender of the message; undefined until a box that has the agent has sent its welcome. */
   let sender: Sender | undefined;
   let served = readServed(undefined);
   /** Why each link failed before any box with the agent was found. */

@@ -67,7 +67,7 @@ export class Field {
     return Object.fromEntries(this.members.map(({ key, value }) => [key, value]));
   }
 
-  /** Its first member with this key. */
+  /** The object's first member with this key. */
   get(key: string): Field | undefined {
     this.#byKey ??= new Map(this.members.toReversed().map((member) => [member.key, member]));
     return this.#byKey.get(key);
@@ -100,7 +100,7 @@ export class Field {
     return false;
   }
 
-  /** Its key, if that is one of `known`. Reports an error otherwise. */
+  /** This member's key, if it is one of `known`. Reports an error otherwise. */
   keyAmong<K extends string>(known: readonly K[]): K | undefined {
     const found = "is not a known key";
     return known.find((key) => key === this.key) ??
@@ -128,7 +128,7 @@ export type JsonSchema = { readonly [keyword: string]: Json };
 /** What a key may hold. */
 export interface Rule<T> {
   readonly schema: JsonSchema;
-  /** Undefined for a value with an error, which it reports. */
+  /** Reads a value. For an invalid one, reports the error and returns undefined. */
   read(field: Field, parent: Field): T | undefined;
 }
 

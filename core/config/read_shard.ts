@@ -90,7 +90,9 @@ export function readShard(field: Field, agent: Field): Sharding | undefined {
   });
 }
 
-/** Undefined unless all are addresses, and differ. */
+/**
+ * An agent's `boxes`; undefined unless they are distinct addresses, and their number is allowed.
+ */
 function boxesIn(agent: Field): BoxId[] | undefined {
   const items = agent.get("boxes")?.items ?? [];
   const boxes = new Set(items.flatMap(({ value }) => addressIn(value) ?? []));

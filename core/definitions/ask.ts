@@ -89,7 +89,7 @@ interface Serving extends Served {
 interface Questions extends RequestSession<Map<number, Question>> {
   /** Set by the first question with an identity, where the session begins for receivers. */
   name?: string;
-  /** Set once many questions were open at a time. */
+  /** Detects lost questions. It is created once many questions are open at a time. */
   losses?: LossDetector;
 }
 
@@ -370,7 +370,7 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
   };
 }
 
-/** Undefined unless a plain question with this number is open. */
+/** The type of the plain question with this number; undefined unless it is open. */
 export function typeOfOpenQuestion(state: object, number: number): string | undefined {
   return questionsOf(state).open.get(number)?.message.type;
 }

@@ -31,7 +31,7 @@ export type PartRole =
 export interface ReplicaPart {
   readonly group: string;
   readonly consensus: Consensus;
-  /** Its place among the agent's boxes, from 0. */
+  /** The replica's position among the agent's boxes, from 0. */
   readonly index: number;
   /** With how many boxes the group began. */
   readonly founders: number;

@@ -304,7 +304,7 @@ export type EntityView = TimelineView & {
   /** The whole value, if the question has named one. */
   readonly value?: Json;
   readonly index?: IndexedFields;
-  /** That with an error comes first. */
+  /** The entity's pending work. Work with an error comes first. */
   readonly work: readonly WorkView[];
   readonly hasMoreWork?: true;
 };
@@ -337,7 +337,7 @@ export type WorkView = {
   readonly id: string;
   readonly kind: "alarm" | "activity" | "question" | "request";
   readonly name: string;
-  /** That of its entity. */
+  /** The key of the work's entity. */
   readonly key?: string;
   /** `ending`: it has its result, and its handler has not taken that yet. `givenUp`: it has failed, and is over. */
   readonly status: "waiting" | "running" | "held" | "ending" | "givenUp";
@@ -361,7 +361,7 @@ export type WorkView = {
   readonly waitsFor?: string;
   /** The receiver of a question. */
   readonly to?: string;
-  /** That of an activity, or the question; missing if it is long. */
+  /** The activity's input, or the question; missing if it is long. */
   readonly input?: Json;
 };
 

@@ -33,7 +33,10 @@ const singleProbes = 4;
 /** A question that awaits its reply. */
 interface Watched {
   readonly flow: string;
-  /** Its place in the flow, from 1; 0 if it is known to be lost. A probe keeps its place. */
+  /**
+   * The question's position in the flow, from 1; 0 if it is known to be lost. A probe keeps its
+   * position.
+   */
   place: number;
   /**
    * What its latest copy was. The reply to a `repetition` may be meant for an earlier copy, and so

@@ -26,7 +26,10 @@ export type Moves = {
   readonly places: readonly AgentLocation[];
 };
 
-/** Undefined if the field is missing or malformed. */
+/**
+ * Reads the field of a message that says where agents have moved; undefined if it is missing or
+ * malformed.
+ */
 export function readMoves(value: unknown): Moves | undefined {
   const { restored = "", number, stage, isHere, places } = fieldsOf(value);
   const isPlace = (place: unknown) =>

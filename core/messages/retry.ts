@@ -9,7 +9,7 @@ import type { RequestTag, TagOptions } from "../contract/tags.ts";
 /** The default wait before the first repetition of an agent's question. */
 export const agentRetryMs = 100;
 
-/** The same for a client or a gateway. */
+/** How long a client or a gateway waits before it first repeats a request. */
 export const clientRetryMs = 250;
 
 /** An agent stretches each wait by up to this part, so that those who lost the same box do not all come back at once. */

@@ -83,7 +83,7 @@ interface Origin {
 /** A state, how the box has reached it, and the steps from it so far. */
 interface Known {
   readonly state: BoxState;
-  /** Undefined while the box is down. */
+  /** How the box has reached this state; undefined while it is down. */
   readonly origin: Origin | undefined;
   readonly steps: Map<number, BoxStep>;
 }

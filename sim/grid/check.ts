@@ -35,7 +35,7 @@ const root = "simulation";
 
 /** The result of {@linkcode checkSimulation}. */
 export interface CheckedSimulation {
-  /** Undefined if the grid has no simulation, or one that does not match the schema. */
+  /** The grid's "simulation"; undefined if it is missing, or does not match the schema. */
   readonly simulation: Simulation | undefined;
   /** All mistakes, in the order of the file. */
   readonly problems: Problem[];

@@ -54,7 +54,7 @@ export const otherMachineOf = (seed: bigint): MachineTraits =>
 /** One read, by a package, of something that differs between machines. */
 export interface PackageRead extends PackageCall {
   readonly of: "clock" | "random numbers" | "environment" | "locale" | "time zone";
-  /** Such as `Date.now()`. */
+  /** The call that the package has made, such as `Date.now()`. */
   readonly call: string;
 }
 

@@ -47,7 +47,7 @@ interface Trial {
   readonly name: string;
   /** Throws if it notices something. */
   readonly run: () => unknown;
-  /** Undefined until it has run without a mutant. */
+  /** The trial's run without a mutant; undefined until it has had one. */
   rehearsal?: Rehearsal;
 }
 
@@ -130,7 +130,7 @@ interface Reaching {
   readonly ms: number;
 }
 
-/** Those of the trials that reach a mutant: first the rehearsed ones, from the quickest on. */
+/** The trials that reach a mutant: first the rehearsed ones, quickest first. */
 async function* reaching(id: string, trials: readonly Trial[]): AsyncGenerator<Reaching> {
   const msOf = ({ rehearsal }: Trial) => rehearsal?.ms ?? Number.MAX_VALUE;
   for (const trial of trials.toSorted((a, b) => msOf(a) - msOf(b))) {

@@ -138,7 +138,7 @@ export interface LinkCounts {
 export interface LinkStatus extends LinkCounts {
   readonly peer: BoxId;
   readonly up: boolean;
-  /** Undefined while the link is not up. */
+  /** The kind of peer at the other end; undefined while the link is not up. */
   readonly kind: PeerKind | undefined;
   /** The contents of the peer's hello. */
   readonly hello: Json | undefined;

@@ -75,7 +75,10 @@ export interface SentOperation {
 
 /** An operation in the request that is under way. */
 export interface PendingOperation extends SentOperation {
-  /** Undefined once its user has been told that it failed. It stays in the request, which must never change. */
+  /**
+   * The user's request; undefined once the user has been told that it failed. The operation stays
+   * in the request to the master, which must never change.
+   */
   ask: Ask | undefined;
 }
 
@@ -124,7 +127,7 @@ export interface ClientSession {
   /** 0 for none. */
   number: number;
   ttlMs: number;
-  /** Until when it is certainly alive. */
+  /** The time until which the session is certainly alive. */
   until: ClockReading;
   state: "safe" | "jeopardy";
   /** Unanswered keep-alives, and when they were sent. */
@@ -149,7 +152,7 @@ export interface ClientState {
   master: AgentId | undefined;
   /** The name of the master's store, once a master has sent it. */
   store: string | undefined;
-  /** Its number in the client table; 0 for none. */
+  /** The client's number in the client table; 0 for none. */
   seat: number;
   /** When it last got its seat, or the answer to a write. */
   rememberedAt: ClockReading;

@@ -22,7 +22,7 @@ export interface GobbyState {
   recipeKeys?: string[][];
   /** The characters of all entries, overhead included. */
   storeLength: number;
-  /** Undefined until a key gets a lifetime. */
+  /** The ages of keys with a lifetime; undefined until a key gets one. */
   ages?: Ages;
   /** By the revision that opened it, so that no two sessions ever have the same number. */
   readonly sessions: Map<number, LeasedSession>;
@@ -78,7 +78,7 @@ export interface EventHistory {
 export interface Ages {
   /** How long all masters have served, in milliseconds, as far as they have said. */
   servedMs: number;
-  /** The same at the beginning of the present term. */
+  /** The value of `servedMs` at the beginning of the present term. */
   beforeMs: number;
   /** For each key with a lifetime: `servedMs` in the first batch after the last put of the key, null until then. */
   readonly since: Map<string, number | null>;

@@ -15,7 +15,7 @@ export interface Timed {
   readonly ms: number;
   /** When it is due, by the master's clock. */
   at: number;
-  /** Its time in the heap; Infinity if it is not there. */
+  /** The time under which the operation is in the heap; Infinity if it is not there. */
   queuedAt: number;
   /** Whether it was sent to the group, which may carry it out at any time. */
   askedFor: boolean;

@@ -52,9 +52,9 @@ export interface ChildOptions {
   readonly listens: (signal: Deno.Signal) => void;
   readonly log: BoxLog;
   readonly quarantine: Quarantine | undefined;
-  /** It has become blocked or free, or gives back jobs that have not begun. */
+  /** Called when the process becomes blocked or free, or gives back jobs that have not begun. */
   readonly changed: (returned: readonly AttemptJob[]) => void;
-  /** Its `memoryBytes` are up to date. */
+  /** Called when the process's `memoryBytes` has been updated. */
   readonly measured: () => void;
   readonly ended: (end: ChildEnd, interrupted: readonly AttemptJob[]) => void;
 }

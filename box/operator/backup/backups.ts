@@ -55,7 +55,7 @@ async function replaceFiles(driver: Driver, folder: string): Promise<boolean> {
   return await new Promise((resolve) => driver.compact(resolve));
 }
 
-/** Undefined for a box that keeps its data in memory. */
+/** What backups read from a box; undefined for a box that keeps its data in memory. */
 function sourceOf(box: OperatedBox, lastPoint: LastPoint): BackupSource | undefined {
   const { options, host, driver, clock } = box;
   const { journal, freeze, folder } = options().journal ?? {};

@@ -49,7 +49,7 @@ function makeDescriptionSchema() {
     boxes: z.array(z.object({ box: name, address: name, agents: z.array(name) })),
     /** All groups of the grid, spares included. */
     groups: z.array(z.object({ name, replicas: z.array(z.object({ id: name, box: name })) })),
-    /** Its own replicas, as far as they vote. */
+    /** The box's own voting replicas. */
     replicas: z.array(z.object({
       id: name,
       epoch: count,
@@ -126,7 +126,7 @@ export function makeCallSchemas() {
         heldAt: z.number().optional(),
       }),
     ],
-    /** It fails if the hold has ended before. */
+    /** Releases the hold on the journal. Fails if the hold has already ended. */
     release: [nothing, nothing],
     read: [z.object({ file: name, at: count }), part],
     /** Tells the box that a file is damaged. It fails, as each hold does until a snapshot has replaced that file. */

@@ -20,7 +20,7 @@ export const sliceMax = { length: 400_000, rows: 2048 };
 
 export interface Slice {
   readonly lines: string;
-  /** Undefined after the last table. */
+  /** Where the next slice begins; undefined after the last table. */
   readonly next: Cursor | undefined;
 }
 

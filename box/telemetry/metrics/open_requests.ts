@@ -67,7 +67,7 @@ export class RequestTimer {
     this.#size++;
   }
 
-  /** It is the turn of a request. */
+  /** Notes that a request has left the queue, and its handling begins. */
   begun(caller: unknown, message: AnyMessage): void {
     const tag = tagOf(message);
     const request = tag && this.#of(callerKey(caller, tag[3]?.shard))?.get(tag[0]);

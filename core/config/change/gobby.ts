@@ -23,7 +23,7 @@ import {
   withAttrs,
 } from "./nodes.ts";
 
-/** As many as can share a lease. */
+/** The most servers that Gobby may have, which is how many nodes can share a lease. */
 const serversMax = 31;
 
 export const planGobby: Planner = ({ before, after }) => {
@@ -57,7 +57,9 @@ function nodesOf({ agents }: Placed): GroupNode[] {
 
 const isServer = ({ type }: AgentEntry): boolean => type === "gobby_server";
 
-/** Its replica is a spare of the old group. */
+/**
+ * A copy of a node with the names for position `index`. Its replica is a spare of the old group.
+ */
 function renumbered(node: GroupNode, index: number, [old = node]: readonly GroupNode[]): GroupNode {
   const nameOf = ({ id }: AgentEntry) => id.replace(/\d+$/, `${index + 1}`) as AgentId;
   const group = nameOf(node.client);

@@ -114,7 +114,9 @@ function nodesOf({ agents }: Placed): Map<string, GroupNode[]> {
   return Map.groupBy(nodes, ({ front }) => groupOf(front.id));
 }
 
-/** Its replica is a spare of the old group. */
+/**
+ * A copy of a node with the names for position `index`. Its replica is a spare of the old group.
+ */
 function renumbered(node: GroupNode, index: number, [old]: readonly GroupNode[]): GroupNode {
   const part = old && replicaPartOf(old.replica.id);
   assert(old !== undefined && part !== undefined, "a group has a replica");

@@ -22,7 +22,10 @@ export interface SchemaDifference {
    * schema. `misfit`: missing or wrongly typed, so that no handler may get the state.
    */
   readonly kind: "default" | "absent" | "unknown" | "misfit";
-  /** Such as `lines[].units`, where `[]` stands for each element of an array, Set, Map or record. */
+  /**
+   * The place in the state, such as `lines[].units`, where `[]` stands for each element of an
+   * array, Set, Map or record.
+   */
   readonly path: string;
   /** For a misfit, such as `is a string, expected a number`. */
   readonly detail?: string;

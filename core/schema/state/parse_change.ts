@@ -84,7 +84,10 @@ function parseNew(type: ValueType, value: unknown, stored: StoredParts): Verdict
   return parseByParts(type, value, stored) ?? type.parse(value);
 }
 
-/** Undefined if the value has no stored parts, or the schema cannot be taken apart. */
+/**
+ * Validates a value part by part; undefined if it has no stored parts, or the schema cannot be
+ * taken apart.
+ */
 function parseByParts(type: ValueType, value: unknown, stored: StoredParts): Verdict | undefined {
   if (stored.isEmpty || typeof value !== "object" || value === null || !hasKind(type, value)) {
     return undefined;

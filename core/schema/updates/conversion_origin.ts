@@ -19,7 +19,7 @@ import { messageOf } from "../../error.ts";
 export interface ConversionOrigin {
   /** Empty if the code has no `upgrade`. */
   readonly state: Fields;
-  /** Set once an older update has changed it. More may follow, so a row must keep it. */
+  /** Set once an older update has changed `state`. More may follow, so a row must keep it. */
   readonly isChanged?: true;
   /** The version of `state`; missing if only records of Object.assign have made it. */
   readonly version?: number;

@@ -25,7 +25,10 @@ export interface Sampling {
   readonly inexact: readonly string[];
 }
 
-/** Undefined if the state has no long collection, or `upgrade` refuses a sample. */
+/**
+ * Begins to sample a conversion; undefined if the state has no long collection, or `upgrade`
+ * refuses a sample.
+ */
 export function beginSampling(
   { old, state }: StateConversion,
   convert: Convert,

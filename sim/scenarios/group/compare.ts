@@ -44,7 +44,7 @@ function gridOf(type: string, replicas: number, clients: number, machine: string
   return plainGrid(agents);
 }
 
-/** The same clients and the same faults for each protocol. */
+/** A scenario that gives each protocol the same clients and the same faults. */
 export function comparedScenario(name: string, definition: AgentDefinition): Scenario {
   return defineScenario({
     name,

@@ -35,7 +35,10 @@ export const originsMax = 1024;
 interface Ask {
   readonly from: AgentId;
   readonly command: KvsCommand;
-  /** Undefined if the command came as text. Then this agent is its origin, and answers with a text. */
+  /**
+   * The request's identity. A command that came as text has none: this agent is then its origin,
+   * and answers with a text.
+   */
   readonly mark: KvsRequestId | undefined;
 }
 

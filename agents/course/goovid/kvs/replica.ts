@@ -26,7 +26,7 @@ export const originsMax = 10_000;
 const record = z.object({
   key: z.string(),
   value: z.string(),
-  /** Undefined for a put that came as text. */
+  /** The request's identity; undefined for a put that came as text. */
   mark: z.object({ origin: z.string(), session: z.int(), request: z.int() }).optional(),
 });
 
