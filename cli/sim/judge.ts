@@ -5,6 +5,7 @@ import { importDefault } from "../../box/plugins/load.ts";
 import { count } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { callsSvg } from "../../sim/checker/clash_svg.ts";
+import { withCompletedValues } from "../../sim/checker/completed_values.ts";
 import { parseHistoryFile } from "../../sim/checker/history_file.ts";
 import { findInitialValues } from "../../sim/checker/initial_values.ts";
 import type { FileHistory } from "../../sim/checker/jepsen.ts";
@@ -50,8 +51,9 @@ The name of the file does not matter. The operations are:
   mutex     acquire, release
 
 At first, registers and keys are null, counters are 0, and texts and logs are empty. If yours are not, begin with a write.
-The result of a read is what it has found, or null. Other results do not count, but leave out calls that changed nothing,
-such as a cas that found another value. Histories of ovid sim have the operations and results of its machines instead.
+The result of a read is what it has found, or null. The value in the ok event of a write or a cas replaces the invoked
+one, as in Knossos. Other results do not count, but leave out calls that changed nothing, such as a cas that found
+another value. Histories of ovid sim have the operations and results of its machines instead.
 
 Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be read.`,
   operands: [1, 1],
@@ -73,8 +75,13 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
   },
   async run(call) {
     const [path = ""] = call.operands;
-    const { lines, failed, unsortedLine } = await readHistory(path);
     const name = call.value("model");
+    const isKnownModel = name === undefined || knownModels.includes(name);
+    const history = await readHistory(path);
+    // The user's own model gets both values of a call, and decides what they mean.
+    const { lines, failed, unsortedLine, replacedLine } = isKnownModel && history.hasEvents
+      ? withCompletedValues(history)
+      : history;
     const { model, calls } = await translateForModel(path, lines, name);
     // The user's own model may throw, which is reported as a usage error.
     const found = givenByUser(() => checkLinearizable([...calls.keys()], model));
@@ -84,7 +91,7 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
     if (lines.size === 0) {
       printError("ovid: every call ended with fail, so no answer was checked");
     }
-    if (verdict.kind === "not linearizable" && (name === undefined || knownModels.includes(name))) {
+    if (verdict.kind === "not linearizable" && isKnownModel) {
       printInitialValues(findInitialValues([...calls.keys()], model));
     }
     if (verdict.kind === "not linearizable" && failed > 0) {
@@ -94,6 +101,10 @@ Exit codes: 0 linearizable, 10 not, 1 too hard to tell, 2 the file cannot be rea
     if (verdict.kind === "not linearizable" && unsortedLine !== undefined) {
       const advice = "the order of the lines counts, so sort them if their times are right";
       printError(`ovid: the time goes backwards in line ${unsortedLine}; ${advice}`);
+    }
+    if (verdict.kind === "not linearizable" && replacedLine !== undefined) {
+      const taken = `the call of line ${replacedLine} has the value of its ok event, as in Knossos`;
+      printError(`ovid: ${taken}; if such values are only results, leave them out`);
     }
     const picture = call.value("diagram");
     if (picture !== undefined && verdict.kind === "not linearizable") {

@@ -13,6 +13,10 @@ export interface FileHistory {
   readonly failed: number;
   /** The first line whose invocation has an earlier time than an answer above it. */
   readonly unsortedLine?: number | undefined;
+  /** Whether the file has an event for each invocation and each completion. */
+  readonly hasEvents?: boolean;
+  /** The first line whose call has got another value from its completion. */
+  readonly replacedLine?: number | undefined;
 }
 
 /**
@@ -86,7 +90,7 @@ export function pairEvents(entries: Iterable<HistoryMap>, refuse: Refuse): FileH
     }
     Object.assign(call, { result: value, returnUs: nowUs });
   }
-  return { lines, failed, unsortedLine };
+  return { lines, failed, unsortedLine, hasEvents: true };
 }
 
 interface JepsenEvent {

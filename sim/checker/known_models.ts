@@ -177,7 +177,7 @@ const readers: readonly Reader[] = [
   ...textReaders({ read: "get", write: "put", append: "append" }),
 ];
 
-const isPair = (value: Json | undefined): value is readonly [Json, Json] =>
+export const isPair = (value: Json | undefined): value is readonly [Json, Json] =>
   Array.isArray(value) && value.length === 2;
 
 /** @param mayInvoke Whether a read may be invoked with this value, which is then ignored. */
@@ -263,8 +263,13 @@ function jepsenOperationOf(
 ): { readonly f: Json; readonly value: Json } {
   const { f = null, value = null, ...rest } = isObject(operation) ? operation : {};
   if (typeof f !== "string" || Object.keys(rest).length > 0) return { f: null, value: null };
-  const verb = f.toLowerCase();
-  return { f: synonyms.get(verb) ?? verb, value };
+  return { f: verbOf(f), value };
+}
+
+/** The word that the models have for the `f` of an operation. */
+export function verbOf(f: string): string {
+  const word = f.toLowerCase();
+  return synonyms.get(word) ?? word;
 }
 
 const synonyms: ReadonlyMap<string, string> = new Map([
