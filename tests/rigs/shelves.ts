@@ -52,6 +52,28 @@ export default defineInvariant({ doc: "Nothing.", atEnd: () => void forInvariant
 /** What its runs never reach. */
 export const unrunOfShelves = "rules.ts:3, shelf.ts:18, 24-25";
 
+/** Makes the service store the text of its functions: by `queue.by`, by `index`, and in a record. */
+export function withStoredCode(text: string): string {
+  const parts = `type: "shelf",
+  keyedBy: "count",
+  index: (state: { count: number }) => ({
+    // The compilers differ in comments and in layout.
+    count: state.count > 1 ? state.count : 0,
+  }),
+  activities: {
+    tell: { input: z.int(), output: z.null(), queue: { by: (count: number) => {
+      // A comment.
+      if (count > 1) return 'many' as string;
+      return [count].map((each) => ({ each })).length;
+    } } },
+  },
+  onResult: { tell() {} },`;
+  return text.replace('type: "shelf",', parts)
+    .replace("get: z.object({})", "get: counted()")
+    .replace("ctx.update({ count: durable.count + count });", '$& ctx.run("tell", count);')
+    .replace("durable.count + count", "$& + String(isFull).length");
+}
+
 /** A folder with the service, as `grid.json`. `edit` changes the text of each module. */
 export function shelves(edit: (text: string) => string = (text) => text): Workspace {
   const workspace = new Workspace();

@@ -45,7 +45,8 @@ interface Insertion {
 }
 
 /**
- * @param noteOf Returns the expression that records a hit of the site with this index.
+ * @param noteOf Returns the expression that records a hit of the site with this index. It has no
+ * comma and no semicolon.
  * @throws {SyntaxError} if the code is no ES module.
  */
 export function instrument(script: Script, noteOf: (index: number) => string): Instrumented {
@@ -89,10 +90,17 @@ export function instrument(script: Script, noteOf: (index: number) => string): I
   };
 }
 
+/** Begins each insertion. None ends with a comment, since the text of a function may end there. */
+const mark = "/*ovid:probe*/";
+const insertion = /\/\*ovid:probe\*\/(?:[)}]|[^,;]*[,;])/g;
+
 function wrapping({ kind }: CoverageProbe, note: string): [before: string, after: string] {
-  if (kind === "expression") return [`(${note},`, ")"];
-  return kind === "body" ? [`{${note};`, "}"] : [`${note};`, ""];
+  if (kind === "expression") return [`${mark}(${note},`, `${mark})`];
+  return kind === "body" ? [`${mark}{${note};`, `${mark}}`] : [`${mark}${note};`, ""];
 }
+
+/** The text of an instrumented function or module, exactly as it was without probes. */
+export const withoutProbes = (code: string): string => code.replaceAll(insertion, "");
 
 function inserted(code: string, insertions: readonly Insertion[]): string {
   const parts = insertions.map(({ index, text }, at) =>

@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { SourceMap } from "node:module";
-import { instrument } from "./instrument.ts";
+import { instrument, withoutProbes } from "./instrument.ts";
 import { formatUnrun } from "./line_ranges.ts";
 
 /**
@@ -21,6 +21,7 @@ function run(code: string, inputs: readonly unknown[]) {
     });
   };
   assertEquals(resultsOf(made.code), resultsOf(code));
+  assertEquals(withoutProbes(made.code), code);
   const linesOf = (sites: typeof made.sites) => [...new Set(sites.map(({ line }) => line))];
   return { all: linesOf(made.sites), unrun: linesOf(made.sites.filter((_, at) => !ran.has(at))) };
 }
@@ -65,6 +66,16 @@ Deno.test("instrument() does not change the errors that quote code", () => {
     "const [a] = x ? 1 : 2",
   ];
   for (const each of [...quoted, ...statements]) run(`function f(x) { ${each} }`, [undefined]);
+});
+
+Deno.test("withoutProbes() restores the text of each function, also where several end together", () => {
+  const code = "const f = (a) => (b) => b ? /a/ : (c) => ({ c: a ??\n c })";
+  const textsOf = (text: string) => {
+    const f = new Function("note", `${text}\nreturn f;`)(() => {});
+    return [f, f(), f()()].map(String);
+  };
+  const made = instrument({ file: "/own/a.js", code }, () => "note()");
+  assertEquals(textsOf(made.code).map(withoutProbes), textsOf(code));
 });
 
 Deno.test("instrument() maps its code to the columns of the file", () => {

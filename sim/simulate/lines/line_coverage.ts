@@ -1,13 +1,13 @@
 // Measures the line coverage of the user's agents. It rewrites their modules as they load, so that
-// each statement sets a flag in one global array. No run can see that array, so a seed behaves the
-// same with and without coverage.
+// each statement sets a flag in one global array. No run can see that array, or the probes in the text
+// of a function, so a seed behaves the same with and without coverage.
 
 import type { Loaded } from "../../../box/start/loader.ts";
 import { realPath } from "../../../box/plugins/project.ts";
 import { Resolver } from "../../../box/plugins/resolver.ts";
 import type { Rewriter, Rewritten, Script } from "../../../box/plugins/rewriter.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
-import { instrument, type Site } from "./instrument.ts";
+import { instrument, type Site, withoutProbes } from "./instrument.ts";
 
 /** Whether each line of handler code ran, by file path and line number, both sorted. */
 export type CoveredLines = ReadonlyMap<string, ReadonlyMap<number, boolean>>;
@@ -222,6 +222,20 @@ function keyOf({ file, line, column }: Site): string {
 function globalFlags(): number[] {
   // deno-lint-ignore ovid/virtual -- Rewritten modules only write to this array.
   const all = globalThis;
-  if (!(flagsName in all)) Reflect.defineProperty(all, flagsName, { value: [0] });
+  if (!(flagsName in all)) {
+    Reflect.defineProperty(all, flagsName, { value: [0] });
+    hideProbes();
+  }
   return Reflect.get(all, flagsName);
+}
+
+/**
+ * Makes each function show its text without probes. Ovid checks that text and stores digests of it,
+ * as for `queue.by`, `index` and `apply`, and a package or a handler may read it too. This is never
+ * undone, since instrumented functions live as long as the process. Other functions are unaffected.
+ */
+function hideProbes(): void {
+  Function.prototype.toString = new Proxy(Function.prototype.toString, {
+    apply: (toString, code) => withoutProbes(Reflect.apply(toString, code, [])),
+  });
 }

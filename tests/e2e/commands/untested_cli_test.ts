@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { shelves, unrunOfShelves } from "../../rigs/shelves.ts";
+import { shelves, unrunOfShelves, withStoredCode } from "../../rigs/shelves.ts";
 import { ovid, projectPath } from "../shared/support.ts";
 
 const batch = ["sim", "grid.json", "1", "--runs", "4", "--without", "all"];
@@ -24,6 +24,23 @@ Deno.test("a seed has the same result whether or not its lines are counted", asy
   const counted = await results("--runs", "2", "--fail-on-untested", "lines");
   assertEquals(counted.split("\n")[0], (await results()).trim());
   assertStringIncludes(counted, "rules.ts:4:24");
+});
+
+Deno.test("a seed that stores the text of functions has the same hash with counted lines", async () => {
+  using folder = shelves(withStoredCode);
+  const firstResult = async (...flags: string[]) => {
+    const { stdout, stderr } = await ovid(["sim", "grid.json", "1", "--json", ...flags], {
+      cwd: folder.path,
+    });
+    assertStringIncludes(stdout, '"hash"', stderr);
+    return stdout.split("\n").find((line) => line.includes('"seed":"1"'));
+  };
+  const alone = await firstResult();
+  assertStringIncludes(alone ?? "", '"hash"');
+  for (const jobs of ["1", "2"]) {
+    const counting = ["--runs", "2", "--fail-on-untested", "lines", "--jobs", jobs];
+    assertEquals(await firstResult(...counting), alone);
+  }
 });
 
 Deno.test("the lines of JavaScript, and of a module that imports a package, are counted", async () => {
