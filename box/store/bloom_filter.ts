@@ -1,6 +1,7 @@
-// A Bloom filter of texts. All bits of a text are in one word, so that a lookup touches the memory once.
+// A Bloom filter of texts. All bits of a text are in one word, so that a lookup reads only that word.
 
 import { hashText } from "../../core/data/digest.ts";
+import { assert } from "../../core/error.ts";
 
 /** At this density, a full filter has about one false positive in 70 lookups. */
 const textsPerWord = 2;
@@ -14,6 +15,8 @@ export class BloomFilter {
 
   /** @param earlier A full filter that this one extends. Lookups check both. */
   constructor(capacity: number, earlier?: BloomFilter) {
+    // A filter without words would report every text as absent.
+    assert(capacity > 0, "a filter has at least one word");
     this.#earlier = earlier;
     this.#capacity = capacity;
     this.#words = new Int32Array(Math.ceil(capacity / textsPerWord));

@@ -19,7 +19,7 @@ interface Log {
   readonly transactions: Uint8Array[];
   base: number;
   end: number;
-  /** How far each reader has read, and how much of that it has made durable. `saved <= read`. */
+  /** How far each reader has read, and up to where it has made that durable. */
   readonly readers: Map<string, { read: number; saved: number }>;
 }
 
@@ -65,7 +65,9 @@ export class ChangeLogs {
     const log = this.#logs.get(store);
     if (log === undefined || changes.length === 0) return;
     this.prepare(store, changes, changes.length);
-    const lines = concat(this.#prepared.get(changes)?.parts ?? []);
+    const prepared = this.#prepared.get(changes);
+    assert(prepared?.count === changes.length, "a log gets each change of a transaction once");
+    const lines = concat(prepared.parts);
     this.#prepared.delete(changes);
     // Evict older transactions first, so that even one larger than the limit can be read.
     this.#shrinkTo(Math.max(0, this.#bytesMax - lines.length));
@@ -88,6 +90,7 @@ export class ChangeLogs {
       }
       at += lines.length;
     }
+    assert(at >= to, "a log has all transactions between its base and its end");
     return concat(parts);
   }
 
@@ -110,7 +113,9 @@ export class ChangeLogs {
     const sizeOf = ([, { base, end }]: [string, Log]) => end - base;
     while (this.#logs.entries().reduce((sum, each) => sum + sizeOf(each), 0) > bytes) {
       const [store, log] = this.#logs.entries().reduce((a, b) => sizeOf(a) < sizeOf(b) ? b : a);
-      this.#truncate(store, log, log.base + (log.transactions[0]?.length ?? 0));
+      const [oldest] = log.transactions;
+      assert(oldest !== undefined, "a log that takes space has a transaction to evict");
+      this.#truncate(store, log, log.base + oldest.length);
     }
   }
 
@@ -119,7 +124,10 @@ export class ChangeLogs {
       log.transactions.shift();
       log.base += first.length;
     }
-    assert((log.base === log.end) === (log.transactions.length === 0), "a log counts its bytes");
+    assert(
+      (log.base === log.end) === (log.transactions.length === 0),
+      "a log is empty exactly if its base is its end",
+    );
     for (const [reader, { read }] of log.readers) if (read < log.base) log.readers.delete(reader);
     if (log.readers.size === 0) this.drop(store);
   }

@@ -67,6 +67,11 @@ export class KeyFilters {
     return value;
   }
 
+  /** Whether a transaction has begun and not ended. */
+  get isWriting(): boolean {
+    return this.#writes > 0;
+  }
+
   /** Call before a transaction, which must {@linkcode add} all its changes before it commits. */
   beginWrite(): void {
     this.#writes++;
@@ -85,7 +90,7 @@ export class KeyFilters {
 
   /** Call when a transaction has committed or failed, and readers can see its outcome. */
   endWrite(): void {
-    assert(this.#writes-- > 0, "a transaction has begun");
+    assert(this.#writes-- > 0, "a transaction ends once, and only after it has begun");
   }
 
   clear(): void {
@@ -96,10 +101,15 @@ export class KeyFilters {
     const { missesMin, missesPerScan, keysPerScan, capacityMin } = this.#limits;
     const filter = this.#tables.get(table) ?? this.#reset(table, capacityMin);
     if (++filter.misses < missesMin || filter.misses % missesPerScan !== 0) return;
-    if (filter.capacity === 0 || (filter.keys === undefined && this.#writes > 0)) return;
+    if (filter.capacity === 0 || (filter.keys === undefined && this.isWriting)) return;
+    assert(filter.from !== undefined, "only an incomplete filter is scanned");
+    assert(
+      filter.keys !== undefined || filter.from === "",
+      "a new filter is scanned from the start",
+    );
     filter.keys ??= new BloomFilter(filter.capacity);
     try {
-      const page = reader.keys(table, filter.from ?? "", keysPerScan);
+      const page = reader.keys(table, filter.from, keysPerScan);
       for (const key of page) filter.keys.add(key);
       const last = page[keysPerScan - 1];
       filter.from = last === undefined ? undefined : keyAfter(last);

@@ -20,7 +20,7 @@ import { systemHas } from "../system.ts";
 type DraftRequest =
   /** Copies the next rows. */
   | { readonly kind: "slice" }
-  /** Copies rows again that have changed in the store. */
+  /** Updates the copied rows that have since changed in the store. */
   | { readonly kind: "changed"; readonly rows: readonly (readonly [Table, string])[] }
   /** Closes both files, which makes the draft one durable file. A later request opens them again. */
   | { readonly kind: "close" };
@@ -51,7 +51,7 @@ interface RewrittenStore {
 interface StoreUsers {
   /** Whether another reader in this process, such as a backup, has the file open. */
   isViewed(): boolean;
-  /** Runs `act` while flushes wait, and the writer's thread has closed the file. */
+  /** Pauses the flushes, has the writer's thread close the file, and then runs `act`. */
   withoutWriter<T>(act: () => Promise<T>): Promise<T>;
 }
 
@@ -164,17 +164,20 @@ export async function rewrite(
     if (failure !== undefined) throw failure;
     return answer.result;
   };
+  // An error here must not fail the flush. The next slice reports it.
+  const copyChanged = (changes: readonly RowChange[]): Promise<unknown> =>
+    ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) }).catch(() => {});
   const swap = async () => {
-    await ask({ kind: "close" });
+    const { isComplete } = await ask({ kind: "close" });
+    assert(isComplete, "only a complete draft replaces its store");
+    assert(store.observer === copyChanged, "a draft gets every transaction until it is installed");
     // A restarting agent writes from the main thread, even while flushes are paused.
     if (unanswered > 0 || failure !== undefined || isViewed()) return undefined;
     const old = store.whileClosed(() => replaceFileOf(path));
     if (old !== undefined) store.observer = undefined;
     return old;
   };
-  // An error here must not fail the flush. The next slice reports it.
-  store.observer = (changes) =>
-    ask({ kind: "changed", rows: changes.map(([table, key]) => [table, key]) }).catch(() => {});
+  store.observer = copyChanged;
   try {
     for (let attempts = 0; attempts < retries.countMax;) {
       const progress = await ask({ kind: "slice" });

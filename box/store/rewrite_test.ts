@@ -111,3 +111,18 @@ slow.test("rewrite() ends when its store closes, and leaves no draft", async () 
   await closed;
   assert(!rig.hasDraft());
 });
+
+slow.test("rewrite() waits for a reopening that has paused the store", async () => {
+  await using rig = await filled();
+  const { stores, store, model } = rig;
+  let reopened: Promise<unknown> | undefined;
+  await stores.rewrite(store.name, {
+    onProgress({ isComplete }) {
+      if (!isComplete) return;
+      reopened ??= Promise.all([stores.reopen(store.name), rig.write([["meta", "state", "2"]])]);
+    },
+  });
+  await reopened;
+  assertEquals([...rowsIn(store)], [...rowsIn(model)]);
+  assert(!rig.hasSecret());
+});

@@ -2,7 +2,7 @@
 // to the store's file meanwhile. After a crash, the salvage starts over.
 
 import { dirname } from "@std/path";
-import { fitToLoss, lostPrefix } from "../../core/host/store/lost_rows.ts";
+import { fitToLoss, isDerived, lostPrefix } from "../../core/host/store/lost_rows.ts";
 import { metaKey, readMeta } from "../../core/host/store/meta.ts";
 import { type Table, tables } from "../../core/store.ts";
 import { lostChecksum } from "../../core/store_check.ts";
@@ -14,7 +14,7 @@ import { type Pages, pagesOf } from "./pages.ts";
 import { copySound, judgeRows, settleRest } from "./salvage_table.ts";
 import { commitTo, type Database, loadModules, openToWrite, SqliteReader } from "./sqlite.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
-import { unlessThrown } from "../../core/error.ts";
+import { assert, unlessThrown } from "../../core/error.ts";
 
 interface SalvageRequest {
   readonly path: string;
@@ -115,7 +115,7 @@ function copyTables(parts: Parts, pages: Pages, draft: Database): Salvaged {
 function serve(parts: typeof threadParts): ThreadHandlers<SalvageRequest, Salvaged> {
   const modules = parts.loadModules();
   const files = Reflect.get(globalThis, "process").getBuiltinModule("node:fs");
-  /** Moves SQLite's write-ahead log into the file, whose pages are then all there is to read. */
+  /** Checkpoints the write-ahead log, since a salvage reads only the pages of the main file. */
   function emptyLog(path: string): void {
     const hasLog = () => files.existsSync(`${path}-wal`) && files.statSync(`${path}-wal`).size > 0;
     if (!hasLog()) return;
@@ -191,6 +191,10 @@ export async function draftSalvaged(
   using onError = new DisposableStack();
   onError.defer(() => removeDraft(path));
   const { entities, emptied } = await copyInThread({ path, draft, meta }, options);
+  assert(
+    emptied.every((table) => isDerived(table, "")),
+    "a salvage empties only tables that can be rebuilt",
+  );
   {
     using open = new DisposableStack();
     const reader = open.adopt(new SqliteReader(draft, "live"), (reader) => reader.close());

@@ -1,6 +1,8 @@
 // A worker thread for stores. Its code is passed as text, since a user's bundle would not include a
 // worker's module.
 
+import { assert } from "../../core/error.ts";
+
 /** A thread's request handlers. After an error with the cause `fatal`, no more are called. */
 export interface ThreadHandlers<Request, Result> {
   /**
@@ -65,7 +67,11 @@ export class Thread<Parts extends object, Request, Result> {
     this.#worker.onmessage = ({ data }) => {
       if (typeof data === "number") return this.onProgress?.(data);
       if (typeof data === "string") return this.#fail(data);
-      this.#waiting.shift()?.resolve(data);
+      if (this.#failure !== undefined) return;
+      const oldest = this.#waiting.shift();
+      // Answers are matched by their order, so an extra one would confirm another request.
+      assert(oldest !== undefined, "a thread sends only answers that are awaited");
+      oldest.resolve(data);
     };
     this.#worker.onerror = (event) => {
       event.preventDefault();
@@ -83,7 +89,10 @@ export class Thread<Parts extends object, Request, Result> {
     this.#worker.postMessage(request);
   }
 
-  /** The next answer that no earlier call waits for. Rejects only if the thread has failed. */
+  /**
+   * Waits for the answer to one request. Call this once for each request that gets an answer, in
+   * their order. Rejects only if the thread has failed.
+   */
   nextAnswer(): Promise<ThreadAnswer<Result>> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const answer = Promise.withResolvers<ThreadAnswer<Result>>();

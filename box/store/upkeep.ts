@@ -9,7 +9,7 @@
 
 import { finish } from "../../core/data/capture.ts";
 import { digestOf } from "../../core/data/digest.ts";
-import { messageOf } from "../../core/error.ts";
+import { assert, isBrokenBelief, messageOf } from "../../core/error.ts";
 import type { Host } from "../../core/host/host.ts";
 import { checkpointOf } from "../../core/host/records/image.ts";
 import type { KeyedData } from "../../core/host/store/keyed_data.ts";
@@ -71,7 +71,7 @@ export class StoreUpkeep {
   readonly #repairs = new Map<AgentId, Repair>();
   /** The unreplicated agents that are reading their data, by store name. */
   readonly #reading = new Map<string, AgentId>();
-  /** The replicas' data whose unavailable stores are tried again. */
+  /** The data of the replicas whose stores are unavailable, and are being retried. */
   readonly #watched = new Set<KeyedData>();
   readonly #troubles = new Map<AgentId, string>();
   readonly #stop = new AbortController();
@@ -98,6 +98,7 @@ export class StoreUpkeep {
 
   /** Starts scrubbing. Call this once the box has built its agents. */
   start(): void {
+    assert(!this.#isStarted, "a box has one loop of scrubs");
     this.#isStarted = true;
     this.#inBackground(this.#scrubForEver());
   }
@@ -210,6 +211,7 @@ export class StoreUpkeep {
       try {
         return void await this.#folder.reopen(store);
       } catch (error) {
+        if (isBrokenBelief(error)) throw error;
         if (isStoreError(error) && !isUnavailable(error)) return messageOf(error);
         if (!this.#isStarted) throw new Error(`Cannot start agent ${agent}: ${why}`);
       }
@@ -223,8 +225,9 @@ export class StoreUpkeep {
   }
 
   /**
-   * Restarts a replica that an unavailable store has stopped, once that store works again. It need
-   * not if a copy comes first. But the others may have none to give, since one cause can strike all.
+   * Restarts a replica that an unavailable store has stopped, once that store works again, unless
+   * it has fetched a copy by then. It cannot rely on a copy: the other replicas may have stopped
+   * for the same reason.
    */
   async #reopenReplica(agent: AgentId, data: KeyedData): Promise<void> {
     const { host, restart } = this.#options;
@@ -252,6 +255,7 @@ export class StoreUpkeep {
       try {
         return await this.#folder.salvage(store, { signal, onProgress });
       } catch (error) {
+        if (isBrokenBelief(error)) throw error;
         signal.throwIfAborted();
         const why = `${damage}. It cannot be salvaged: ${messageOf(error)}`;
         if (!this.#isStarted) throw new Error(`Cannot start agent ${agent}: ${why}`);

@@ -25,7 +25,7 @@ interface Request {
   /** Asks for the result of {@linkcode scrubSlice}. */
   readonly scrub?: ScrubCursor;
   readonly changes?: readonly RowChange[];
-  /** How many pages of earlier transactions its checkpoint has to copy too. */
+  /** How many pages the write-ahead log already has. The checkpoint must copy them too. */
   readonly logPages?: number;
   readonly pace?: WritePace | undefined;
 }
@@ -77,8 +77,8 @@ function serve(
   const modules = parts.loadModules();
   const open = new Map<string, Database>();
   const all = { ...modules, ...parts };
-  /** The fatal error of a store's shrinking, which the next request reports. */
-  let failure: unknown;
+  /** The message of a fatal error while a store was shrinking. The next request reports it. */
+  let failure: string | undefined;
   const shrink = (path: string, isIdle: boolean) => {
     const database = open.get(path);
     if (database === undefined || failure !== undefined) return "done";
@@ -87,7 +87,7 @@ function serve(
     try {
       parts.requireCopies(all, database, path, error);
     } catch (fatal) {
-      failure = fatal;
+      failure = fatal instanceof Error ? fatal.message : String(fatal);
     }
     return next;
   };
@@ -98,11 +98,11 @@ function serve(
   let reportedAt = 0;
   return {
     answer(request, report) {
-      if (failure !== undefined) throw failure;
+      if (failure !== undefined) throw new Error(failure, { cause: "fatal" });
       if ("part" in request) {
         const { part } = request;
         for (let at = 0; at < part.length; at += 3) {
-          // The message has a copy of the table's name for each change.
+          // Share one string for the table's name, since the message has a copy for each change.
           const table = parts.tables.find((each) => each === part[at]);
           received.push([table, part[at + 1], part[at + 2]] as RowChange);
         }
@@ -211,6 +211,7 @@ export class StoreWriter {
   /** @param onPart Gets each part of the changes before the thread does, in a turn of its own. */
   ask(request: Request, onPart?: OnPart): Promise<ThreadAnswer<ScrubCursor | null>> {
     const { path, changes, scrub, logPages = 0 } = request;
+    assert(changes === undefined || scrub === undefined, "a scrub carries no transaction");
     if (!this.#started && !changes && !scrub) return Promise.resolve({ result: null });
     // A close or an empty transaction is urgent, so end the pauses of the transactions before it.
     if (scrub === undefined && !changes?.length && logPages === 0) this.hurry();
@@ -219,10 +220,13 @@ export class StoreWriter {
     if (this.#timer === undefined) this.#postNext();
     const restMs = Math.floor(pace?.restMs ?? 0);
     this.#restMs += restMs;
+    assert(this.#restMs <= pacing.msMax, "pending transactions pause at most msMax in total");
     this.#unanswered.push(path);
     return this.#thread.nextAnswer().finally(() => {
       this.#restMs -= restMs;
-      this.#unanswered.shift();
+      const oldest = this.#unanswered.shift();
+      assert(oldest === path, "the writer answers in the order of its requests");
+      assert(this.#unanswered.length > 0 || this.#restMs === 0, "an idle writer has no pause left");
     });
   }
 
