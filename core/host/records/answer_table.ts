@@ -65,7 +65,7 @@ export interface AnswerTable {
   readonly sessions: Generations<DedupSession> & {
     /**
      * The size of `recent`, for eviction: one for each answer, and {@linkcode sessionWeight} for
-     * each session.
+     * each session. It is only an estimate after resharding, and may then become negative.
      */
     weight: number;
     latest: Latest;
@@ -157,6 +157,7 @@ export function newAnswerTable(): AnswerTable {
  * which never change.
  */
 export function forkTable({ sessions, keys, peers }: AnswerTable): AnswerTable {
+  assert(keys.recent.size + keys.older.size === 0, "a fork shares no idempotency keys in memory");
   const fork = (all: Map<string, DedupSession>) =>
     new Map(Array.from(all, ([name, each]) => [name, { ...each, answers: new Map(each.answers) }]));
   const { recent, older, latest } = sessions;
@@ -168,6 +169,7 @@ export function forkTable({ sessions, keys, peers }: AnswerTable): AnswerTable {
 }
 
 export function findSession(table: AnswerTable, [kind, name]: Slot): DedupSession | undefined {
+  assert(kind !== "keys", "an idempotency key has no session");
   if (kind === "peers") return table.peers.get(name);
   return table.sessions.recent.get(name) ?? table.sessions.older.get(name);
 }
@@ -226,7 +228,9 @@ export function applyToAnswers(table: AnswerTable, record: AnswerRecord): void {
       const [, kind, name, number, answer] = record;
       const keyed = kind === "keys" ? findKey(table, name) : undefined;
       if (keyed !== undefined) keyed[1] = answer;
-      else findSession(table, [kind, name, number])?.answers.set(number, answer);
+      else if (kind !== "keys") {
+        findSession(table, [kind, name, number])?.answers.set(number, answer);
+      }
       return;
     }
     case "reported":

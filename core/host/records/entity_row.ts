@@ -14,7 +14,7 @@ import { fieldsOf } from "../../data/record.ts";
 import { Sharing } from "../../data/sharing.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import type { Entities, EntityRecord } from "../../definitions/entities.ts";
-import { messageOf } from "../../error.ts";
+import { assert, messageOf } from "../../error.ts";
 import { findNaN, nanError, readRecord, requireUpgradable } from "./stored_state.ts";
 import { isAttrsRecord, readAttrsRecord } from "./recorded_attrs.ts";
 
@@ -41,6 +41,8 @@ export interface EntityRow {
   readonly lost?: true;
 }
 
+const versionStart = '{"version":';
+
 export const lostField = '"lost":true';
 
 /**
@@ -65,7 +67,12 @@ export const isLostEntity = (text: string | null | undefined): boolean =>
  */
 export function formatRow(row: EntityRow): string {
   // Most states are plain JSON, which `JSON.stringify` encodes without making a copy first.
-  return isJsonTree(row, new Set(), 0) ? JSON.stringify(row) : encodePart(row, 0, new Sharing());
+  const text = isJsonTree(row, new Set(), 0)
+    ? JSON.stringify(row)
+    : encodePart(row, 0, new Sharing());
+  // `versionOfRow` and `digestOfRow` read the text without parsing it. `missedRow` has no version.
+  assert(text.startsWith(versionStart) || row.lost === true, "a row begins with its version");
+  return text;
 }
 
 /**
@@ -104,10 +111,8 @@ export function parseRow(text: string): EntityRow {
   return (text.includes('{"$') ? decodeData(text) : readJson(text)) as EntityRow;
 }
 
-const versionAt = '{"version":'.length;
-
 export const versionOfRow = (text: string): number =>
-  Number.parseInt(text.slice(versionAt, versionAt + 16));
+  Number.parseInt(text.slice(versionStart.length, versionStart.length + 16));
 
 /** Reads the digest from a row's text; 0 if the row is missing or has no digest. */
 export const digestOfRow = (text: string | null | undefined): number =>

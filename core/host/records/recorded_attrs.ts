@@ -10,6 +10,7 @@ import type { Json } from "../../data/data.ts";
 import { readJson } from "../../data/json.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../definitions/define.ts";
+import { assert } from "../../error.ts";
 import type { DurableImage } from "../../messages/envelope.ts";
 import { validate } from "../../schema/schema.ts";
 import { checkpointOf, countRecords, recordsOf } from "./image.ts";
@@ -158,6 +159,7 @@ export class RecordedAttrs {
    * Returns the attrs to record before the next record, oldest first, and marks them as recorded.
    */
   take(given: unknown): unknown[] {
+    assert(!this.isCurrent, "only attrs that the journal may lack are recorded");
     const initial = this.#initial;
     this.#initial = undefined;
     this.isCurrent = true;

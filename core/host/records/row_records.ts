@@ -13,6 +13,7 @@
 
 import { type Data, decodeData, encodeData } from "../../data/data.ts";
 import { readJson, stringEnd } from "../../data/json.ts";
+import { assert } from "../../error.ts";
 import { type Ledger, ledgerStart } from "./ledger.ts";
 
 const start = `${ledgerStart}[`;
@@ -31,8 +32,11 @@ export type RowRecord =
 const rowRecordPattern =
   /^\{"ovid\.ledger":\["(?:bookmark|ledger|version|unsettled|arrived|settled)"/;
 
-export const formatRowRecord = (...record: RowRecord): string =>
-  `${start}${encodeData(record).slice(1)}}`;
+export function formatRowRecord(...record: RowRecord): string {
+  const text = `${start}${encodeData(record).slice(1)}}`;
+  assert(rowRecordPattern.test(text), "parseRowRecord knows every kind of row record");
+  return text;
+}
 
 /** Parses a {@linkcode RowRecord}; undefined for any other record. */
 export function parseRowRecord(text: string): RowRecord | undefined {
@@ -49,8 +53,10 @@ export const formatArriving = (stored: unknown): string =>
   `${arrivingStart}${encodeData(stored ?? null)}${end}`;
 
 /** The encoded stored state in an "arriving" record. */
-export const textOfArriving = (record: string): string =>
-  record.slice(arrivingStart.length, -end.length);
+export function textOfArriving(record: string): string {
+  assert(isArriving(record), "only the first record of a copy is parsed as a state");
+  return record.slice(arrivingStart.length, -end.length);
+}
 
 export const parseArriving = (record: string): Data => decodeData(textOfArriving(record));
 
@@ -60,6 +66,7 @@ export const formatEntityRow = (key: string, row: string): string =>
   `${entityStart}${JSON.stringify(key)},${row}${end}`;
 
 export function parseEntityRow(text: string): readonly [key: string, row: string] {
+  assert(isEntityRow(text), "only an entity's record is parsed as a row");
   const comma = stringEnd(text, entityStart.length) + 1;
   const key = readJson(text.slice(entityStart.length, comma)) as string;
   return [key, text.slice(comma + 1, -end.length)];
