@@ -87,7 +87,7 @@ export class ClientHost {
       grid: gridOf(this.id, options),
       definitions: new Map([[definition.type, definition]]),
       seed,
-      isGuest: (agent) => agent === asker,
+      isClient: (agent) => agent === asker,
       isInProcess: (agent) => agent === asker,
       // Monotonic time stands still while the machine is suspended.
       wallNow: () => clock.wallNow(),

@@ -62,7 +62,7 @@ function race(seed, { forgetsVotes = false } = {}) {
       grid: withConfigAgents(grid, { box, fingerprint: "old" }),
       definitions: new Map([[configAgentType, configAgent]]),
       seed: BigInt(randomInteger(random, 0, 1e9)),
-      isGuest: (id) => id === boxItself || id === "user",
+      isClient: (id) => id === boxItself || id === "user",
       checks: true,
     });
     hosts.set(box, host);
@@ -117,7 +117,7 @@ Deno.test("a box that stands by does not go back to an earlier change", () => {
     grid: withConfigAgents({ agents: new Map(), boxes }, { box: "d", fingerprint: "new" }),
     definitions: new Map([[configAgentType, configAgent]]),
     seed: 1n,
-    isGuest: (id) => id === boxItself || id === "user",
+    isClient: (id) => id === boxItself || id === "user",
   });
   host.boot(0);
   const entered = (from, message) =>

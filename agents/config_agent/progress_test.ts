@@ -18,7 +18,7 @@ function configAgentIn(stage: number, tasks = ["moved"]): Host {
     grid: withConfigAgents({ agents: new Map(), boxes }, { box: "a", fingerprint: "old" }),
     definitions: new Map([[configAgentType, configAgent]]),
     seed: 1n,
-    isGuest: (id) => id === boxItself,
+    isClient: (id) => id === boxItself,
   });
   host.boot(0);
   const change = {

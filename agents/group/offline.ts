@@ -100,7 +100,7 @@ export class OfflineGroup {
       definitions,
       seed,
       grid: { file: "", agents, boxes: [box], plugins: new Map() },
-      isGuest: (id) => id === offlineClient,
+      isClient: (id) => id === offlineClient,
       wallNow: () => wallNow + this.#now,
     });
     const logs = new Map<AgentId, DurableImage>();

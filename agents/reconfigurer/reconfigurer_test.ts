@@ -28,7 +28,7 @@ class Coordinator {
       waitMs,
     };
     this.#host = makeHost({ u1: { type: reconfigurerType, attrs } }, [reconfigurer], {
-      isGuest: (id) => id !== "u1",
+      isClient: (id) => id !== "u1",
     });
     this.#host.boot(0);
   }
@@ -119,7 +119,7 @@ Deno.test("a reconfigurer waits anew once its replica no longer looks as if it h
   const host = makeHost({ u1: { type: reconfigurerType, attrs: { ...attrs, waitMs: 1000 } } }, [
     reconfigurer,
   ], {
-    isGuest: (id) => id !== "u1",
+    isClient: (id) => id !== "u1",
   });
   host.boot(0);
   const hasWaited = (now: number, members: typeof old) => {
@@ -140,7 +140,7 @@ Deno.test("a reconfigurer waits anew once its replica no longer looks as if it h
 Deno.test("a reconfigurer asks its replicas for their standing from its start on, again and again", () => {
   const attrs = { task: "go", leg: 5, steward: "steward", replicas: ["r1"], waitMs: 0 };
   const lines = { u1: { type: reconfigurerType, attrs: { ...attrs, before: [], after: [] } } };
-  const host = makeHost(lines, [reconfigurer], { isGuest: (id) => id !== "u1" });
+  const host = makeHost(lines, [reconfigurer], { isClient: (id) => id !== "u1" });
   const batches = [host.boot(0), host.step(0, []), host.step(50, [])];
   const sent = batches.flatMap(({ sends }) => sends.map(({ to, message }) => [to, message.type]));
   assertEquals(sent, [["r1", "review"], ["r1", "review"]]);

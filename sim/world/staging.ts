@@ -144,7 +144,7 @@ export class Staging {
     disk.endSync();
   }
 
-  readonly isGuest = (agent: AgentId): boolean =>
+  readonly isClient = (agent: AgentId): boolean =>
     agent === boxItself || agent.startsWith(applierName);
 
   /**

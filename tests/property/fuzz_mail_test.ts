@@ -36,10 +36,10 @@ function gridOf(name: string): Grid {
 }
 
 function bootAll(grid: Grid): Map<BoxId, Host> {
-  const isGuest = (agent: AgentId) => agent === me;
+  const isClient = (agent: AgentId) => agent === me;
   return new Map(grid.boxes.map((box) => [
     box,
-    new Host({ box, grid, definitions: builtIns, seed: 1n, isGuest }),
+    new Host({ box, grid, definitions: builtIns, seed: 1n, isClient }),
   ]));
 }
 
@@ -159,7 +159,7 @@ function guest(definition: AgentDefinition, peerType: string, attr: string): Sub
   const begin = () => {
     const host = new Host({
       ...{ box: "here" as BoxId, grid, definitions: new Map([[type, definition]]), seed: 1n },
-      isGuest: (agent) => agent === me,
+      isClient: (agent) => agent === me,
     });
     host.boot(0);
     const asked = host.step(1, [{

@@ -123,7 +123,7 @@ export class ShardHosts {
       definitions: new Map([["own", definition]]),
       seed: ++around.lives,
       checks: true,
-      isGuest: (id) => !around.names.includes(id),
+      isClient: (id) => !around.names.includes(id),
       wallNow: () => around.wallNow + skewMs,
       ...this.into !== undefined &&
         { shard: index, leavesBox: (message: AnyMessage) => this.#shardOf(message) !== index },

@@ -67,7 +67,7 @@ export class Stepper {
       seed: ++this.#lives,
       checks: true,
       storage: this.storage,
-      isGuest: (id) => id !== self && id !== "peer",
+      isClient: (id) => id !== self && id !== "peer",
       wallNow: () => this.wallNow,
       ...this.options,
     });

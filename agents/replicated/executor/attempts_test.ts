@@ -42,7 +42,7 @@ function afterThrow() {
   const state = journal.initial();
   const executor = besideJournal(executorOf(worker, grid, new Map()), state);
   const host = makeHost({ [id]: { type: executor.type, attrs } }, [executor], {
-    isGuest: (other) => other !== id,
+    isClient: (other) => other !== id,
   });
   host.boot(0);
   const [asked, started, running] = [[], [], new Map()];

@@ -44,7 +44,7 @@ function acting(more = {}) {
   const { id, attrs } = grid.agents.values().find(({ type }) => roleOf(type) === "executor");
   const executor = executorOf(diary, grid, new Map());
   const host = makeHost({ [id]: { type: executor.type, attrs } }, [executor], {
-    isGuest: (other) => other !== id,
+    isClient: (other) => other !== id,
   });
   host.boot(0);
   let now = 0;

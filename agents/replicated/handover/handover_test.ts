@@ -96,8 +96,8 @@ class Boxes {
 
   restart(box: BoxId): void {
     const options = this.#optionsOf(box);
-    const isGuest = (id: string) => id === "ann" || isConfigAgent(id);
-    const host = new Host({ ...options, isGuest, seed: BigInt(this.now), checks: true });
+    const isClient = (id: string) => id === "ann" || isConfigAgent(id);
+    const host = new Host({ ...options, isClient, seed: BigInt(this.now), checks: true });
     this.hosts.set(box, host);
     this.#take(box, host.boot(this.now, byPresentNames(on(box, this.disks), options.grid, box)));
   }

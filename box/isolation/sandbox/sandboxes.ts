@@ -29,7 +29,7 @@ export interface SandboxesOptions extends SandboxDuties {
   readonly seed: bigint;
   readonly loss: number;
   readonly restoreOf: (agent: AgentId) => string | undefined;
-  readonly isGuest: (agent: AgentId) => boolean;
+  readonly isClient: (agent: AgentId) => boolean;
   readonly takesTyped: (box: BoxId) => boolean;
 }
 
@@ -86,10 +86,10 @@ export class Sandboxes implements Elsewhere {
 
   take(agent: AgentId, input: Input): void {
     if (input.kind !== "mail") return this.#agents.get(agent)?.take(input);
-    const { box, grid, isGuest } = this.#options;
+    const { box, grid, isClient } = this.#options;
     const { from, message } = input.envelope;
     // A sandbox takes each sender that it does not know for a client, also an agent with `boxes`.
-    if (needsControl(message.type) && !isGuest(from)) return;
+    if (needsControl(message.type) && !isClient(from)) return;
     // A proxy speaks in its agent's name. Otherwise its answers would match no question.
     const name = grid.agents.has(from) ? nameOfProxy(box, from) : undefined;
     const envelope = { ...input.envelope, from: name ?? from };

@@ -8,7 +8,7 @@ Deno.test("takeFault() tells a client that its message has failed, and does not 
     const go = () => {
       throw new Error("spoilt");
     };
-    const host = bootPuppets(lines, { go }, { isGuest: (id) => id === "guest" });
+    const host = bootPuppets(lines, { go }, { isClient: (id) => id === "guest" });
     return host.step(0, [mail(from, "a", { type: "go" })]).sends.map(({ to }) => to);
   };
   assertEquals([toldOfFailure("guest"), toldOfFailure("b")], [["guest"], []]);

@@ -10,7 +10,7 @@ const lines = { a: { type: "puppet" }, b: { type: "puppet", box: "127.0.0.1:5001
 function receiversUnder(limit, from, fields = {}) {
   setTimeLimits({ ofAgent: () => limit, ofType: () => undefined });
   try {
-    const host = bootPuppets(lines, { go() {} }, { isGuest: (id) => id === "guest" });
+    const host = bootPuppets(lines, { go() {} }, { isClient: (id) => id === "guest" });
     return host.step(0, [mail(from, "a", { type: "go", ...fields })]).sends.map(({ to }) => to);
   } finally {
     setTimeLimits(undefined);

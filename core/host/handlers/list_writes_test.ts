@@ -47,8 +47,8 @@ const cardWith = (unindexable?: string) =>
 
 /** Starts with a red card `a` and a green card `b`, as the writes 1 and 2. */
 function start() {
-  const isGuest = (id: string) => id === "client";
-  const host = makeHost({ card: { type: "card" } }, [cardWith()], { isGuest });
+  const isClient = (id: string) => id === "client";
+  const host = makeHost({ card: { type: "card" } }, [cardWith()], { isClient });
   host.boot(0);
   let number = 0;
   const setAll = (keys: string[], ...changes) =>

@@ -55,9 +55,9 @@ function latestWriteOf(
 }
 
 /** Whether a caller is a client or a gateway, which takes its answers in any order. */
-function matchesByTag(caller: AgentId, { grid, definitions, isGuest }: HostOptions): boolean {
+function matchesByTag(caller: AgentId, { grid, definitions, isClient }: HostOptions): boolean {
   const type = grid.agents.get(caller)?.type;
-  if (type === undefined) return isGuest?.(caller) ?? false;
+  if (type === undefined) return isClient?.(caller) ?? false;
   return type === gatewayType || definitions.get(type)?.["~playsClient"] === true;
 }
 

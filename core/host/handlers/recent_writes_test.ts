@@ -44,7 +44,7 @@ function start(more = {}) {
     },
   });
   const agents = { cell: { type: "cell" }, peer: { type: "cell", box: "127.0.0.1:1" } };
-  const host = makeHost(agents, [cell], { isGuest: (id) => id === "client" });
+  const host = makeHost(agents, [cell], { isClient: (id) => id === "client" });
   host.boot(0);
   let number = 0;
   /** Takes one step with calls such as "get a", and returns how many writes each send waits for. */

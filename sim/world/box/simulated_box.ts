@@ -239,7 +239,7 @@ export class SimulatedBox {
         rules: this.#storeRules,
       },
       restoreOf: this.#options.restoreOf,
-      isGuest: (agent) => agent === operatorName || staging?.isGuest(agent) === true,
+      isClient: (agent) => agent === operatorName || staging?.isClient(agent) === true,
       ...this.#hooks(),
     });
     this.#clock = new Clock(
@@ -582,7 +582,7 @@ export class SimulatedBox {
       send: (outgoing) =>
         outgoing.to === operatorName
           ? operator.take(outgoing.message)
-          : staging?.isGuest(outgoing.to)
+          : staging?.isClient(outgoing.to)
           ? staging.take(this.id, outgoing)
           : outgoing.box === this.id && staging !== undefined
           ? this.visit(outgoing)
