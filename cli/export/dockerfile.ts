@@ -3,6 +3,7 @@
 
 import { join, relative } from "@std/path";
 import { exists, foldersAbove, textIfThere } from "../../box/if_there.ts";
+import { packageManagerIn } from "../../box/package_manager.ts";
 import { UsageError } from "../shell/command.ts";
 import { backupRules } from "./backup_files.ts";
 import { Projects } from "../../box/plugins/project.ts";
@@ -32,6 +33,9 @@ interface Installer {
 
 const npmInstall = "npm ci --omit=dev";
 
+/** Runs another package manager. With the project as its prefix, npm would obey `devEngines`, and refuse. */
+const npx = "npx -y --prefix=/tmp";
+
 /** The installer that matches the lock file in `folder`; undefined without a lock file. */
 function installerOf(folder: string): Installer | undefined {
   const projects = new Projects();
@@ -46,23 +50,24 @@ function installerOf(folder: string): Installer | undefined {
   }
   const { dependencies, packageManager } = projects.manifest(folder);
   const { ovid } = fieldsOf(dependencies);
+  const { add } = packageManagerIn(folder);
   const [, manager, pinned] = /^(\w+)@([\w.-]+)/.exec(`${packageManager}`) ?? [];
   const versionOf = (name: string, usual: string) => manager === name ? pinned : usual;
   if (textIfThere(join(folder, "pnpm-lock.yaml")) !== undefined) {
-    const install = `npx -y pnpm@${versionOf("pnpm", "12")} install --prod --frozen-lockfile`;
-    return { install, add: "pnpm add --save-prod ./ARCHIVE", ovid };
+    const install = `${npx} pnpm@${versionOf("pnpm", "12")} install --prod --frozen-lockfile`;
+    return { install, add: `${add} --save-prod ./ARCHIVE`, ovid };
   }
   const yarnLock = textIfThere(join(folder, "yarn.lock"));
   if (yarnLock === undefined) return undefined;
   const install = yarnLock.includes("# yarn lockfile v1")
-    ? `npx -y yarn@${versionOf("yarn", "1")} install --production --frozen-lockfile`
-    : `YARN_NODE_LINKER=node-modules npx -y -p @yarnpkg/cli-dist@${versionOf("yarn", "4")} ` +
+    ? `${npx} yarn@${versionOf("yarn", "1")} install --production --frozen-lockfile`
+    : `YARN_NODE_LINKER=node-modules ${npx} -p @yarnpkg/cli-dist@${versionOf("yarn", "4")} ` +
       // Only `install` checks the lock file, and only `focus` leaves out the packages for
       // development.
       "-c 'yarn install --immutable --mode=skip-build && yarn workspaces focus --all --production'";
   return {
     install: `${install} && rm -rf ~/.yarn/berry ~/.cache/yarn`,
-    add: "yarn add ovid@file:ARCHIVE",
+    add: `${add} ovid@file:ARCHIVE`,
     ovid,
   };
 }

@@ -11,7 +11,7 @@ import { unlessThrown } from "../../core/error.ts";
 import { describeMissing, missingRules } from "../export/exposed_secrets.ts";
 import { envFileOf } from "../grid/env_file.ts";
 import { assistantGuide, guideName } from "./assistant_guide.ts";
-import type { HostProject, PackageManager } from "./host_project.ts";
+import type { HostProject } from "./host_project.ts";
 import {
   boxPort,
   checkScript,
@@ -33,14 +33,6 @@ export interface AddedService {
   readonly project: HostProject;
 }
 
-/** Each package manager's commands to add a package, and to run an executable without fetching it. */
-const managerWords: Readonly<Record<PackageManager, { add: string; exec: string }>> = {
-  npm: { add: "npm install", exec: "npx --no --" },
-  pnpm: { add: "pnpm add", exec: "pnpm exec" },
-  yarn: { add: "yarn add", exec: "yarn" },
-  bun: { add: "bun add", exec: "bun run" },
-};
-
 /** The texts of the service's files, by their names in its folder. */
 export async function addedFiles(service: AddedService): Promise<Map<string, string>> {
   const { name, folder, project } = service;
@@ -60,8 +52,8 @@ export async function addedFiles(service: AddedService): Promise<Map<string, str
   } else {
     files.set(nodeTestName(project), nodeTest(name));
   }
-  const check = `${project.manager} run ${scriptName(service)}`;
-  const manual = exists(join(project.root, ".pnp.cjs"))
+  const check = `${project.manager.name} run ${scriptName(service)}`;
+  const manual = exists(join(project.manager.root, ".pnp.cjs"))
     ? "`docs/`, beside the file that `yarn node -p 'require.resolve(\"ovid/package.json\")'` prints"
     : `\`${installed}/docs/\`, from this folder`;
   files.set("tsconfig.json", compilerSettings).set(".gitignore", secretRules)
@@ -77,7 +69,9 @@ const boxPortsPerService = 10;
 
 /** The first ports that no other grid file of the workspace has. */
 function portsOf({ folder, project }: AddedService): { box: number; gateway: number } {
-  const numbers = gridTextsIn(project.root, folder).flatMap((text) => text.match(/\d+/g) ?? []);
+  const numbers = gridTextsIn(project.manager.root, folder).flatMap((text) =>
+    text.match(/\d+/g) ?? []
+  );
   const taken = new Set(numbers.map(Number));
   let box = boxPort;
   let gateway = gatewayPort;
@@ -106,8 +100,8 @@ function nodeTestName({ isCommonJs }: HostProject): string {
 }
 
 /** Whether the project must get a copy of this Ovid. */
-export function needsArchive({ folder, packages }: HostProject): boolean {
-  return !("ovid" in packages) && !exists(join(folder, VENDORED));
+export function needsArchive({ ovidFolder, hasOvid }: HostProject): boolean {
+  return !hasOvid && !exists(join(ovidFolder, VENDORED));
 }
 
 /** The lines that tell the user what is left to do. */
@@ -121,6 +115,9 @@ export function remainingSteps(service: AddedService): string[] {
     : `ovid test ${project.isCommonJs ? shellWord(`${path}/${nodeTestName(project)}`) : word}`;
   const script = scriptName(service);
   const setting = `scripts.${script}=${checkScript(`tsc -p ${word}`, grid, tests)}`;
+  // Yarn cannot set a script, and pnpm 10 leaves that to npm. Without --force, npm refuses a project
+  // whose `devEngines` names another manager.
+  const force = project.manager.name === "npm" ? "" : " --force --loglevel=error";
   const way = relative(Deno.cwd(), project.folder);
   return [
     ...exclusionAdvice(folder),
@@ -128,9 +125,9 @@ export function remainingSteps(service: AddedService): string[] {
     "Next:",
     ...way === "" ? [] : [`  cd ${shellWord(way)}`],
     ...installCommands(project).map((line) => `  ${line}`),
-    `  npm pkg set ${shellWord(setting)}`,
-    `  ${project.manager} run ${script}`,
-    `  ${managerWords[project.manager].exec} ovid box ${grid} --watch`,
+    `  npm pkg set ${shellWord(setting)}${force}`,
+    `  ${project.manager.name} run ${script}`,
+    `  ${project.manager.exec} ovid box ${grid} --watch`,
     "and while it runs, in another terminal:",
     `  ${curlLine(name, undefined, undefined, portsOf(service).gateway)}`,
   ];
@@ -178,10 +175,9 @@ function scriptName({ name, project }: AddedService): string {
  * Where Ovid is installed, or will be. Only pnpm keeps a member's packages out of the workspace's
  * root.
  */
-function packageFolder({ folder, root, manager, packages }: HostProject): string {
-  const found = "ovid" in packages &&
-    new Projects().installed("ovid", join(folder, "package.json"));
-  return found || join(manager === "pnpm" ? folder : root, "node_modules", "ovid");
+function packageFolder({ folder, manager, hasOvid }: HostProject): string {
+  const found = hasOvid && new Projects().installed("ovid", join(folder, "package.json"));
+  return found || join(manager.name === "pnpm" ? folder : manager.root, "node_modules", "ovid");
 }
 
 /**
@@ -197,19 +193,20 @@ function zodOf({ folder, packages }: HostProject): string {
 }
 
 function installCommands(project: HostProject): string[] {
-  const { folder, manager, packages, tools } = project;
+  const { manager: { add }, packages, tools } = project;
+  const ovid = project.hasOvid ? [] : [`ovid@file:${VENDORED}`];
+  const toRoot = slashed(relative(project.folder, project.ovidFolder));
   const [major, minor = 0] = zodOf(project).split(".").map(Number);
   const forService = [
-    ..."ovid" in packages ? [] : [`ovid@file:${VENDORED}`],
+    ...toRoot === "" ? ovid : [],
     ..."zod" in packages ? [] : [`zod@${zodVersion}`],
     // Older versions of zod 3 lack "zod/v4".
     ...major === 3 && minor < 25 ? ["zod@3.25"] : [],
   ];
   const forChecks = (["typescript", "@types/node"] as const).filter((name) => !(name in tools))
     .map((name) => `${name}@${toolVersions[name]}`);
-  const isRoot = manager === "pnpm" && exists(join(folder, "pnpm-workspace.yaml"));
-  const add = `${managerWords[manager].add}${isRoot ? " -w" : ""}`;
   return [
+    ...toRoot === "" ? [] : ovid.map((each) => `yarn --cwd ${toRoot} add -W ${each}`),
     ...forService.length === 0 ? [] : [`${add} ${forService.join(" ")}`],
     ...forChecks.length === 0 ? [] : [`${add} -D ${forChecks.join(" ")}`],
   ];

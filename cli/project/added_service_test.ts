@@ -43,7 +43,12 @@ Deno.test("an added service follows its workspace's package manager to the manua
   const cases = [
     [{ "pnpm-workspace.yaml": "" }, "pnpm add ovid@", "../"],
     [{ "package.json": { workspaces } }, "npm install ovid@", "../../../"],
-    [{ "package.json": { workspaces }, "yarn.lock": "" }, "yarn add ovid@", "../../../"],
+    [
+      { "package.json": { workspaces }, "yarn.lock": "" },
+      "yarn --cwd ../.. add -W ovid@",
+      "../../../",
+    ],
+    [{ "package.json": { workspaces }, ".yarnrc.yml": "" }, "yarn add ovid@", "../../../"],
     [{ "package.json": { workspaces, packageManager: "bun@1.3.0" } }, "bun add ovid@", "../../../"],
     [{ "pnpm-workspace.yaml": "", "apps/api/package-lock.json": "" }, "npm install ovid@", "../"],
   ] as const;
@@ -54,6 +59,26 @@ Deno.test("an added service follows its workspace's package manager to the manua
   }
   const { steps } = await plan({ "package.json": {}, "pnpm-workspace.yaml": "" });
   assertStringIncludes(steps, "pnpm add -w ovid@");
+});
+
+Deno.test("an added service's steps get past a devEngines that names another manager than npm", async () => {
+  const stepsFor = async (name: string) =>
+    (await plan({ "package.json": { devEngines: { packageManager: { name } } } })).steps;
+  for (const name of ["pnpm", "yarn", "bun"]) {
+    const steps = await stepsFor(name);
+    assertStringIncludes(steps, `  ${name} run check:orders`);
+    assertEquals(steps.match(/^ +np[mx] (?!.* --force).*/gm), null);
+  }
+  assert(!(await stepsFor("npm")).includes("--force"));
+});
+
+Deno.test("an added service counts on the tools of a workspace's root, except with modern Yarn", async () => {
+  const devDependencies = { typescript: "6" };
+  for (const [packageManager, isAdded] of [["yarn@1.22.22", false], ["yarn@4.19.0", true]]) {
+    const root = { workspaces: ["api"], packageManager, devDependencies };
+    const { steps } = await plan({ "package.json": root, "api/package.json": {} }, "api/orders");
+    assertEquals(steps.includes("yarn add -D typescript@"), isAdded);
+  }
 });
 
 Deno.test("an added service fits a project's modules, zod, scripts and tsconfig.json", async () => {

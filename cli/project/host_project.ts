@@ -3,19 +3,23 @@
 
 import { dirname, join, resolve } from "@std/path";
 import { exists, foldersAbove } from "../../box/if_there.ts";
+import { type PackageManager, packageManagerIn } from "../../box/package_manager.ts";
 import { type JsonFields, Projects } from "../../box/plugins/project.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import { UsageError } from "../shell/command.ts";
-
-export type PackageManager = "npm" | "pnpm" | "yarn" | "bun";
 
 /** The project that a service is added to. Its paths are absolute. */
 export interface HostProject {
   /** The folder of the project's package.json. */
   readonly folder: string;
-  /** The root of the project's workspace, or else `folder`. */
-  readonly root: string;
   readonly manager: PackageManager;
+  /**
+   * The folder of the package.json that lists Ovid, or is to list it. Yarn 1 loses track of an
+   * archive that a member of a workspace lists, so there it is the root.
+   */
+  readonly ovidFolder: string;
+  /** Whether the project depends on Ovid already. */
+  readonly hasOvid: boolean;
   /**
    * Jest loads ES modules such as `ovid/sim` only with an experimental flag, so its projects get
    * `node:test`.
@@ -31,19 +35,6 @@ export interface HostProject {
   readonly tools: JsonFields;
   readonly scripts: JsonFields;
 }
-
-/**
- * The files that identify a package manager. A package-lock.json is often a leftover, so it comes
- * last.
- */
-const managerFiles: ReadonlyMap<string, PackageManager> = new Map([
-  ["pnpm-lock.yaml", "pnpm"],
-  ["pnpm-workspace.yaml", "pnpm"],
-  ["yarn.lock", "yarn"],
-  ["bun.lock", "bun"],
-  ["bun.lockb", "bun"],
-  ["package-lock.json", "npm"],
-]);
 
 /**
  * @throws {UsageError} if there is no package.json above the folder `service`, or if that cannot be
@@ -63,17 +54,20 @@ export function readHostProject(service: string): HostProject {
   const manifest = projects.manifest(folder);
   const problem = projects.problems.get(file);
   if (problem !== undefined) throw new UsageError(`${problem}; correct it, and run this again`);
-  const root = workspaceRootOf(file, projects) ?? folder;
-  const rootManifest = projects.manifest(root);
+  const manager = packageManagerIn(folder);
   const packages = packagesOf(manifest);
-  const tools = { ...packagesOf(rootManifest), ...packages };
+  // Modern Yarn gives a member of a workspace only the commands of its own packages.
+  const shared = manager.isModernYarn ? {} : packagesOf(projects.manifest(manager.root));
+  const tools = { ...shared, ...packages };
+  const isYarn1 = manager.name === "yarn" && !manager.isModernYarn;
   const scripts = fieldsOf(manifest.scripts);
   // Avoid vitest if the test script runs Jest, which would pick up the vitest file as its own test.
   const usesVitest = "vitest" in tools && !/\bjest\b/.test(String(scripts.test));
   return {
     folder,
-    root,
-    manager: managerOf(root, rootManifest),
+    manager,
+    ovidFolder: isYarn1 ? manager.root : folder,
+    hasOvid: "ovid" in (isYarn1 ? tools : packages),
     runner: usesVitest ? "vitest" : "node:test",
     isCommonJs: manifest.type === "commonjs",
     packages,
@@ -84,20 +78,4 @@ export function readHostProject(service: string): HostProject {
 
 function packagesOf({ dependencies, devDependencies }: JsonFields): JsonFields {
   return { ...fieldsOf(devDependencies), ...fieldsOf(dependencies) };
-}
-
-/**
- * The root of the workspace that a project belongs to. A project with its own lock file belongs to
- * none.
- */
-function workspaceRootOf(manifest: string, projects: Projects): string | undefined {
-  if (managerFiles.keys().some((name) => exists(join(dirname(manifest), name)))) return undefined;
-  return foldersAbove(manifest).find((folder) =>
-    exists(join(folder, "pnpm-workspace.yaml")) || "workspaces" in projects.manifest(folder)
-  );
-}
-
-function managerOf(root: string, { packageManager }: JsonFields): PackageManager {
-  const named = managerFiles.values().find((name) => String(packageManager).startsWith(`${name}@`));
-  return named ?? [...managerFiles].find(([name]) => exists(join(root, name)))?.[1] ?? "npm";
 }

@@ -1,6 +1,5 @@
 // `ovid new service`: writes a project with a service, or with --add only the service. The flag
-// alone decides, even if a package.json is nearby: scripts run this command in a project or a
-// workspace, and rely on getting a whole project.
+// alone decides: a package.json nearby may be that of a workspace, which is to get a new member.
 
 import { join, relative, resolve } from "@std/path";
 import { exists, isFile, namesIn } from "../../box/if_there.ts";
@@ -57,12 +56,13 @@ export async function addService(name: string, folder: string): Promise<string[]
   }
   const service = { name, folder: resolve(folder), project };
   const texts = withoutOwnGuide(await addedFiles(service), folder);
-  const inProject = relative(project.folder, service.folder);
+  const { ovidFolder } = project;
+  const inProject = relative(ovidFolder, service.folder);
   const files: NewFile[] = Array.from(texts, ([file, text]) => [join(inProject, file), text]);
   if (needsArchive(project)) files.push([VENDORED, await ownArchive()]);
-  await writeFiles(project.folder, files);
+  await writeFiles(ovidFolder, files);
   return [
-    ...files.map(([file]) => `wrote ${relative(Deno.cwd(), join(project.folder, file))}`),
+    ...files.map(([file]) => `wrote ${relative(Deno.cwd(), join(ovidFolder, file))}`),
     "",
     ...remainingSteps(service),
   ];

@@ -262,7 +262,7 @@ Deno.test("valibot, arktype and another zod, installed by npm", withBrowser, asy
     await Deno.writeTextFile(project.file("b.test.ts"), 'import { test } from "vitest";');
     const { stdout, stderr } = await project.run("test");
     await Deno.remove(project.file("b.test.ts"));
-    assertStringIncludes(stderr, "Left to vitest: b.test.ts; run npx vitest run");
+    assertStringIncludes(stderr, "Left to vitest: b.test.ts; run npx --no -- vitest run");
     assertMatch(stdout, /1 passed \| 1 failed/);
   });
   await test.step("a pod has them all", async () => {

@@ -11,6 +11,7 @@ import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as esbuild from "esbuild";
 import { exists } from "../../../box/if_there.ts";
+import { packageManagerIn } from "../../../box/package_manager.ts";
 import { describeBuildError } from "../../../box/plugins/bundled_imports.ts";
 import { isTypeScript } from "../../../box/plugins/compile/plain.ts";
 import { loadCompiled } from "../../../box/plugins/compile/transform.ts";
@@ -27,13 +28,16 @@ export function openUserModules(_needsLines?: boolean): UserModules {
 }
 
 class CompiledModules implements UserModules {
-  readonly commandNote = "In your project, put npx --no -- before ovid.";
   readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), "ovid-modules-")));
   /** The user's files. The module of each is named after its index. */
   readonly #files: string[] = [];
   readonly #compiled = new Map<string, Promise<{ imports: string[]; map: string }>>();
   readonly #resolver = new Resolver();
   readonly #maps = new Map<string, string>();
+
+  get commandNote(): string {
+    return `In your project, put ${packageManagerIn(process.cwd()).exec} before ovid.`;
+  }
 
   readonly importModule = async (
     path: string,
