@@ -33,7 +33,7 @@ export const AREAS: readonly Area[] = [
   {
     name: "the benchmarks",
     tests: /^tests\/(bench\/|e2e\/commands\/bench_)/,
-    sources: ["agents/load/", "cli/bench.ts", "master/bench/"],
+    sources: ["agents/load/", "cli/bench.ts", "master/bench/", "tools/binary/bundle.ts"],
   },
   {
     name: "the pages",

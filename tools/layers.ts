@@ -149,7 +149,7 @@ function layerOf(path: string): string {
   const folders = Object.keys(LAYERS).filter((layer) => `${path}/`.startsWith(`${layer}/`));
   const layer = folders.at(-1) ?? path.split("/", 1)[0] ?? path;
   if (/^(examples|tests)\b/.test(layer)) return layer;
-  if (/_(test|bench)\.ts$/.test(path)) return "tests";
+  if (/_test\.ts$/.test(path)) return "tests";
   // What users import: each mod.ts. The version is in deno.json.
   return path.endsWith("/mod.ts") || layer === "deno.json" ? "mod.ts" : layer;
 }

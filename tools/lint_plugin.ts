@@ -58,7 +58,7 @@ const WRITES_COMMANDS =
 const ROOT = decodeURIComponent(new URL("..", import.meta.url).pathname);
 
 function isTest(path: string): boolean {
-  return /_(test|bench)\.ts$/.test(path);
+  return /_test\.ts$/.test(path);
 }
 
 /**

@@ -102,11 +102,11 @@ Deno.test("ovid/virtual: sim/ has no clock and no chance of its own, but may wai
   for (const [source] of UNSTEPLIKE) assertEquals(lint("sim/world/world.ts", source), [], source);
 });
 
-Deno.test("ovid/pure and ovid/virtual keep to their folders, and out of tests and benchmarks", () => {
+Deno.test("ovid/pure and ovid/virtual keep to their folders, and out of tests", () => {
   const elsewhere = [
     "box/box.ts",
     "core/host/host_test.ts",
-    "sim/a_bench.ts",
+    "sim/a_test.ts",
     "examples/agents/a.ts",
   ];
   for (const path of elsewhere) {

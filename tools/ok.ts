@@ -19,7 +19,7 @@ export const CHECKS: readonly GateStep[] = [
 
 /** Whether the gate checks the types of a file. The tests in examples/ count as source, since users copy them. */
 export function isTypeChecked(path: string): boolean {
-  const isTest = path.startsWith("tests/") || /^(?!examples\/).*_(test|bench)\.ts$/.test(path);
+  const isTest = path.startsWith("tests/") || /^(?!examples\/).*_test\.ts$/.test(path);
   return !isTest && /\.(ts|md)$/.test(path);
 }
 

@@ -28,7 +28,7 @@ jobs:
         with:
           node-version: 24
       - name: Install the servers and clients that tests use
-        run: sudo apt-get update && sudo apt-get install -y nats-server nginx-light python3-requests postgresql prometheus rclone
+        run: sudo apt-get update && sudo apt-get install -y nats-server nftables nginx-light python3-requests postgresql prometheus rclone
       - name: Install what builds and runs the guest
         run: sudo apt-get install -y qemu-system-x86 debootstrap debian-archive-keyring
       - name: Install what the journey under Wine needs to fetch and run Debian's Wine 10

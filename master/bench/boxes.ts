@@ -12,8 +12,6 @@ export interface BenchAgent {
   readonly routes?: { readonly [route: string]: readonly string[] };
 }
 
-const security = { ca: "ca.crt", cert: "{name}.crt", key: "{name}.key" };
-
 export class Boxes implements AsyncDisposable {
   readonly folder: string = Deno.makeTempDirSync({ prefix: "ovid-bench-" });
   readonly addresses: readonly string[];
@@ -23,25 +21,19 @@ export class Boxes implements AsyncDisposable {
    * Starts a box for each list of agents. Each box's terminal goes to its first agent.
    *
    * @param terminals Whether the first agent of each box has a terminal.
-   * @param secure Whether the boxes talk by mutual TLS.
    */
   constructor(
     self: Self,
     agents: readonly (readonly BenchAgent[])[],
     terminals = true,
-    secure = false,
   ) {
     this.addresses = freeAddresses(agents.length);
     const file = join(this.folder, "grid.json");
     const entries = agents.flatMap((ofBox, index) =>
       ofBox.map(({ id, ...agent }) => [id, { ...agent, box: this.addresses[index] }])
     );
-    const grid = { agents: Object.fromEntries(entries), ...secure ? { security } : {} };
+    const grid = { agents: Object.fromEntries(entries) };
     Deno.writeTextFileSync(file, JSON.stringify(grid));
-    if (secure) {
-      const { command, args } = self(["keys", file]);
-      new Deno.Command(command, { args: [...args] }).outputSync();
-    }
     this.processes = this.addresses.map((address, index) => {
       const attach = terminals ? [`--attach=${agents[index]?.[0]?.id}`] : [];
       const invocation = self(["box", file, address, "--new", "--supervised", ...attach]);

@@ -93,17 +93,23 @@ export async function runContest(
   const theirs: number[] = [];
   const fitness: number[] = [];
   for (let count = 0; count < rounds; count++) {
-    // Reverse the order every second round, so that a change in load does not always favour one
-    // side.
     const turns = [
       async () => ours.push(await ovid.measure()),
       async () => theirs.push(await ceiling.measure()),
     ];
-    for (const turn of count % 2 === 0 ? turns : turns.toReversed()) await turn();
+    for (const turn of inTurn(turns, count)) await turn();
     if (contest.fitness !== undefined) fitness.push(await contest.fitness());
     round?.(count + 1);
   }
   return judgeContest(contest, ours, theirs, fitness.length > 0 ? fitness : theirs);
+}
+
+/**
+ * The sides in the order of a round. Every second round is reversed, so that a change in load does
+ * not always favour one side.
+ */
+export function inTurn<Side>(sides: readonly Side[], round: number): readonly Side[] {
+  return round % 2 === 0 ? sides : sides.toReversed();
 }
 
 /** Computes a contest's result from figures that were measured in pairs. */

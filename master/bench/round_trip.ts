@@ -18,12 +18,12 @@ async function medianRoundTripUs(player: Process): Promise<number> {
 }
 
 /** Round trips between the agents of two boxes. */
-export async function rallyingBoxes(self: Self, secure = false): Promise<Contender> {
+async function rallyingBoxes(self: Self): Promise<Contender> {
   const agents = [
     [{ id: "server", type: "load_player", routes: { partner: ["partner"] } }],
     [{ id: "partner", type: "load_player", routes: { partner: ["server"] } }],
   ];
-  const boxes = new Boxes(self, agents, true, secure);
+  const boxes = new Boxes(self, agents);
   const [server] = boxes.processes;
   if (server === undefined) throw new Error("There are no boxes");
   // Wait for the links: the agent answers only once the boxes are connected.

@@ -34,17 +34,13 @@ async function flow(source: Process, sink: Process): Promise<number> {
 }
 
 /** Two boxes: a source in the first, its sink in the second. */
-export async function streamingBoxes(
-  self: Self,
-  kind: "text" | "order",
-  secure = false,
-): Promise<Contender> {
+async function streamingBoxes(self: Self, kind: "text" | "order"): Promise<Contender> {
   const attrs = { kind, length: textLength };
   const agents = [
     [{ id: "source", type: "load_source", attrs, routes: { sink: ["sink"] } }],
     [{ id: "sink", type: "load_sink" }],
   ];
-  const boxes = new Boxes(self, agents, true, secure);
+  const boxes = new Boxes(self, agents);
   const [source, sink] = boxes.processes;
   if (source === undefined || sink === undefined) throw new Error("There are no boxes");
   // Wait for the links: the sink answers only once the boxes are connected.

@@ -1,187 +1,133 @@
-// Operations a second of Gobby on three real boxes, compared with VR's kv on three others: durable puts, reads, and
-// locks acquired and released, with 64 clients each; and events delivered to 1,000 watchers. All services run all the
-// time, and get load in turn, each right beside VR's kv, so that the ratios of neighbours count. Engines go on
-// compiling for some ten seconds of load, longer for more code, so there is a warm-up.
+// Gobby beside etcd, with three members each. No two callers share a key, so every answer has one right value.
 
-import { GobbyClient } from "../../client/gobby.ts";
-import type { GobbyWatch } from "../../client/gobby_watch.ts";
-import { GroupClient } from "../../client/group_client.ts";
-import { Boxes, type Contender, measure, median, percent, quantile, round } from "./support.ts";
+import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { BenchContender, Benchmark, BenchRow } from "./harness/benchmark.ts";
+import { BenchBoxes } from "./harness/boxes.ts";
+import { loadOvidClient, loadPackage } from "./harness/clients.ts";
+import { fetchText } from "./harness/http_load.ts";
+import { measureLoad } from "./harness/load.ts";
+import { whenReady } from "./harness/servers.ts";
+import { costOf } from "./harness/usage.ts";
 
-const clients = 64;
-const watchers = 1000;
-const warmUpMs = 15_000;
-const leadInMs = 200;
-const sliceMs = 700;
-const rounds = Number(Deno.env.get("OVID_BENCH_ROUNDS") ?? "10");
-const value = "x".repeat(64);
-const replicas = ["r0", "r1", "r2"];
-const servers = ["s0", "s1", "s2"];
-
-type Asks = Contender["asks"];
-type Standing = Omit<Contender, "name" | "asks">;
-
-/** The store `kv` on three boxes of its own, replicated by either protocol. */
-function kv(name: string, type: string): Contender {
-  const attrs = { replicas, machine: "kv" };
-  const boxes = new Boxes(replicas.map((id) => [{ id, type, attrs }]));
-  const addresses = Object.fromEntries(replicas.map((id, at) => [id, boxes.addresses[at] ?? ""]));
-  const all = Array.from({ length: clients }, () => new GroupClient({ replicas: addresses }));
-  let count = 0;
-  return {
-    name,
-    boxes,
-    asks: all.map((each) => () => each.invoke({ kind: "put", key: `k${++count % 100}`, value })),
-    async [Symbol.asyncDispose]() {
-      for (const each of all) await each.close();
-      await boxes[Symbol.asyncDispose]();
-    },
-  };
+interface Store {
+  put(key: string, value: string): Promise<unknown>;
+  get(key: string): Promise<string | null | undefined>;
+  /** Takes a lock, and releases it. */
+  lock(key: string): Promise<unknown>;
 }
 
-/** A running Gobby and its clients. */
-class Gobby implements Standing {
-  readonly boxes: Boxes;
-  readonly all: readonly GobbyClient[];
-  readonly #watches: GobbyWatch[] = [];
-  #count = 0;
-
-  constructor(engine: string, readsLocally: boolean) {
-    const replica = (at: number) => readsLocally ? { replica: `r${at}` } : {};
-    this.boxes = new Boxes(servers.map((id, at) => [
-      { id, type: "gobby_server", attrs: { servers, group: `g${at}`, ...replica(at) } },
-      { id: `g${at}`, type: "vr_client", attrs: { replicas } },
-      { id: `r${at}`, type: engine, attrs: { replicas, machine: "gobby_service" } },
-    ]));
-    const addresses = Object.fromEntries(
-      servers.map((id, at) => [id, this.boxes.addresses[at] ?? ""]),
-    );
-    this.all = Array.from(
-      { length: clients },
-      () => new GobbyClient({ servers: addresses, deadlineMs: 60_000 }),
-    );
-  }
-
-  puts(): Asks {
-    return this.all.map((each) => () => each.put(this.#nextKey(), value));
-  }
-
-  reads(): Asks {
-    return this.all.map((each) => () => each.get(this.#nextKey()));
-  }
-
-  oldReads(): Asks {
-    return this.all.map((each) => () => each.get(this.#nextKey(), { stale: true }));
-  }
-
-  locks(): Asks {
-    return this.all.map((each, index) => async () => {
-      const lock = await each.lock(`own ${index}`);
-      await lock.release();
-    });
-  }
-
-  /** One client that puts, and waits until all watchers have received the event. */
-  async told(): Promise<Asks> {
-    let left = 0;
-    let done = () => {};
-    const take = async (watch: GobbyWatch) => {
-      for await (const _event of watch) if (--left === 0) done();
+const gobby: BenchContender<Store> = {
+  name: "gobby",
+  title: "Gobby on three boxes",
+  needs: { ovid: true },
+  peers: ["etcd"],
+  async start(site) {
+    const gobby = { type: "gobby", ...site.entry };
+    const boxes = new BenchBoxes(site, site.takeAddresses(3), { gobby }).startNew();
+    const { GobbyClient } = await loadOvidClient(site);
+    const servers = Object.fromEntries(boxes.map((box, at) => [`gobby/s${at + 1}`, box]));
+    const client = new GobbyClient({ servers });
+    await whenReady(() => client.put("first", "1"));
+    return {
+      put: (key, value) => client.put(key, value),
+      get: async (key) => (await client.get(key))?.value,
+      lock: async (key) => await (await client.lock(key)).release(),
     };
-    for (let count = 0; count < watchers; count++) {
-      const client = this.all[count % clients];
-      if (client === undefined) continue;
-      const watch = client.watch({ kind: "key", key: "told" });
-      this.#watches.push(watch);
-      void take(watch);
+  },
+};
+
+const etcd: BenchContender<Store> = {
+  name: "etcd",
+  title: "three members of etcd, with all defaults",
+  needs: { programs: ["etcd"], packages: ["etcd3"] },
+  async start(site) {
+    const hosts = site.takeAddresses(3);
+    const peerUrls = site.takeAddresses(3).map((address) => `http://${address}`);
+    for (const [at, host] of hosts.entries()) {
+      site.servers.start(host, "etcd", [
+        `--name=m${at}`,
+        "--logger=zap",
+        "--log-level=error",
+        `--initial-cluster=${peerUrls.map((url, member) => `m${member}=${url}`).join()}`,
+        `--listen-client-urls=http://${host}`,
+        `--advertise-client-urls=http://${host}`,
+        `--listen-peer-urls=${peerUrls[at]}`,
+        `--initial-advertise-peer-urls=${peerUrls[at]}`,
+      ]);
     }
-    for (const watch of this.#watches) await watch.started();
-    const [first] = this.all;
-    return [async () => {
-      left = watchers;
-      const all = new Promise<void>((resolve) => done = resolve);
-      await first?.put("told", value);
-      await all;
-    }];
-  }
+    // After a refused connection, the client would wait for seconds.
+    await Promise.all(hosts.map((host) => whenReady(() => fetchText(`http://${host}/health`))));
+    const client = new (loadPackage(site, "etcd3").Etcd3)({ hosts });
+    await whenReady(() => client.put("first").value("1").exec());
+    return {
+      put: (key, value) => client.put(key).value(value).exec(),
+      get: (key) => client.get(key).string(),
+      lock: async (key) => await (await client.lock(key).acquire()).release(),
+    };
+  },
+};
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const watch of this.#watches) watch.close();
-    for (const each of this.all) await each.close();
-    await this.boxes[Symbol.asyncDispose]();
-  }
+const saturated = { callers: 64, ms: 1000, warmUpMs: 1000 };
 
-  #nextKey(): string {
-    return `k${++this.#count % 100}`;
-  }
-}
+const valueOf = (serial: number): string => `${serial}`.padStart(100, "v");
 
-await using ceiling = kv("kv's puts, on vr_replica", "vr_replica");
-await using kvOnPaxos = kv("kv's puts, on paxos_member", "paxos_member");
-await using onPaxos = new Gobby("paxos_member", true);
-await using onVr = new Gobby("vr_replica", false);
-const of = (gobby: Gobby, name: string, asks: Asks): Contender => ({
+const idle: BenchRow<Store> = {
+  name: "idle",
+  title: "the processor time of servers with an idle client",
+  async measure(_, { ms = 10_000 }) {
+    await sleep(ms / 10);
+    const { elapsedMs, processorUs } = await costOf(() => sleep(ms));
+    return { "servers' ms a second": processorUs / elapsedMs };
+  },
+};
+
+const put = (name: string, load: typeof saturated): BenchRow<Store> => ({
   name,
-  asks,
-  boxes: gobby.boxes,
-  [Symbol.asyncDispose]: () => Promise.resolve(),
+  title: `puts of 100 characters, ${load.callers} at a time`,
+  async measure(store, site) {
+    const values = new Map<string, string>();
+    let puts = 0;
+    const figures = await measureLoad(site, load, async (caller) => {
+      const [key, value] = [`k${caller}`, valueOf(puts++)];
+      values.set(key, value);
+      await store.put(key, value);
+    });
+    for (const [key, value] of values) assert.equal(await store.get(key), value);
+    return figures;
+  },
 });
-const contenders = [
-  kvOnPaxos,
-  of(onVr, "puts, on vr_replica", onVr.puts()),
-  of(onPaxos, "puts, on paxos_member", onPaxos.puts()),
-  of(onPaxos, "lock and release", onPaxos.locks()),
-  of(onVr, "reads through the log", onVr.reads()),
-  of(onPaxos, "reads under the lease", onPaxos.reads()),
-  of(onPaxos, "old reads, anywhere", onPaxos.oldReads()),
-];
 
-/** Operations a second, of a contender and of the ceiling measured beside it. */
-interface Pair {
-  readonly rate: number;
-  readonly ceiling: number;
-}
+const get: BenchRow<Store> = {
+  name: "get",
+  title: "linearizable gets, 64 at a time",
+  async measure(store, site) {
+    const values = Array.from({ length: saturated.callers }, (_, caller) => valueOf(caller));
+    await Promise.all(values.map((value, caller) => store.put(`k${caller}`, value)));
+    return await measureLoad(site, saturated, async (caller) => {
+      assert.equal(await store.get(`k${caller}`), values[caller]);
+    });
+  },
+};
 
-async function rateOf(contender: Contender): Promise<number> {
-  return (await measure(contender, leadInMs, sliceMs)).rate;
-}
+const lock: BenchRow<Store> = {
+  name: "lock",
+  title: "locks that are taken and released, 64 at a time",
+  measure: (store, site) =>
+    measureLoad(site, saturated, async (caller) => void await store.lock(`lock${caller}`)),
+};
 
-async function measurePair(contender: Contender, isFirst: boolean): Promise<Pair> {
-  if (isFirst) return { rate: await rateOf(contender), ceiling: await rateOf(ceiling) };
-  return { ceiling: await rateOf(ceiling), rate: await rateOf(contender) };
-}
-
-const pairs = new Map<Contender, Pair[]>();
-
-async function contest(contenders: readonly Contender[]): Promise<void> {
-  for (const contender of contenders) {
-    await measure(contender, 0, warmUpMs);
-    pairs.set(contender, []);
-  }
-  for (let count = 0; count < rounds; count++) {
-    // Reverse the order every second round, so that none always gets the better half of a busy minute.
-    for (const contender of contenders) {
-      pairs.get(contender)?.push(await measurePair(contender, count % 2 === 1));
-    }
-  }
-}
-
-await measure(ceiling, 0, warmUpMs);
-await contest(contenders);
-// Last, since watchers send messages all the time.
-const told = of(onPaxos, `puts told to ${watchers}`, await onPaxos.told());
-await contest([told]);
-
-console.log(
-  `a second with ${clients} clients, ${rounds} rounds: median (quartiles), and of VR's kv beside it`,
-);
-for (const [contender, found] of pairs) {
-  const ratios = found.map(({ rate, ceiling }) => rate / ceiling);
-  const [low, high] = [quantile(ratios, 0.25), quantile(ratios, 0.75)];
-  console.log(
-    `  ${contender.name.padEnd(28)}${round(median(found.map(({ rate }) => rate))).padStart(7)}` +
-      `${percent(median(ratios)).padStart(7)} % (${percent(low)} to ${percent(high)})`,
-  );
-}
-const deliveries = median(pairs.get(told)?.map(({ rate }) => rate) ?? []) * watchers;
-console.log(`events told to watchers a second: ${round(deliveries)}`);
+export const benchmark: Benchmark<Store> = {
+  summary: "Puts, gets and locks of Gobby, beside etcd",
+  runtime: "node",
+  rounds: 3,
+  contenders: [gobby, etcd],
+  rows: [
+    idle,
+    put("put", saturated),
+    // Code that runs once for each batch is still cold after many concurrent calls.
+    put("lone-put", { callers: 1, ms: 1000, warmUpMs: 5000 }),
+    get,
+    lock,
+  ],
+};

@@ -1,5 +1,5 @@
 // The linearizability checker on histories as long as those of a soak: it decides them within its limits, and finds one
-// stale read. `tests/bench/linearizable_bench.ts` measures how long that takes.
+// stale read.
 
 import { assert, assertEquals } from "@std/assert";
 import { checkLinearizable } from "../../sim/checker/linearizable.ts";

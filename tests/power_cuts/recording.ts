@@ -2,7 +2,7 @@
 
 import { assert } from "@std/assert";
 import { fromFileUrl, join } from "@std/path";
-import { execute } from "../bench/outages/execute.ts";
+import { execute } from "../rigs/execute.ts";
 import { builtOnce } from "../built_once.ts";
 import { findProgram, skip } from "../rigs/programs.ts";
 

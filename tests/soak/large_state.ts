@@ -11,8 +11,8 @@ import { parseArgs } from "@std/cli/parse-args";
 import { fromFileUrl } from "@std/path";
 import { Boxes } from "../../master/bench/boxes.ts";
 import type { Self } from "../../master/bench/process.ts";
-import { Load, rateOf, type Store, workOn } from "../bench/peers/load.ts";
-import { storeClient } from "../bench/peers/ovid.ts";
+import { storeClient } from "./guest.ts";
+import { Load, rateOf, type Store, workOn } from "./puts.ts";
 
 const waitMsMax = 100;
 const memoryMax = 2.5;

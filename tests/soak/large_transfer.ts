@@ -12,7 +12,7 @@ import { Boxes } from "../../master/bench/boxes.ts";
 import type { Self } from "../../master/bench/process.ts";
 import { GroupClient } from "../../client/group_client.ts";
 import { pause } from "../../transport/pause.ts";
-import { Guest } from "../bench/peers/ovid.ts";
+import { Guest } from "./guest.ts";
 
 /** Boxes give up on a peer that is silent for twice as long. */
 const waitMsMax = 500;

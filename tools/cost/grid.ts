@@ -1,7 +1,8 @@
 // Real boxes that run the service behind probes, and their clients.
 
-import { cpSync } from "node:fs";
 import { join } from "@std/path";
+import { BenchBoxes } from "../../tests/bench/harness/boxes.ts";
+import { Servers, whenReady } from "../../tests/bench/harness/servers.ts";
 import { freePorts } from "../../tests/ports.ts";
 import { pause } from "../../transport/pause.ts";
 import { ROOT } from "../files.ts";
@@ -31,10 +32,9 @@ const hungMs = 300_000;
 export class MeasuredGrid implements AsyncDisposable {
   readonly meter: CostMeter;
   readonly #program: MeasuredProgram;
-  readonly #folder: string;
   readonly #ports: readonly number[];
   readonly #boxes: readonly string[];
-  readonly #processes: readonly Deno.ChildProcess[];
+  readonly #servers: Servers;
   #clients: MeasuredClients | undefined;
   #serial = 0;
 
@@ -43,19 +43,15 @@ export class MeasuredGrid implements AsyncDisposable {
     this.meter = new CostMeter(meterPort);
     this.#program = program;
     this.#ports = ports;
-    this.#boxes = ports.map((port) => `127.0.0.1:${port}`);
-    this.#folder = Deno.makeTempDirSync({ dir: scratch });
-    writeService(this.#folder, this.#boxes);
     const { command, mainModule, commitModule } = program;
     const settings: ProbeSettings = { meterPort, mainModule, commitModule, isTimed };
-    this.#processes = this.#boxes.map((box) =>
-      new Deno.Command(command, {
-        args: ["box", "grid.json", box, "--new"],
-        cwd: this.#folder,
-        env: { OVID_COST: JSON.stringify(settings) },
-        stdin: "null",
-      }).spawn()
-    );
+    const folder = Deno.makeTempDirSync({ dir: scratch });
+    this.#servers = new Servers(folder, { OVID_COST: JSON.stringify(settings) });
+    const site = { servers: this.#servers, ovid: command, sources: join(ROOT, "tests/bench") };
+    this.#boxes = new BenchBoxes(site, ports.map((port) => `127.0.0.1:${port}`), {
+      orders: { type: "./order.ts" },
+      flows: { type: "./workflow.ts", activities: "./steps.ts" },
+    }).startNew();
   }
 
   /** Creates the orders, and uses each operation, so that leaders are elected and activity processes run. */
@@ -83,8 +79,8 @@ export class MeasuredGrid implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await this.#servers.close();
     this.meter[Symbol.dispose]();
-    await Promise.all(this.#processes.map(({ status }) => status));
     await this.#disconnect();
   }
 
@@ -96,9 +92,9 @@ export class MeasuredGrid implements AsyncDisposable {
   /** Waits for `work`, with a tick after each `tickAfterMs` of real time. */
   async #finish(work: Promise<unknown>, tickAfterMs: number): Promise<void> {
     const done = work.then(() => "done");
-    const ends = this.#processes.map(({ status }) => status.then(() => "ended"));
+    const ended = this.#servers.failure.catch(() => "ended");
     for (let waitedMs = 0; waitedMs < hungMs; waitedMs += tickAfterMs) {
-      const outcome = await Promise.race([done, ...ends, pause(tickAfterMs)]);
+      const outcome = await Promise.race([done, ended, pause(tickAfterMs)]);
       if (outcome === "done") return;
       if (outcome === "ended") throw this.#error("A box has ended");
       await this.meter.tick();
@@ -107,7 +103,7 @@ export class MeasuredGrid implements AsyncDisposable {
   }
 
   #error(what: string): Error {
-    return new Error(`${what}. The log:\n${Deno.readTextFileSync(join(this.#folder, "log"))}`);
+    return new Error(`${what}.\n${this.#servers.lastLines()}`);
   }
 
   async #connect(): Promise<MeasuredClients> {
@@ -126,23 +122,6 @@ export class MeasuredGrid implements AsyncDisposable {
   }
 }
 
-function writeService(folder: string, boxes: readonly string[]): void {
-  const place = boxes.length === 1 ? { box: boxes[0] } : { boxes };
-  const grid = {
-    orders: { type: "./order.ts", ...place },
-    flows: { type: "./workflow.ts", activities: "./steps.ts", ...place },
-  };
-  cpSync(join(ROOT, "tools/cost/service"), folder, { recursive: true });
-  Deno.writeTextFileSync(join(folder, "grid.json"), JSON.stringify(grid));
-}
-
 async function untilListening(port: number): Promise<void> {
-  for (;;) {
-    try {
-      return (await Deno.connect({ hostname: "127.0.0.1", port })).close();
-    } catch (error) {
-      if (!(error instanceof Deno.errors.ConnectionRefused)) throw error;
-      await pause(patienceMs.starting);
-    }
-  }
+  (await whenReady(() => Deno.connect({ hostname: "127.0.0.1", port }))).close();
 }

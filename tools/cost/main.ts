@@ -5,6 +5,7 @@
 import { exitCodeOf, exitCodes, UsageError } from "../../cli/shell/command.ts";
 import { codes, leave } from "../../cli/shell/signals.ts";
 import { messageOf } from "../../core/error.ts";
+import { markdownTable } from "../../tests/bench/harness/tables.ts";
 import { readArguments } from "../arguments.ts";
 import { ROOT } from "../files.ts";
 import {
@@ -40,17 +41,18 @@ async function main(scratch: string): Promise<number> {
   const columns = isTimed ? timeColumns : countColumns;
   const recorded = hasFigures ? readFigures() : {};
   const measured: Figures = {};
+  const lines: string[][] = [];
   for await (const [operation, costs] of measure(programs, { boxes, isTimed, scratch })) {
     for (const [index, { totals, functions }] of costs.entries()) {
       const base = index > 0 ? costs[0] : undefined;
-      const cells = formatTotals(columns, totals, base?.totals ?? recorded[operation]);
-      console.log(`${operation.padEnd(9)} ${cells}${paths.length > 1 ? `  ${paths[index]}` : ""}`);
-      for (const line of formatFunctions(functions, base?.functions).slice(0, top)) {
-        console.log(line);
-      }
+      const title = paths.length > 1 ? `${operation} of ${paths[index]}` : operation;
+      lines.push([title, ...formatTotals(columns, totals, base?.totals ?? recorded[operation])]);
+      const calls = formatFunctions(functions, base?.functions).slice(0, top);
+      if (top > 0) console.log([`${title}:`, ...calls].join("\n"));
       if (hasFigures) measured[operation] = figuresOf(totals);
     }
   }
+  console.log(markdownTable(["operation", ...columns], lines));
 
   if (!hasFigures) return exitCodes.fine;
   if (!call.has("update")) return judge(measured, recorded);

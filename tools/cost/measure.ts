@@ -1,5 +1,6 @@
 // Gives a grid of each program the same bursts of calls, and divides what its probes read by the number of calls.
 
+import { inTurn } from "../../master/bench/contest.ts";
 import { MeasuredGrid, type MeasuredGridOptions } from "./grid.ts";
 import { burstLength, type MeasuredOperation, operations } from "./operations.ts";
 import { add, type CostReading, type Counts } from "./probe/protocol.ts";
@@ -35,8 +36,7 @@ async function runRound(
 ): Promise<CostReading[]> {
   for (let burst = 0; burst < bursts; burst++) {
     // All grids meet the same load of the machine, and take turns to go first.
-    const inTurn = burst % 2 === 0 ? grids : grids.toReversed();
-    await Promise.all(inTurn.map((grid) => grid.burst(operation)));
+    await Promise.all(inTurn(grids, burst).map((grid) => grid.burst(operation)));
   }
   const calls = bursts * burstLength;
   return await Promise.all(grids.map(async ({ meter }) => {

@@ -2,8 +2,8 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { AgentClient } from "../../client/mod.ts";
-import type order from "./service/order.ts";
-import type workflow from "./service/workflow.ts";
+import type order from "../../tests/bench/agents/order.ts";
+import type workflow from "../../tests/bench/agents/workflow.ts";
 
 export interface MeasuredClients {
   readonly orders: AgentClient<typeof order>;

@@ -85,7 +85,7 @@ function launchScript(lib: string, flags: string): string {
   ].map((word) => `'${word.replaceAll("'", "'\\''")}'`);
   return `#!/bin/sh
 export OVID_EXE="$0" DENO_NO_UPDATE_CHECK=1 DENO_NO_PACKAGE_JSON=1
-exec ${words.join(" ")} "$@" >>log 2>&1
+exec ${words.join(" ")} "$@"
 `;
 }
 

@@ -1,20 +1,18 @@
-// Formats costs as the lines of a table.
+// Formats costs as the cells of a table, and as lists of functions.
 
 import { rounded } from "./figures.ts";
 import type { Counts } from "./probe/protocol.ts";
 
-/** The totals in `columns`, each also as a multiple of that in `base`. */
+/** A cell for each of `columns`: the total, and its multiple of that in `base`. */
 export function formatTotals(
   columns: readonly string[],
   totals: Counts,
   base: Counts = {},
-): string {
-  const cells = columns.map((name) => {
+): string[] {
+  return columns.map((name) => {
     const amount = totals[name] ?? 0;
-    const ratio = base[name] ? ` x${(amount / base[name]).toFixed(3)}` : "";
-    return `${name} ${rounded(amount)}${ratio}`.padEnd(19);
+    return `${rounded(amount)}${base[name] ? ` x${(amount / base[name]).toFixed(3)}` : ""}`;
   });
-  return cells.join(" ").trimEnd();
 }
 
 /** A line for each function, with its calls less those in `base`. The greatest differences come first. */

@@ -2,27 +2,15 @@
 
 import { existsSync, readdirSync, statfsSync } from "node:fs";
 import { appendFile } from "node:fs/promises";
-import { fromFileUrl, join } from "@std/path";
-import { execute } from "./execute.ts";
+import { join } from "@std/path";
+import { execute } from "../../rigs/execute.ts";
+import { SyncDelay } from "../harness/sync_delay.ts";
 
 /** How long a sync takes on a healthy disk. */
 const healthySyncMs = 2;
 
 /** What a full disk has left. */
 const spareBytes = 200_000;
-
-/** Compiles the libraries that a box needs for such a disk. Returns the value for LD_PRELOAD. */
-export async function buildPreload(folder: string): Promise<string> {
-  const library = async (source: string, name: string): Promise<string> => {
-    const [from, to] = [fromFileUrl(import.meta.resolve(source)), join(folder, name)];
-    await execute("cc", "-O2", "-shared", "-fPIC", "-o", to, from, "-ldl");
-    return to;
-  };
-  return [
-    await library("./synced_length.c", "synced_length.so"),
-    await library("../orders/slow_sync.c", "slow_sync.so"),
-  ].join(":");
-}
 
 export class Disk implements AsyncDisposable {
   /** The data folder of the box. */
@@ -31,13 +19,15 @@ export class Disk implements AsyncDisposable {
   readonly env: { readonly SLOW_SYNC_FILE: string; readonly SYNCED_LENGTH_FILE: string };
   readonly #path: string;
   readonly #filler: string;
+  readonly #delay: SyncDelay;
 
   private constructor(path: string) {
     this.#path = path;
     this.#filler = join(path, "filler");
     this.data = join(path, "box");
-    this.env = { SLOW_SYNC_FILE: `${path}.delay`, SYNCED_LENGTH_FILE: `${path}.synced` };
-    for (const file of Object.values(this.env)) Deno.writeTextFileSync(file, "");
+    this.#delay = new SyncDelay(`${path}.delay`);
+    this.env = { ...this.#delay.env, SYNCED_LENGTH_FILE: `${path}.synced` };
+    Deno.writeTextFileSync(this.env.SYNCED_LENGTH_FILE, "");
     this.delaySyncs(healthySyncMs);
   }
 
@@ -49,7 +39,7 @@ export class Disk implements AsyncDisposable {
 
   /** Sets the time of each sync, also of those that have begun. */
   delaySyncs(ms: number): void {
-    Deno.truncateSync(this.env.SLOW_SYNC_FILE, 1000 * ms);
+    this.#delay.set(ms);
   }
 
   hang(): void {

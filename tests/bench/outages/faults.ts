@@ -21,9 +21,9 @@ export interface SlowCall {
 }
 
 export interface Fault {
-  /** The name for `--only`. */
+  /** The name for `--rows`. */
   readonly name: string;
-  /** The words in the table. */
+  /** The words in the help. */
   readonly title: string;
   cause(target: Target): void | Promise<void | SlowCall>;
 }

@@ -1,14 +1,13 @@
 // Drops packets between boxes and clients, with nftables. All connections come from 127.0.0.1, so
 // each box runs in a Unix group of its own, and the connections that it opens are marked with that.
 
-import { execute } from "./execute.ts";
+import { execute } from "../../rigs/execute.ts";
+import { portOf } from "../harness/servers.ts";
 
 /** The clients as one end of a link. The other ends are the addresses of boxes. */
 export const clients = "clients";
 
 export type Direction = readonly [from: string, to: string];
-
-const portOf = (box: string): number => Number(box.split(":")[1]);
 
 /** The Unix group in which a box must run. */
 export const groupOf = portOf;

@@ -1,12 +1,14 @@
 // The service on three real boxes, each with a disk of its own, and what can happen to a box.
 
 import { assert } from "@std/assert";
+import { join } from "@std/path";
 import { AgentClient, type AgentClientOptions } from "../../../client/mod.ts";
-import { RealBoxes } from "../../e2e/shared/real_boxes.ts";
-import type { Running } from "../../e2e/shared/support.ts";
+import type list from "../agents/list.ts";
+import type { TurnSite } from "../harness/benchmark.ts";
+import { BenchBoxes } from "../harness/boxes.ts";
+import { Servers } from "../harness/servers.ts";
 import { Disk } from "./disk.ts";
 import { clients, groupOf, healNetwork, partition, resetFirewall } from "./firewall.ts";
-import type list from "./list.ts";
 
 export type ListClient = AgentClient<typeof list>;
 
@@ -16,52 +18,55 @@ export interface Roles {
 }
 
 export interface GridOptions {
-  /** The executable. */
-  readonly program: string;
-  /** The result of `buildPreload`. */
+  readonly consensus: string;
+  /** The libraries that a box needs for a {@linkcode Disk}, as the value for LD_PRELOAD. */
   readonly preload: string;
-  /** Further fields of the service's entry in the grid file. */
-  readonly entry: object;
 }
 
-export class Grid extends RealBoxes {
-  readonly #options: GridOptions;
+export class Grid implements AsyncDisposable {
+  readonly addresses: readonly string[];
+  readonly servers: Servers;
+  readonly #boxes: BenchBoxes;
   readonly #disks = new Map<string, Disk>();
-  /** Every process that a box has had. */
-  readonly #processes: { readonly box: string; readonly running: Running }[] = [];
+  readonly #resources = new AsyncDisposableStack();
 
-  constructor(options: GridOptions) {
-    super();
-    this.#options = options;
+  /** @param name The name of the grid's folder, below that of the turn. */
+  constructor(name: string, { consensus, preload }: GridOptions, site: TurnSite) {
+    const folder = join(site.folder, name);
+    Deno.mkdirSync(folder);
+    Deno.writeTextFileSync(join(folder, "handler_runs"), "");
+    this.addresses = site.takeAddresses(3);
+    this.servers = new Servers(folder, { LD_PRELOAD: preload, OVID_LOG_FORMAT: "json" });
+    const lists = { type: "./list.ts", cacheMb: 0, ...site.entry, consensus };
+    this.#boxes = new BenchBoxes({ ...site, servers: this.servers }, this.addresses, { lists });
   }
 
   /** Starts all boxes, and waits until the service answers. */
   async start(): Promise<void> {
-    const entry = { type: "./list.ts", boxes: this.addresses, cacheMb: 0, ...this.#options.entry };
-    this.writeFile(this.grid, { lists: entry });
-    this.writeFile("list.ts", Deno.readTextFileSync(new URL("./list.ts", import.meta.url)));
-    this.writeFile("handler_runs", "");
     await resetFirewall(this.addresses);
     for (const [index, box] of this.addresses.entries()) {
-      this.#disks.set(box, this.adopt(await Disk.mount(this.workspace.file(`disk${index + 1}`))));
+      const disk = await Disk.mount(join(this.servers.folder, `disk${index + 1}`));
+      this.#disks.set(box, this.#resources.use(disk));
     }
+    this.#resources.defer(() => this.servers.close());
     for (const box of this.addresses) this.#startOnDisk(box, "--new");
     await using client = this.newClient({ deadlineMs: 60_000 });
-    await Promise.race([client.ask({ type: "read", key: "none" }), this.crash]);
+    await Promise.race([client.ask({ type: "read", key: "none" }), this.servers.failure]);
   }
 
   #startOnDisk(box: string, ...flags: string[]): void {
-    const { program, preload } = this.#options;
     const { data, env } = this.diskOf(box);
-    const inGroup = [`--regid=${groupOf(box)}`, "--keep-groups", program];
-    this.build = (args) => ({ command: "setpriv", args: [...inGroup, ...args] });
-    this.env = { ...env, LD_PRELOAD: preload, OVID_LOG_FORMAT: "json" };
-    this.#processes.push({ box, running: this.startBox(box, "--data", data, ...flags) });
+    this.#boxes.start(box, ["--data", data, ...flags], { env, gid: groupOf(box) });
   }
 
   /** A client of the service. It is closed in the end. */
   newClient(options: Partial<AgentClientOptions> = {}): ListClient {
-    return this.adopt(new AgentClient({ agent: "lists", boxes: this.addresses, ...options }));
+    const client: ListClient = new AgentClient({
+      agent: "lists",
+      boxes: this.addresses,
+      ...options,
+    });
+    return this.#resources.use(client);
   }
 
   diskOf(box: string): Disk {
@@ -72,9 +77,10 @@ export class Grid extends RealBoxes {
 
   /** The winner of each election so far, in order. A log line in JSON begins with its time. */
   leaders(): string[] {
-    return this.#processes.flatMap(({ box, running }) =>
-      Array.from(running.stderr.matchAll(/^.* leads its group/gm), ([line]) => ({ box, line }))
-    ).sort((a, b) => a.line < b.line ? -1 : 1).map(({ box }) => box);
+    return this.addresses.flatMap((box) => {
+      const lines = this.servers.logOf(box).match(/^.* leads its group/gm) ?? [];
+      return lines.map((line) => ({ box, line }));
+    }).sort((a, b) => a.line < b.line ? -1 : 1).map(({ box }) => box);
   }
 
   /** The first box leads a new group, which may need no election. */
@@ -86,17 +92,21 @@ export class Grid extends RealBoxes {
 
   /** How often the handler of `compute` has begun, on all boxes together. */
   handlerRuns(): number {
-    return Deno.statSync(this.workspace.file("handler_runs")).size;
+    return Deno.statSync(join(this.servers.folder, "handler_runs")).size;
+  }
+
+  kill(box: string): Promise<void> {
+    return this.servers.crash([box]);
   }
 
   freeze(box: string): void {
-    this.running.get(box)?.kill("SIGSTOP");
+    this.servers.signal(box, "SIGSTOP");
   }
 
   /** Cuts the power of boxes: their links stay open, and their journals lose what was not synced. */
   async loseMachines(...boxes: string[]): Promise<void> {
     await partition(boxes, [clients, ...this.addresses]);
-    await Promise.all(boxes.map((box) => this.kill(box)));
+    await this.servers.crash(boxes);
     for (const box of boxes) this.diskOf(box).loseUnsynced();
   }
 
@@ -105,9 +115,12 @@ export class Grid extends RealBoxes {
     await healNetwork();
     for (const box of boxes) {
       await this.diskOf(box).repair();
-      const running = this.running.get(box);
-      if (running === undefined) this.#startOnDisk(box);
-      else running.kill("SIGCONT");
+      if (this.servers.isRunning(box)) this.servers.signal(box, "SIGCONT");
+      else this.#startOnDisk(box);
     }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#resources.disposeAsync();
   }
 }

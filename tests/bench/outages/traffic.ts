@@ -8,7 +8,7 @@ import { OperationError } from "../../../client/mod.ts";
 import { nodeTcp } from "../../../transport/node_tcp.ts";
 import { messageOf } from "../../../core/error.ts";
 import { pick, type Random } from "../../../core/random.ts";
-import { Load } from "../../e2e/shared/load.ts";
+import { closedLoop } from "../harness/load.ts";
 import { checkKey, type Read, type Violation, type Write } from "./check.ts";
 import type { Grid, ListClient } from "./grid.ts";
 
@@ -39,13 +39,13 @@ export class Traffic {
   );
   /** The key that each writer wrote last. Half of all queries go to these. */
   readonly #hotKeys = this.#keys.slice(0, writerCount);
-  readonly #writes = this.#newLoad(50);
-  readonly #queries = this.#newLoad(60);
-  readonly #lists = this.#newLoad(500);
-  readonly #pinned = this.#newLoad(30);
-  readonly #ordinary = [this.#writes, this.#queries, this.#lists];
+  readonly #loops: Promise<void>[] = [];
   readonly #lister: ListClient;
+  #longest = { writeMs: 0, readMs: 0 };
+  /** How many answers the ordinary clients have got. */
+  #answers = 0;
   #nextValue = 0;
+  #hasEnded = false;
   #stuckAt = Infinity;
 
   constructor(grid: Grid, random: Random) {
@@ -53,32 +53,26 @@ export class Traffic {
     this.#lister = grid.newClient();
     for (let writer = 0; writer < writerCount; writer++) {
       const client = writer === 0 ? this.#lister : grid.newClient();
-      repeat(this.#writes, () => this.#write(client, writer));
-      repeat(this.#queries, () => this.#untilAnswered(() => this.#query(client)));
+      this.#repeat(50, () => this.#timed("writeMs", () => this.#write(client, writer)));
+      this.#repeat(60, () => this.#read(() => this.#query(client)));
     }
-    repeat(this.#lists, () => this.#untilAnswered(() => this.#list(this.#lister)));
+    this.#repeat(500, () => this.#read(() => this.#list(this.#lister)));
     for (const box of grid.addresses) {
       const client = pinnedClient(grid, box);
-      repeat(this.#pinned, () => {
+      this.#repeat(30, () => {
         // The next call does not wait for this one, which fails on a box that cannot answer.
         (random() < 0.02 ? this.#list(client) : this.#query(client)).catch(() => {});
       });
     }
   }
 
-  /** How many answers the ordinary clients have got. */
-  get answers(): number {
-    return this.#ordinary.reduce((sum, { answers }) => sum + answers, 0);
-  }
-
   /** The longest calls of the ordinary clients that have ended since `resetLongest`. */
-  get longest(): { writeMs: number; readMs: number } {
-    const readMs = Math.max(this.#queries.slowestCallMs, this.#lists.slowestCallMs);
-    return { writeMs: this.#writes.slowestCallMs, readMs };
+  get longest(): { readonly writeMs: number; readonly readMs: number } {
+    return this.#longest;
   }
 
   resetLongest(): void {
-    for (const load of this.#ordinary) load.slowestCallMs = 0;
+    this.#longest = { writeMs: 0, readMs: 0 };
   }
 
   /** The writes a second that were answered between two moments. */
@@ -90,24 +84,42 @@ export class Traffic {
 
   /** Waits for so many further answers, but for at most 15 s. */
   async awaitAnswers(count: number): Promise<void> {
-    const goal = this.answers + count;
+    const goal = this.#answers + count;
     const endAt = performance.now() + 15_000;
-    while (this.answers < goal && performance.now() < endAt) await sleep(50);
+    while (this.#answers < goal && performance.now() < endAt) await sleep(50);
   }
 
   /** Ends the load, reads all keys once more, and checks all answers. */
   async end(): Promise<(Violation | "stuck")[]> {
+    this.#hasEnded = true;
     this.#stuckAt = performance.now() + stuckMs;
     const ends = [
-      ...await Promise.allSettled([...this.#ordinary, this.#pinned].map((load) => load.end())),
+      ...await Promise.allSettled(this.#loops),
       ...await Promise.allSettled([this.#untilAnswered(() => this.#list(this.#lister))]),
     ];
     if (ends.some(({ status }) => status === "rejected")) return ["stuck"];
     return this.#keys.flatMap(({ writes, reads }) => checkKey(writes, reads));
   }
 
-  #newLoad(meanThinkMs: number): Load {
-    return new Load({ thinkMs: () => 2 * meanThinkMs * this.#random() });
+  /** Adds a caller, who pauses after each call. `end` reports its failure. */
+  #repeat(meanPauseMs: number, call: () => void | Promise<void>): void {
+    const loop = closedLoop(1, () => !this.#hasEnded, async () => {
+      await call();
+      await sleep(2 * meanPauseMs * this.#random());
+    });
+    loop.catch(() => {});
+    this.#loops.push(loop);
+  }
+
+  async #timed(kind: "writeMs" | "readMs", call: () => Promise<void>): Promise<void> {
+    const beganAt = performance.now();
+    await call();
+    this.#longest[kind] = Math.max(this.#longest[kind], performance.now() - beganAt);
+    this.#answers++;
+  }
+
+  #read(call: () => Promise<void>): Promise<void> {
+    return this.#timed("readMs", () => this.#untilAnswered(call));
   }
 
   #pickKey(among: readonly KeyHistory[]): KeyHistory {
@@ -160,15 +172,6 @@ export class Traffic {
       reads.push({ ...span, state: entity?.answer.items.join() ?? "" });
     }
   }
-}
-
-/** Adds a client to a load. `act` records its own history, since one call may read many keys. */
-function repeat(load: Load, act: () => void | Promise<void>): void {
-  const send = async (): Promise<null> => {
-    await act();
-    return null;
-  };
-  load.addClient(() => ({ operation: null, send }));
 }
 
 function pinnedClient(grid: Grid, box: string): ListClient {

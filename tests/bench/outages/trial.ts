@@ -1,10 +1,12 @@
 // One trial: a new grid under load, one fault that lasts at least 7 s, its repair, and 3 s more.
 
+import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../../core/error.ts";
 import { deriveSeed, seededRandom } from "../../../core/random.ts";
-import type { Violation } from "./check.ts";
-import type { Fault, SlowCall } from "./faults.ts";
-import type { Grid } from "./grid.ts";
+import type { RowFigures, TurnSite } from "../harness/benchmark.ts";
+import type { Fault } from "./faults.ts";
+import { Grid, type GridOptions } from "./grid.ts";
 import { nowUs, Traffic } from "./traffic.ts";
 
 const faultMsMin = 7000;
@@ -13,26 +15,24 @@ const recoveryMs = 3000;
 /** For so long before the fault, the rate of writes counts as the usual one. */
 const baselineUs = 2_000_000;
 
-export interface Outcome {
-  /** The longest write of the ordinary clients, from the fault to the end. */
-  readonly writeMs: number;
-  /** Likewise, their longest query or list. */
-  readonly readMs: number;
-  /** Their rate of writes during the fault, as a share of the rate before it. */
-  readonly writeShare: number;
-  readonly answers: number;
-  /** The codes of their errors. They repeat a call that has failed. */
-  readonly errors: readonly string[];
-  readonly elections: number;
-  /** `runs` is how often its handler has begun. */
-  readonly slowCall: SlowCall & { readonly runs: number } | undefined;
-  /** Empty if all is well. */
-  readonly violations: readonly (Violation | "stuck" | "box ended")[];
+/** A violation fails the benchmark, but lets the other trials run. */
+export async function runTrial(
+  fault: Fault,
+  options: GridOptions,
+  site: TurnSite,
+): Promise<RowFigures> {
+  await using grid = new Grid(fault.name.replaceAll(/\W+/g, "_"), options, site);
+  try {
+    return await measure(grid, fault, site);
+  } catch (error) {
+    throw new Error(`${messageOf(error)}\n${grid.servers.lastLines()}`);
+  }
 }
 
-export async function runTrial(grid: Grid, fault: Fault, seed: bigint): Promise<Outcome> {
-  const violations: Outcome["violations"][number][] = [];
-  grid.crash.catch(() => violations.push("box ended"));
+async function measure(grid: Grid, fault: Fault, site: TurnSite): Promise<RowFigures> {
+  const seed = BigInt(site.seed);
+  const violations: string[] = [];
+  grid.servers.failure.catch(() => violations.push("box ended"));
   await grid.start();
   const traffic = new Traffic(grid, seededRandom(deriveSeed(seed, "traffic")));
   await traffic.awaitAnswers(500);
@@ -41,21 +41,35 @@ export async function runTrial(grid: Grid, fault: Fault, seed: bigint): Promise<
   const target = { grid, traffic, random: seededRandom(seed), ...grid.roles() };
   const causedUs = nowUs();
   traffic.resetLongest();
-  const [slowCall] = await Promise.all([fault.cause(target), sleep(faultMsMin)]);
+  const [slowCall] = await Promise.all([fault.cause(target), sleep(site.ms ?? faultMsMin)]);
   const repairedUs = nowUs();
   await grid.repair();
   await sleep(recoveryMs);
 
   violations.push(...await traffic.end());
   if (slowCall?.outcome === "doubled") violations.push("doubled");
+  if (slowCall) console.error(`    the slow call: ${slowCall.outcome}`);
+  if (traffic.errors.length > 0) console.error(`    errors: ${tally(traffic.errors)}`);
+  if (violations.length > 0) {
+    console.error(`    FAILED: ${tally(violations)}`);
+    process.exitCode = 1;
+  }
+  const { writeMs, readMs } = traffic.longest;
   const usualRate = traffic.writeRate(causedUs - baselineUs, causedUs);
   return {
-    ...traffic.longest,
-    writeShare: traffic.writeRate(causedUs, repairedUs) / usualRate,
-    answers: traffic.answers,
-    errors: traffic.errors,
-    elections: grid.leaders().length - electionsBefore,
-    slowCall: slowCall ? { ...slowCall, runs: grid.handlerRuns() } : undefined,
-    violations,
+    "longest call, ms": Math.max(writeMs, readMs),
+    "write": writeMs,
+    "read": readMs,
+    "rate": traffic.writeRate(causedUs, repairedUs) / usualRate,
+    "elections": grid.leaders().length - electionsBefore,
+    "errors": traffic.errors.length,
+    "violations": violations.length,
+    ...slowCall ? { "slow call, ms": slowCall.ms, "runs": grid.handlerRuns() } : {},
   };
+}
+
+/** For example, "2 lost, 1 stale". */
+function tally(words: readonly string[]): string {
+  const groups = Map.groupBy(words, (word) => word);
+  return Array.from(groups, ([word, same]) => `${same.length} ${word}`).join(", ");
 }

@@ -1,10 +1,7 @@
 // Changes a grid of real boxes while clients count, and checks that the history is linearizable, that nothing
-// acknowledged is lost, and that nothing counts twice. The tests and the benchmark of `ovid apply` share it.
+// acknowledged is lost, and that nothing counts twice.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { dataFolder } from "../../../admin/folders.ts";
-import { ifThere } from "../../../box/if_there.ts";
-import type { BoxId } from "../../../core/id.ts";
 import { AgentClient } from "../../../client/agent_client.ts";
 import type { Json } from "../../../core/data/data.ts";
 import type { Model } from "../../../sim/checker/model.ts";
@@ -162,31 +159,8 @@ export interface TrialOptions {
   readonly clients?: number;
   /** How long each waits between two requests, in ms; default 0. Tests spare the processor with it. */
   readonly thinkMs?: number;
-  /** How long the load goes on after each change, in ms; default 0. The boxes write snapshots then. */
-  readonly afterMs?: number;
   /** Makes a client from the first grid; default: one of the entry `counter`, of {@linkcode counterType}. */
   readonly connect?: (agents: Agents) => Counting;
-}
-
-/** The figures of one change. */
-export interface Measured {
-  /** The longest time that a request has taken, from the start of `ovid apply` until `afterMs` after the boxes that left were killed. */
-  readonly pauseMs: number;
-  /** How long `ovid apply` has run. */
-  readonly applyMs: number;
-  /** How many requests were answered meanwhile. */
-  readonly answered: number;
-  /** The bytes in the folder of each box of the old grid before the change, and of the new one after it. */
-  readonly bytesBefore: readonly number[];
-  readonly bytesAfter: readonly number[];
-}
-
-function bytesIn(path: string): number {
-  // A box may delete a file meanwhile.
-  const stat = ifThere(() => Deno.lstatSync(path));
-  if (!stat?.isDirectory) return stat?.size ?? 0;
-  const names = ifThere(() => [...Deno.readDirSync(path)]) ?? [];
-  return names.reduce((sum, { name }) => sum + bytesIn(`${path}/${name}`), 0);
 }
 
 const keys = Array.from({ length: 24 }, (_, index) => `k${index}`);
@@ -240,19 +214,19 @@ const allBoxesOf = (agents: Agents) => [...new Set(Object.values(agents).flatMap
 
 /**
  * Runs the first grid, and applies each further one under load. The clients know only the boxes of the first grid, and the
- * boxes that have left are killed after each change. Returns the figures of each change.
+ * boxes that have left are killed after each change.
  */
-export async function runTrial(options: TrialOptions): Promise<Measured[]> {
+export async function runTrial(options: TrialOptions): Promise<void> {
   await using site = new Site(options.boxes);
   try {
-    return await runAt(site, options);
+    await runAt(site, options);
   } catch (error) {
     console.error(site.logs);
     throw error;
   }
 }
 
-async function runAt(site: Site, options: TrialOptions): Promise<Measured[]> {
+async function runAt(site: Site, options: TrialOptions): Promise<void> {
   const { megabytes = 0.1, clients: count = 16, thinkMs = 0, connect = connectToCounter } = options;
   const [first, ...steps] = options.grids(site.boxes);
   await using stack = new AsyncDisposableStack();
@@ -263,10 +237,9 @@ async function runAt(site: Site, options: TrialOptions): Promise<Measured[]> {
   await forBallast(entities, (key, text) => auditor.store(key, text));
   const load = new Load({ thinkMs });
   const counts = keepCounting(load, Array.from({ length: count }, () => stack.use(connect(first))));
-  const measured: Measured[] = [];
   for (const [index, step] of steps.entries()) {
     const next = site.write(`v${index + 1}`, step.agents);
-    measured.push(await change(site, load, [grid, next], step, options.afterMs));
+    await change(site, load, [grid, next], step);
     grid = next;
   }
   await load.end();
@@ -279,7 +252,6 @@ async function runAt(site: Site, options: TrialOptions): Promise<Measured[]> {
     entities,
     async (key, text) => assertEquals(await auditor.stored(key), text, key),
   );
-  return measured;
 }
 
 async function change(
@@ -287,8 +259,7 @@ async function change(
   load: Load,
   [from, to]: readonly [string, string],
   { agents, lost = [], kills = [] }: Step,
-  afterMs = 0,
-): Promise<Measured> {
+): Promise<void> {
   const old = allBoxesOf(JSON.parse(Deno.readTextFileSync(from)).agents);
   const boxes = allBoxesOf(agents);
   const start = (box: string) =>
@@ -296,9 +267,6 @@ async function change(
   for (const index of lost) await site.kill(site.boxes[index] ?? "");
   await Promise.all(boxes.filter((box) => !old.includes(box)).map(start));
   await load.goesOn("before the change");
-  const bytesBefore = old.map((box) => bytesIn(dataFolder(from, box as BoxId)));
-  const [answered, startedAt] = [load.answers, performance.now()];
-  load.slowestCallMs = 0;
   const startApply = () => site.run("apply", from, to, "--yes", "--delete-data");
   let apply = startApply();
   for (const { who, after } of kills) {
@@ -315,18 +283,8 @@ async function change(
   }
   const limit = setTimeout(() => apply.kill("SIGKILL"), deadlineMs);
   const { code } = await apply.end().finally(() => clearTimeout(limit));
-  const applyMs = performance.now() - startedAt;
   assertEquals(code, 0, apply.stdout + apply.stderr);
   await load.goesOn("after the change");
   for (const box of old) if (!boxes.includes(box)) await site.kill(box);
   await load.goesOn("without the boxes that have left");
-  await new Promise((resolve) => setTimeout(resolve, afterMs));
-  const bytesAfter = boxes.map((box) => bytesIn(dataFolder(to, box as BoxId)));
-  return {
-    pauseMs: load.slowestCallMs,
-    applyMs,
-    answered: load.answers - answered,
-    bytesBefore,
-    bytesAfter,
-  };
 }

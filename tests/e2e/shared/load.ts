@@ -27,8 +27,6 @@ export class Load {
   readonly history = new History(20_000_000);
   /** The longest time in which no client got an answer, since this was last set to 0. */
   longestMs = 0;
-  /** The longest time that one call has taken, since this was last set to 0. */
-  slowestCallMs = 0;
   /** Whether the clients stop after their present calls. */
   ended = false;
   readonly #options: LoadOptions;
@@ -85,7 +83,6 @@ export class Load {
       const result = await send();
       const now = performance.now();
       this.history.answer(call, result, Math.round(1000 * now));
-      this.slowestCallMs = Math.max(this.slowestCallMs, now - startedAt);
       this.longestMs = Math.max(this.longestMs, now - this.#answeredAt);
       this.#answeredAt = now;
       this.#answersByClient[client] = turn + 1;

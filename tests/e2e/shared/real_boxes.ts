@@ -1,5 +1,5 @@
 // The fixture for real box processes: a temporary folder, free addresses, and the boxes and commands that run there.
-// Disposing of it kills them all. Tests, soaks and benchmarks extend it with their own agents and clients.
+// Disposing of it kills them all. Tests and soaks extend it with their own agents and clients.
 
 import { assert, AssertionError } from "@std/assert";
 import { join, resolve } from "@std/path";

@@ -1,5 +1,5 @@
 // The counter of examples/own_agent without `requests`: it recognizes a repeated request by its sender and its `id`.
-// Every release can run it, and benchmarks compare with it.
+// Every release can run it.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
