@@ -23,8 +23,17 @@ export type DurableOf<G> = G extends { readonly "~state"?: { readonly durable: i
   : G extends { durable(...attrs: never[]): infer D } ? D
   : unknown;
 
+/**
+ * The key of the entity that has started an activity.
+ *
+ * @internal
+ */
+export type EntityKeyOf<G> = "~keyed" extends keyof G ? string : string | undefined;
+
 /** All that an activity gets beside its input, as in `ActivityContextOf<typeof agent>`. */
 export interface ActivityContextOf<G = unknown> extends ActivityContext {
+  /** The key of the entity that has asked for it, if the agent has `keyedBy`. */
+  readonly key: EntityKeyOf<G>;
   /**
    * Sends a message of the agent's protocol to the subscribers of the entity, without a record. Await it to go no faster
    * than the events leave; the promise never rejects. Once the attempt has ended or was given up, it does nothing.
