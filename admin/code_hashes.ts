@@ -79,7 +79,7 @@ export class RunningCode {
 }
 
 /** The hashes of the files as they are now. */
-export function codeOf(loaded: LoadedGrid, box: BoxId): Promise<CodeHashes> {
+export function hashesOnDisk(loaded: LoadedGrid, box: BoxId): Promise<CodeHashes> {
   return new RunningCode().hashesOf(loaded, box);
 }
 

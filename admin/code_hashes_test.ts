@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { dirname, join } from "@std/path";
 import { createHash } from "node:crypto";
-import { codeOf, differingModules, RunningCode } from "./code_hashes.ts";
+import { differingModules, hashesOnDisk, RunningCode } from "./code_hashes.ts";
 
 type Files = Record<string, string>;
 
@@ -14,7 +14,7 @@ async function hashesOf(plugin: string, files: Files) {
       Deno.writeTextFileSync(join(folder, path), text);
     }
     const types = new Map([["till", { file: join(folder, "agents/till.ts") }]]);
-    return await codeOf({ types, grid: { agents: new Map() } }, "127.0.0.1:1");
+    return await hashesOnDisk({ types, grid: { agents: new Map() } }, "127.0.0.1:1");
   } finally {
     Deno.removeSync(folder, { recursive: true });
   }
@@ -78,7 +78,7 @@ Deno.test("RunningCode gives a later plugin the text that the runtime has import
     Deno.writeTextFileSync(file, 'import "./price.ts"');
     Deno.writeTextFileSync(join(folder, "price.ts"), price);
     const loaded = { types: new Map([[name, { file, plugin }]]), grid: { agents: new Map() } };
-    return differingModules(await running.hashesOf(loaded, ""), await codeOf(loaded, ""));
+    return differingModules(await running.hashesOf(loaded, ""), await hashesOnDisk(loaded, ""));
   };
   assertEquals(await outdated("a.ts", "1", {}), []);
   assertEquals(await outdated("b.ts", "100", {}), ["b.ts"]);

@@ -21,7 +21,7 @@ import { hasOnly, requireShareable } from "../shared_folder.ts";
 import { arrivalsOn, type SourceObstacles, sourceObstaclesOf } from "./obstacles.ts";
 import { type BoxFolder, hasOwnData } from "./stage_data.ts";
 import type { LoadedChange, Stages } from "./stages.ts";
-import { type CodeHashes, codeOf, differingModules } from "../code_hashes.ts";
+import { type CodeHashes, differingModules, hashesOnDisk } from "../code_hashes.ts";
 
 /** A box that is asked. */
 export interface Preparing extends BoxFolder, DeployOptions {
@@ -89,7 +89,7 @@ export async function prepareFor(
   }
   const obstacles = sourceObstaclesOf(change.plan, box, running);
   const hashes = await stages.code.hashesOf(to, box, activities);
-  const outdated = differingModules(hashes, await codeOf(to, box));
+  const outdated = differingModules(hashes, await hashesOnDisk(to, box));
   return { ...hashes, outdated, activities, obstacles };
 }
 

@@ -59,13 +59,13 @@ function presentAttrs(
   // Other code may have another `fromClients`.
   const [expose = [], list = []] = [attrs.expose, attrs.list].map((names) =>
     (Array.isArray(names) ? names.map(String) : [])
-      .filter((name) => codeOf(name, running) === codeOf(name, file))
+      .filter((name) => fileOrTypeOf(name, running) === fileOrTypeOf(name, file))
   );
   return expose.length === 0 ? undefined : { ...attrs, expose, list };
 }
 
 /** The file of an agent's plugin, or the name of any other type; undefined if the grid lacks the agent. */
-function codeOf(agent: string, { grid, types }: LoadedGrid): string | undefined {
+function fileOrTypeOf(agent: string, { grid, types }: LoadedGrid): string | undefined {
   const type = typeOf(agent as AgentId, grid);
   return type && (types.get(type)?.file ?? type);
 }
