@@ -18,7 +18,7 @@ import {
   textOperators,
   whereOf,
 } from "../../core/messages/list_text.ts";
-import { quote } from "../../core/contract/http_guard.ts";
+import { quote } from "../../core/text/wording.ts";
 import { errorAnswer, type GatewayAnswer, notFound, wrongMethod } from "../http/answer.ts";
 import { readBody } from "../http/body.ts";
 import { refuseEncoding } from "../http/encoding.ts";

@@ -28,7 +28,7 @@ import {
   type Topic,
   unsubscribe,
 } from "../../core/messages/subscriber.ts";
-import { quote } from "../../core/contract/http_guard.ts";
+import { quote } from "../../core/text/wording.ts";
 import {
   askToRetry,
   beginEvents,

@@ -1,7 +1,7 @@
 // How both gateways answer: in JSON, and with errors that say whether the operation certainly did not happen.
 
 import type { HttpOutput } from "../../core/contract/devices.ts";
-import { quote } from "../../core/contract/http_guard.ts";
+import { quote } from "../../core/text/wording.ts";
 import {
   accessHeaders,
   eventsContentType,

@@ -4,7 +4,7 @@ import { isWithinDepth, messageDepthMax } from "../../core/data/data.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { messageOf } from "../../core/error.ts";
 import { readJsonInput } from "../../core/json_input.ts";
-import { quote } from "../../core/contract/http_guard.ts";
+import { quote } from "../../core/text/wording.ts";
 import { errorAnswer, type GatewayAnswer } from "./answer.ts";
 
 /** The fields of a body, or the answer that refuses it. */

@@ -1,7 +1,7 @@
 // Text outside ASCII in headers and queries. Clients encode it in different ways, and a key must be the same for all.
 
 import type { HttpHeaders } from "../../core/contract/http_rules.ts";
-import { quote } from "../../core/contract/http_guard.ts";
+import { quote } from "../../core/text/wording.ts";
 import { errorAnswer, type GatewayAnswer } from "./answer.ts";
 
 /** Undefined unless the text is percent-encoded UTF-8. */

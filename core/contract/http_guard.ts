@@ -2,6 +2,8 @@
 // its machine reaches: with an Origin that the page cannot forge, or through a name that was made to point there (DNS
 // rebinding). Both are refused, with or without a token.
 
+import { quote } from "../text/wording.ts";
+
 /** Whom a port serves. */
 export interface AllowedCallers {
   /** The address on which it listens. */
@@ -68,9 +70,4 @@ function isAllowedHost(
   // A browser always sends a Host.
   return host === "" || addressForm.test(name) ||
     (!isLoopbackName(hostname) && privateNameForm.test(name));
-}
-
-/** Quotes a client's text for an error, cut to 100 characters. */
-export function quote(text: string): string {
-  return JSON.stringify(text.length > 100 ? `${text.slice(0, 100)}...` : text);
 }

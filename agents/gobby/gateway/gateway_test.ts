@@ -3,7 +3,6 @@ import type { HttpOutput, HttpRequest } from "../../../core/contract/devices.ts"
 import type { Json } from "../../../core/data/data.ts";
 import { type Rig, rig } from "../../../sim/rig/rig.ts";
 import { gatewayAsksMax, gobbyGateway } from "./gateway.ts";
-import { quote } from "../../../core/contract/http_guard.ts";
 import { isSame } from "../../http/guard.ts";
 import { requestLengthMax } from "./routes.ts";
 
@@ -135,11 +134,6 @@ Deno.test("gobby_gateway wants a token, and leave to listen elsewhere than on lo
 Deno.test("isSame() compares whole texts", () => {
   assert(isSame("abc", "abc"));
   for (const given of ["", "a", "abd", "abcabc", "xbc"]) assert(!isSame(given, "abc"), given);
-});
-
-Deno.test("quote() cuts a text after 100 characters", () => {
-  const [short, long] = ["x".repeat(100), "x".repeat(101)];
-  assertEquals([quote(short), quote(long)], [`"${short}"`, `"${short}..."`]);
 });
 
 const put = { kind: "put", key: "a/b", value: "1" };

@@ -3,7 +3,7 @@
 import type { HttpRequest } from "../../../core/contract/devices.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import { describeIssues, validate } from "../../../core/schema/schema.ts";
-import { quote } from "../../../core/contract/http_guard.ts";
+import { quote } from "../../../core/text/wording.ts";
 import { errorAnswer, type GatewayAnswer, notFound, wrongMethod } from "../../http/answer.ts";
 import { readBody } from "../../http/body.ts";
 import { percentDecoded, refuseEncoding } from "../../http/encoding.ts";
