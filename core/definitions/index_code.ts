@@ -112,7 +112,8 @@ export function changedFields(
   if (before.version !== definition.version && delegates(upgrade)) return [anyField];
   const isNewVersion = before.version !== definition.version;
   const written = isNewVersion ? writtenIn(upgrade) : new Set<string>();
-  const { defaults = new Map<string, number>(), surroundings } = indexCodeOf(definition, before);
+  const defaults = defaultsOf(definition);
+  const surroundings = surroundingsOf(definition, before);
   const redefaulted = [...defaults.keys(), ...before.defaults?.keys() ?? []]
     .filter((name) => (before.defaults ?? defaults).get(name) !== defaults.get(name));
   for (const name of redefaulted) written.add(name);
