@@ -15,6 +15,18 @@ export const backupFlags: Flags = {
     "Size of the backup's volume in Kubernetes; default: as in the earlier export, or 10Gi",
 };
 
+/** The times of a backup. The export's `--backup-NAME` is `--NAME` of `ovid backup`. */
+const times = ["every", "keep"] as const;
+
+/** The export's flags for these words of `ovid backup`: the inverse of {@linkcode readBackupPlan}. */
+export function backupFlagsIn(words: readonly string[]): [flag: string, value: string][] {
+  return times.flatMap((name) => {
+    const start = `--${name}=`;
+    const word = words.find((each) => each.startsWith(start));
+    return word === undefined ? [] : [[`backup-${name}`, word.slice(start.length)]];
+  });
+}
+
 /**
  * Reads the backup flags. Returns undefined if the export has no backup.
  *
@@ -26,7 +38,7 @@ export function readBackupPlan(system: string, call: ParsedArguments): BackupPla
     refuseFlags(call, ["backup-keep", "backup-folder", "backup-size"], "without --backup-every");
     return undefined;
   }
-  const flags = (["every", "keep"] as const).flatMap((name) => {
+  const flags = times.flatMap((name) => {
     const flag = `backup-${name}`;
     const least = backupMsMin[`${name}Ms`];
     const ms = (name === "keep" ? readKeepTime : readDuration)(call, flag);

@@ -67,7 +67,14 @@ export function taggedImage(
       : Deno.readFileSync(path);
     if (!mayBeExport(bytes)) hash.update(`${file}\0${bytes.length}\0`).update(bytes);
   }
-  return `${name}:${hash.digest("hex").slice(0, 12)}`;
+  return `${name}:${hash.digest("hex").slice(0, tagLength)}`;
+}
+
+const tagLength = 12;
+
+/** The name that {@linkcode taggedImage} was given, without the hash that it has added. */
+export function untaggedImage(image: string): string {
+  return image.replace(new RegExp(`:[0-9a-f]{${tagLength}}$`), "");
 }
 
 /**

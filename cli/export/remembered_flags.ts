@@ -5,10 +5,13 @@
 import type { ParsedArguments } from "../shell/command.ts";
 import { printError } from "../shell/output.ts";
 import { printable } from "../../core/text/escape.ts";
+import { backupFlagsIn } from "./backup_plan.ts";
+import { imageDefault, sizesDefault } from "./deployment.ts";
 import { shellLine } from "./escape.ts";
+import { untaggedImage } from "./project_image.ts";
 import type { EarlierExports } from "./volume_record.ts";
 import {
-  flagsShownIn,
+  containersIn,
   keptFlags,
   nameIn,
   type RecordedFlag,
@@ -56,4 +59,20 @@ export function rememberFlags(
     value: (flag) => valueOf(flag) || given.value(flag),
   };
   return { call, flags: [...recorded.filter((each) => each.name !== name), ...own] };
+}
+
+/** The flags of the image, the backup and the cluster that would give an exported file again. */
+function flagsShownIn(system: System, text: string): Map<string, string> {
+  const { box, backup } = containersIn(system, text);
+  const flags = new Map(backupFlagsIn(backup?.command ?? []));
+  const values = [
+    ["image", box && untaggedImage(box.image), imageDefault],
+    ["volume-size", box?.volumeSize, sizesDefault.box],
+    ["backup-size", backup?.volumeSize, sizesDefault.backup],
+  ] as const;
+  for (const [flag, value, usual] of values) {
+    if (value !== undefined && value !== usual) flags.set(flag, value);
+  }
+  if (box?.hasRequests === false) flags.set("small-cluster", "");
+  return flags;
 }

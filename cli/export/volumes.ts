@@ -10,7 +10,7 @@ import { fieldsOf, valueAt } from "../../core/data/record.ts";
 import { unlessThrown } from "../../core/error.ts";
 import type { BoxId } from "../../core/id.ts";
 import { UsageError } from "../shell/command.ts";
-import { portOf, sizesDefault } from "./deployment.ts";
+import { backupProgram, portOf } from "./deployment.ts";
 
 /** A system that keeps the data of boxes in volumes. */
 export type System = "compose" | "kubernetes";
@@ -255,48 +255,62 @@ export function runningIn(system: System, text: string): BoxId[] {
 }
 
 const sizePath = ["spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"];
+const containerPath = ["spec", "template", "spec", "containers", 0];
+
+function sizeOf(set: unknown): string | undefined {
+  const size = valueAt(set, sizePath);
+  return size === undefined ? undefined : `${size}`;
+}
 
 /** The size of the volumes of each StatefulSet in an exported file, by its name. */
 export function sizesIn(text: string): Map<string, string> {
   return new Map(
     objectsIn(documentsIn(text)).flatMap((set) => {
-      const size = valueAt(set, sizePath);
-      return size === undefined ? [] : [[`${valueAt(set, ["metadata", "name"])}`, `${size}`]];
+      const size = sizeOf(set);
+      return size === undefined ? [] : [[`${valueAt(set, ["metadata", "name"])}`, size]];
     }),
   );
 }
 
-/** The flags of the image, the backup and the cluster that would give an exported file again. */
-export function flagsShownIn(system: System, text: string): Map<string, string> {
-  const documents = documentsIn(text);
-  const services = fieldsOf(valueAt(documents[0], ["services"]));
-  const backupSet = objectsIn(documents).find((object) =>
-    valueAt(object, ["metadata", "labels", "app.kubernetes.io/name"]) === "ovid-backup"
-  );
-  const [boxSet] = setsIn(documents);
-  const containersOf = (set: unknown) =>
-    [valueAt(set, ["spec", "template", "spec", "containers"]) ?? []].flat();
-  const [box] = system === "compose" ? Object.values(services) : containersOf(boxSet);
-  const backups = system === "compose" ? [services.backup] : containersOf(backupSet);
-  const flags = new Map<string, string>();
-  // The tag of a project's image is the hash of its files at that time.
-  const image = `${valueAt(box, ["image"]) ?? "ovid"}`.replace(/:[0-9a-f]{12}$/, "");
-  if (image !== "ovid") flags.set("image", image);
-  for (const word of backups.flatMap((each) => valueAt(each, ["command"]))) {
-    const [, flag, value = ""] = /^--(every|keep)=(.+)/.exec(`${word}`) ?? [];
-    if (flag !== undefined) flags.set(`backup-${flag}`, value);
-  }
-  if (system === "compose" || box === undefined) return flags;
-  const sizes = [
-    ["volume-size", valueAt(boxSet, sizePath), sizesDefault.box],
-    ["backup-size", valueAt(backupSet, sizePath), sizesDefault.backup],
-  ] as const;
-  for (const [flag, size, usual] of sizes) {
-    if ((size ?? usual) !== usual) flags.set(flag, `${size}`);
-  }
-  if (valueAt(box, ["resources", "requests"]) === undefined) flags.set("small-cluster", "");
-  return flags;
+/** A container of an exported file. Only Kubernetes has sizes and resource requests. */
+export interface ShownContainer {
+  readonly image: string;
+  readonly command: readonly string[];
+  readonly volumeSize?: string | undefined;
+  readonly hasRequests?: boolean;
 }
+
+/** The container of a box in an exported file, and that of the backup, as far as it has them. */
+export function containersIn(
+  system: System,
+  text: string,
+): { readonly [role in "box" | "backup"]: ShownContainer | undefined } {
+  const documents = documentsIn(text);
+  if (system === "compose") {
+    const services = fieldsOf(valueAt(documents[0], ["services"]));
+    return {
+      box: readContainer(Object.values(services)[0]),
+      backup: readContainer(services.backup),
+    };
+  }
+  const [box, backup] = [setsIn(documents)[0], objectsIn(documents).find(isBackupSet)].map(
+    (set) => {
+      const container = valueAt(set, containerPath);
+      const shown = readContainer(container);
+      const hasRequests = valueAt(container, ["resources", "requests"]) !== undefined;
+      return shown && { ...shown, volumeSize: sizeOf(set), hasRequests };
+    },
+  );
+  return { box, backup };
+}
+
+function readContainer(container: unknown): ShownContainer | undefined {
+  const { image, command = [] } = fieldsOf(container);
+  return typeof image === "string" ? { image, command: [command].flat().map(String) } : undefined;
+}
+
+const isBackupSet = (object: unknown): boolean =>
+  valueAt(object, ["metadata", "labels", "app.kubernetes.io/name"]) === backupProgram;
 
 function documentsIn(text: string): unknown[] {
   return unlessThrown(() => text.split(/^---\r?$/m).map((document) => parse(document))) ?? [];
@@ -309,8 +323,7 @@ function composeServicesIn(document: unknown): [name: string, address: unknown][
 
 const listOfBoxes = /^set -- ([^;]*);/;
 
-const scriptOf = (set: unknown): string =>
-  `${valueAt(set, ["spec", "template", "spec", "containers", 0, "command", 2])}`;
+const scriptOf = (set: unknown): string => `${valueAt(set, [...containerPath, "command", 2])}`;
 
 /** `kubectl get` prints several objects as one list. */
 function objectsIn(documents: readonly unknown[]): unknown[] {

@@ -2,7 +2,7 @@
 
 import type { StatefulSet } from "kubernetes-types/apps";
 import type { Container, Pod, PodSpec } from "kubernetes-types/core";
-import type { ExportedGrid } from "../deployment.ts";
+import { backupProgram, type ExportedGrid } from "../deployment.ts";
 import { kubernetesWord, shellLine } from "../escape.ts";
 import type { CarriedFiles } from "./grid_files.ts";
 import { clientKeys } from "./keys.ts";
@@ -74,7 +74,7 @@ export function backupSetOf(
     command: ["ovid", "backup", file, backup.folder, ...backup.flags, ...reach].map(kubernetesWord),
     volumeMounts: [{ name: "data", mountPath: backup.folder }],
   });
-  const labels = labelsOf("ovid-backup", name);
+  const labels = labelsOf(backupProgram, name);
   return {
     sets: [statefulSetOf({ name: own, labels }, { replicas: 1, partition: 0, size }, spec)],
     secrets,

@@ -4,7 +4,7 @@
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
 import { gatewayType, gobbyGatewayType } from "../../../core/grid/gateway.ts";
-import { type ExportedGrid, metricsPortOf } from "../deployment.ts";
+import { backupProgram, type ExportedGrid, metricsPortOf } from "../deployment.ts";
 import { boxPort, type Metadata } from "./objects.ts";
 
 /**
@@ -22,7 +22,7 @@ export function networkPolicy(
   metadata: Metadata,
 ): NetworkPolicy {
   const { name, labels } = metadata;
-  const own = ["ovid", "ovid-apply", "ovid-backup"]
+  const own = ["ovid", "ovid-apply", backupProgram]
     .map((role) => ({ ...labels, "app.kubernetes.io/name": role }));
   const from = [...own, { [clientLabel(name)]: "true" }]
     .map((matchLabels) => ({ podSelector: { matchLabels } }));
