@@ -161,22 +161,57 @@ for (const consensus of ["vr", "paxos"]) {
   });
 
   Deno.test(`${consensus}: a leader and its followers sync at the same time, with many callers too`, () => {
-    // With VR, the median depends on the seed: from 34 to 48 ms among the first five.
-    const site = start(service({ boxes, consensus }), { seed: consensus === "vr" ? 4n : 1n });
-    const syncMs = 20;
-    for (const box of boxes) site.delayOf(box).set(syncMs);
-    const open = new Map();
-    const times = [];
-    for (let ms = 0; ms < 500; ms++) {
-      if (ms % 7 === 0) open.set(site.add(`key${ms}`), ms);
-      site.world.runFor(1);
-      for (const [exchange, begun] of open) {
-        if (exchange.state !== "open" && open.delete(exchange)) times.push(ms - begun);
+    for (const seed of [1n, 2n, 3n]) {
+      const site = start(service({ boxes, consensus }), { seed });
+      site.finish(site.add());
+      const [leader] = site.leaders();
+      const syncMs = 20;
+      for (const box of boxes) site.delayOf(box).set(syncMs);
+      const keys = Array.from({ length: 70 }, (_, index) => `<${index}>`);
+      const keysIn = (text: string) => keys.filter((key) => text.includes(key));
+      const appendedAtUs = new Map<string, number>();
+      const sentAtUs = new Map<string, number>();
+      let checkpointAtUs = -Infinity;
+      let unsyncedSinceUs = Infinity;
+      site.world.observe((event) => {
+        if (event.kind === "sync" && event.box === leader) unsyncedSinceUs = Infinity;
+        if (event.kind === "append" && event.box === leader) {
+          const { record } = event.append;
+          if (record.includes('"kind":"checkpoint"')) checkpointAtUs = event.atUs;
+          unsyncedSinceUs = Math.min(unsyncedSinceUs, event.atUs);
+          // A proposal does wait for the records of earlier handlers. A checkpoint that is made
+          // during one sync is durable only after the next.
+          const mustWait = unsyncedSinceUs < event.atUs ||
+            event.atUs <= checkpointAtUs + 2 * syncMs * 1000;
+          for (const key of keysIn(record)) {
+            appendedAtUs.getOrInsert(key, mustWait ? Infinity : event.atUs);
+          }
+        }
+        if (event.kind === "mail" && event.from === leader) {
+          const { message } = event.envelope;
+          if (message.type !== (consensus === "vr" ? "prepare" : "p2a")) return;
+          for (const key of keysIn(JSON.stringify(message))) {
+            sentAtUs.getOrInsert(key, event.sentAtUs);
+          }
+        }
+      });
+      // Most requests arrive during a sync, so their step also releases the answers of earlier ones.
+      const exchanges = keys.map((key) => {
+        site.world.runFor(7);
+        return site.add(key);
+      });
+      for (const each of exchanges) assertEquals(site.finish(each).sum, 1);
+      const checked = [...appendedAtUs].filter(([, atUs]) => atUs < Infinity);
+      assert(
+        checked.length >= 10,
+        `seed ${seed}: only ${checked.length} proposals could leave at once`,
+      );
+      // A proposal that waited for the sync of its own record would leave `syncMs` after it, or later.
+      for (const [key, atUs] of checked) {
+        const waitMs = ((sentAtUs.get(key) ?? Infinity) - atUs) / 1000;
+        assert(waitMs < syncMs, `seed ${seed}: the proposal of ${key} waited ${waitMs} ms`);
       }
     }
-    // A write waits for the rest of the running commit, and then for its own.
-    const median = times.sort((a, b) => a - b)[times.length >> 1];
-    assert(median < 2 * syncMs, `${median} ms`);
   });
 
   Deno.test(`${consensus}: a leader outlasts one sync of 500 ms, and is replaced after two`, () => {
