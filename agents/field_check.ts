@@ -47,7 +47,7 @@ export class FieldCheck {
 
   constructor(grid: Grid, definitions: Definitions) {
     const standIns = [...definitions]
-      .filter(([type, agent]) => roleOf(type) === undefined && agent["~updates"] !== undefined)
+      .filter(([type, agent]) => roleOf(type) === undefined && agent.derived?.updates !== undefined)
       .map(([type, agent]) => [type, unconverted(agent)] as const);
     this.#definitions = definitions;
     this.#unconverted = withParts(new Map(standIns), grid);
@@ -61,7 +61,7 @@ export class FieldCheck {
   add(entry: AgentEntry, data: StoredData, tell?: (progress: () => string) => void): void {
     const agent = this.#definitions.get(wholeType(entry.type));
     const role = roleOf(entry.type);
-    if (agent?.["~updates"] === undefined) return;
+    if (agent?.derived?.updates === undefined) return;
     if (role !== undefined && role !== "replica" && role !== "former") return;
     const group = role === undefined ? entry.id : groupOf(entry.id);
     const place = role === "replica" ? group : entry.id;
@@ -70,7 +70,7 @@ export class FieldCheck {
 
     const name = describeGroup(group);
     const stored = loadStates(entry, this.#unconverted, data);
-    const applied = agent["~updates"].hasRecord ? this.#applied(entry, data) : undefined;
+    const applied = agent.derived?.updates.hasRecord ? this.#applied(entry, data) : undefined;
     const tally = new FieldTally();
     for (const key of stored.keys()) {
       if (key === null && Object.keys(fieldsOf(stored.get(key))).length === 0) continue;
@@ -121,7 +121,7 @@ function findingsOf(
   let found: FieldFinding[] = [];
   try {
     found = compareState(agent, storedStateOf(agent, fieldsOf(stored.get(key))));
-    const updates = agent["~updates"];
+    const updates = agent.derived?.updates;
     if (applied === undefined || updates === undefined) return found;
     const misfits = updates.differencesOf(updates.recorded(applied.get(key)))
       .flatMap(({ kind, path, detail }) => kind === "misfit" ? [{ kind, path, detail }] : []);

@@ -55,7 +55,7 @@ function contentsOf(entry: AgentEntry, reader: ReadingCode, data: StoredData): C
     isIdempotent: () => false,
     findRename: () => undefined,
   };
-  if (reader.definitions.get(entry.type)?.["~meaning"] !== undefined) return unread;
+  if (reader.definitions.get(entry.type)?.derived?.meaning !== undefined) return unread;
   try {
     return loadContents(entry, reader, data);
   } catch (error) {
@@ -75,7 +75,7 @@ function loadContents(entry: AgentEntry, reader: ReadingCode, data: StoredData):
     store?.ledger.queues.size
       ? store.ledger.workIds("").flatMap((id) => [store.ledger.findWork(id) ?? []].flat())
       : workIn(ledger);
-  const state = agent.keyedBy === undefined && agent["~updates"]?.recorded(states.get(null));
+  const state = agent.keyedBy === undefined && agent.derived?.updates?.recorded(states.get(null));
   const hasState = isFields(state) ? Object.keys(state).length > 0 : states.size > 0;
   const stored = () => unconvertedStates(entry, agent, reader, data);
   return {
@@ -84,7 +84,7 @@ function loadContents(entry: AgentEntry, reader: ReadingCode, data: StoredData):
     hasOlder(version) {
       if (!hasState || (versions?.oldest ?? 0) >= version) return false;
       // The store's `oldest` is only a bound. Each update has its version, but no record of `apply`.
-      if (agent["~updates"]?.hasRecord !== false) return versions !== undefined;
+      if (agent.derived?.updates?.hasRecord !== false) return versions !== undefined;
       const isOlder = (each: StoredState): boolean => each.version < version;
       return unlessThrown(() => some(stored(), isOlder)) ?? versions !== undefined;
     },
@@ -116,7 +116,7 @@ const hasField = (value: unknown, path: string): boolean =>
 function* recordedStates(agent: AgentDefinition, states: StoredStates): Generator<unknown> {
   for (const key of states.keys()) {
     const state = unlessThrown(() => states.get(key));
-    const recorded = agent["~updates"]?.recorded(state) ?? state;
+    const recorded = agent.derived?.updates?.recorded(state) ?? state;
     if (Object.keys(fieldsOf(recorded)).length > 0) yield recorded;
   }
 }
@@ -150,7 +150,7 @@ function* unconvertedStates(
  * an earlier deploy. The author's `apply` stores only what it changes, so its states show nothing.
  */
 function findRename(agent: AgentDefinition, states: StoredStates): Rename | undefined {
-  if (agent["~updates"]?.hasRecord !== false) return undefined;
+  if (agent.derived?.updates?.hasRecord !== false) return undefined;
   const candidates = new Map<string, Rename>();
   let count = 0;
   for (const state of recordedStates(agent, states)) {

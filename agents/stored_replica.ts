@@ -35,7 +35,7 @@ function durableOf(
   const grid = { file: "", agents: new Map([[id, entry]]), boxes: [box], plugins: new Map() };
   const host = new Host({ box, grid, definitions, seed: 0n, storage: stores && { stores } });
   const skipsStore = stores === undefined &&
-    definitions.get(entry.type)?.["~replicaOf"] !== undefined;
+    definitions.get(entry.type)?.system?.replicaOf !== undefined;
   finish(host.rebuild(id, skipsStore ? image && logOnly(image) : image));
   return fieldsOf(host.inspect(id)?.state)["durable"] as Durable;
 }

@@ -1,6 +1,7 @@
 // The project's own lint rules. An agent's step is a function of state, message and context, so that it gives the same
-// result on every machine, live, on replay and in the simulator. mod.ts only re-exports. Only the command line ends the
-// process and knows flags, and what it prints is escaped. No test is committed with `.only`, or with properties that have no seed.
+// result on every machine, live, on replay and in the simulator. mod.ts only re-exports. The host knows Ovid's own agents
+// only by what they declare. Only the command line ends the process and knows flags, and what it prints is escaped.
+// No test is committed with `.only`, or with properties that have no seed.
 
 type Node = Deno.lint.Node;
 type Report = (node: Node, message: string, hint: string) => void;
@@ -205,6 +206,70 @@ function pure(report: Report): Deno.lint.LintVisitor {
   };
 }
 
+/** The type names of Ovid's own agents, and the suffixes of their parts' types. */
+const BUILT_IN_TYPE =
+  /^(chat|dummy|gateway|ovid\.steward|(gobby|kvs|lease|load|paxos|vr)_\w*|#[a-z]+)$/;
+
+/** The constants and functions that stand for those names, or for a workflow's messages. */
+const NAMES_BUILT_IN =
+  /^((gateway|gobbyGateway|configAgent|reconfigurer)Type|isConfigAgent|childTypes)$/;
+
+/** Whether an expression is the whole state of an agent: `x.state`, or the result of `stateOf`. */
+function isAgentState(node: Node | undefined): boolean {
+  const named = node?.type === "ChainExpression" ? node.expression : node;
+  if (named?.type === "CallExpression") {
+    return named.callee.type === "MemberExpression" && isNamed(named.callee.property, "stateOf");
+  }
+  return named?.type === "MemberExpression" && isNamed(named.property, "state");
+}
+
+/** The fields that are read from the result of a call, other than by a computed name. */
+function fieldsReadFrom({ parent }: Deno.lint.CallExpression): Node[] {
+  if (parent.type === "MemberExpression") return parent.computed ? [] : [parent.property];
+  if (parent.type !== "VariableDeclarator" || parent.id.type !== "ObjectPattern") return [];
+  return parent.id.properties.flatMap((each) =>
+    each.type === "Property" && !each.computed ? [each.key] : []
+  );
+}
+
+/** Keeps the host from knowing an agent in any way that the compiler cannot check. */
+function seam(report: Report): Deno.lint.LintVisitor {
+  const declare = "Declare it in SystemParts or Derived (core/contract/definition.ts)";
+  const view = "Read it through innerViewOf (core/host/inner_view.ts)";
+  const checkText = (node: Node, text: unknown) => {
+    if (typeof text !== "string") return;
+    if (/^~[a-z]/i.test(text)) report(node, "The host must not read a hidden member", declare);
+    if (BUILT_IN_TYPE.test(text)) report(node, "A user's agent may have this type too", declare);
+  };
+  return {
+    Literal: (node) => checkText(node, node.value),
+    TemplateElement: (node) => checkText(node, node.cooked),
+    Identifier(node) {
+      if (node.name === "internalsOf") {
+        report(node, "A cast must not widen a context", "Use ctx.system of a SystemContext");
+      } else if (NAMES_BUILT_IN.test(node.name) && isValue(node)) {
+        report(node, "The host must not know a built-in agent by its name", declare);
+      }
+    },
+    CallExpression(node) {
+      const [first] = node.arguments;
+      const readsState = isAgentState(first) || (first !== undefined && isNamed(first, "state"));
+      if (!isNamed(node.callee, "fieldsOf") || !readsState) return;
+      // Every agent's state has `durable`, by the contract.
+      for (const field of fieldsReadFrom(node).filter((each) => !isNamed(each, "durable"))) {
+        report(field, "The host must not know a field of an agent's state", view);
+      }
+    },
+    TSAsExpression({ expression, typeAnnotation: type }) {
+      const namesNoField = type.type === "TSTypeReference" &&
+        isNamed(type.typeName, "Record", "Data");
+      if (isAgentState(expression) && !namesNoField) {
+        report(type, "The host must not copy the shape of an agent's state", view);
+      }
+    },
+  };
+}
+
 export default {
   name: "ovid",
   rules: {
@@ -213,6 +278,7 @@ export default {
       (path) => path.startsWith("sim/") && !isTest(path),
       (report) => sameEverywhere(UNTIMELY, report),
     ),
+    "seam": rule((path) => path.startsWith("core/host/") && !isTest(path), seam),
     "no-exit": rule((path) => !/^(cli|tests)\//.test(path) && !isTest(path), (report) => ({
       MemberExpression(node) {
         if (isNamed(node.property, "exit") && isNamed(node.object, "Deno", "process")) {

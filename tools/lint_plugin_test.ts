@@ -1,6 +1,7 @@
 // Each rule must find its violations, ignore similar code that is allowed, and apply only to its own files.
 
 import { assertEquals, assertMatch } from "@std/assert";
+import { builtIns } from "../agents/registry.ts";
 import plugin from "./lint_plugin.ts";
 
 /** The plugin's findings for `source` as the file `path`: the rule, and the text that it marks. */
@@ -194,4 +195,40 @@ Deno.test("no-flags: finds a flag in a message below cli/, and no style or comma
   assertEquals(lint("cli/grade/grade.ts", advice), []);
   assertEquals(lint("sim/report/repeat_command.ts", advice), []);
   assertEquals(lint("web/viewer/page.ts", 'const a = "--ink: 1; fill: var(--ink); a -- b";'), []);
+});
+
+const ACROSS_THE_SEAM: readonly (readonly [source: string, found: string])[] = [
+  ['definition["~regrid"]?.(state, ctx);', '"~regrid"'],
+  ['const { "~entity": entity } = definition;', '"~entity"'],
+  ["internalsOf(ctx).disk;", "internalsOf"],
+  ["type === gatewayType;", "gatewayType"],
+  ["isConfigAgent(self);", "isConfigAgent"],
+  ['type.startsWith("gobby_");', '"gobby_"'],
+  ['type.endsWith("#actor");', '"#actor"'],
+  ["fieldsOf(instance.state).waiting;", "waiting"],
+  ["const { phase } = fieldsOf(state);", "phase"],
+  ["fieldsOf(host.stateOf(agent)).term;", "term"],
+  ["host.stateOf(agent) as Executor | undefined;", "Executor | undefined"],
+  ["instance?.state as { term: number };", "{ term: number }"],
+  ...Array.from(builtIns.keys(), (type) => [`type === "${type}";`, `"${type}"`] as const),
+];
+
+Deno.test("the host knows no hidden member, no built-in type, and no field of an agent's state", () => {
+  for (const [source, found] of ACROSS_THE_SEAM) {
+    assertEquals(lint("core/host/scheduling/a.ts", source), [`ovid/seam ${found}`], source);
+    assertEquals(lint("core/host/a_test.ts", source), [], source);
+    assertEquals(lint("agents/a.ts", source), [], source);
+  }
+});
+
+Deno.test("the host may read what a definition declares, and the fields that it keeps in a state", () => {
+  const allowed = [
+    "definition.system?.regrid?.(state, ctx);",
+    "fieldsOf(instance.state).durable;",
+    "fieldsOf(instance.state)[ledgerField];",
+    "instance.state as Record<string, unknown>;",
+    'key.startsWith("~");',
+    'fail("The gateway is down");',
+  ];
+  for (const source of allowed) assertEquals(lint("core/host/a.ts", source), [], source);
 });

@@ -3,7 +3,7 @@
 // progress.ts carries it through its stages. The box does the rest when its config agent tells it to enter one.
 
 import { configAgentType, entering, isFinished, standingBy } from "../../core/grid/change.ts";
-import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import {
   awaitOutcome,
   fingerprintAt,
@@ -26,6 +26,7 @@ import {
   type ConfigVolatile,
   type Stored,
 } from "./protocol.ts";
+import { defineSystemAgent } from "../../core/host/system_agent.ts";
 
 function applyRecord(stored: Stored, { stage, done = [], ...fields }: ConfigAgentRecord): void {
   if (fields.progress !== undefined) {
@@ -67,7 +68,7 @@ function report(state: ConfigAgent, ctx: ConfigAgentContext): void {
   });
 }
 
-export const configAgent: AgentDefinition = defineAgent({
+export const configAgent: AgentDefinition = defineSystemAgent({
   type: configAgentType,
   doc: "Takes its box from one version of the grid to the next.",
   attrs: configAgentAttrs,
@@ -134,4 +135,4 @@ export const configAgent: AgentDefinition = defineAgent({
     "ovid.done": (state, { task }, ctx) => finishTask(state, task, ctx),
   },
   onTimer: { propose: proposeAgain, tell },
-});
+}, { skipsTurns: true, ignoresFullDisk: true });

@@ -2,11 +2,8 @@
 // calls.ts asks the agent, streams.ts serves its events, and openapi.ts describes it all. ../http/ has what this gateway
 // shares with Gobby's.
 
-import type { AnyMessage } from "../../core/contract/agent.ts";
-import { defineAgent } from "../../core/definitions/define.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
 import { gatewayType, listeningEvent } from "../../core/grid/gateway.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
 import {
   accessHeaders,
   mayHavePassed,
@@ -46,27 +43,10 @@ import {
   writeStreams,
 } from "./streams.ts";
 import { listQuestionOf, operationQuestionOf } from "./lists.ts";
+import { defineSystemAgent } from "../../core/host/system_agent.ts";
 
-const hooks = {
-  /**
-   * Receives all messages of agents unvalidated, since the gateway does not have their protocols.
-   */
-  "~relay": (state: Gateway, message: AnyMessage, ctx: GatewayContext) => {
-    if (takeEvent(state, ctx, message)) return;
-    noteAnswer(state, ctx);
-    takeAnswer(state, ctx, message);
-  },
-  /** These attrs change without a restart, so the gateway keeps its port and its connections. */
-  "~liveAttrs": ["expose", "list"],
-  "~regrid"(state: Gateway, ctx: GatewayContext) {
-    regridCalls(state, ctx);
-    regridStreams(state, ctx);
-  },
-};
-
-export const gateway = defineAgent({
+export const gateway = defineSystemAgent({
   ...parts,
-  ...hooks,
   type: gatewayType,
   doc:
     "Serves the requests, queries and events of other agents by HTTP and JSON, with an OpenAPI document.",
@@ -107,6 +87,23 @@ export const gateway = defineAgent({
           return dropCall(state, ctx, event.id);
       }
     },
+  },
+}, {
+  skipsTurns: true,
+  isRelay: true,
+  speaksForClients: true,
+  hasHttpPort: true,
+  // The agents send messages of their own protocols, which the gateway does not have.
+  onOtherMessage(state, message, ctx) {
+    if (takeEvent(state, ctx, message)) return;
+    noteAnswer(state, ctx);
+    takeAnswer(state, ctx, message);
+  },
+  // The gateway keeps its port and its connections when it exposes other agents.
+  liveAttrs: ["expose", "list"],
+  regrid(state, ctx) {
+    regridCalls(state, ctx);
+    regridStreams(state, ctx);
   },
 });
 
@@ -150,7 +147,7 @@ function serveMetrics({ id, headers }: HttpRequest, ctx: GatewayContext): undefi
 
 function describe(ctx: GatewayContext): GatewayAnswer {
   const agents = ctx.attrs.expose.flatMap((agent) => {
-    const definition = internalsOf(ctx).declaredBy(agent);
+    const definition = ctx.system.declaredBy(agent);
     return definition === undefined ? [] : [[agent, definition] as const];
   });
   const options = {

@@ -2,7 +2,6 @@
 // answer, one agent that is down would take every gateway out of service.
 
 import type { HttpRequest } from "../../core/contract/devices.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
 import { nextTag } from "../../core/messages/retry.ts";
 import { requestField } from "../../core/contract/tags.ts";
 import { errorAnswer, type GatewayAnswer, respond } from "../http/answer.ts";
@@ -23,7 +22,7 @@ export function openProbe(
   ctx: GatewayContext,
   request: HttpRequest,
 ): GatewayAnswer | undefined {
-  const refusal = refuseProbe(request, state.isStopping, internalsOf(ctx).disk);
+  const refusal = refuseProbe(request, state.isStopping, ctx.system.disk);
   if (refusal !== undefined) return refusal;
   state.health.probes.set(request.id, request.headers["origin"]);
   if (state.health.asks === 0) askAgents(state, ctx);
@@ -42,7 +41,7 @@ export function askAgents(state: Gateway, ctx: GatewayContext): void {
     const sharding = state.health.asks > 1 ? shardingOf(agent, ctx) : undefined;
     for (const key of keyOfEachShard(sharding?.into ?? 1)) {
       const tag = nextTag(sessionWith(state, agent), ctx.wallNow, { session: state.life });
-      internalsOf(ctx).sendUnchecked(agent, { type: "ovid.entity", key, [requestField]: tag });
+      ctx.system.sendUnchecked(agent, { type: "ovid.entity", key, [requestField]: tag });
     }
   }
   ctx.setTimer("health", askMs);
@@ -51,7 +50,7 @@ export function askAgents(state: Gateway, ctx: GatewayContext): void {
 /** Answers the waiting probes as healthy, if the current message is from an exposed agent. */
 export function noteAnswer(state: Gateway, ctx: GatewayContext): void {
   if (state.health.asks > 0 && ctx.attrs.expose.includes(ctx.from)) {
-    endProbes(state, ctx, healthy(internalsOf(ctx).disk));
+    endProbes(state, ctx, healthy(ctx.system.disk));
   }
 }
 

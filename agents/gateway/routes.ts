@@ -11,8 +11,7 @@ import type { HttpRequest } from "../../core/contract/devices.ts";
 import { entityKeyOf, validateEntityKey } from "../../core/definitions/entities.ts";
 import { messageOf } from "../../core/error.ts";
 import { takesSubscribers } from "../../core/messages/events.ts";
-import { exposedBy, findExposed, isUnnamedCancel } from "../../core/grid/gateway.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
+import { exposedBy, findExposed, isUnexposed } from "../../core/grid/gateway.ts";
 import type { AgentId } from "../../core/id.ts";
 import { validateWrittenKey } from "../../core/json_input.ts";
 import { describeIssues, issuePath, type SchemaIssue, validate } from "../../core/schema/schema.ts";
@@ -57,7 +56,7 @@ export function targetOf(path: string, ctx: GatewayContext): RouteTarget | undef
   const agent = decoded(path.slice(1, last)) as AgentId;
   const name = decoded(path.slice(last + 1));
   if (last < 1 || !ctx.attrs.expose.includes(agent)) return undefined;
-  const definition = internalsOf(ctx).declaredBy(agent);
+  const definition = ctx.system.declaredBy(agent);
   return definition && { agent, definition, name };
 }
 
@@ -91,10 +90,10 @@ export function questionOf(
   const { agent, definition, name: type } = target;
   const exposed = findExposed(definition, type);
   if (exposed === undefined) {
-    if (!isUnnamedCancel(definition, type)) {
+    if (!isUnexposed(definition, type)) {
       return notFound(request.path, pathsOf(agent, definition));
     }
-    const error = `Cannot cancel a run of ${agent}: name "cancel" in the workflow's fromClients`;
+    const error = `Cannot ${type} a run of ${agent}: name "${type}" in the workflow's fromClients`;
     return errorAnswer(403, error, true, { code: "forbidden" });
   }
   if (request.method !== "POST") return wrongMethod(request.method, "POST");

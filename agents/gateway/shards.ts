@@ -2,14 +2,13 @@
 
 import { proxyOn } from "../../core/grid/parts.ts";
 import { type Sharding, shardOf } from "../../core/grid/shard.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import type { GatewayCall, GatewayContext } from "./state.ts";
 
 /** How an agent is sharded at present; undefined if it has no shards. */
 export function shardingOf(agent: AgentId, ctx: GatewayContext): Sharding | undefined {
-  const box = internalsOf(ctx).neighbour(ctx.self)?.entry.box;
-  const proxy = box && internalsOf(ctx).neighbour(proxyOn(box, agent));
+  const box = ctx.system.neighbour(ctx.self)?.entry.box;
+  const proxy = box && ctx.system.neighbour(proxyOn(box, agent));
   const { by, actors: shards } = proxy?.entry.attrs ?? {};
   return typeof by === "string" && Array.isArray(shards) ? { by, into: shards.length } : undefined;
 }

@@ -15,6 +15,7 @@ import { agentIdAttr } from "../ids.ts";
 import type { Listing } from "./listing.ts";
 import type { HangUpStats } from "./hang_ups.ts";
 import { newReserve, type PortReserve } from "./reserve.ts";
+import type { SystemContext } from "../../core/host/system_agent.ts";
 
 const attrs = z.strictObject({
   expose: z.array(agentIdAttr).min(1, "expected at least one agent")
@@ -214,4 +215,4 @@ export const parts = {
   }),
 } as const;
 
-export type GatewayContext = ContextOf<typeof parts>;
+export type GatewayContext = SystemContext<ContextOf<typeof parts>>;

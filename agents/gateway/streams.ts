@@ -14,7 +14,6 @@ import {
   type SubscriptionRefusal,
 } from "../../core/messages/events.ts";
 import { shardOf } from "../../core/grid/shard.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
 import { asksForStream, retryAfter, retryLine } from "../../core/contract/http_rules.ts";
 import type { AgentId } from "../../core/id.ts";
 import {
@@ -111,7 +110,7 @@ export function openStream(
  */
 function mayStreamAll(agent: AgentId, ctx: GatewayContext): boolean {
   return ctx.attrs.list.includes(agent) ||
-    internalsOf(ctx).declaredBy(agent)?.keyedBy === undefined;
+    ctx.system.declaredBy(agent)?.keyedBy === undefined;
 }
 
 function groupsOf({ agent, topic }: Channel, ctx: GatewayContext): unknown[] {
@@ -273,7 +272,7 @@ function portsOf(
   { agent, channels }: Publisher,
 ): SubscriberPorts {
   return {
-    send: (wish) => internalsOf(ctx).sendUnchecked(agent, wish),
+    send: (wish) => ctx.system.sendUnchecked(agent, wish),
     started(topic) {
       const channel = channels.get(topic);
       if (channel === undefined) return;

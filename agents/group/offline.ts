@@ -106,7 +106,7 @@ export class OfflineGroup {
     const logs = new Map<AgentId, DurableImage>();
     for (const { id, type } of replicas) {
       const image = images.get(id);
-      const hasStore = definitions.get(type)?.["~replicaOf"] !== undefined;
+      const hasStore = definitions.get(type)?.system?.replicaOf !== undefined;
       if (hasStore) this.#journals.set(id, { image, records: [] });
       if (image !== undefined) logs.set(id, hasStore ? logOnly(image) : image);
     }

@@ -7,7 +7,6 @@
 // own because an ordinary one tells of the log, and so must wait for the disk.
 
 import { assert } from "../../core/error.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
 import type { AgentId } from "../../core/id.ts";
 import { type GroupMessage, type MemberReport, waitingMax } from "./protocol.ts";
 import type { WaitingRead } from "./read_rounds_state.ts";
@@ -105,7 +104,7 @@ function beginRound(step: GroupStep): void {
   };
   // A round promises nothing, so it waits for no sync. Its `start` is on disk already, since
   // members have reported in answer to messages that waited for it.
-  internalsOf(ctx).sendAfter(0, send);
+  ctx.system.sendAfter(0, send);
   if (!rounds.isTimed) ctx.setTimer("round", ctx.attrs.resendMs);
   rounds.isTimed = true;
 }
@@ -127,7 +126,7 @@ export function onReadRound(step: GroupStep, message: GroupMessage<"readRound">)
   // The echo waits for no sync. It says only that this member has not voted for a later leader so
   // far, and a crash cannot undo that: every vote that has left the box is on its disk, and so in
   // its memory. A member that has lost its disk takes no part, and does not get here.
-  internalsOf(ctx).sendAfter(0, () => ctx.reply({ ...message, type: "readRoundOk" }));
+  ctx.system.sendAfter(0, () => ctx.reply({ ...message, type: "readRoundOk" }));
 }
 
 /** The leader counts a member's echo. */

@@ -39,11 +39,11 @@ function primary(more = {}): Replica {
   return agent;
 }
 
-const peers = { isClosed: () => true };
+const system = { peers: { isClosed: () => true } };
 
 Deno.test("status() names the leader as long as it is heard, and tells a replica that is behind", () => {
   const statusOf = (agent: Replica) => {
-    const ctx = { now: agent.now, self: agentId(agent.id), attrs: { viewChangeMs: 100 }, peers };
+    const ctx = { now: agent.now, self: agentId(agent.id), attrs: { viewChangeMs: 100 }, system };
     const status = vrReplica.status?.(agent.state, ctx) ?? {};
     return [status.leader, status.ready, status.member];
   };
@@ -69,7 +69,7 @@ Deno.test("status() names no leader during a view change", () => {
     now: agent.now,
     self: agentId(agent.id),
     attrs: patient,
-    peers,
+    system,
   });
   assertEquals([status?.view, status?.leader, status?.["ovid.awaits"]], [2, null, "a leader"]);
 });

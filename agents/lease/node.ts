@@ -3,7 +3,7 @@
 
 import { z } from "zod";
 import type { ContextOf, StateOf } from "../../core/contract/agent.ts";
-import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import {
   acquire,
   advance,
@@ -20,6 +20,7 @@ import { leaseNodeProtocol } from "./protocol.ts";
 import { type LeaseRules, leaseRules } from "./rules.ts";
 import { checkLease, newLeaseState } from "./state.ts";
 import { leaseAttrs, type LeaseStep, leaseWithinMax } from "./step.ts";
+import { defineSystemAgent } from "../../core/host/system_agent.ts";
 
 const nodeAttrs = z.strictObject({
   ...leaseAttrs,
@@ -56,7 +57,7 @@ export function makeLeaseNode(rules: LeaseRules = leaseRules): AgentDefinition {
     setLeaseTimer(taken);
   }
 
-  return defineAgent({
+  return defineSystemAgent({
     ...parts,
     type: "lease_node",
     doc:
@@ -95,7 +96,7 @@ export function makeLeaseNode(rules: LeaseRules = leaseRules): AgentDefinition {
     onStop: (state, ctx) => step(state, ctx, leave),
     status: ({ lease }, ctx) => ({ owns: ownsLease(lease, ctx) }),
     check: ({ lease }) => checkLease(lease),
-  });
+  }, { skipsTurns: true, holdsLease: true });
 }
 
 /** The built-in `lease_node`. */

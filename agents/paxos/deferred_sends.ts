@@ -1,7 +1,6 @@
 // How a thrifty leader (agents/group/leader/deferred_sends.ts) sends its p2a messages. The slower
 // acceptors get many in one step, and so accept them with one sync.
 
-import { passTo } from "../../core/host/handlers/context.ts";
 import { gapMs, isDeferredFull } from "../group/leader/deferred_sends.ts";
 import type { PaxosStep } from "./leadership.ts";
 import type { Paxos } from "./protocol.ts";
@@ -17,7 +16,7 @@ export function deferP2a(step: PaxosStep, { thrift }: Leader, message: Paxos<"p2
 export function sendDeferred({ state: { leader }, ctx }: PaxosStep): void {
   if (leader?.thrift.deferred === undefined) return;
   for (const acceptor of leader.thrift.slower) {
-    for (const message of leader.thrift.deferred) passTo(ctx, acceptor, message);
+    for (const message of leader.thrift.deferred) ctx.system.passTo(acceptor, message);
   }
   leader.thrift.deferred = undefined;
   ctx.clearTimer("deferred");

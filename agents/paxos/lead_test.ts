@@ -121,7 +121,7 @@ Deno.test("status() says that a member is not ready while it lacks what its lead
       now: agent.now,
       self: agentId(agent.id),
       attrs: { viewChangeMs: 120 },
-      peers: { isClosed: () => true },
+      system: { peers: { isClosed: () => true } },
     };
     const { leader, ready } = paxosMember.status?.(agent.state, ctx) ?? {};
     return [leader, ready];

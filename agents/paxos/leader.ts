@@ -2,7 +2,6 @@
 // in earlier ones. Its commanders (section 2.3) have a quorum accept a value in each slot. Many slots are in progress
 // at once, and each can hold many commands.
 
-import { passTo } from "../../core/host/handlers/context.ts";
 import { roughLength } from "../../core/data/lengths.ts";
 import { bulkDelayMs } from "../../core/messages/bulk.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -254,7 +253,7 @@ function askToAccept(
     if (accept(step, { ballot, slot, value })) takeP2b(step, slot, ctx.self);
     return;
   }
-  passTo(ctx, acceptor, p2aOf(step, leader, slot, value));
+  ctx.system.passTo(acceptor, p2aOf(step, leader, slot, value));
 }
 
 function p2aOf(step: PaxosStep, leader: Leader, slot: number, value: SlotValue): Paxos<"p2a"> {

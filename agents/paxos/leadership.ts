@@ -11,6 +11,7 @@ import { type Ballot, compareBallots, isSameBallot } from "./ballot.ts";
 import type { PaxosAttrs, PaxosProtocol } from "./protocol.ts";
 import type { PaxosRules } from "./rules.ts";
 import type { Leader, PaxosConfiguration, PaxosRecord, PaxosState, Poll } from "./state.ts";
+import type { SystemContext } from "../../core/host/system_agent.ts";
 
 /** The timers of a member. */
 export const paxosTimers = [
@@ -25,7 +26,9 @@ export const paxosTimers = [
 
 export type PaxosTimer = typeof paxosTimers[number];
 
-type OwnContext = Context<PaxosAttrs, PaxosProtocol, never, PaxosTimer, PaxosRecord, never>;
+type OwnContext = SystemContext<
+  Context<PaxosAttrs, PaxosProtocol, never, PaxosTimer, PaxosRecord, never>
+>;
 
 /** The context of a member's handlers. Structural, so that agents that do more than a member can pass theirs. */
 export type PaxosContext = Pick<OwnContext, keyof OwnContext>;

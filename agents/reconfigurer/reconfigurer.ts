@@ -4,16 +4,17 @@
 // This file is the wiring, and what every reconfigurer does: it looks at the replicas of its box, and answers the poll. The
 // one beside the group's leader is the coordinator: see coordinator.ts.
 
-import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { reconfigurerType } from "../../core/grid/parts.ts";
 import { waitsToBeTakenIn } from "../group/learner.ts";
 import { onPresent, onReply, pollNodes } from "./coordinator.ts";
 import { parts } from "./protocol.ts";
+import { defineSystemAgent } from "../../core/host/system_agent.ts";
 
 /** How often a reconfigurer looks at its replicas, and so how often the coordinator polls the others. */
 const tickMs = 50;
 
-export const reconfigurer: AgentDefinition = defineAgent({
+export const reconfigurer: AgentDefinition = defineSystemAgent({
   ...parts,
   type: reconfigurerType,
   doc: "Takes a group of replicas to other members while its grid changes.",
@@ -61,4 +62,4 @@ export const reconfigurer: AgentDefinition = defineAgent({
       ctx.setTimer("tick", tickMs);
     },
   },
-});
+}, { role: "reconfigurer", skipsTurns: true });

@@ -17,6 +17,7 @@ import { exporterFor, importerFor } from "./handover/single_box.ts";
 import { journalOf } from "./log/journal.ts";
 import type { ExecutorRules } from "./rules.ts";
 import { storedJournalOf } from "./log/stored_journal.ts";
+import { withSystem } from "../../core/contract/own_parts.ts";
 
 /**
  * Returns `definitions` plus a definition for each type of part (proxy, executor, replica and so
@@ -43,7 +44,7 @@ export function withParts(
       const executors = [...grid.agents.values()]
         .filter((entry) => entry.type === partType(wholeType(type), "executor"));
       const journal = journalOf(inner, rules, executors.map(({ attrs }) => attrs["agent"]));
-      const isKeyed = inner["~entity"] !== undefined;
+      const isKeyed = inner.derived?.entity !== undefined;
       const replica = make({
         machines: new Map([["journal", isKeyed ? storedJournalOf(journal, rules) : journal]]),
       });
@@ -51,7 +52,7 @@ export function withParts(
         definition: inner,
         attrs: executors.find(({ id }) => groupOf(id) === groupOf(replica))?.attrs["agent"] ?? {},
       });
-      all.set(type, Object.freeze({ ...replica, "~replicaOf": agentOf }));
+      all.set(type, Object.freeze({ ...replica, ...withSystem(replica, { replicaOf: agentOf }) }));
     }
   }
   return all;

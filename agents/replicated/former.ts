@@ -2,19 +2,20 @@
 // that box, read-only. The first executor that runs the agent on its new boxes fetches them from
 // here.
 
-import type { Context } from "../../core/contract/agent.ts";
-import { type Data, encodeData } from "../../core/data/data.ts";
-import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { Context, Received } from "../../core/contract/agent.ts";
+import { encodeData } from "../../core/data/data.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
-import { internalsOf } from "../../core/host/handlers/context.ts";
 import { storedIn } from "../../core/host/records/ledger.ts";
 import { formerProtocol } from "./protocol.ts";
 import { groupOf, isPartOf } from "../../core/grid/parts.ts";
 import { handoverProtocol, partLength, type Pull } from "./handover/protocol.ts";
 import { type RowSupplies, supplyRows } from "./handover/rows.ts";
+import { defineSystemAgent, type SystemContext } from "../../core/host/system_agent.ts";
+import { withDerived } from "../../core/contract/own_parts.ts";
 
 interface Former {
-  readonly durable?: Data;
+  readonly durable?: unknown;
   /** The encoded durable state, cached while an executor fetches it; otherwise empty. */
   text: string;
   rows?: RowSupplies;
@@ -22,19 +23,19 @@ interface Former {
 
 const protocol = { ...formerProtocol, ...handoverProtocol };
 
-type FormerContext = Context<unknown, typeof protocol, never, never, never, never>;
+type FormerContext = SystemContext<Context<unknown, typeof protocol, never, never, never, never>>;
 
 /** Defines the read-only agent that serves the data which `inner` has left on a single box. */
 export function formerDataOf(inner: AgentDefinition): AgentDefinition {
   const { type, version, attrs, record, durable, apply, upgrade } = inner;
   function supply(
     state: Former,
-    { offset, takesRows }: { offset: number; takesRows?: boolean },
+    { offset, takesRows }: Received<typeof protocol, "ovid.old">,
     ctx: FormerContext,
   ): void {
     // Only the parts of the same replicated agent, such as its executors, may read the data.
     if (!isPartOf(ctx.from, groupOf(ctx.self))) return;
-    if (takesRows && inner.keyedBy !== undefined && internalsOf(ctx).neighbour(ctx.self)?.ownData) {
+    if (takesRows && inner.keyedBy !== undefined && ctx.system.neighbour(ctx.self)?.ownData) {
       return ctx.reply({ type: "ovid.oldRows" });
     }
     state.text ||= textOf(state, ctx);
@@ -43,25 +44,24 @@ export function formerDataOf(inner: AgentDefinition): AgentDefinition {
     ctx.reply({ type: "ovid.oldPart", offset, length, version, text });
     if (offset + partLength >= length) state.text = "";
   }
-  const former = defineAgent({
+  const former = defineSystemAgent({
     type,
     version,
     attrs,
     doc: `Has the data of a ${type} that has moved to several boxes.`,
     ...record === undefined ? {} : { record, durable, apply, ...upgrade && { upgrade } },
     protocol,
-    "~isIdle": true,
     init: () => ({ text: "" }),
     on: { "ovid.old": supply, "ovid.pull": onPull },
-  } as never);
+  }, { isIdle: true });
   // This agent must store nothing, not even its attrs: a record under its own name would hide the
   // data under the original agent's name. The entities stay in their store.
-  const { "~entity": entity } = inner;
-  return Object.freeze({ ...former, "~readsAttrs": false, ...entity && { "~entity": entity } });
+  const derived = withDerived(former, { readsAttrs: false, entity: inner.derived?.entity });
+  return Object.freeze({ ...former, ...derived });
 }
 
 function onPull(state: Former, pull: Pull, ctx: FormerContext): void {
-  const { ownData: data, entry } = internalsOf(ctx).neighbour(ctx.self) ?? {};
+  const { ownData: data, entry } = ctx.system.neighbour(ctx.self) ?? {};
   if (data === undefined || entry === undefined || !isPartOf(ctx.from, groupOf(ctx.self))) return;
   const division = { from: undefined, into: undefined, shard: 0 };
   const source = { data, attrs: entry.attrs, division, isClosed: true };

@@ -1,11 +1,10 @@
 // Proxies and executors queue messages from many traces, so each queued message carries its own
 // trace context.
 
-import { internalsOf } from "../../core/host/handlers/context.ts";
-import type { AgentId } from "../../core/id.ts";
+import type { SystemContext } from "../../core/host/system_agent.ts";
 
 /** Returns `mail` with the running handler's trace context; without telemetry, `mail` itself. */
-export function withTrace<Mail extends object>(mail: Mail, ctx: { readonly self: AgentId }): Mail {
-  const trace = internalsOf(ctx).tracing.toSave;
+export function withTrace<Mail extends object>(mail: Mail, ctx: SystemContext): Mail {
+  const trace = ctx.system.tracing.toSave;
   return trace === undefined ? mail : { ...mail, trace };
 }

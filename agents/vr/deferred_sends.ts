@@ -1,7 +1,6 @@
 // How a thrifty primary (agents/group/leader/deferred_sends.ts) sends its entries. The slower
 // backups get many in one PREPARE.
 
-import { passTo } from "../../core/host/handlers/context.ts";
 import type { DeepReadonly } from "../../core/data/data.ts";
 import { leaseStamp } from "../group/lease.ts";
 import { othersOf } from "../group/step.ts";
@@ -20,7 +19,7 @@ export function sendPrepare(
   if (!defers) sendDeferred(step);
   const prepare = prepareOf(step, after, entries);
   for (const agent of othersOf(step)) {
-    if (!defers || !thrift.slower.includes(agent)) passTo(ctx, agent, prepare);
+    if (!defers || !thrift.slower.includes(agent)) ctx.system.passTo(agent, prepare);
   }
   if (!defers) return;
   thrift.deferred ??= { after, entries: [] };
@@ -34,7 +33,7 @@ export function sendDeferred(step: VrStep): void {
   const { state: { thrift }, ctx } = step;
   if (thrift.deferred === undefined) return;
   const prepare = prepareOf(step, thrift.deferred.after, thrift.deferred.entries);
-  for (const agent of thrift.slower) passTo(ctx, agent, prepare);
+  for (const agent of thrift.slower) ctx.system.passTo(agent, prepare);
   thrift.deferred = undefined;
   ctx.clearTimer("deferred");
 }

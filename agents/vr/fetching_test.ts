@@ -323,7 +323,7 @@ Deno.test("status() says that a replica is not ready while it fetches what it la
       now: agent.now,
       self: agentId(agent.id),
       attrs: patient,
-      peers: { isClosed: () => true },
+      system: { peers: { isClosed: () => true } },
     }).ready;
   assertEquals([isReady(replica("r1")), isReady(behind())], [true, false]);
 });

@@ -1,9 +1,8 @@
 // Viewstamped Replication as the protocol of a group. Begin to read here, with agents/group/replica.ts and the paper:
 // the files beside this one follow it section by section.
 
-import type { CompactionPass } from "../../core/contract/compaction.ts";
 import { requestTypes } from "../group/protocol.ts";
-import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { replicaAttrs } from "../group/attrs.ts";
 import { drawElectionTimeout } from "../group/leader/election_timeout.ts";
 import {
@@ -48,6 +47,7 @@ import {
   startViewChange,
   startViewOf,
 } from "./view_change.ts";
+import { defineSystemAgent } from "../../core/host/system_agent.ts";
 
 const vr: ConsensusProtocol<VrStep> = {
   name: "vr",
@@ -113,7 +113,7 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
   const { rules = vrRules, machines } = options;
   const handlers = makeHandlers(vr, rules, options);
   const { machineOf, stepOf, open, inEpoch, asMember, alone, onClient, onStop, status } = handlers;
-  return defineAgent({
+  return defineSystemAgent({
     type: "vr_replica",
     version: 1,
     replica: "vr",
@@ -177,17 +177,16 @@ export function defineVrReplica(options: ReplicaSetup<VrRules>): AgentDefinition
       store: handlers.onStoreTimer,
       round: handlers.onRoundTimer,
     },
-    ...followsGrid(),
-    ...{
-      "~readAlone": handlers.readAlone,
-      "~compact"(state: VrStep["state"], ctx: VrStep["ctx"], pass: CompactionPass): void {
-        dropStaged(state, ctx);
-        handlers.onCompact(state, ctx, pass);
-      },
-    } as object,
     onStop,
     status,
     check: checkReplica,
+  }, {
+    ...followsGrid(),
+    readAlone: handlers.readAlone,
+    compact(state, ctx, pass) {
+      dropStaged(state, ctx);
+      handlers.onCompact(state, ctx, pass);
+    },
   });
 }
 

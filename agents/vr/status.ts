@@ -14,23 +14,26 @@ import type { Vr, VrProtocol } from "./protocol.ts";
 import type { VrRules } from "./rules.ts";
 import { opNumber, type ReplicaState, type Status, type VrRecord } from "./state.ts";
 import { viewstampsOf } from "./viewstamps.ts";
+import type { SystemContext } from "../../core/host/system_agent.ts";
 
 /** The context of a replica's handlers. */
-export type ReplicaContext = Context<
-  ReplicaAttrs,
-  VrProtocol,
-  never,
-  | "prepare"
-  | "deferred"
-  | "execute"
-  | "heartbeat"
-  | "patience"
-  | "resend"
-  | "fetch"
-  | "store"
-  | "round",
-  VrRecord,
-  never
+export type ReplicaContext = SystemContext<
+  Context<
+    ReplicaAttrs,
+    VrProtocol,
+    never,
+    | "prepare"
+    | "deferred"
+    | "execute"
+    | "heartbeat"
+    | "patience"
+    | "resend"
+    | "fetch"
+    | "store"
+    | "round",
+    VrRecord,
+    never
+  >
 >;
 
 export type VrStep = GroupStep<ReplicaState, ReplicaContext, VrRules>;

@@ -25,6 +25,7 @@ import {
   type StartHistory,
   writeProgress,
 } from "../journal/progress.ts";
+import { hasIncarnation } from "../../core/contract/keeps_data.ts";
 
 /** The least time between two reports to the peers. */
 const reportEveryMs = 50;
@@ -160,8 +161,7 @@ export class SetBackWatch {
         'Its replicas rejoin their groups (see "A folder that was set back" in docs/reference/recovery.md)',
     );
     for (const { id, type } of agentsOf(grid, box)) {
-      const hasIncarnation = definitions.get(type)?.replica !== undefined || type === "vr_client";
-      if (hasIncarnation) this.#rejoining.set(id, false);
+      if (hasIncarnation(definitions.get(type))) this.#rejoining.set(id, false);
     }
     this.#beginHistoryIfSettled();
     return true;

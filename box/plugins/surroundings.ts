@@ -14,6 +14,7 @@ import { unlessThrown } from "../../core/error.ts";
 import { tokensOf, withoutFormatting } from "../../core/text/tokens.ts";
 import { foldersAbove, isFile, textOf } from "../if_there.ts";
 import { readSources, type Sources } from "./sources.ts";
+import { withDerived } from "../../core/contract/own_parts.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -44,8 +45,7 @@ export async function withSurroundings(
   );
   return Object.freeze({
     ...definition,
-    ...isForIndex && { "~surroundings": surroundings },
-    "~queueSurroundings": digests,
+    ...withDerived(definition, { ...isForIndex && { surroundings }, queueSurroundings: digests }),
   });
 }
 

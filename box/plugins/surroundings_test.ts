@@ -21,7 +21,7 @@ async function codeOf(edits: Record<string, string>, env: Record<string, string>
   using folder = new Folder();
   for (const [name, text] of Object.entries({ ...project, ...edits })) folder.write(name, text);
   const sources = await readSources(join(folder.path, "agent.ts"));
-  return { index, version: 1, "~surroundings": surroundingsOf(sources, env) };
+  return { index, version: 1, derived: { surroundings: surroundingsOf(sources, env) } };
 }
 
 const reformatted = `// HOSTNAME\n${helper}`.replaceAll('"tiers";', "'tiers'").replace("(n)", "n");

@@ -2,11 +2,11 @@
 
 import { type AgentEntry, agentsOf, ownNameOf } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import type { AgentId } from "../../core/id.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
 import type { BoxOptions } from "../box_options.ts";
 import { type ActivityCode, hasActivity, remoteStarterOf } from "../devices/attempt.ts";
+import { innerViewOf } from "../../core/host/inner_view.ts";
 
 /** An agent that declares activities, or an executor of one. */
 export interface ActivityUser {
@@ -30,9 +30,10 @@ export function activitiesOf(
 /** Whether an agent with activities runs on this host, or an executor of one has begun a term. */
 export function leadsActivities(host: Host): boolean {
   return host.agents.some((agent) => {
-    const { definition, state } = host.inspect(agent) ?? {};
-    if (definition?.["~activity"] === undefined) return definition?.activities !== undefined;
-    return (fieldsOf(fieldsOf(state).phase).status ?? "idle") !== "idle";
+    const inspected = host.inspect(agent);
+    const { system, activities } = inspected?.definition ?? {};
+    if (system?.onActivity === undefined) return activities !== undefined;
+    return innerViewOf(inspected)?.isIdle === false;
   });
 }
 

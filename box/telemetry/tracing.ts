@@ -16,6 +16,7 @@ import { outline } from "../../core/data/outline.ts";
 import { formatAddress } from "../../transport/address.ts";
 import type { ClientCaller } from "../../transport/mesh/mesh_options.ts";
 import { unlessThrown } from "../../core/error.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 /** Which mail a tracer wants. A message must match every filter that is given. */
 export interface TraceFilter {
@@ -189,7 +190,7 @@ export class Tracing {
     const whole = instance && stateToShow(instance);
     const shown = status === "running" ? outline(whole, { ...outlineRoom }) : null;
     const state = JSON.stringify(shown);
-    const view = shown === null ? undefined : ownViewOf(whole, stateToShow);
+    const view = shown === null ? undefined : ownViewOf(whole, agentIn(instance), stateToShow);
     const own = view && JSON.stringify({ ...view, state: outline(view.state, { ...outlineRoom }) });
     const checksum = crc32c(new TextEncoder().encode(state + own));
     if (this.#known.get(agent) === checksum) return;

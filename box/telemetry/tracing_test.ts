@@ -22,7 +22,8 @@ function rig() {
       get agents() {
         return [...states.keys()];
       },
-      instanceOf: (agent) => ({ status: "running", state: states.get(agent) ?? {} }) as never,
+      instanceOf: (agent) =>
+        ({ status: "running", state: states.get(agent) ?? {}, definition: {} }) as never,
     },
     watch: (watcher) => saw = watcher,
   });

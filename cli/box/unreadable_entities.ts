@@ -67,7 +67,7 @@ async function* unreadableEntities(host: Host, signal: AbortSignal): AsyncGenera
 function problemOf(entities: EntityCache, key: string): string | undefined {
   try {
     const state = entities.peek(key);
-    return entities.code.definition["~updates"]?.findMisfit(state);
+    return entities.code.definition.derived?.updates?.findMisfit(state);
   } catch (error) {
     return messageOf(error);
   }

@@ -16,6 +16,7 @@ import { follow } from "./watch_events.ts";
 import { GridInspector } from "./watch_inspector.ts";
 import { BoxSupervisor } from "./watch_supervisor.ts";
 import { accessAs } from "../grid/access.ts";
+import { isAnyGatewayEntry } from "../../core/grid/gateway.ts";
 
 export const command: Command = {
   name: "watch",
@@ -58,7 +59,7 @@ this command. Such a box ends together with this command.`,
     const homes = homesOf(grid);
     // Choose the agent whose state the page shows first. A gateway's state is of little interest.
     const subject = Object.keys(homes.actors ?? {})[0] ??
-      grid.agents.values().find(({ type }) => type !== "gateway")?.id ?? "";
+      grid.agents.values().find((entry) => !isAnyGatewayEntry(entry))?.id ?? "";
     const program = await bundleForBrowser(`import ${JSON.stringify(programs.watch.href)}`);
     const page = htmlPage({
       title: `${path} - ovid watch`,

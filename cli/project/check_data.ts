@@ -188,7 +188,7 @@ function tryAgent(
 /** Checks the data that a start does not read, such as the stored entities and pending work. */
 function checkAgent(instance: AgentInstance, agent: AgentDefinition, tell: Tell): Findings {
   const { entry, entry: { id, type }, definition } = instance;
-  const inner = definition["~replicaOf"]?.(id);
+  const inner = definition.system?.replicaOf?.(id);
   const attrs = inner
     ? attrsOf({ ...entry, attrs: inner.attrs as AgentEntry["attrs"] }, inner.definition)
     : instance.attrs;

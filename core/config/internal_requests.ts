@@ -21,12 +21,12 @@ export function findInternalRequest(
   { agents }: Draft,
   lookUp: LookUp,
 ): InternalRequest | undefined {
-  if (shape.fromClients !== undefined && !shape["~hasDefaultClients"]) return undefined;
+  if (shape.fromClients !== undefined && !shape.derived?.defaultClients) return undefined;
   const served = exposedBy(shape);
   for (const entry of agents.values()) {
     const sender = lookUp(entry.type ?? "");
     if (sender === undefined || "error" in sender) continue;
-    const { asks, protocol = {}, on = {}, "~children": children = [] } = sender;
+    const { asks, protocol = {}, on = {}, derived: { children = [] } = {} } = sender;
     const leadsThere = (route: string) => destinationsOf(entry, route).includes(agent);
     if (children.some(leadsThere)) return { sender: entry.id, type: undefined };
     const hasRoute = entry.routes.keys().some(leadsThere);

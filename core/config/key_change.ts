@@ -23,7 +23,7 @@ const samples = [
 
 /** What the first such schema of an agent with `keyedBy` does; undefined if none is found. */
 export function keyChangeOf(
-  { keyedBy, on = {}, protocol = {}, asks = {}, "~keyChange": known }: AgentShape,
+  { keyedBy, on = {}, protocol = {}, asks = {}, derived: { keyChange: known } = {} }: AgentShape,
 ): string | undefined {
   if (keyedBy === undefined || known !== undefined) return known;
   for (const type of Object.keys(on).filter((type) => !Object.values(asks).includes(type))) {

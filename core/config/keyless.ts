@@ -5,7 +5,8 @@ import { isWorkflow } from "../contract/is_workflow.ts";
 import { ownFields } from "../schema/fields/message.ts";
 import { inputNodeOf, restSchemaOf } from "../schema/fields/unknown.ts";
 import { nodeOf } from "../schema/node_of.ts";
-import type { AgentShape, Keyless } from "./shape.ts";
+import type { AgentShape } from "./shape.ts";
+import type { Keyless } from "../contract/definition.ts";
 
 /** How many messages are named for one type of agent. */
 const keylessMax = 20;
@@ -15,7 +16,7 @@ const depthMax = 4;
 
 /** A schema that cannot be read is not named. */
 export function keylessIn(shape: AgentShape): readonly Keyless[] {
-  const { keyedBy, on = {}, protocol = {}, asks = {}, "~keyless": known } = shape;
+  const { keyedBy, on = {}, protocol = {}, asks = {}, derived: { keyless: known } = {} } = shape;
   if (known !== undefined) return known;
   // Ovid itself adds the key to a workflow's signals.
   if (keyedBy === undefined || ownFields.includes(keyedBy) || isWorkflow(shape)) return [];

@@ -7,9 +7,10 @@ import { declaredSchemaOf } from "../schema/schema.ts";
 import { printable } from "../text/escape.ts";
 import { quote } from "../text/wording.ts";
 import type { ProblemDescription } from "./field.ts";
-import type { AgentShape, Unsendable } from "./shape.ts";
+import type { AgentShape } from "./shape.ts";
 import type { SchemaMember, SchemaNode } from "../schema/node.ts";
 import { nodeOf, partsOf, resolved } from "../schema/node_of.ts";
+import type { Unsendable } from "../contract/definition.ts";
 
 /** How many parts are named for one type of agent, and how many characters of each text. */
 const unsendableMax = { count: 20, length: 300 } as const;
@@ -36,7 +37,7 @@ export function unsendableFindings(type: string, shape: AgentShape): ProblemDesc
 }
 
 export function unsendableIn(shape: AgentShape): readonly Unsendable[] {
-  return shape["~unsendable"] ?? schemasOf(shape).flatMap(([root, schema]) => {
+  return shape.derived?.unsendable ?? schemasOf(shape).flatMap(([root, schema]) => {
     if (!isSchema(schema)) return [];
     return search(declaredSchemaOf(schema), new Map(), 0).map(({ path, kind, isOptional }) => ({
       path: (root + path).slice(0, unsendableMax.length),

@@ -34,7 +34,7 @@ interface IndexedAgent {
   readonly type?: string;
   readonly requests?: object | undefined;
   readonly sortable?: readonly string[] | undefined;
-  readonly "~entity"?: { durable(attrs: unknown): unknown };
+  readonly derived?: { readonly entity?: { durable(attrs: unknown): unknown } | undefined };
   index?(durable: unknown): IndexedFields;
 }
 
@@ -113,7 +113,7 @@ export function indexFieldsOf(agent: IndexedAgent, durable: unknown, key?: strin
 /** The fields that a new entity has in the index, as far as that can be told without attrs; undefined without an index. */
 export function indexNamesOf(agent: IndexedAgent): string[] | undefined {
   try {
-    return agent.index && Object.keys(indexFieldsOf(agent, agent["~entity"]?.durable({})));
+    return agent.index && Object.keys(indexFieldsOf(agent, agent.derived?.entity?.durable({})));
   } catch {
     // No entity need ever have the initial state.
     return [];

@@ -4,6 +4,7 @@ import type { Agent } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import { isWorkflow } from "../contract/is_workflow.ts";
 import { type OptionTable, validateOptions } from "../text/option_table.ts";
+import { isOwnPart } from "../contract/own_parts.ts";
 
 const agentOptions: OptionTable<Agent> = {
   type: true,
@@ -57,8 +58,9 @@ const serviceFields = { ...agentOptions, expand: true };
 
 /** Describes the first unknown option of a definition; undefined if it has none. */
 export function validateAgentOptions(definition: AgentDefinition): string | undefined {
-  // Ovid adds the fields whose names begin with `~`.
-  const given = Object.fromEntries(Object.entries(definition).filter(([name]) => name[0] !== "~"));
+  const given = Object.fromEntries(
+    Object.entries(definition).filter(([, value]) => !isOwnPart(value)),
+  );
   if ("expand" in given) return validateOptions(given, serviceFields);
   return validateOptions(given, isWorkflow(definition) ? workflowFields : agentOptions);
 }

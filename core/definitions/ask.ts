@@ -46,6 +46,7 @@ import { bodyFor, dropFromMessage } from "../schema/fields/message.ts";
 import { parseStored } from "../schema/fields/unknown.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import { ownValue } from "../data/record.ts";
+import { withDerived } from "../contract/own_parts.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
 export const questionsMax = 10_000;
@@ -342,8 +343,9 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     );
   };
   return {
-    "~failed": (state, failure, ctx) =>
-      takeNews(definition, state, failure as AnyMessage, ctx as AskingContext),
+    ...withDerived(definition, {
+      onFailed: (state, failure, ctx) => takeNews(definition, state, failure, ctx as AskingContext),
+    }),
     init: (attrs, self) => Object.assign(init(attrs, self), { [field]: newSession(new Map()) }),
     on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
     timers: [...new Set([...timers, again, timeout])],

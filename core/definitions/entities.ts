@@ -7,6 +7,7 @@ import { fieldsOf, mapValues } from "../data/record.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import { quickCheck, withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema, validate } from "../schema/schema.ts";
+import { withDerived } from "../contract/own_parts.ts";
 
 /** A record of an entity; with the key alone, its deletion. */
 export type EntityRecord = readonly [key: string, record?: unknown];
@@ -16,14 +17,14 @@ export type Entities = Map<string, unknown>;
 
 /** The part of a context that entities need. */
 interface EntityContext {
-  /** The key of the entity that the handler goes on for, if it continues earlier work. */
+  /** The key of the handler's entity, if the handler continues earlier work. */
   readonly key: string | undefined;
   readonly checks: boolean;
-  /** Lets the handler act for an entity, and returns the state of that one. */
+  /** Binds the running handler to an entity, and returns the entity's state. */
   enterEntity(key: string): object;
-  /** The handler of an entity has returned this. Throws if that, or the entity's state, makes it a fault. */
+  /** Checks the result of an entity's handler, and the entity's state. Throws if either is a fault. */
   leaveEntity(result: Done): void;
-  /** Lets it act for the entity that has set a timer or an alarm. Returns its state, and its own key of the timer. */
+  /** Binds the handler to the entity that has set a timer or an alarm. Returns its state, and the key that it gave the timer. */
   enterTimer(timer: string, key: string): readonly [state: object, key: string | undefined];
 }
 
@@ -40,11 +41,13 @@ export function entityParts(
   definition: AgentDefinition,
   hasInit: boolean,
 ): Partial<AgentDefinition> {
-  const { keyedBy, durable, apply, record, upgrade, init, "~updates": updates } = definition;
-  if (keyedBy === undefined || definition["~entity"] !== undefined) return {};
+  const { keyedBy, durable, apply, record, upgrade, init, derived = {} } = definition;
+  if (keyedBy === undefined || derived.entity !== undefined) return {};
   if (durable === undefined || apply === undefined || record === undefined) return {};
   return {
-    "~entity": { durable, init: hasInit ? init : undefined, upgrade, apply },
+    ...withDerived(definition, {
+      entity: { durable, init: hasInit ? init : undefined, upgrade, apply },
+    }),
     init: () => ({}),
     durable: (): Entities => new Map(),
     record: entityRecordSchema(record),
@@ -55,7 +58,7 @@ export function entityParts(
       if (change.length === 1) return void entities.delete(key);
       let entity = entities.get(key);
       // The defaults of a schema are in the first record.
-      if (entity === undefined) entities.set(key, entity = updates ? {} : durable(attrs));
+      if (entity === undefined) entities.set(key, entity = derived.updates ? {} : durable(attrs));
       apply(entity, change[1]);
     },
     ...upgrade && {

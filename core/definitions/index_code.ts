@@ -24,7 +24,7 @@ export interface IndexCode {
   readonly sortable: readonly string[];
   /** A digest of the source of each field, and of {@linkcode anyField}. */
   readonly fields: ReadonlyMap<string, number>;
-  /** See `AgentDefinition["~surroundings"]`. */
+  /** See `Derived.surroundings`. */
   readonly surroundings?: Readonly<Record<keyof Surroundings, number>> | undefined;
   /** For each field of the state, a digest of its default and of those within it. */
   readonly defaults?: ReadonlyMap<string, number>;
@@ -60,7 +60,7 @@ export function indexCodeOf(definition: AgentDefinition, before?: IndexCode): In
 const digestOfSource = (source: Tokens): number => digestOf(withoutFormatting(source));
 
 function surroundingsOf(
-  { "~surroundings": now }: AgentDefinition,
+  { derived: { surroundings: now } = {} }: AgentDefinition,
   before: IndexCode | undefined,
 ): IndexCode["surroundings"] {
   const known = before?.surroundings;
@@ -68,7 +68,7 @@ function surroundingsOf(
   return { ...now, essence: now.exact === known?.exact ? known.essence : now.essence() };
 }
 
-function defaultsOf({ "~updates": updates }: AgentDefinition): Map<string, number> {
+function defaultsOf({ derived: { updates } = {} }: AgentDefinition): Map<string, number> {
   return new Map(Array.from(updates?.defaults() ?? [], ([name, all]) => [name, digestOf(all)]));
 }
 
@@ -107,7 +107,7 @@ export function changedFields(
   const tokens = tokensOf(String(definition.index));
   const sources = sourcesOf(tokens);
   const known = new Set([...builtIn, ...declaredIn(tokens)]);
-  const { "~updates": updates, "~entity": entity } = definition;
+  const { updates, entity } = definition.derived ?? {};
   const upgrade = tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade));
   if (before.version !== definition.version && delegates(upgrade)) return [anyField];
   const isNewVersion = before.version !== definition.version;

@@ -6,7 +6,7 @@ import { changedFields, indexCodeOf } from "./index_code.ts";
 /** Only the source of a function counts, so texts stand for the functions. */
 function changed(before, { index = before, upgrade = undefined, version = 2 } = {}) {
   const code = indexCodeOf({ index: before, version: 1 });
-  return changedFields(code, { index, version, "~entity": { upgrade } }).sort().join();
+  return changedFields(code, { index, version, derived: { entity: { upgrade } } }).sort().join();
 }
 
 const plain = "({ status, customer }) => ({ status, customer })";

@@ -1,5 +1,5 @@
 // Finds out whether the durable state of an agent can depend on its attrs. Only then are they stored with its records
-// (see ../host/records/recorded_attrs.ts): they may be secrets, and all other agents keep the data that they have always had.
+// (see ../host/records/recorded_attrs.ts): attrs may be secrets, so no other agent stores them.
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import { noFields } from "../schema/schema.ts";
@@ -9,7 +9,7 @@ type AnyFunction = (...args: never[]) => unknown;
 
 /** Whether `durable` or `apply` has a parameter for the attrs. The state of a replica comes from its group. */
 export function readsAttrs(definition: AgentDefinition): boolean {
-  const { attrs, replica, durable, apply, "~entity": entity } = definition;
+  const { attrs, replica, durable, apply, derived: { entity } = {} } = definition;
   if (attrs === noFields || replica !== undefined) return false;
   if (entity !== undefined) return hasParameter(entity.durable, 0);
   return hasParameter(durable, 0) || hasParameter(apply, 2);

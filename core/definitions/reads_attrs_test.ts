@@ -12,7 +12,7 @@ const plain = {
   durable: () => ({}),
   apply() {},
 };
-const reads = (parts) => defineAgent({ ...plain, ...parts })["~readsAttrs"];
+const reads = (parts) => defineAgent({ ...plain, ...parts }).derived?.readsAttrs;
 
 Deno.test("readsAttrs() finds a parameter for the attrs in every form", () => {
   const forms = [
@@ -39,5 +39,5 @@ Deno.test("readsAttrs() is false if the durable state cannot depend on attrs", (
     { apply: (_durable, { a, b = [1, 2], ...rest }) => [a, b, rest] },
   ];
   assertEquals(forms.map(reads), forms.map(() => false));
-  assertEquals([...builtIns.values()].filter((each) => each["~readsAttrs"]), []);
+  assertEquals([...builtIns.values()].filter((each) => each.derived?.readsAttrs), []);
 });

@@ -1,8 +1,9 @@
 // Decides whether an agent is a service, and gives it the defaults that follow from that.
 
 import type { AgentDefinition } from "../contract/definition.ts";
+import { withDerived } from "../contract/own_parts.ts";
 
-type SafeDefaults = Pick<AgentDefinition, "~isService" | "strict" | "recover" | "unknownFields">;
+type SafeDefaults = Pick<AgentDefinition, "derived" | "strict" | "recover" | "unknownFields">;
 
 /**
  * An explicit option wins. Any other agent gets no value for what only a service has, so that a
@@ -12,7 +13,7 @@ export function safeDefaultsOf(definition: AgentDefinition): SafeDefaults {
   const { requests, queries, strict, recover = true, unknownFields = "drop" } = definition;
   const isService = Object.keys({ ...requests, ...queries }).length > 0;
   return {
-    "~isService": isService,
+    ...definition.derived?.isService !== isService && withDerived(definition, { isService }),
     recover,
     ...isService && strict === undefined && { strict: true },
     // A service that sets `strict: false` to send plain messages must not leak fields for that.

@@ -14,7 +14,7 @@ const served = { get: "profile" };
 const define = (parts: object) => defineAgent({ type: "user", protocol, on, ...parts });
 
 const rulesOf = (definition: AgentDefinition) => ({
-  isService: definition["~isService"],
+  isService: definition.derived?.isService,
   isStrict: definition.strict === true,
   drops: definition.unknownFields === "drop",
   recovers: definition.recover,
@@ -75,7 +75,7 @@ Deno.test("a workflow is a service, and keeps unknown fields only if it says so"
         return user;
       },
     });
-    assertEquals([workflow["~isService"], workflow.recover], [true, true]);
+    assertEquals([workflow.derived?.isService, workflow.recover], [true, true]);
     const runs = rig(workflow);
     const request = runs.request("web", { type: "start", key: "a", input: null, wait: true });
     runs.advance(10);

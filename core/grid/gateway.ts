@@ -19,17 +19,18 @@ export const tokenForm = {
   words: "16 to 256 characters without white space",
 } as const;
 
-/** Whether a built-in type keeps its name to itself. Users had their own `gateway` first, so theirs goes before it. */
+/** Whether a built-in type's name is closed to plugins. A plugin named `gateway` replaces the built-in one. */
 export const isReserved = (builtInType: string): boolean => builtInType !== gatewayType;
 
 /** Whether a definition is the built-in gateway, and not a user's type of the same name. */
-export const isGateway = (definition: object): boolean => "~relay" in definition;
+export const isGateway = ({ system }: Pick<AgentDefinition, "system">): boolean =>
+  system?.speaksForClients === true;
 
 /** Whether a definition is either built-in gateway. Both have the attrs of agents/http/port.ts. */
 export const isAnyGateway = (definition: AgentDefinition | undefined): boolean =>
-  definition !== undefined && (definition.type === gobbyGatewayType || isGateway(definition));
+  definition?.system?.hasHttpPort === true;
 
-/** The same for an entry, as far as the grid file alone shows. */
+/** Whether an entry is either built-in gateway, as far as the grid file alone shows. */
 export function isAnyGatewayEntry({ type, attrs }: AgentEntry): boolean {
   if (type === gobbyGatewayType) return true;
   return type === gatewayType && Array.isArray(attrs.expose) && typeof attrs.port === "number";
@@ -38,7 +39,7 @@ export function isAnyGatewayEntry({ type, attrs }: AgentEntry): boolean {
 /** The parts of a definition that say what a gateway serves of it. */
 type Exposable = Pick<
   AgentDefinition,
-  "requests" | "queries" | "fromClients" | "~hasDefaultClients"
+  "requests" | "queries" | "fromClients" | "derived"
 >;
 
 /** A request or a query that a gateway serves. */
@@ -55,7 +56,7 @@ export function exposedBy(definition: Exposable): Exposed[] {
   return types.flatMap((type) => findExposed(definition, type) ?? []);
 }
 
-/** One of those; undefined if a gateway does not serve this type of message. */
+/** The request or query of this type; undefined if a gateway does not serve this type of message. */
 export function findExposed(
   definition: Exposable,
   type: string,
@@ -64,13 +65,10 @@ export function findExposed(
   const kind = Object.hasOwn(requests, type) ? "request" : "query";
   const answer = ownValue(kind === "request" ? requests : queries, type);
   if (answer === undefined || fromClients?.includes(type) === false) return undefined;
-  return isUnnamedCancel(definition, type) ? undefined : { type, kind, answer };
+  return isUnexposed(definition, type) ? undefined : { type, kind, answer };
 }
 
-/**
- * Whether this is the `cancel` of a workflow without `fromClients`. Its author has not written that request, so a
- * gateway keeps it from HTTP callers, who could end the runs of others.
- */
-export function isUnnamedCancel(definition: Exposable, type: string): boolean {
-  return definition["~hasDefaultClients"] === true && type === "cancel";
+/** Whether a gateway serves a request only once the agent's author names it in `fromClients`. */
+export function isUnexposed({ derived }: Exposable, type: string): boolean {
+  return derived?.defaultClients?.unexposed.includes(type) ?? false;
 }

@@ -103,7 +103,7 @@ export function needsOwnClock(
   const entry = agent && agents.get(agent);
   const definition = entry && definitions.get(entry.type);
   if (entry === undefined || definition === undefined) return false;
-  if (definition.replica !== undefined || definition.type.startsWith("gobby_")) return true;
+  if (definition.replica !== undefined || definition.system?.needsOwnClock) return true;
   if (roleOf(entry.type) !== undefined) return false;
   const attrs = validate(definition.attrs, entry.attrs);
   return attrs.ok && fieldsOf(attrs.value).clockDriftPpm !== undefined;

@@ -4,17 +4,8 @@
 
 import type { Host } from "./host.ts";
 import type { RunningAttempts } from "./step.ts";
-
-/**
- * The fields of an executor's state that draining reads: its inner host and its uncommitted steps.
- */
-interface Executor {
-  readonly phase?: { readonly host?: Host };
-  readonly held: readonly Held[];
-  readonly committing: { readonly steps: readonly Held[] } | undefined;
-}
-
-type Held = { readonly records: readonly string[] };
+import { innerViewOf } from "./inner_view.ts";
+import type { InnerView } from "../contract/definition.ts";
 
 /** The timeout for running attempts to end. */
 export const attemptsMsMax = 5000;
@@ -71,7 +62,7 @@ export function* drain(host: Host, { now, hasAttempts }: DrainOptions): Generato
     // The result of the last attempt may not have reached its handler yet.
     yield pollMs;
     yield* waitWhile(
-      () => host.queued > 0 || executorsIn(host).some((each) => each.phase?.host?.queued),
+      () => host.queued > 0 || executorsIn(host).some((each) => each.host?.queued),
       until,
     );
   }
@@ -80,13 +71,13 @@ export function* drain(host: Host, { now, hasAttempts }: DrainOptions): Generato
   yield* waitWhile(() => uncommittedIn(host).some((step) => steps.has(step)), until);
 }
 
-/** The states of this host's executors whose agents have activities. */
-function executorsIn(host: Host): Executor[] {
-  return host.agents.filter((agent) => host.inspect(agent)?.definition["~activity"] !== undefined)
-    .flatMap((agent) => host.stateOf(agent) as Executor | undefined ?? []);
+/** The views of this host's executors whose agents have activities. */
+function executorsIn(host: Host): InnerView<Host>[] {
+  return host.agents.map((agent) => host.inspect(agent))
+    .filter((each) => each?.definition.system?.onActivity !== undefined)
+    .flatMap((each) => innerViewOf(each) ?? []);
 }
 
-function uncommittedIn(host: Host): Held[] {
-  return executorsIn(host).flatMap(({ committing, held }) => [...committing?.steps ?? [], ...held])
-    .filter(({ records }) => records.length > 0);
+function uncommittedIn(host: Host): object[] {
+  return executorsIn(host).flatMap((each) => each.uncommittedSteps());
 }

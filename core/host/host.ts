@@ -307,7 +307,7 @@ export class Host {
     this.reroute(grid, definitions);
     for (const agent of ended) {
       if (grid.agents.get(agent)?.box !== this.box) {
-        this.#dispatcher.runHook(before.get(agent), "~leave");
+        this.#dispatcher.runHook(before.get(agent), "leave");
       }
       this.#effects.timers.clearAll(agent);
       this.#dispatcher.remove(agent);
@@ -318,7 +318,7 @@ export class Host {
     const contexts = begun.map((instance) => this.#add(instance));
     for (const [agent, binding] of rebound) {
       before.get(agent)?.rebind(binding);
-      this.#dispatcher.runHook(before.get(agent), "~regrid");
+      this.#dispatcher.runHook(before.get(agent), "regrid");
     }
     // Start the new agents now, ahead of the queue, so that their queued messages find them
     // running.
@@ -326,10 +326,12 @@ export class Host {
       this.#dispatcher.start(context);
       const predecessor = running.get(context.self);
       if (predecessor === undefined) continue;
-      if (context.instance.definition["~inherit"] && this.unsynced.synced < predecessor.writes) {
+      if (
+        context.instance.definition.system?.inherit && this.unsynced.synced < predecessor.writes
+      ) {
         context.instance.writes = Math.max(context.instance.writes, predecessor.writes);
       }
-      this.#dispatcher.runHook(context, "~inherit", predecessor);
+      this.#dispatcher.runHook(context, "inherit", predecessor);
     }
     return { ended, batch: this.#scheduler.step([]) };
   }
@@ -342,7 +344,7 @@ export class Host {
    */
   declaredBy(agent: AgentId): AgentDefinition | undefined {
     const own = this.instanceOf(agent)?.definition;
-    if (!own?.["~activity"]) return own;
+    if (!own?.system?.onActivity) return own;
     // Definitions are kept under the grid's name for the type, which may be a path.
     const { definitions, grid } = this.#effects.options;
     return definitions.get(wholeType(grid.agents.get(agent)?.type ?? own.type));

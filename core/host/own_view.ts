@@ -1,13 +1,12 @@
 // Extracts an agent's own state and pending work for display in a web page. The raw state may also
 // contain the host's ledger, or be the state of the executor that runs the agent.
 
-import { fieldsOf } from "../data/record.ts";
-import { Host } from "./host.ts";
 import type { AgentInstance } from "./handlers/instance.ts";
 import { sampleOf } from "./store/view.ts";
-import { agentIn, ownState } from "./whole_agents.ts";
+import { ownState } from "./whole_agents.ts";
 import { type Ledger, ledgerField, type Work } from "./records/ledger.ts";
 import { countWork } from "./rows/queues.ts";
+import type { agentIn } from "./inner_view.ts";
 
 /** An agent's state and pending work, without the fields that Ovid adds. */
 export interface OwnView {
@@ -30,18 +29,18 @@ type ShownLedger = Ledger & { readonly workCount?: number };
 const pendingMax = 10;
 
 /**
- * The view of an agent, given its raw state or its executor's state. Undefined if there is nothing
- * to unwrap: `whole` has no fields of the host, and does not belong to an executor that is running
- * its agent.
+ * The view of an agent. Undefined if there is nothing to unwrap: `whole` has no fields of the host,
+ * and there is no inner agent.
  *
- * @param show Selects the state to display of the agent inside an executor.
+ * @param whole The agent's raw state.
+ * @param inner The agent that it runs, if it is an executor.
+ * @param show Selects the state to display of that inner agent.
  */
 export function ownViewOf(
   whole: object = {},
+  inner?: ReturnType<typeof agentIn>,
   show = ({ state }: AgentInstance): object => state,
 ): OwnView | undefined {
-  // A user's state may have a field `phase` too, but only an executor keeps a `Host` there.
-  const inner = fieldsOf(fieldsOf(whole).phase).host instanceof Host ? agentIn(whole) : undefined;
   const instance = inner?.host.instanceOf(inner.id);
   const term = inner?.term ?? 0;
   const state = instance === undefined ? whole : show(instance);
@@ -65,9 +64,9 @@ const sampleSize = 50;
  * and its first pending work are included.
  */
 export function stateToShow({ state, data, ledger, definition }: AgentInstance): object {
-  if (data === undefined || definition["~importerOf"] !== undefined) return state;
+  if (data === undefined || definition.system?.importerOf !== undefined) return state;
   const { entities, work } = sampleOf(data, sampleSize);
-  const own = definition["~entity"] === undefined ? ownState(state) : { durable: entities };
+  const own = definition.derived?.entity === undefined ? ownState(state) : { durable: entities };
   const workCount = countWork(data.ledger.queues);
   return { ...own, ...ledger && { [ledgerField]: { ...ledger, work, workCount } } };
 }

@@ -14,7 +14,7 @@ import { baseOf } from "./store/overlay.ts";
 export function runsByStatus(
   { instance: { definition, data } }: Pick<Step, "instance">,
 ): RunsByStatus | undefined {
-  if (data === undefined || definition["~isIdle"]) return undefined;
+  if (data === undefined || definition.system?.isIdle) return undefined;
   const { runCounts, index, entities } = baseOf(data);
   if (runCounts === undefined) return undefined;
   if (!runCounts.isComplete || !index.isReady("status")) return null;

@@ -10,7 +10,6 @@ import type { AgentId, BoxId } from "../id.ts";
 import { nameOfProxy } from "../grid/parts.ts";
 import { validate } from "../schema/schema.ts";
 import { withoutTags } from "../contract/tags.ts";
-import type { Host } from "./host.ts";
 
 /**
  * Where messages are observed. A message to an agent with `boxes` takes two hops: it is delivered
@@ -93,37 +92,10 @@ export function isInternalType(type: string): boolean {
   return type.startsWith("ovid.") && type !== failureType;
 }
 
-/** The fields of an executor's state that {@linkcode agentIn} reads. */
-interface ExecutorState {
-  readonly phase?: { readonly status: string; readonly host?: Host };
-  readonly term?: number;
-  readonly committing?: unknown;
-  /** Whether the executor is collecting steps for a group commit that has not begun yet. */
-  readonly gathers?: boolean;
-}
-
-/**
- * The agent that an executor is running, given the executor's state; undefined if it runs none. A
- * partitioned executor may not know yet that it was replaced: of two in a group, the one with the
- * higher `term` is current.
- */
-export function agentIn(state: ExecutorState) {
-  const { phase: { status, host } = {}, term = 0, committing } = state;
-  if (status !== "acting" || host === undefined) return undefined;
-  const [id] = host.agents;
-  const inspected = id && host.inspect(id);
-  if (id === undefined || inspected?.status !== "running") return undefined;
-  // The fields are copied by name, since a spread is slow and the simulator's checks call this
-  // after most events.
-  const { status: life, state: own, definition, tainted } = inspected;
-  const isCommitted = committing === undefined && !state.gathers;
-  return { id, term, host, status: life, state: own, definition, tainted, isCommitted };
-}
-
 /**
  * The state of an agent without the ledger and the host's other `ovid.` fields. With `keyedBy`,
  * `durable` maps each key to the state of its entity. For an executor, pass the state that
- * {@linkcode agentIn} finds.
+ * `agentIn` (inner_view.ts) finds.
  */
 export function ownState(state: object): object {
   // List only the keys: reading the value of the ledger's field would load the whole store.

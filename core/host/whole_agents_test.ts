@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { ledgerField, newLedger } from "./records/ledger.ts";
-import { agentIn, ownState, type Vantage, WholeAgents } from "./whole_agents.ts";
+import { ownState, type Vantage, WholeAgents } from "./whole_agents.ts";
 
 const whole = new WholeAgents([
   { id: "votes/at/a:1", box: "a:1" },
@@ -53,7 +53,6 @@ Deno.test("WholeAgents.ownMail() shows an event as it was published, and hides o
   assertEquals(own("votes", "ann", { ...message, event: null }, "deliveries"), undefined);
 });
 
-Deno.test("ownState() leaves out the ledger, and agentIn() an executor that runs nothing", () => {
+Deno.test("ownState() leaves out the ledger", () => {
   assertEquals(ownState({ durable: 1, [ledgerField]: newLedger() }), { durable: 1 });
-  assertEquals(agentIn({ phase: { status: "idle" } }), undefined);
 });

@@ -2,7 +2,6 @@
 // simulations shrink.
 
 import type { AgentDefinition } from "../contract/definition.ts";
-import { fieldsOf } from "../data/record.ts";
 import type { Work } from "./records/ledger.ts";
 
 /**
@@ -58,9 +57,7 @@ export const workRules = {
 
 export type WorkRules = typeof workRules;
 
-/** The field of a definition through which a test overrides `workRules`. */
-export const rulesField = "~workRules";
-
-export function workRulesOf(definition: AgentDefinition): WorkRules {
-  return fieldsOf(definition)[rulesField] as WorkRules | undefined ?? workRules;
+/** The rules for an agent: `workRules`, unless a test has overridden them. */
+export function workRulesOf({ derived }: AgentDefinition): WorkRules {
+  return derived?.workRules as WorkRules | undefined ?? workRules;
 }

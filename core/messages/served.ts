@@ -2,18 +2,18 @@
 // identity of a request (see ../contract/tags.ts). A box that says nothing has an agent without such types.
 
 import type { AgentParts } from "../contract/agent.ts";
-import type { Served } from "../contract/definition.ts";
+import type { AgentDefinition, Served } from "../contract/definition.ts";
 import { fieldsOf } from "../data/record.ts";
 import { type Schema, stepsOf, validate } from "../schema/schema.ts";
 import { bodyFor } from "../schema/fields/message.ts";
 
 /** What an agent of this type serves. */
 export function servedBy(
-  definition: Pick<AgentParts, "protocol" | "requests" | "queries"> & {
-    readonly "~served"?: Served;
-  },
+  definition:
+    & Pick<AgentParts, "protocol" | "requests" | "queries">
+    & Pick<AgentDefinition, "derived">,
 ): Served {
-  if (definition["~served"] !== undefined) return definition["~served"];
+  if (definition.derived?.served !== undefined) return definition.derived.served;
   const requests = Object.keys(definition.requests ?? {});
   const queries = Object.keys(definition.queries ?? {});
   const numbered = [...requests, ...queries].filter((type) => {

@@ -8,7 +8,8 @@ import { withGaps } from "../messages/inspection.ts";
 import { NonRetryableError } from "../contract/activity.ts";
 
 const any = { input: z.any(), output: z.any(), timeoutMs: 1e9 };
-const valuesOf = (run, id?) => Object.fromEntries(run.definition["~values"](run.state(), "k", id));
+const valuesOf = (run, id?) =>
+  Object.fromEntries(run.definition.derived?.values(run.state(), "k", id));
 const detailsOf = (run) => run.definition.timeline(run.state()).map(({ detail }) => detail);
 const idsOf = (run) => run.agent.activities.map(({ id }) => id);
 

@@ -1,7 +1,7 @@
 // Invariants: a user's own read-only checks on the states of a simulated grid's agents. They run
 // after every handler, and after every event that may have changed what they read.
 
-import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
@@ -20,6 +20,8 @@ import type { World } from "../world/world.ts";
 import { outsideHandlers } from "../../core/in_handlers.ts";
 import type { FailureCause } from "../world/failure.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
+import { isInfrastructure } from "../world/service_words.ts";
 
 /** An agent as an invariant sees it. */
 export interface AgentView<S> {
@@ -356,7 +358,11 @@ export class InvariantWatch {
   states(seen: string): { [name: string]: Json } {
     if (this.#failure !== undefined) return this.#failure.states;
     const whole = new WholeAgents(this.#grid.agents.values());
-    const views = this.#agents().filter(({ id }) => !whole.isPart(id));
+    const views = this.#agents().filter(({ id }) => {
+      // The grid has no entry for the name of a replicated agent.
+      const plain = this.#grid.agents.has(id as AgentId) ? this.#world.inspect(id) : undefined;
+      return !whole.isPart(id) && !(plain && isInfrastructure(plain.definition));
+    });
     return statesToShow(views, this.#world.activities.states, seen, this.#world);
   }
 
@@ -601,8 +607,9 @@ export class InvariantWatch {
     const views = new Map<string, Placed>();
     for (const entry of this.#grid.agents.values()) {
       const { id: executor, type, box } = entry;
-      const state = roleOf(type) === "executor" ? this.#world.inspect(executor)?.state : undefined;
-      const running = state && agentIn(state);
+      const running = roleOf(type) === "executor"
+        ? agentIn(this.#world.inspect(executor))
+        : undefined;
       if (running === undefined) continue;
       const since = this.sinceOf(entry);
       const shard = `${groupOf(executor)} ${since}`;

@@ -1,12 +1,11 @@
 // The timers that an agent has set and that have not fired yet, in words. A failure shows them with
 // the states: in a protocol that is stuck, the missing timer is often the mistake.
 
-import { roleOf } from "../../core/grid/parts.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { parseTimerKey } from "../../core/host/work/entities.ts";
 import { formatSpan } from "../../core/text/span.ts";
 import type { World } from "../world/world.ts";
 import type { Sighting } from "./past_views.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 /**
  * The parts of a world that reading timers needs. Without the optional ones, no timers are found.
@@ -46,11 +45,11 @@ export function pendingTimers(world: WorldWithTimers, sighting: Sighting): Pendi
  * host within an executor.
  */
 function findRunning(world: WorldWithTimers, { box, life }: Sighting) {
-  for (const { id, type, box: place } of world.grid.agents.values()) {
+  for (const { id, box: place } of world.grid.agents.values()) {
     const outer = place === box ? world.inspect(id) : undefined;
     if (outer?.status !== "running") continue;
     if (outer.state === life) return { id, host: world.hostOf?.(id), definition: outer.definition };
-    const inner = roleOf(type) === "executor" ? agentIn(outer.state) : undefined;
+    const inner = agentIn(outer);
     if (inner?.state === life) return inner;
   }
   return undefined;

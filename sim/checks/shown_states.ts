@@ -5,7 +5,7 @@ import { isPlainObject, type Json } from "../../core/data/data.ts";
 import { isShown, outline } from "../../core/data/outline.ts";
 import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
-import { isInfrastructure, wordsOf } from "../world/service_words.ts";
+import { wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
 import { type PendingTimer, pendingTimers, type WorldWithTimers } from "./pending_timers.ts";
 
@@ -36,10 +36,7 @@ export function statesToShow(
   seen: string,
   world: WorldWithTimers,
 ): { [name: string]: Json } {
-  const own = Map.groupBy(
-    agents.filter(({ type }) => !isInfrastructure(type)),
-    ({ id }) => id,
-  );
+  const own = Map.groupBy(agents, ({ id }) => id);
   const states = [...own].flatMap(([id, shards]): (readonly [string, Json])[] => {
     if (shards[0]?.isKeyed) {
       const timers = shards.flatMap((shard) => pendingTimers(world, shard));

@@ -3,10 +3,11 @@
 // again.
 
 import { roleOf } from "../../core/grid/parts.ts";
-import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId } from "../../core/id.ts";
 import { isLink, type WorldEvent } from "../world/event.ts";
 import type { World } from "../world/world.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 export class StateChanges {
   #states = 0;
@@ -74,9 +75,8 @@ export class StateChanges {
   }
 
   #follow(executor: AgentId): void {
-    const own = this.#world.inspect(executor)?.state;
     const before = this.#executions.get(executor);
-    const now = own && agentIn(own);
+    const now = agentIn(this.#world.inspect(executor));
     if (before?.state !== now?.state || before?.term !== now?.term) this.#states++;
     if (Boolean(before?.isCommitted) !== Boolean(now?.isCommitted)) this.#syncs++;
     this.#executions.set(executor, now);

@@ -196,9 +196,9 @@ function watchInvariants(
  * easier to read without them.
  */
 export function enableBatches(world: World, agents: OwnAgents): void {
-  const isService = agents.some(([, definition]) => definition["~isService"]);
+  const isService = agents.some(([, definition]) => definition.derived?.isService);
   const plain = [...world.grid.agents.values()].filter(({ id }) =>
-    agents.some(([name, definition]) => name === id && priorityOf(id, definition) === "agent")
+    agents.some(([name, definition]) => name === id && priorityOf(definition) === "agent")
   );
   for (const box of world.grid.boxes) {
     world.inboxOf(box).takesBatches = isService ||

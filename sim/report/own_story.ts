@@ -7,7 +7,7 @@ import { isConfigAgent } from "../../core/grid/change.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Envelope } from "../../core/messages/envelope.ts";
 import { isLedgerRecord, parseLedgerRecord } from "../../core/host/records/ledger.ts";
-import { agentIn, WholeAgents } from "../../core/host/whole_agents.ts";
+import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 import { describeGroup, groupOf, nameOfProxy, roleOf } from "../../core/grid/parts.ts";
 import { isAskerType } from "../world/plain_grid.ts";
@@ -18,6 +18,7 @@ import type { World } from "../world/world.ts";
 import { type Changes, makePlan } from "../search/plan.ts";
 import { type Result, runScenario } from "../search/run.ts";
 import type { Scenario } from "../search/scenario.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 /**
  * The events of a run that its user's agents took part in, under their own names, up to a wrong
@@ -206,7 +207,7 @@ export class OwnEvents {
   /** Adds a remark if this executor has taken over its agent from another executor. */
   #addMove(executor: AgentId, box: BoxId): void {
     if (roleOf(this.#world.grid.agents.get(executor)?.type ?? "") !== "executor") return;
-    const { term = 0 } = agentIn(this.#world.stateOf(executor) ?? {}) ?? {};
+    const { term = 0 } = agentIn(this.#world.inspect(executor)) ?? {};
     const group = groupOf(executor);
     const before = this.#executors.get(group) ?? { executor, term: 0 };
     if (term <= before.term) return;

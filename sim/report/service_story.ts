@@ -111,7 +111,8 @@ function repeat(scenario: Scenario, seed: bigint, changes: Changes) {
   const grid = stages?.all ?? first;
   const agents = ownAgentsOf(grid, definitions);
   const whole = new WholeAgents(grid.agents.values());
-  const standsAlone = stages === undefined && agents.values().some((each) => each["~isService"]);
+  const standsAlone = stages === undefined &&
+    agents.values().some((each) => each.derived?.isService);
   if (!standsAlone && stages === undefined && whole.names.size === 0) return undefined;
   let recorder: Recorder | undefined;
   let recording: RecordedStory = { entries: [], runEnds: new Map() };

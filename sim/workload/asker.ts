@@ -4,10 +4,11 @@
 import { z } from "zod";
 import type { AnyMessage, Context, Done, Protocol } from "../../core/contract/agent.ts";
 import { readJson } from "../../core/data/json.ts";
-import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { agentId } from "../../core/id.ts";
 import { answerField, requestField, withoutTags } from "../../core/contract/tags.ts";
 import type { World } from "../world/world.ts";
+import { defineSystemAgent } from "../../core/host/system_agent.ts";
 
 /** The number of a request, at the end of a line. */
 const numberPattern = / #(\d+)$/;
@@ -77,11 +78,10 @@ export function makeAsker(
   const protocol: Protocol = Object.fromEntries(
     [...requests, ...taken].map((each) => [each, z.looseObject({})]),
   );
-  return defineAgent({
+  return defineSystemAgent({
     type,
     doc: "Sends what is typed, AGENT TYPE JSON, and prints the answers, TYPE JSON.",
     protocol,
-    ...{ "~playsClient": true } as object,
     devices: ["terminal"],
     init: (): AskerState => keepsOpen ? { open: new Map() } : {},
     on: Object.fromEntries(taken.map((each) => [each, show])),
@@ -104,5 +104,5 @@ export function makeAsker(
         ctx.sendTo(agentId(to), tagged);
       },
     },
-  });
+  }, { playsClient: true });
 }

@@ -3,7 +3,6 @@
 
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
 import { plural } from "../../core/text/wording.ts";
-import { fieldsOf } from "../../core/data/record.ts";
 import { type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import { attemptTimer } from "../../core/host/work/activities.ts";
 import { hangTimer } from "../../core/host/work/attempt_times.ts";
@@ -21,6 +20,7 @@ import { checkResultsKept, type LocatedAgent, RetryWatch } from "../checks/work_
 import { type AwaitedWork, waitsOf } from "../checks/work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
 import { isRetention, runningAt } from "../world/workflow_runs.ts";
+import { innerViewOf } from "../../core/host/inner_view.ts";
 
 /** How often `PendingWatch` checks whether time can be skipped. */
 const pollMs = 50;
@@ -240,8 +240,7 @@ export class PendingWatch {
     return Map.groupBy(executors, ({ id }) => groupOf(id)).entries().some(([group, own]) => {
       if (runners.some(({ name }) => name === group) || !this.#canRun(group)) return false;
       // An agent that has stopped itself has an acting executor, and never runs again.
-      const states = own.flatMap(({ id }) => this.#world.stateOf(id) ?? []);
-      return !states.some((state) => fieldsOf(fieldsOf(state).phase).status === "acting");
+      return !own.some(({ id }) => innerViewOf(this.#world.inspect(id))?.isActing);
     });
   }
 

@@ -18,6 +18,7 @@ import {
   type Work,
 } from "../../core/host/records/ledger.ts";
 import { formatSpan } from "../../core/text/span.ts";
+import type { AgentDefinition } from "../../core/contract/definition.ts";
 
 /** The name of the note that `World.skip` records when it moves all clocks forward. */
 export const skipNote = "time.skipped";
@@ -52,8 +53,9 @@ export const enteredNote = "grid.entered";
 /** Like `remarkNote`, for a sentence about what an operator does during a grid change. */
 export const applyNote = "story.apply";
 
-/** Whether an agent type is part of Ovid's infrastructure: a gateway, or a part of a protocol. */
-export const isInfrastructure = (type: string): boolean =>
+/** Whether an agent is part of Ovid's infrastructure: a gateway, or a part of a protocol. */
+export const isInfrastructure = ({ type, system }: AgentDefinition): boolean =>
+  system !== undefined &&
   /^(gateway|(vr|paxos|gobby)_(replica|member|client|server|gateway))$/.test(type);
 
 /** The end of an idempotency key, which is enough to tell the activities of a story apart. */

@@ -7,11 +7,11 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { type AgentEntry, type Grid, ownNameOf } from "../../core/grid/grid.ts";
 import type { Host } from "../../core/host/host.ts";
 import type { Work } from "../../core/host/records/ledger.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { isOpen, type Run } from "../../core/workflow/run.ts";
 import { inHandlers, muted, takeRefusal } from "./ambient.ts";
 import type { World } from "./world.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 /** A running agent or shard. */
 export interface RunningAgent {
@@ -38,7 +38,7 @@ export function runningAt(world: World, entry: AgentEntry): RunningAgent | undef
   const outer = runsOwnCode(entry) ? world.inspect(entry.id) : undefined;
   if (outer?.status !== "running") return undefined;
   const { state, definition } = outer;
-  return roleOf(entry.type) ? agentIn(state) : { state, definition, term: 0, isCommitted: true };
+  return roleOf(entry.type) ? agentIn(outer) : { state, definition, term: 0, isCommitted: true };
 }
 
 /**
@@ -60,7 +60,7 @@ export function linesOfRun(
   run: Run,
   key: string,
 ): CodeLines | undefined {
-  const lines = muted(() => inHandlers(() => definition?.["~lines"]?.(run, key)));
+  const lines = muted(() => inHandlers(() => definition?.derived?.lines?.(run, key)));
   // A forbidden call in this replay must not be blamed on the next handler.
   takeRefusal();
   return lines;

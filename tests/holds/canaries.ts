@@ -3,12 +3,13 @@
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { unlessThrown } from "../../core/error.ts";
-import { rulesField, type WorkRules, workRules } from "../../core/host/work_rules.ts";
+import { type WorkRules, workRules } from "../../core/host/work_rules.ts";
 import { courierOf } from "./agent.ts";
 import type { Limits } from "./draw.ts";
 import type { Harm } from "./judge.ts";
 import type { Order } from "./operator.ts";
 import { play, type PlayOptions } from "./play.ts";
+import { withDerived } from "../../core/contract/own_parts.ts";
 
 export interface Canary extends PlayOptions {
   readonly bug: string;
@@ -19,8 +20,10 @@ export interface Canary extends PlayOptions {
 const isReleaseOfOne = ({ action, target }: Order): boolean =>
   action === "release" && target !== "all";
 
-const withRules = (rules: Partial<WorkRules>) => (limits: Limits): AgentDefinition =>
-  Object.assign({ ...courierOf(limits) }, { [rulesField]: { ...workRules, ...rules } });
+const withRules = (rules: Partial<WorkRules>) => (limits: Limits): AgentDefinition => {
+  const courier = courierOf(limits);
+  return { ...courier, ...withDerived(courier, { workRules: { ...workRules, ...rules } }) };
+};
 
 function withDeclaration(fields: object): (limits: Limits) => AgentDefinition {
   return (limits) => courierOf({ ...limits, ...fields });

@@ -8,6 +8,7 @@ import { type AgentDefinition, defineAgent } from "../../core/definitions/define
 import { agentId } from "../../core/id.ts";
 import { type Rig, rig } from "../../sim/rig/rig.ts";
 import { executorOf } from "../../agents/replicated/executor/executor.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 export const till = defineAgent({
   type: "till",
@@ -85,6 +86,12 @@ export function executor(
   return agent;
 }
 
+/** The agent that the rig's executor runs, if it runs one. */
+export function innerAgentOf({ state }: Rig): ReturnType<typeof agentIn> {
+  const definition = executorOf(till, { agents: new Map() } as never, new Map());
+  return agentIn({ status: "running", state, definition });
+}
+
 const journals = new WeakMap<Rig, object>();
 
 /** Lets an executor find a replica with this journal on its box. */
@@ -92,8 +99,10 @@ export function besideJournal(definition: AgentDefinition, journal: unknown): Ag
   const neighbour = () => ({ status: "running", state: { application: { state: journal } } });
   const on: AgentDefinition["on"] = {
     ...definition.on,
-    looked: (state, message, ctx) =>
-      definition.on["looked"]?.(state, message, Object.assign(ctx, { neighbour })),
+    looked: (state, message, ctx) => {
+      Object.assign(ctx.system, { neighbour });
+      definition.on["looked"]?.(state, message, ctx);
+    },
   };
   return { ...definition, on };
 }

@@ -1,7 +1,8 @@
 // Shrinks the limits on requests, so that a simulation with a few dozen of them reaches those limits.
 
 import type { AgentDefinition } from "../../core/definitions/define.ts";
-import { rulesField, type WorkRules, workRules, workRulesOf } from "../../core/host/work_rules.ts";
+import { type WorkRules, workRules, workRulesOf } from "../../core/host/work_rules.ts";
+import { withDerived } from "../../core/contract/own_parts.ts";
 
 export const smallLimits = { unconfirmedMax: 2, reportedMax: 2, questionsMax: 12 } as const;
 
@@ -17,5 +18,8 @@ export function withWorkRules(
   definition: AgentDefinition,
   broken: Partial<WorkRules>,
 ): AgentDefinition {
-  return Object.freeze({ ...definition, [rulesField]: { ...workRules, ...broken } });
+  return Object.freeze({
+    ...definition,
+    ...withDerived(definition, { workRules: { ...workRules, ...broken } }),
+  });
 }

@@ -6,7 +6,6 @@ import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { faultNames } from "../../core/config/fault_kinds.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { roleOf } from "../../core/grid/parts.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/search/run.ts";
@@ -24,6 +23,7 @@ import {
   written,
 } from "../rigs/change.ts";
 import { shards } from "./shards_trials.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 const byParity = ({ total }) => ({ isPicked: total % 2 === 1 });
 const bySize = ({ total }) => ({ isPicked: total > 8 });
@@ -69,7 +69,7 @@ function listOn(world: World, box: string): string[] {
   for (let turn = 0; turn < 10; turn++) {
     const { entities } = world.operator.list("counter", { where });
     const leader = world.grid.agents.values().find(({ id, type }) =>
-      roleOf(type) === "executor" && agentIn(world.stateOf(id) ?? {})
+      roleOf(type) === "executor" && agentIn(world.inspect(id))
     ).box;
     if (leader === box) {
       return keysOf(entities);

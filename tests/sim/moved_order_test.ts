@@ -5,11 +5,11 @@ import { type AgentDefinition, defineAgent } from "ovid";
 import { z } from "zod";
 import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { parseGrid } from "../../core/config/parse.ts";
 import { formatRequest, makeAsker, parseMessage } from "../../sim/workload/asker.ts";
 import { World } from "../../sim/world/world.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 /** Keeps all numbers in the order in which they came. Throws at -1, and gives up at -2. */
 const list = defineAgent({
@@ -79,7 +79,7 @@ Deno.test("an agent on three boxes gets messages in order though it throws", () 
 
 Deno.test("an agent that has failed for good on one box runs on another one, though no mail comes", () => {
   const { world, put } = listing(1n);
-  const running = () => boxes.map((_, at) => agentIn(world.stateOf(`list/${at + 1}`) ?? {})?.term);
+  const running = () => boxes.map((_, at) => agentIn(world.inspect(`list/${at + 1}`))?.term);
   put(-2, "bob");
   world.runFor(1000);
   assertEquals(running(), [undefined, 2, undefined]);
@@ -108,7 +108,7 @@ Deno.test("an agent does not stay with a replica whose executor has failed, when
   for (const box of [boxes[1], boxes[2]]) {
     world.stop(box);
     world.runFor(2000);
-    const running = [2, 3].filter((at) => agentIn(world.stateOf(`list/${at}`) ?? {}) !== undefined);
+    const running = [2, 3].filter((at) => agentIn(world.inspect(`list/${at}`)) !== undefined);
     assertEquals(running.length, 1, `after ${box} has stopped`);
     world.start(box);
     world.runFor(1000);

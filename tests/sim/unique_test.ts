@@ -8,13 +8,13 @@ import { withParts } from "../../agents/replicated/definitions.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { roleOf } from "../../core/grid/parts.ts";
-import { agentIn } from "../../core/host/whole_agents.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { runScenario } from "../../sim/search/run.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";
 import { verySlow } from "../rigs/slow.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 const claim = z.object({ key: z.string(), name: z.enum(["x", "y"]).nullable() });
 const protocol = { claim, claimLater: claim, ok: z.object({}) };
@@ -71,7 +71,7 @@ function started(more = {}) {
   world.operator.list("users");
   const leader =
     world.grid.agents.values().find(({ id, type }) =>
-      roleOf(type) === "executor" && agentIn(world.stateOf(id) ?? {})
+      roleOf(type) === "executor" && agentIn(world.inspect(id))
     ).box;
   return { world, leader, followers: [a, b, c].filter((box) => box !== leader) };
 }

@@ -19,6 +19,7 @@ import type { Definitions, Scenario } from "../../sim/search/scenario.ts";
 import type { World } from "../../sim/world/world.ts";
 import { describeEvent, type WorldEvent } from "../../sim/world/event.ts";
 import { followState, type PathChange } from "./changes.ts";
+import { agentIn } from "../../core/host/inner_view.ts";
 
 /** The version of the format. A reader refuses others. */
 export const traceVersion = 1;
@@ -319,7 +320,8 @@ class StateWatch {
     const changes: { [agent: string]: readonly PathChange[] } = Object.create(null);
     const ownChanges: typeof changes = Object.create(null);
     for (const agent of this.#agents[box] ?? []) {
-      const { state } = this.#world.inspect(agent) ?? {};
+      const inspected = this.#world.inspect(agent);
+      const state = inspected?.state;
       const isOld = this.#states.get(agent) === state;
       if (!this.#touched.delete(state) && isOld) continue;
       this.#states.set(agent, state);
@@ -331,7 +333,7 @@ class StateWatch {
       this.#seen.set(agent, followState(before, shown, found));
       if (found.length > 0) changes[agent] = found;
       const own: PathChange[] = [];
-      const view = ownViewOf(state) ?? null;
+      const view = ownViewOf(state, agentIn(inspected)) ?? null;
       this.#seenOwn.set(agent, followState(this.#seenOwn.get(agent) ?? null, view, own));
       if (own.length > 0) ownChanges[agent] = own;
     }

@@ -68,7 +68,7 @@ function lineOf(
   try {
     const state = states.get(key);
     if (state === undefined) throw new Error("its store lists it, but has no state for it");
-    const misfit = definition["~updates"]?.findMisfit(state);
+    const misfit = definition.derived?.updates?.findMisfit(state);
     if (misfit !== undefined) onMisfit(`${what} does not fit its schema: ${misfit}`);
     return `{"key":${quoted},"state":${encodeState(state)}}`;
   } catch (error) {

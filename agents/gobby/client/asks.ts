@@ -5,7 +5,6 @@
 // answered. The same holds for a release: the user may be told that it failed, but the client keeps retrying.
 
 import { fieldsOf } from "../../../core/data/record.ts";
-import { passTo } from "../../../core/host/handlers/context.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
@@ -114,7 +113,7 @@ export function withdrawFailed(
 export function answerAsk({ ctx }: ClientStep, { user, id }: Ask, outcome: AskResult): void {
   if (user === null) return;
   // A result has come by mail, and belongs to this ask alone.
-  if (outcome.kind === "done") passTo(ctx, user, { type: "answer", id, outcome });
+  if (outcome.kind === "done") ctx.system.passTo(user, { type: "answer", id, outcome });
   else ctx.sendTo(user, { type: "answer", id, outcome });
 }
 

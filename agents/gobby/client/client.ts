@@ -3,7 +3,7 @@
 
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type Lengths, lengths as lengthsDefault } from "../../../core/data/lengths.ts";
 import { lateWhy, queueAsk } from "./asks.ts";
 import {
@@ -51,6 +51,7 @@ import { gobbyLimits } from "../machine/limits.ts";
 import { userEvents } from "../machine/recipe_keys.ts";
 import type { ClientMessage } from "../protocol.ts";
 import { type GobbyRules, gobbyRules } from "../rules.ts";
+import { defineSystemAgent } from "../../../core/host/system_agent.ts";
 
 // Two lives of a client draw the same number with a chance of one in 4 * 10^15.
 const lifeCount = 2 ** 52;
@@ -96,7 +97,7 @@ export function makeGobbyClient(
     };
   }
 
-  return defineAgent({
+  return defineSystemAgent({
     type: "gobby_client",
     doc: "Asks gobby_servers on behalf of others: finds the master, keeps a session, and watches.",
     ...clientParts,
@@ -142,8 +143,13 @@ export function makeGobbyClient(
         key === undefined ? onDeadline(step) : failStale(step, Number(key), lateWhy)
       ),
     },
-    ...{ "~liveAttrs": ["servers"], "~regrid": alone(followServers) } as object,
     check: checkClient,
+  }, {
+    skipsTurns: true,
+    isRelay: true,
+    needsOwnClock: true,
+    liveAttrs: ["servers"],
+    regrid: alone(followServers),
   });
 }
 

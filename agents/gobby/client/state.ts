@@ -11,6 +11,7 @@ import type { EventTarget, Gobby, GobbyOperation } from "../machine/operation.ts
 import { gobbyClientProtocol, type sessionState } from "../protocol.ts";
 import type { ClockReading, GobbyRules } from "../rules.ts";
 import { requestOperationsMax } from "../service_operation.ts";
+import type { SystemContext } from "../../../core/host/system_agent.ts";
 
 const duration = z.int().min(1).max(3_600_000);
 
@@ -237,7 +238,7 @@ export const clientParts = {
   ],
 } as const;
 
-export type GobbyClientContext = ContextOf<typeof clientParts>;
+export type GobbyClientContext = SystemContext<ContextOf<typeof clientParts>>;
 
 export interface ClientStep {
   readonly state: ClientState;

@@ -6,7 +6,6 @@ import { z } from "zod";
 import { assert } from "../../../core/error.ts";
 import type { ContextOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/definitions/define.ts";
 import type { HttpRequest } from "../../../core/contract/devices.ts";
 import { asksForStream } from "../../../core/contract/http_rules.ts";
 import {
@@ -18,7 +17,6 @@ import {
   respond,
   stoppingAnswer,
 } from "../../http/answer.ts";
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { guardAnswerOf } from "../../http/guard.ts";
 import { listen, loopbackUnlessPublic, portAttrs } from "../../http/port.ts";
 import { healthy, isProbe, probeMs, refuseProbe } from "../../http/probe.ts";
@@ -29,6 +27,7 @@ import { waitsMax } from "../client/state.ts";
 import type { Gobby, GobbyOperation } from "../machine/operation.ts";
 import type { GobbyResult } from "../machine/result.ts";
 import { gobbyClientProtocol } from "../protocol.ts";
+import { defineSystemAgent, type SystemContext } from "../../../core/host/system_agent.ts";
 
 /**
  * How many requests of each quota may be under way, including those whose HTTP client has gone.
@@ -123,9 +122,9 @@ const parts = {
   }),
 } as const;
 
-type GatewayContext = ContextOf<typeof parts>;
+type GatewayContext = SystemContext<ContextOf<typeof parts>>;
 
-export const gobbyGateway = defineAgent({
+export const gobbyGateway = defineSystemAgent({
   ...parts,
   type: "gobby_gateway",
   doc:
@@ -139,7 +138,7 @@ export const gobbyGateway = defineAgent({
       if (ctx.from !== ctx.attrs.client) return;
       if (id === state.probing) {
         const isHealthy = outcome.kind === "done";
-        return endProbes(state, ctx, isHealthy ? healthy(internalsOf(ctx).disk) : unhealthy);
+        return endProbes(state, ctx, isHealthy ? healthy(ctx.system.disk) : unhealthy);
       }
       if (id === state.withdrawing) {
         state.withdrawing = undefined;
@@ -236,7 +235,7 @@ export const gobbyGateway = defineAgent({
       }
     },
   },
-});
+}, { isRelay: true, hasHttpPort: true, needsOwnClock: true });
 
 function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpRequest): void {
   if (isProbe(request)) return openProbe(state, ctx, request);
@@ -268,7 +267,7 @@ function onRequest(state: GatewayState, ctx: GatewayContext, request: HttpReques
 
 function openProbe(state: GatewayState, ctx: GatewayContext, request: HttpRequest): void {
   const { id: exchange, headers: { origin } } = request;
-  const refusal = refuseProbe(request, state.isStopping, internalsOf(ctx).disk);
+  const refusal = refuseProbe(request, state.isStopping, ctx.system.disk);
   if (refusal !== undefined) return respond(ctx, exchange, refusal, origin);
   state.probes.set(exchange, origin);
   if (state.probing !== undefined) return;

@@ -2,7 +2,6 @@
 // that queue up meanwhile are batched into the next request. The reply says how many of them were
 // executed; the rest are sent again.
 
-import { passTo } from "../../../core/host/handlers/context.ts";
 import type { DeepReadonly, Json } from "../../../core/data/data.ts";
 import { jsonLength, lengths, roughLength, validateSize } from "../../../core/data/lengths.ts";
 import { bulkDelayMs } from "../../../core/messages/bulk.ts";
@@ -95,7 +94,7 @@ function sendRequest(
     ctx.sendTo(primaryOfView(group), { type: "locate" });
   }
   if (state.calls[0]?.urgent === true) sendToAll(state, state.request, ctx);
-  else passTo(ctx, through ?? primaryOfView(group), state.request);
+  else ctx.system.passTo(through ?? primaryOfView(group), state.request);
   ctx.setTimer("retry", [state.retryMs, 1.5 * state.retryMs]);
 }
 

@@ -1,7 +1,6 @@
 // The attrs and the state of a vr_client.
 
 import { z } from "zod";
-import { passTo } from "../../../core/host/handlers/context.ts";
 import type { ContextOf, StateOf } from "../../../core/contract/agent.ts";
 import type { DeepReadonly } from "../../../core/data/data.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -17,6 +16,7 @@ import {
   groupProtocol,
 } from "../protocol.ts";
 import { newGroupView } from "./view.ts";
+import type { SystemContext } from "../../../core/host/system_agent.ts";
 
 /** The maximum number of queued calls. Further calls fail at once. */
 export const callsMax = 4096;
@@ -134,7 +134,7 @@ export const parts = {
 } as const;
 
 export type GroupClientState = StateOf<typeof parts>;
-export type GroupClientContext = ContextOf<typeof parts>;
+export type GroupClientContext = SystemContext<ContextOf<typeof parts>>;
 
 export function answerCall(
   { from, id }: CallIdentity,
@@ -146,7 +146,7 @@ export function answerCall(
   const result = { type: "result", id, outcome, ...version !== undefined && { version } } as const;
   // `passTo` skips the copy that `sendTo` makes. That is safe for an operation's result, which
   // arrived in a message and belongs to this call alone.
-  if (outcome.kind === "applied") passTo(ctx, from, result);
+  if (outcome.kind === "applied") ctx.system.passTo(from, result);
   else ctx.sendTo(from, result);
 }
 

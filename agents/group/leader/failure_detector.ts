@@ -16,7 +16,6 @@
 import { assert } from "../../../core/error.ts";
 import { agentOfGroup, groupOf } from "../../../core/grid/parts.ts";
 import { pauseMargin } from "../../../core/grid/timing.ts";
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { isLeaderLeaving } from "./slow_disk.ts";
 import type { GroupStep } from "../step.ts";
 
@@ -29,7 +28,7 @@ const pauseMax = 32;
 /** How long the awaited leader may be silent. During an election, that is the candidate. */
 export function silenceLimitMs(step: GroupStep): number {
   const { state, ctx, consensus } = step;
-  const { peers } = internalsOf(ctx);
+  const { peers } = ctx.system;
   const leader = consensus.leader(step);
   const isKnown = state.knowsLeader || consensus.leads(step);
   if (!isKnown || peers.isClosed(leader) || isLeaderLeaving(step, leader)) {
@@ -44,7 +43,7 @@ export function silenceLimitMs(step: GroupStep): number {
 
 /** The least wait on an open link. `ctx.attrs` cannot tell a written timeout from the default. */
 function leastMs({ ctx }: GroupStep): number {
-  const { instance, peers } = internalsOf(ctx);
+  const { instance, peers } = ctx.system;
   const isWritten = instance.entry.attrs["viewChangeMs"] !== undefined;
   return Math.max(ctx.attrs.viewChangeMs, isWritten ? 0 : peers.openLinkMs);
 }
@@ -55,7 +54,7 @@ function leastMs({ ctx }: GroupStep): number {
  * rare to be learned from heartbeats: it would be forgotten between the elections that it causes.
  */
 function diskPauseMs({ ctx }: GroupStep): number {
-  return Math.min(2 * internalsOf(ctx).disk.syncMs, pauseMax * ctx.attrs.viewChangeMs);
+  return Math.min(2 * ctx.system.disk.syncMs, pauseMax * ctx.attrs.viewChangeMs);
 }
 
 function recentPauseMs(step: GroupStep): number {

@@ -3,12 +3,12 @@
 // them. Otherwise its members would fill up completely, and not even a delete could commit. When
 // a disk becomes full, requests wait until its replica knows which of the two applies.
 
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { refusesData, type SpaceLevel } from "../../../core/host/disk/free_space.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
 import type { MemberReport } from "../protocol.ts";
 import { type GroupStep, othersOf, quorumOf } from "../step.ts";
+import type { SystemContext } from "../../../core/host/system_agent.ts";
 
 /**
  * The levels of free space as the numbers that members report. A higher number means less space.
@@ -33,24 +33,24 @@ const moreSpaceMs = 1000;
  */
 const silentTimeouts = 5;
 
-export const shortageOf = ({ ctx }: GroupStep): number => shortages[internalsOf(ctx).spaceLevel];
+export const shortageOf = ({ ctx }: GroupStep): number => shortages[ctx.system.spaceLevel];
 
 /**
  * The level of free space that applies to an agent which writes through `replica` on its box: the
  * group's level if one is recorded, and otherwise the local disk's.
  */
 export function groupSpaceLevel(
-  ctx: { readonly self: AgentId },
+  ctx: SystemContext,
   replica: AgentId | undefined,
 ): SpaceLevel {
-  const { disk, spaceLevel } = internalsOf(ctx);
+  const { disk, spaceLevel } = ctx.system;
   const level = replica && disk.groupSpace.get(replica);
   return level === undefined || level === "local" ? spaceLevel : level;
 }
 
 /** Whether the local disk is full, and `replica` does not know yet whether its group has space. */
-export function awaitsGroupSpace(ctx: { readonly self: AgentId }, replica: AgentId): boolean {
-  const { disk, spaceLevel } = internalsOf(ctx);
+export function awaitsGroupSpace(ctx: SystemContext, replica: AgentId): boolean {
+  const { disk, spaceLevel } = ctx.system;
   return refusesData(spaceLevel) && !disk.groupSpace.has(replica);
 }
 
@@ -65,7 +65,7 @@ export function spaceStamp({ ctx }: GroupStep): { readonly noRoom: true } | unde
  * may run on this box, and must accept writes by the group's free space, not the local disk's.
  */
 export function takeSpaceStamp({ ctx, state }: GroupStep, noRoom: boolean | undefined): void {
-  const { disk: { groupSpace }, spaceLevel } = internalsOf(ctx);
+  const { disk: { groupSpace }, spaceLevel } = ctx.system;
   state.memberRooms?.clear();
   if (noRoom || refusesData(spaceLevel)) groupSpace.set(ctx.self, noRoom ? "full" : "enough");
   else groupSpace.delete(ctx.self);
@@ -91,7 +91,7 @@ export function takeSpaceReport(step: GroupStep, report: MemberReport | undefine
  */
 export function checkGroupSpace(step: GroupStep): void {
   const { state, state: { memberRooms }, ctx, consensus } = step;
-  const { disk: { groupSpace }, spaceLevel } = internalsOf(ctx);
+  const { disk: { groupSpace }, spaceLevel } = ctx.system;
   const isFull = refusesData(spaceLevel);
   if (!isFull && !memberRooms?.size && groupSpace.size === 0) {
     return void (state.fullSince = undefined);
@@ -106,7 +106,7 @@ export function checkGroupSpace(step: GroupStep): void {
 
 /** A follower whose disk is full goes by that disk if no leader informs it in time. */
 function checkAsFollower({ state, ctx }: GroupStep, isOverdue: boolean): void {
-  const { groupSpace } = internalsOf(ctx).disk;
+  const { groupSpace } = ctx.system.disk;
   if (isOverdue && !groupSpace.has(ctx.self)) groupSpace.set(ctx.self, "local");
   // If it becomes the leader, its search for a successor begins then.
   if (groupSpace.has(ctx.self)) state.fullSince = undefined;
@@ -118,7 +118,7 @@ const isFullAt = ({ state }: GroupStep, member: AgentId): boolean =>
 /** Records at the leader which level of free space applies to the group's writes. */
 function decideGroupSpace(step: GroupStep, isFull: boolean, isOverdue: boolean): void {
   const { ctx } = step;
-  const { groupSpace } = internalsOf(ctx).disk;
+  const { groupSpace } = ctx.system.disk;
   if (!isFull && needsFullMember(step)) groupSpace.set(ctx.self, "full");
   else if (
     isFull && (isOverdue || othersOf(step).every((each) => isFullAt(step, each)))

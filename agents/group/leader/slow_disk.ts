@@ -5,7 +5,6 @@
 // A handover takes several of the leader's own fsyncs. If those are very slow, the leader instead
 // asks the members not to wait for it, and they elect another between two of its heartbeats.
 
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { drainExecutor } from "../drain.ts";
 import { couldTakeOver, shortageOf } from "./full_disk.ts";
@@ -38,11 +37,11 @@ const backOffMs = { least: 15_000, most: 240_000 };
 export const isBackingOff = ({ state, ctx }: GroupStep): boolean =>
   state.diskBackOff !== undefined && ctx.now < state.diskBackOff.until;
 
-export const hasSlowDisk = ({ ctx }: GroupStep): boolean => internalsOf(ctx).disk.isSlow;
+export const hasSlowDisk = ({ ctx }: GroupStep): boolean => ctx.system.disk.isSlow;
 
 /** Whether the leader has asked to be replaced, and this member's disk would do better. */
 export function isLeaderLeaving({ state, ctx }: GroupStep, leader: AgentId): boolean {
-  return state.slowLeader === leader && internalsOf(ctx).disk.syncMs < reliefSyncMs / 2;
+  return state.slowLeader === leader && ctx.system.disk.syncMs < reliefSyncMs / 2;
 }
 
 /** At a leader with a slow disk, records whether the sender of a report could take over. */
@@ -62,7 +61,7 @@ export function takeDiskReport(step: GroupStep, report: MemberReport | undefined
 export function noteSlowSyncs(step: GroupStep): void {
   const { state, ctx, consensus } = step;
   if (state.asksForRelief && !consensus.leads(step)) beginBackOff(step);
-  state.asksForRelief = internalsOf(ctx).disk.syncMs >= reliefSyncMs && consensus.leads(step) &&
+  state.asksForRelief = ctx.system.disk.syncMs >= reliefSyncMs && consensus.leads(step) &&
     !isBackingOff(step);
 }
 
@@ -75,7 +74,7 @@ export function leaveSlowDisk(step: GroupStep): void {
   const members = state.quickerMembers;
   if (members === undefined) return;
   if (!hasSlowDisk(step) || !consensus.leads(step)) return void (state.quickerMembers = undefined);
-  const isStalled = internalsOf(ctx).disk.troubles.some(({ isGrave }) => isGrave);
+  const isStalled = ctx.system.disk.troubles.some(({ isGrave }) => isGrave);
   if (isBackingOff(step) && !isStalled) return;
   for (const [agent, { since, heardAt }] of members) {
     if (heardAt < since + betterMs || !isMember(step, agent)) continue;

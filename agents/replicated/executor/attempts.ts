@@ -9,7 +9,6 @@ import type {
   ActivityOutput,
   OverdueAttempt,
 } from "../../../core/contract/activity.ts";
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { ExecutorStep } from "./executor_state.ts";
 
 /** The run number of each running attempt, by the id of its activity. */
@@ -63,7 +62,7 @@ export function commandAttempt(step: ExecutorStep, command: ActivityOutput | Ove
   ) {
     attempts.calls.delete(command.id);
   }
-  internalsOf(ctx).commandActivity(command);
+  ctx.system.commandActivity(command);
 }
 
 /** Cancels all running attempts of activities. The executor of the next term retries them. */
@@ -72,5 +71,5 @@ export function cancelAttempts({ state: { attempts }, ctx, inner }: ExecutorStep
   attempts.running.clear();
   attempts.calls.clear();
   attempts.ended.clear();
-  internalsOf(ctx).commandActivity({ type: "cancelAll" });
+  ctx.system.commandActivity({ type: "cancelAll" });
 }

@@ -3,11 +3,11 @@ import { z } from "zod";
 import { parseGrid } from "../../../core/config/parse.ts";
 import { defineAgent } from "../../../core/definitions/define.ts";
 import { roleOf } from "../../../core/grid/parts.ts";
-import { agentIn } from "../../../core/host/whole_agents.ts";
 import { mail, makeHost } from "../../../tests/rigs/hosts.ts";
 import { executorOf } from "./executor.ts";
 import { journalOf } from "../log/journal.ts";
 import { besideJournal } from "../../../tests/rigs/executor.ts";
+import { agentIn } from "../../../core/host/inner_view.ts";
 
 const worker = defineAgent({
   type: "worker",
@@ -92,8 +92,8 @@ function afterThrow() {
     );
     answer();
   }
-  assertEquals([started, agentIn(host.stateOf(id))], [[1, 2], undefined]);
-  return { started, lead, answer, end, done: () => agentIn(host.stateOf(id)).state.durable.done };
+  assertEquals([started, agentIn(host.inspect(id))], [[1, 2], undefined]);
+  return { started, lead, answer, end, done: () => agentIn(host.inspect(id)).state.durable.done };
 }
 
 Deno.test("an attempt that ends at any moment of a rebuild runs once, and the others keep their room", () => {

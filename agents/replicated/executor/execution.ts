@@ -15,7 +15,6 @@
 import type { Json } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import type { ActivityEvent } from "../../../core/contract/activity.ts";
-import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { Batch, Envelope, Fault, Outgoing } from "../../../core/messages/envelope.ts";
 import { isOn, sandboxBox } from "../../../core/grid/grid.ts";
 import { faultsMax, faultWindowMs, type Host } from "../../../core/host/host.ts";
@@ -126,7 +125,7 @@ export function resumeMail(step: ExecutorStep): void {
   const { state, ctx } = step;
   for (let count = 0; state.phase.status === "acting"; count++) {
     if (isBehind(step)) return ctx.setTimer("resume", behindMs);
-    const isOutOfTime = count > 0 && internalsOf(ctx).budget?.hasTime() === false;
+    const isOutOfTime = count > 0 && ctx.system.budget?.hasTime() === false;
     if (count === resumedAtOnce || isOutOfTime) return ctx.setTimer("resume", 0);
     const mail = state.waiting?.shift();
     if (mail === undefined) return state.waiting = undefined;
@@ -261,7 +260,7 @@ export function holdUntilCommitted(
   const records = appends.map(({ record }) => record);
   let length = listedLength(records);
   const sendsLength = host.takeSentLength();
-  internalsOf(ctx).budget?.chargeMail(sendsLength);
+  ctx.system.budget?.chargeMail(sendsLength);
   const load = {
     cause: mail === undefined ? "timers" : "mail",
     length: length + sendsLength,
@@ -274,9 +273,9 @@ export function holdUntilCommitted(
   for (const note of notes) {
     // A note with a fault reports one entity's failed step. An agent with a store continues without
     // that step, unless the fault says `stopped`.
-    if (note.fault === undefined) internalsOf(ctx).passOn(note);
+    if (note.fault === undefined) ctx.system.passOn(note);
     else if (note.fault.then === "stopped") fault = note.fault;
-    else internalsOf(ctx).passOnFault(note.fault);
+    else ctx.system.passOnFault(note.fault);
   }
   if (appends.length > 0 || sends.length > 0 || outputs.length > 0) {
     const early = rules.mayLeave(false, appends.length);
@@ -303,7 +302,7 @@ export function holdUntilCommitted(
   if (busy) ctx.setTimer("wake", 0);
   else if (overlay?.isBehind && host.queued) ctx.setTimer("wake", behindMs);
   else if (wakeAt !== undefined) ctx.setTimer("wake", Math.max(0, wakeAt - ctx.now));
-  if (!mayGather || !internalsOf(ctx).hasMoreMail) return commitHeld(step);
+  if (!mayGather || !ctx.system.hasMoreMail) return commitHeld(step);
   // Group commit: messages and activity results that arrive together share one commit. The timer is
   // a fallback, in case the box's next input is neither.
   if (!state.gathers) ctx.setTimer("commit", 0);
@@ -343,7 +342,7 @@ function takeFault(step: ExecutorStep, fault: Fault): void {
     state.faultsAt = [...state.faultsAt.filter((at) => at > ctx.now - faultWindowMs), ctx.now];
   }
   const isFinal = fault.then === "stopped" || state.faultsAt.length >= faultsMax;
-  internalsOf(ctx).passOnFault({ ...fault, then: isFinal ? "stopped" : "rebuild" });
+  ctx.system.passOnFault({ ...fault, then: isFinal ? "stopped" : "rebuild" });
   assert(state.phase.status === "acting", "only an agent that runs can throw");
   const { overlay, supply } = state.phase;
   state.phase = { status: isFinal ? "failing" : "faulted", overlay, supply };
@@ -365,7 +364,7 @@ export function commitHeld(step: ExecutorStep): void {
     return settleWork(step, state.phase.host);
   }
   // A commit serves many requests, so it belongs to none of their traces.
-  internalsOf(ctx).tracing.enter(undefined);
+  ctx.system.tracing.enter(undefined);
   if (state.held.length === 0 && state.phase.status === "closing") {
     return submitToGroup(step, { kind: "close", term: state.term });
   }
@@ -399,7 +398,7 @@ function releaseReads(step: ExecutorStep, reads: Reads): void {
 
 function sendAnswers(step: ExecutorStep, answers: PendingReadAnswers | undefined): void {
   answers?.forEach((sends, boxWrites) =>
-    internalsOf(step.ctx).sendAfter(boxWrites, () => sendViaProxy(step, step.state.term, sends))
+    step.ctx.system.sendAfter(boxWrites, () => sendViaProxy(step, step.state.term, sends))
   );
 }
 
@@ -420,8 +419,8 @@ function askReplica(step: ExecutorStep): number {
   const id = ++state.request;
   const replica = replicaOf(step);
   // A confirmation serves many requests, so it belongs to none of their traces.
-  internalsOf(ctx).tracing.enter(undefined);
-  passTo(ctx, replica, { type: "leaderRead", id, operation: { kind: "confirm" } });
+  ctx.system.tracing.enter(undefined);
+  ctx.system.passTo(replica, { type: "leaderRead", id, operation: { kind: "confirm" } });
   // Set a timeout, since a replica that restarts never answers. It allows for two round trips.
   const electionMs = grid.agents.get(replica)?.attrs.viewChangeMs;
   ctx.setTimer(
@@ -503,7 +502,7 @@ function releaseSteps(step: ExecutorStep, term: number, steps: readonly Uncommit
  */
 function sendViaProxy(step: ExecutorStep, term: number, sends: readonly Outgoing[]): void {
   const { state, state: { lastClient }, ctx, grid } = step;
-  const { tracing } = internalsOf(ctx);
+  const { tracing } = ctx.system;
   const ownBox = grid.agents.get(ctx.self)?.box;
   const own = ownBox && proxyOn(ownBox, ctx.attrs.name);
   const local: Pick<Outgoing, "to" | "message">[] = [];
@@ -513,13 +512,13 @@ function sendViaProxy(step: ExecutorStep, term: number, sends: readonly Outgoing
     if (proxy === own && tracing.spans === undefined) local.push({ to, message });
     else if (proxy !== undefined) {
       const previous = tracing.enter(trace);
-      passTo(ctx, proxy, { type: "ovid.hand", term, to, message });
+      ctx.system.passTo(proxy, { type: "ovid.hand", term, to, message });
       tracing.enter(previous);
     }
   }
   const [first, ...more] = local;
   if (first === undefined || own === undefined) return;
-  passTo(ctx, own, { type: "ovid.hand", term, ...first, ...more.length > 0 && { more } });
+  ctx.system.passTo(own, { type: "ovid.hand", term, ...first, ...more.length > 0 && { more } });
 }
 
 /**
@@ -575,7 +574,7 @@ function sendBack(
   { door: proxy, from, message, number, term, trace }: ExecutorMail,
   ctx: ExecutorContext,
 ): void {
-  const { tracing } = internalsOf(ctx);
+  const { tracing } = ctx.system;
   const previous = tracing.enter(trace);
   ctx.sendTo(proxy, { type: "ovid.back", from, message, number, term });
   tracing.enter(previous);

@@ -3,9 +3,8 @@
 // execution.ts runs the agent.
 
 import type { CompactionPass } from "../../../core/contract/compaction.ts";
-import type { ActivityEvent } from "../../../core/contract/activity.ts";
 import { type AgentReport, reporting } from "../../../core/host/findings.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import { leaderOrdersOf } from "../../../core/grid/leader_order.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -56,6 +55,8 @@ import {
 } from "./takeover.ts";
 import { onOtherExecutor, sayBusy } from "./term_start.ts";
 import { withTrace } from "../with_trace.ts";
+import { defineSystemAgent } from "../../../core/host/system_agent.ts";
+import { ExecutorView } from "./executor_view.ts";
 
 /** Defines the executor for the agent type `inner`. */
 export function executorOf(
@@ -68,7 +69,7 @@ export function executorOf(
   const stepOf = (state: Executor, ctx: ExecutorContext): ExecutorStep => (
     { state, ctx, inner, grid, definitions, rules, leaderOrders }
   );
-  return defineAgent({
+  return defineSystemAgent({
     ...parts,
     type: partType(inner.type, "executor"),
     doc: `Runs a ${inner.type} that lives on several boxes, while its box leads.`,
@@ -126,28 +127,26 @@ export function executorOf(
       prepare: ({ phase }: Executor, ctx) => prepareMore("supply" in phase ? phase : {}, ctx),
       pull: (state: Executor, ctx, source) => onPullTimer(stepOf(state, ctx), Number(source)),
     },
-    ...inner.activities && {
-      "~activity": (state: Executor, event: ActivityEvent, ctx: ExecutorContext) =>
-        onAttemptEvent(stepOf(state, ctx), event),
-    },
-    ...{
-      "~liveAttrs": ["former", "replica", "formerReplica", "preferred"],
-      "~withInner": (change: (inner: AgentDefinition) => AgentDefinition) =>
-        executorOf(change(inner), grid, definitions, rules),
-      "~compact": (state: Executor, ctx: ExecutorContext, pass: CompactionPass) =>
-        onCompact(stepOf(state, ctx), pass),
-      "~regrid"(state: Executor, ctx: ExecutorContext) {
-        askWhoLeads(stepOf(state, ctx));
-        if ("host" in state.phase) rerouteAgent(stepOf(state, ctx), state.phase.host);
-        followHandover(stepOf(state, ctx));
-      },
-    } as object,
     status: reporting((state: Executor, ctx) => {
       const store = state.phase.status === "arriving" && inner.keyedBy !== undefined &&
-        storeOf(stepOf(state, ctx as ExecutorContext));
+        storeOf(stepOf(state, ctx));
       const { own, findings } = reportOfAgent(state, ctx.now);
       return { own, findings: { ...findings, ...store && { entities: store.data.entities.size } } };
     }),
+  }, {
+    role: "executor",
+    hosts: (state) => new ExecutorView(state),
+    innerTimers: ["wake", "resume"],
+    ...inner.activities &&
+      { onActivity: (state, event, ctx) => onAttemptEvent(stepOf(state, ctx), event) },
+    withInner: (change) => executorOf(change(inner), grid, definitions, rules),
+    liveAttrs: ["former", "replica", "formerReplica", "preferred"],
+    regrid(state, ctx) {
+      askWhoLeads(stepOf(state, ctx));
+      if ("host" in state.phase) rerouteAgent(stepOf(state, ctx), state.phase.host);
+      followHandover(stepOf(state, ctx));
+    },
+    compact: (state, ctx, pass) => onCompact(stepOf(state, ctx), pass),
   });
 }
 

@@ -3,7 +3,6 @@ import type { Json } from "../../../core/data/data.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import type { Rig } from "../../../sim/rig/rig.ts";
 import { executorOf } from "./executor.ts";
-import { agentIn } from "../../../core/host/whole_agents.ts";
 import {
   act,
   add,
@@ -16,6 +15,7 @@ import {
   follow,
   get,
   hand,
+  innerAgentOf,
   lead,
   looked,
   mail,
@@ -91,7 +91,7 @@ Deno.test("an executor copies a large state one slice a step, says so, and then 
   assertEquals(told(agent), others.map((other) => `${other} busy {"term":4}`));
   agent.advance(0);
   assertEquals(told(agent), ["r1 lead {}", ...others.map((other) => `${other} acting {"term":4}`)]);
-  assertEquals(agentIn(agent.state)?.state, { durable: large });
+  assertEquals(innerAgentOf(agent)?.state, { durable: large });
   mail(agent, add(1));
   assertEquals(large.total, 7, "the replica's state is as it was");
 });
@@ -106,7 +106,7 @@ Deno.test("an executor asks again if its replica has restarted since its answer"
   assertEquals(told(agent), []);
   agent.advance(5);
   looked(agent, 4, setJournal(agent, 4, { total: 2 }));
-  assertEquals(agentIn(agent.state)?.state, { durable: { total: 2 } });
+  assertEquals(innerAgentOf(agent)?.state, { durable: { total: 2 } });
 });
 
 Deno.test("an executor drops its half of a copy when another one has begun a term", () => {
@@ -115,7 +115,7 @@ Deno.test("an executor drops its half of a copy when another one has begun a ter
   setJournal(agent, 5, large);
   agent.advance(0);
   act(agent, 6, 9);
-  assertEquals(agentIn(agent.state)?.state, { durable: { total: 9 } });
+  assertEquals(innerAgentOf(agent)?.state, { durable: { total: 9 } });
 });
 
 Deno.test("an executor does not take over within a second after another one of its agent was busy", () => {
@@ -152,10 +152,10 @@ Deno.test("an executor pauses with the agent's prepare, and gives up if a later 
   for (const term of [3, 5]) {
     const agent = executor({}, { ...till, prepare });
     act(agent, 4, 7);
-    assertEquals(agentIn(agent.state), undefined);
+    assertEquals(innerAgentOf(agent), undefined);
     agent.deliver("till/2", { type: "ovid.busy", term });
     for (let ms = 0; ms < 30; ms++) agent.advance(1);
-    assertEquals(agentIn(agent.state)?.term, term < 4 ? 4 : undefined);
+    assertEquals(innerAgentOf(agent)?.term, term < 4 ? 4 : undefined);
   }
 });
 
@@ -198,13 +198,13 @@ Deno.test("an executor hands out what the agent sends once the group has committ
   mail(agent, add(3));
   answer(agent, id, 4);
   assertEquals(told(agent), []);
-  assertEquals(agentIn(agent.state)?.isCommitted, false);
+  assertEquals(innerAgentOf(agent)?.isCommitted, false);
   answer(agent, id + 1, 4);
   assertEquals(told(agent), [hand(4, "ann", 11), append(id + 2, 2, 3)]);
-  assertEquals(agentIn(agent.state)?.isCommitted, false);
+  assertEquals(innerAgentOf(agent)?.isCommitted, false);
   answer(agent, id + 2, 4);
   assertEquals(told(agent), [13, 13, 16].map((total) => hand(4, "ann", total)));
-  const { term, state, isCommitted } = agentIn(agent.state) ?? {};
+  const { term, state, isCommitted } = innerAgentOf(agent) ?? {};
   assertEquals([term, state, isCommitted], [4, { durable: { total: 16 } }, true]);
   // Another executor may run the agent by now, so that even an answer without records has to wait.
   mail(agent, get);
@@ -302,7 +302,7 @@ Deno.test("a deposed executor returns the mail of which nothing was committed", 
     // Without an answer, the first addition may have been committed.
     const first = term === undefined ? [] : [back(2, "ann", add(1))];
     assertEquals(told(agent), [...first, back(3, "guest", add(2))]);
-    assertEquals(agentIn(agent.state), undefined);
+    assertEquals(innerAgentOf(agent), undefined);
     agent.advance(40);
     assertEquals(told(agent), [follow]);
     const next = act(agent, 6);
@@ -322,7 +322,7 @@ Deno.test("an executor learns from a proxy that it was replaced", () => {
   who(4);
   assertEquals(told(agent), ['at/4 acting {"term":4}']);
   who(5);
-  assertEquals([told(agent), agentIn(agent.state)], [[], undefined]);
+  assertEquals([told(agent), innerAgentOf(agent)], [[], undefined]);
   who(0);
   assertEquals(told(agent), []);
 });
@@ -422,7 +422,7 @@ Deno.test("an executor commits what the agent appends without an answer, and che
   assertEquals(told(agent), [append(id + 1, 5)]);
   answer(agent, id + 1, 4);
   mail(agent, add(-6));
-  assertEquals([agent.notes.at(-1)?.detail, agentIn(agent.state)], [
+  assertEquals([agent.notes.at(-1)?.detail, innerAgentOf(agent)], [
     { why: "the till owes money" },
     undefined,
   ]);
@@ -433,7 +433,7 @@ Deno.test("an agent that throws by itself starts again from its records, but not
   for (let fault = 1; fault <= 8; fault++) {
     act(agent);
     mail(agent, { type: "spoil", forGood: false }, "till");
-    assertEquals([told(agent), agentIn(agent.state)], [[], undefined]);
+    assertEquals([told(agent), innerAgentOf(agent)], [[], undefined]);
     if (fault === 4) agent.advance(10_000);
   }
   const last = executor();
@@ -476,7 +476,7 @@ Deno.test("the first executor on new boxes fetches the data that the agent has o
     `r1 look {"id":${id + 3},"operation":{"kind":"copy","term":4,"slice":0}}`,
   ]);
   looked(agent, id + 3, { ...setJournal(agent, 4, { total: 7 }), adopted: true });
-  assertEquals(agentIn(agent.state)?.state, { durable: { total: 7 } });
+  assertEquals(innerAgentOf(agent)?.state, { durable: { total: 7 } });
 });
 
 Deno.test("an executor gives up the old data when another one begins, and then fetches them from the start", () => {

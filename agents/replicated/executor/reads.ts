@@ -15,7 +15,6 @@
 // Until then the read keeps its place among the other steps. So a commit may confirm it first, or it
 // returns to its proxy in order.
 
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { Json } from "../../../core/data/data.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { assert } from "../../../core/error.ts";
@@ -38,7 +37,7 @@ const commitsMax = 8;
  * not have fsynced yet, so even the first reads wait for the box's writes so far.
  */
 export function beginReads({ ctx }: ExecutorStep): Reads {
-  const commits = [{ writes: 0, boxWrites: internalsOf(ctx).instance.writes }];
+  const commits = [{ writes: 0, boxWrites: ctx.system.instance.writes }];
   return {
     commits,
     settlingWrites: 0,
@@ -80,7 +79,7 @@ export function recordCommit(
   assert(latest !== undefined, "the latest commit is always kept");
   if (writes === undefined || writes === latest) return;
   assert(writes > latest, "the steps of a term are committed in order");
-  commits.push({ writes, boxWrites: rules.writesBeforeRead(internalsOf(ctx).instance.writes) });
+  commits.push({ writes, boxWrites: rules.writesBeforeRead(ctx.system.instance.writes) });
   if (commits.length > commitsMax) commits.shift();
 }
 
@@ -157,7 +156,7 @@ export function takeConfirmation(
 
 /** Whether the local replica confirms this executor's term at once, without a round of heartbeats. */
 function holdsLease(step: ExecutorStep): boolean {
-  return isOwnTerm(step, internalsOf(step.ctx).readAlone(replicaOf(step), { kind: "confirm" }));
+  return isOwnTerm(step, step.ctx.system.readAlone(replicaOf(step), { kind: "confirm" }));
 }
 
 /** Whether the result of `confirm` shows an open journal in this executor's term. */

@@ -4,7 +4,6 @@
 
 import { type Handover, placeOf } from "../../../core/grid/handover.ts";
 import type { TransferChunk } from "../../../core/host/transfer/arrival.ts";
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { sourcesOf } from "../../../core/host/transfer/division.ts";
 import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
 import type { AgentId } from "../../../core/id.ts";
@@ -12,6 +11,7 @@ import type { HandoverContext, HandoverPart } from "./protocol.ts";
 import type { ExecutorRules } from "../rules.ts";
 import { RowIntake } from "./rows.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
+import type { SystemContext } from "../../../core/host/system_agent.ts";
 
 /**
  * The polling interval for a source that had no new data: while the source still serves, and while
@@ -60,7 +60,7 @@ export interface HandoverIntake {
 /** The state and context that a handover's target works with in one step. */
 export interface IntakeStep {
   readonly intake: HandoverIntake;
-  readonly ctx: HandoverContext<"pull">;
+  readonly ctx: SystemContext<HandoverContext<"pull">>;
   readonly handover: Handover;
 }
 
@@ -72,7 +72,7 @@ export interface IntakeStep {
  */
 export function beginIntake(
   handover: Handover,
-  ctx: HandoverContext<"pull">,
+  ctx: SystemContext<HandoverContext<"pull">>,
   store?: { readonly data?: KeyedData | undefined },
   format: number = newestFormat,
 ): HandoverIntake {
@@ -116,7 +116,7 @@ export function pull(
   for (const agent of isRepeated || supplier === undefined ? suppliers : [supplier]) {
     // Send only after the fsync. Otherwise a source on the same box would deliver all its parts in
     // one step, faster than the disk can write them.
-    internalsOf(ctx).sendAfterSync(agent, {
+    ctx.system.sendAfterSync(agent, {
       type: "ovid.pull",
       id,
       supply,

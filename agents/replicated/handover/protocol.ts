@@ -8,9 +8,9 @@ import { configAgentOn, taskDone } from "../../../core/grid/change.ts";
 import { lengths } from "../../../core/data/lengths.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import { placeOf, taskOfTarget } from "../../../core/grid/handover.ts";
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import type { AgentId } from "../../../core/id.ts";
 import type { Infer } from "../../../core/schema/schema.ts";
+import type { SystemContext } from "../../../core/host/system_agent.ts";
 
 const count = z.int().nonnegative();
 
@@ -83,9 +83,9 @@ export type HandoverContext<Timer extends string> = Pick<
  * Tells the local config agent, which drives the grid change, that this target has finished the
  * current stage. Does nothing if the caller is not a handover's target.
  */
-export function reportTask(ctx: { readonly self: AgentId }, { agents }: Grid): void {
+export function reportTask(ctx: SystemContext<{ readonly self: AgentId }>, { agents }: Grid): void {
   const { box, handover } = agents.get(ctx.self) ?? {};
   const target = handover && placeOf(handover.targets, ctx.self);
   if (box === undefined || handover === undefined || target === undefined) return;
-  internalsOf(ctx).sendUnchecked(configAgentOn(box), taskDone(taskOfTarget(handover, target)));
+  ctx.system.sendUnchecked(configAgentOn(box), taskDone(taskOfTarget(handover, target)));
 }

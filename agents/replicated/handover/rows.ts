@@ -94,7 +94,7 @@ function chunkAfter(
     if (typeof chunk === "string") {
       return chunk === "ahead" && data.group !== undefined ? undefined : "gone";
     }
-    const readsAttrs = data.entities.code.definition["~readsAttrs"];
+    const readsAttrs = data.entities.code.definition.derived?.readsAttrs;
     // Send the attrs first: a new entity's initial state must come from the attrs that its records
     // were written with.
     const all = chunk.records.length > 0 && after.attrs

@@ -10,7 +10,7 @@
 import { z } from "zod";
 import type { ContextOf } from "../../../core/contract/agent.ts";
 import { reporting } from "../../../core/host/findings.ts";
-import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { assert } from "../../../core/error.ts";
 import type { Grid } from "../../../core/grid/grid.ts";
 import type { Handover } from "../../../core/grid/handover.ts";
@@ -21,7 +21,6 @@ import {
   takePiece,
   type TransferChunk,
 } from "../../../core/host/transfer/arrival.ts";
-import { internalsOf } from "../../../core/host/handlers/context.ts";
 import { discardRecord } from "../../../core/host/records/discard.ts";
 import { formerOf, partType } from "../../../core/grid/parts.ts";
 import {
@@ -39,6 +38,7 @@ import { type HandoverPart, handoverProtocol, pieceSchema, reportTask } from "./
 import { type ExecutorRules, executorRules } from "../rules.ts";
 import { answerPull, prepareMore, type SourceState } from "./supply.ts";
 import { newestFormat } from "../../../core/contract/stored_format.ts";
+import { defineSystemAgent, type SystemContext } from "../../../core/host/system_agent.ts";
 
 /** How often an importer repeats its report that it has finished the current stage. */
 const reportMs = 1000;
@@ -51,7 +51,7 @@ function handoverIn({ agents }: Grid, { self }: Pick<ImporterContext, "self">): 
 
 /** Defines the exporter, which sends the data of an unreplicated agent to a handover's targets. */
 export function exporterFor(inner: AgentDefinition, grid: Grid): AgentDefinition {
-  return defineAgent({
+  return defineSystemAgent({
     type: partType(inner.type, "exporter"),
     doc: `Supplies the data of a ${inner.type} that leaves its box.`,
     protocol: handoverProtocol,
@@ -62,13 +62,17 @@ export function exporterFor(inner: AgentDefinition, grid: Grid): AgentDefinition
       "ovid.pull"(state, message, ctx) {
         const handover = handoverIn(grid, ctx);
         const { name, isClosing: isClosed } = handover;
-        const instance = internalsOf(ctx).neighbour(isClosed ? formerOf(name) : name);
+        const instance = ctx.system.neighbour(isClosed ? formerOf(name) : name);
         if (instance === undefined) return;
         answerPull(state, { instance, definition: inner, handover, isClosed }, message, ctx);
       },
     },
     onTimer: { prepare: (state, ctx) => prepareMore(state, ctx) },
-    ...{ "~regrid"() {} } as object,
+  }, {
+    role: "exporter",
+    skipsTurns: true,
+    // With this hook, the exporter that was defined for the next grid takes over without a restart.
+    regrid() {},
   });
 }
 
@@ -78,7 +82,7 @@ const importerParts = {
   record: z.object({ [arrivalField]: pieceSchema }),
 } as const;
 
-type ImporterContext = ContextOf<typeof importerParts>;
+type ImporterContext = SystemContext<ContextOf<typeof importerParts>>;
 
 interface Importer {
   readonly durable: { readonly [arrivalField]: Readonly<Arrival> };
@@ -96,7 +100,7 @@ export function importerFor(
   grid: Grid,
   rules: ExecutorRules = executorRules,
 ): AgentDefinition {
-  const dataOf = (ctx: ImporterContext) => internalsOf(ctx).neighbour(ctx.self)?.ownData;
+  const dataOf = (ctx: ImporterContext) => ctx.system.neighbour(ctx.self)?.ownData;
   const stepOf = ({ intake }: Importer, ctx: ImporterContext): IntakeStep => (
     { intake, ctx, handover: handoverIn(grid, ctx) }
   );
@@ -111,10 +115,10 @@ export function importerFor(
     ctx: ImporterContext,
   ): void {
     if (rows === undefined) {
-      if (dataOf(ctx) !== undefined) internalsOf(ctx).appendArrived(discardRecord);
+      if (dataOf(ctx) !== undefined) ctx.system.appendArrived(discardRecord);
       ctx.append({ [arrivalField]: piece });
     }
-    for (const record of rows?.take(part, piece) ?? []) internalsOf(ctx).appendArrived(record);
+    for (const record of rows?.take(part, piece) ?? []) ctx.system.appendArrived(record);
   }
   function report(state: Importer, ctx: ImporterContext): void {
     state.hasReported = hasAll(state, ctx) || hasCaughtUp(stepOf(state, ctx));
@@ -122,7 +126,7 @@ export function importerFor(
     reportTask(ctx, grid);
     ctx.setTimer("report", reportMs);
   }
-  return defineAgent({
+  return defineSystemAgent({
     ...importerParts,
     type: inner.type,
     version: inner.version,
@@ -140,7 +144,7 @@ export function importerFor(
       // Do not pull again after a complete import. The importer may have reported it before a
       // restart, and the sources may be gone.
       if (hasAll(state as Importer, ctx)) return report(state as Importer, ctx);
-      const takesRows = inner.keyedBy !== undefined && internalsOf(ctx).hasStores;
+      const takesRows = inner.keyedBy !== undefined && ctx.system.hasStores;
       state.intake = beginIntake(
         handoverIn(grid, ctx),
         ctx,
@@ -163,15 +167,14 @@ export function importerFor(
       pull: (state, ctx, source) => pull(stepOf(state as Importer, ctx), Number(source)),
       report: (state, ctx) => report(state as Importer, ctx),
     },
-    ...{
-      "~importerOf": inner,
-      "~regrid"(state: Importer, ctx: ImporterContext) {
-        pullNow(stepOf(state, ctx));
-        report(state, ctx);
-      },
-    } as object,
     status: reporting(({ hasReported }) => (
       { own: {}, findings: hasReported ? {} : { needs: "the data from its old place" } }
     )),
+  }, {
+    importerOf: inner,
+    regrid(state: Importer, ctx) {
+      pullNow(stepOf(state, ctx));
+      report(state, ctx);
+    },
   });
 }

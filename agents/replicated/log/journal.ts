@@ -241,7 +241,7 @@ function machineOf(rules: ExecutorRules, code: Code): AnyMachine {
 function catchUp(state: ReplicatedJournal, code: Code): void {
   const { version } = code;
   const { backlog } = state;
-  if (state.numbered?.ledger && code.definition["~entity"] !== undefined) {
+  if (state.numbered?.ledger && code.definition.derived?.entity !== undefined) {
     throw new TypeError("its data were written without keyedBy");
   }
   const isBehind = backlog !== undefined || (state.version > 0 && state.version < version);

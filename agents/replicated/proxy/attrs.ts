@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { ContextOf } from "../../../core/contract/agent.ts";
 import { agentIdAttr } from "../../ids.ts";
 import { proxyProtocol } from "../protocol.ts";
+import type { SystemContext } from "../../../core/host/system_agent.ts";
 
 export const proxyAttrs = z.strictObject({
   /**
@@ -29,4 +30,4 @@ export const parts = {
   timers: ["ask", "forget"],
 } as const;
 
-export type ProxyContext = ContextOf<typeof parts>;
+export type ProxyContext = SystemContext<ContextOf<typeof parts>>;

@@ -3,7 +3,6 @@
 
 import { assert } from "../../../core/error.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
-import { internalsOf, passTo } from "../../../core/host/handlers/context.ts";
 import type { KnownExecutor } from "../../../core/grid/proxies.ts";
 import type { AgentId } from "../../../core/id.ts";
 import { jsonLength, roughLength, shortLineBytesMax } from "../../../core/data/lengths.ts";
@@ -144,9 +143,9 @@ export function learnExecutor(proxy: ShardProxy, term: number, ctx: ProxyContext
     const leftMs = (mail.endsAt ?? Infinity) - ctx.now;
     if (leftMs < 0) continue;
     const message = leftMs === Infinity ? mail.message : withDeadline(mail.message, { leftMs });
-    const previous = internalsOf(ctx).tracing.enter(mail.trace);
+    const previous = ctx.system.tracing.enter(mail.trace);
     passToExecutor(proxy, ctx.from, { ...mail, message }, ctx);
-    internalsOf(ctx).tracing.enter(previous);
+    ctx.system.tracing.enter(previous);
   }
 }
 
@@ -216,7 +215,10 @@ export function holdMail(proxy: ShardProxy, mail: ProxiedMail, ctx: ProxyContext
 
 function refuseHeld({ from, message }: ProxiedMail, ctx: ProxyContext): void {
   const caller = { number: requestTagOf(message)?.[0] };
-  passTo(ctx, from, failureTo(caller, "it is overloaded; try again later", { code: "overloaded" }));
+  ctx.system.passTo(
+    from,
+    failureTo(caller, "it is overloaded; try again later", { code: "overloaded" }),
+  );
 }
 
 /** Asks who runs the agent. After the failover timeout, asks another executor to take over. */
@@ -231,7 +233,7 @@ export function pollExecutors(
   }
   const awaited = proxy.executor === undefined ? executors : [proxy.executor];
   // The group has its own wait for a box on an open link, and must get the first turn.
-  const { peers } = internalsOf(ctx);
+  const { peers } = ctx.system;
   const isPatient = ctx.attrs.electionTimeoutMs === undefined &&
     !awaited.some((each) => peers.isClosed(each));
   const extraMs = isPatient ? peers.openLinkMs : 0;
@@ -268,5 +270,5 @@ function passToExecutor(
   assert(proxy.held.length === 0, "no mail overtakes mail that waits");
   if (from === proxy.lastSender) passed.set(from, { number, term });
   else setNewest(passed, proxy.lastSender = from, { number, term }, knownMax);
-  passTo(ctx, executor, { type: "ovid.mail", door: ctx.self, from, message, number, term });
+  ctx.system.passTo(executor, { type: "ovid.mail", door: ctx.self, from, message, number, term });
 }

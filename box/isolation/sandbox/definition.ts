@@ -4,6 +4,8 @@ import type { Json } from "../../../core/data/data.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { Schema } from "../../../core/schema/schema.ts";
 import type { SandboxShape } from "./protocol.ts";
+import { withDerived } from "../../../core/contract/own_parts.ts";
+import { defaultClients } from "../../../core/workflow/protocol.ts";
 
 /** Replaces the URL of the plugin's code in stacks that come from a sandbox. */
 export const codeUrl = "sandbox:code";
@@ -41,7 +43,8 @@ function byInSandbox(): never {
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
   const { messages, activities, indexed, stops, judged: _judged, made: _made, ...rest } = shape;
-  const { served, keyChange, keyless, unsendable, ...verbatim } = rest;
+  const { served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
+  const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...verbatim } = others;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
       name,
@@ -56,12 +59,17 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
   return {
     ...verbatim,
     attrs,
-    "~served": served,
+    ...withDerived({}, {
+      served,
+      keyChange,
+      keyless,
+      unsendable,
+      meaning,
+      children,
+      ...hasDefaultClients && { defaultClients },
+    }),
     ...declared && { activities: Object.fromEntries(declared) },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
-    ...keyChange !== undefined && { "~keyChange": keyChange },
-    ...keyless && { "~keyless": keyless },
-    ...unsendable && { "~unsendable": unsendable },
     ...stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),

@@ -93,7 +93,7 @@ export class Sandboxes implements Elsewhere {
     // A proxy speaks in its agent's name. Otherwise its answers would match no question.
     const name = grid.agents.has(from) ? nameOfProxy(box, from) : undefined;
     const envelope = { ...input.envelope, from: name ?? from };
-    this.#agents.get(agent)?.take({ ...input, envelope }, isCaller(from, grid));
+    this.#agents.get(agent)?.take({ ...input, envelope }, isCaller(from, this.#options));
   }
 
   /** The agents that have lately had more calls than they could answer. */
@@ -148,9 +148,14 @@ export class Sandboxes implements Elsewhere {
       Array.from(definitions, ([type, { on }]) => [type, Object.keys(on)]),
     );
     const receivers = Object.fromEntries(
-      Array.from(definitions, ([type, { requests = {}, queries = {}, keyedBy }]) => [
+      Array.from(definitions, ([type, { requests = {}, queries = {}, keyedBy, system }]) => [
         type,
-        { requests, queries, ...keyedBy !== undefined && { keyedBy } },
+        {
+          requests,
+          queries,
+          ...keyedBy !== undefined && { keyedBy },
+          ...system?.speaksForClients && { system: { speaksForClients: system.speaksForClients } },
+        },
       ]),
     );
     // The box's own seed would reveal the random numbers of all other agents.

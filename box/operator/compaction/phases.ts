@@ -196,7 +196,11 @@ async function* untouchedData(
       yield `it keeps the data that ${
         groupOf(agent)
       } had before it got "boxes"; apply a grid without its "box"`;
-    } else if (host.hasEnded(agent) && (instance.definition["~compact"] ?? instance.ledger)) {
+    } else if (
+      host.hasEnded(agent) &&
+      (instance.definition.system?.compact ?? instance.definition.derived?.keptData ??
+        instance.ledger)
+    ) {
       yield `${agent} has ended, and keeps its log and its answers; restart the box`;
     }
   }

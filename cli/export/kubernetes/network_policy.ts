@@ -3,8 +3,8 @@
 // or DNS. Probes use the port of the metrics.
 
 import type { NetworkPolicy, NetworkPolicyPort } from "kubernetes-types/networking";
-import { gatewayType, gobbyGatewayType } from "../../../core/grid/gateway.ts";
 import { backupProgram, type ExportedGrid, metricsPortOf } from "../deployment.ts";
+import { isAnyGatewayEntry } from "../../../core/grid/gateway.ts";
 import { boxPort, type Metadata } from "./objects.ts";
 
 /**
@@ -44,8 +44,9 @@ export function networkPolicy(
 
 function publicPorts(deployment: ExportedGrid): NetworkPolicyPort[] {
   const { grid, running, hasOwnServers } = deployment;
-  const named = grid.agents.values().flatMap(({ type, attrs: { port, hostname } }) => {
-    const mayServe = isGatewayType(type) ? hostname !== undefined : hasOwnServers;
+  const named = grid.agents.values().flatMap((entry) => {
+    const { port, hostname } = entry.attrs;
+    const mayServe = isAnyGatewayEntry(entry) ? hostname !== undefined : hasOwnServers;
     return mayServe && isPort(port) && port !== boxPort ? [port] : [];
   });
   // Open all other ports if some may be unknown: the grid file need not name a plugin's port, and
@@ -61,7 +62,3 @@ const portMax = 65_535;
 
 const isPort = (value: unknown): value is number =>
   typeof value === "number" && Number.isInteger(value) && value > 0 && value <= portMax;
-
-/** Whether this is a built-in type that serves HTTP at its attrs `hostname` and `port`. */
-export const isGatewayType = (type: string): boolean =>
-  type === gatewayType || type === gobbyGatewayType;

@@ -129,8 +129,8 @@ function refusalOf({ before, after, definition }: Relocation): ChangeRefusal | u
       advice: `${moveOffline}. Copy its files yourself`,
     };
   }
-  // Only the stand-in for a sandbox has that field.
-  if (was.sandbox || (definition !== undefined && "~served" in definition)) {
+  // Only the stand-in for an agent in a sandbox has `served`.
+  if (was.sandbox || definition?.derived?.served !== undefined) {
     return { found: `${name} would move, but its data are in a sandbox`, advice: moveOffline };
   }
   if (definition?.replica !== undefined) {

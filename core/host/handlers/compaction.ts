@@ -16,8 +16,9 @@ import { eraseGivenUp } from "../work/erasure.ts";
 /** Runs one phase of a compaction for an agent. The dispatcher calls this like a handler. */
 export function compactAgent(state: object, context: RecordingContext, pass: CompactionPass): void {
   const { instance, instance: { definition, data }, self } = context;
-  if (definition["~isIdle"]) return;
-  definition["~compact"]?.(state, context, pass);
+  if (definition.system?.isIdle) return;
+  definition.system?.compact?.(state, context, pass);
+  if (definition.derived?.keptData) pass.keeps(`${self} keeps ${definition.derived.keptData}`);
   if (pass.phase === "expire") expireAnswers(context, pass.at);
   try {
     if (pass.phase === "expire" && data !== undefined) {

@@ -2,7 +2,6 @@
 // of the agent's. recent_writes.ts says why that is safe for queries, and list_writes.ts for lists.
 
 import type { AnyMessage } from "../../contract/agent.ts";
-import { gatewayType } from "../../grid/gateway.ts";
 import type { AgentId } from "../../id.ts";
 import type { HostOptions } from "../options.ts";
 import type { Caller } from "../records/ledger.ts";
@@ -58,7 +57,8 @@ function latestWriteOf(
 function matchesByTag(caller: AgentId, { grid, definitions, isClient }: HostOptions): boolean {
   const type = grid.agents.get(caller)?.type;
   if (type === undefined) return isClient?.(caller) ?? false;
-  return type === gatewayType || definitions.get(type)?.["~playsClient"] === true;
+  const system = definitions.get(type)?.system;
+  return system?.speaksForClients ?? system?.playsClient ?? false;
 }
 
 /** Marks an entity with volatile state as changed, unless the running handler only reads. */

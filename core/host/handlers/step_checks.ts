@@ -27,7 +27,9 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
   if (scope?.orphans !== undefined) failOrphans(step);
   effects.requireLength();
   // Updates change a state in place, so one that the handler has frozen is loaded again.
-  if (scope?.key !== undefined && instance.definition["~updates"] && Object.isFrozen(durable)) {
+  if (
+    scope?.key !== undefined && instance.definition.derived?.updates && Object.isFrozen(durable)
+  ) {
     dataOf(step).entities.unload(scope.key);
   }
   if (!instance.hasApplied || !step.checks) return;

@@ -3,7 +3,7 @@
 //   fields KEY                                an entity's indexed fields as JSON; with `sortable`,
 //                                             the array [sortable names, fields]
 //   projection KEY                            what queries read of a large entity, encoded like
-//                                             its row: see `AgentDefinition["~projection"]`
+//                                             its row: see `Derived.projection`
 //   value [FIELD,VALUE] KEY                   the entities with one value, ordered by key
 //   order [SORTABLE] SORTKEY KEY              all entities, ordered by a sortable field
 //   order [SORTABLE,FIELD,VALUE] SORTKEY KEY  the entities with one value, in that order

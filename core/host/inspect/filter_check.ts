@@ -167,7 +167,7 @@ class FilterCheck {
    * the state has no schema, or `index` does not copy the field from the state.
    */
   #schemaAllows(field: string, values: readonly IndexValue[]): boolean | undefined {
-    const updates = this.#instance.definition["~updates"];
+    const updates = this.#instance.definition.derived?.updates;
     if (updates === undefined) return undefined;
     for (const value of values) {
       if (this.#index.initialFields({ [field]: value })[field] !== value) return undefined;

@@ -73,7 +73,7 @@ export class IndexReader {
   initialFields(changes?: object): IndexedFields {
     const { definition, attrs } = this.#step.instance;
     try {
-      const initial = definition["~entity"]?.durable(attrs);
+      const initial = definition.derived?.entity?.durable(attrs);
       return indexFieldsOf(definition, changes ? { ...initial as object, ...changes } : initial);
     } catch {
       return {};

@@ -5,6 +5,7 @@ import { advanceList, beginList } from "../../messages/list_steps.ts";
 import { keysIn, rowKeyOf } from "../../store.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 import { valueBytesMax, wrapperBytesMax } from "../../data/lengths.ts";
+import { withDerived } from "../../contract/own_parts.ts";
 
 const indexes = [
   ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
@@ -168,7 +169,8 @@ Deno.test("after a change of the agent's files, only a field that calls a functi
   const deploy = (files: number) => {
     agent.checkpoint();
     const surroundings = { exact: files, essence: () => files, locale: 0 };
-    agent.restart({ ...accountOf({ index }), "~surroundings": surroundings });
+    const account = accountOf({ index });
+    agent.restart({ ...account, ...withDerived(account, { surroundings }) });
     return [{ isRare: true }, { count: 1 }].map((where) => agent.inspect("list", { where }).code);
   };
   agent.act("100900", "note:odd");

@@ -57,7 +57,7 @@ Deno.test("an overview replays no large result, and later inputs can still be as
   const run = atLastStep(large);
   const texts = textsOf(run);
   assertEquals([texts["1.input"], texts["1.result"].length, texts["5.input"]], ['"x"', 120, ""]);
-  const whole = (id) => run.definition["~values"](run.state(), "k", id).get(id);
+  const whole = (id) => run.definition.derived?.values(run.state(), "k", id).get(id);
   assert(whole("5.input")[1] === large);
   assertEquals(whole("progress"), 1);
 });

@@ -155,7 +155,7 @@ export function applyToEntity(
 
 /** Fills in the schema's defaults, to give the state that handlers and `index` see. */
 export const withDefaults = (definition: AgentDefinition, state: unknown): unknown =>
-  definition["~updates"]?.complete(state) ?? state;
+  definition.derived?.updates?.complete(state) ?? state;
 
 /** The record that deletes an entity. */
 export const deletionOf = (key: string): string => JSON.stringify([key]);
@@ -209,7 +209,7 @@ function decodeEntity(
   const row = text === undefined || deleted >= 0 ? undefined : parseRow(text);
   if (row?.lost) throw new Error("The entity was damaged on all replicas, and is lost");
   const isCurrent = row?.version === definition.version && row.records === undefined;
-  const updates = definition["~updates"];
+  const updates = definition.derived?.updates;
   if (isCurrent && later.length === 0) return updates?.finish(row.state, key) ?? row.state;
   const one: Entities = new Map();
   if (row !== undefined && "state" in row) one.set(key, upgradeEntity(code, key, row, text ?? ""));
@@ -230,14 +230,14 @@ function upgradeEntity(
   if (version === definition.version) return state;
   requireUpgradable(definition, version);
   // A schema finds its omitted fields itself, after the last record.
-  const names = definition["~updates"] === undefined ? Object.keys(fieldsOf(state)) : [];
+  const names = definition.derived?.updates === undefined ? Object.keys(fieldsOf(state)) : [];
   try {
     const upgraded = (definition.upgrade?.(new Map([[key, state as Data]]), version) as Entities)
       .get(key);
     if (upgraded === undefined) throw new Error(`upgrade() from version ${version} gave nothing`);
     const omitted = names.find((name) =>
       !Object.hasOwn(fieldsOf(upgraded), name) &&
-      fieldsOf(definition["~entity"]?.durable(attrs))[name] !== undefined
+      fieldsOf(definition.derived?.entity?.durable(attrs))[name] !== undefined
     );
     if (omitted !== undefined) {
       throw new Error(`upgrade() omits durable.${omitted}. Return it too, as with ...old`);
@@ -246,7 +246,7 @@ function upgradeEntity(
     if (field === undefined) return upgraded;
     // NaN is an error only if `upgrade` introduced it. Parse the row again to check, since
     // `upgrade` may have mutated the old state.
-    const before = [parseRow(text).state, definition["~entity"]?.durable(attrs)];
+    const before = [parseRow(text).state, definition.derived?.entity?.durable(attrs)];
     if (finish(findNaN(before)) !== undefined) return upgraded;
     throw nanError(field, `upgrade() from version ${version}`);
   } catch (error) {

@@ -94,7 +94,7 @@ export function firstAttrsRecord(
   definition: AgentDefinition,
   records: Iterable<string>,
 ): string | undefined {
-  if (definition["~readsAttrs"] === false) return undefined;
+  if (definition.derived?.readsAttrs === false) return undefined;
   for (const record of records) if (isAttrsRecord(record)) return record;
 }
 

@@ -69,7 +69,7 @@ function upgradedOwn(
   from: number,
   attrs: unknown,
 ): unknown {
-  const { version, upgrade, durable: make, "~entity": entity } = definition;
+  const { version, upgrade, durable: make, derived: { entity } = {} } = definition;
   requireUpgradable(definition, from);
   // Allow ten times a handler's time limit, since upgrading a large state takes far longer.
   const call = { kind: "function", name: "upgrade", factor: 10 };
@@ -79,7 +79,8 @@ function upgradedOwn(
   const validateAgainst = (made: unknown, found: unknown) => {
     // With a schema, skip the shape check: the schema has defaults for missing fields, and may
     // allow other types than its defaults have.
-    const hasSchema = definition["~updates"] !== undefined && isFields(found) && isFields(made);
+    const hasSchema = definition.derived?.updates !== undefined && isFields(found) &&
+      isFields(made);
     const fresh = withoutFieldsOf(attrs, made);
     if (hasSchema) return from === version ? undefined : validateNewFields(fresh, durable, found);
     return validateShape(fresh, found) ??

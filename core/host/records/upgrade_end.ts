@@ -24,7 +24,7 @@ export const upgradedEvents = { entities: "entities.upgraded", state: "state.upg
  * Records without a snapshot can be of any version.
  */
 export function mayBeOlder(definition: AgentDefinition, image: DurableImage | undefined): boolean {
-  const { version, upgrade, "~isIdle": isIdle, replica } = definition;
+  const { version, upgrade, system: { isIdle } = {}, replica } = definition;
   if (upgrade === undefined || isIdle || replica !== undefined) return false;
   return !isEmpty(image) && image?.copy === undefined && (image?.snapshot?.version || 1) < version;
 }
@@ -33,6 +33,6 @@ export function mayBeOlder(definition: AgentDefinition, image: DurableImage | un
  * Whether the agent's author has written `upgrade`. An agent with a schema otherwise gets a default
  * `upgrade` that changes nothing.
  */
-export function hasOwnUpgrade({ upgrade, "~updates": updates }: AgentDefinition): boolean {
+export function hasOwnUpgrade({ upgrade, derived: { updates } = {} }: AgentDefinition): boolean {
   return (updates === undefined ? upgrade : updates.ownUpgrade) !== undefined;
 }

@@ -130,7 +130,7 @@ export function noteLoss(step: ReplayedStep, handler: string, loss: RestartLoss)
 /** Whether the step's entity has no record yet, and so has the result of the author's `durable` function. */
 function isNewEntity(step: ReplayedStep): boolean {
   const { instance, scope: { key, isQuery } = {} } = step;
-  return key !== undefined && !isQuery && !instance.definition["~updates"] &&
+  return key !== undefined && !isQuery && !instance.definition.derived?.updates &&
     !dataOf(step).entities.has(key);
 }
 

@@ -78,7 +78,7 @@ export class StepReplay {
 
   beforeApply(text: string): void {
     const record = readJson(text);
-    const own = this.#instance.definition["~entity"] ? (record as unknown[])[1] : record;
+    const own = this.#instance.definition.derived?.entity ? (record as unknown[])[1] : record;
     // The deletion of an entity has only its key.
     const isOwn = own !== undefined && !isUpdateRecord(own);
     this.length += text.length;
@@ -93,7 +93,7 @@ export class StepReplay {
     this.#records.length = 0;
     this.#copy = reloaded(this.#partOf(this.#state.durable));
     if (this.#copy !== undefined) {
-      this.#instance.definition["~updates"]?.markComplete(this.#copy[0]);
+      this.#instance.definition.derived?.updates?.markComplete(this.#copy[0]);
     }
   }
 
@@ -124,9 +124,9 @@ export class StepReplay {
     let state = this.#isInitial && this.#records.length > 0 ? undefined : copy;
     for (const stored of this.#records) {
       const record = readRecord(definition, stored);
-      if (definition["~entity"] === undefined) definition.apply?.(state, record, attrs);
+      if (definition.derived?.entity === undefined) definition.apply?.(state, record, attrs);
       else state = applyToEntity(this.#instance, state, record as EntityRecord);
-      if (state !== undefined) definition["~updates"]?.markComplete(state);
+      if (state !== undefined) definition.derived?.updates?.markComplete(state);
     }
     return state;
   }

@@ -4,7 +4,6 @@
 //
 // Only messages wait for the store. That backpressure keeps unflushed changes from piling up.
 
-import type { Grid } from "../../grid/grid.ts";
 import type { MailInput } from "../../messages/envelope.ts";
 import { CallerQueues, overloadedEvent } from "./caller_queues.ts";
 import type { Hosted, QueuedInput } from "./dispatcher.ts";
@@ -13,6 +12,7 @@ import { InputQueue } from "./input_queue.ts";
 import { awaitsStore, isBlocked, isCaller, unwrap, wrapReply } from "./priority.ts";
 import { Queue } from "../queue.ts";
 import type { Timer } from "../timers.ts";
+import type { HostOptions } from "../options.ts";
 
 type Kind = "timers" | "callers" | "others";
 
@@ -76,10 +76,10 @@ export class AgentBacklog {
    *
    * @param othersMax The capacity of the queue for agents' messages and device events.
    */
-  add(input: QueuedInput, grid: Grid, now: number, othersMax: number): boolean {
+  add(input: QueuedInput, options: HostOptions, now: number, othersMax: number): boolean {
     if (input.kind !== "mail") return this.others.add(input, undefined, othersMax);
     const mail = unwrap(this.agent.priority, input.envelope);
-    return isCaller(mail.from, grid)
+    return isCaller(mail.from, options)
       ? this.callers.add(input, mail.from, mail.message, now)
       : this.others.add(input, mail, othersMax);
   }

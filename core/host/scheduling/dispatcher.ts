@@ -19,7 +19,7 @@ import {
 import { isRefusal, takeFault, takeRefusal } from "../handlers/faults.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
 import type { MailMeter } from "../options.ts";
-import { isRelay, type Priority, priorityOf } from "./priority.ts";
+import { type Priority, priorityOf } from "./priority.ts";
 import type { Queue } from "../queue.ts";
 import { Refusals } from "../handlers/refusals.ts";
 import type { Timer } from "../timers.ts";
@@ -88,12 +88,12 @@ export class Dispatcher {
 
   add(instance: AgentInstance): RecordingContext {
     const context = new RecordingContext(instance, this.#effects, this.#queue);
-    const priority = priorityOf(context.self, instance.definition);
+    const priority = priorityOf(instance.definition);
     this.#agents.set(context.self, {
       context,
       priority,
       overload: new OverloadMark(),
-      isRelay: isRelay(instance.definition),
+      isRelay: instance.definition.system?.isRelay === true,
     });
     this.#last = undefined;
     return context;
@@ -115,18 +115,18 @@ export class Dispatcher {
 
   runHook(
     context: RecordingContext | undefined,
-    hook: "~leave" | "~regrid" | "~inherit",
+    hook: "leave" | "regrid" | "inherit",
     predecessor?: AgentInstance,
   ): void {
-    const handler = context?.instance.definition[hook] as Handler | undefined;
+    const handler = context?.instance.definition.system?.[hook] as Handler | undefined;
     if (handler === undefined || context?.instance.status !== "running") return;
     this.#run(context, context.self, handler, context, predecessor);
   }
 
-  /** Calls a running replica's `~readAlone`. Its context is closed, so it can have no effects. */
+  /** Calls a running replica's `readAlone`. Its context is closed, so it can have no effects. */
   readAlone(replica: AgentId, operation: Json): Json | undefined {
     const context = this.#running(replica);
-    const read = context?.instance.definition["~readAlone"];
+    const read = context?.instance.definition.system?.readAlone;
     return context && read?.(context.instance.state, context, operation);
   }
 
@@ -162,7 +162,7 @@ export class Dispatcher {
         }
         const { definition } = context.instance;
         const handler = item.event.device === "activity"
-          ? (definition["~activity"] ?? takeAttemptEvent) as Handler
+          ? (definition.system?.onActivity ?? takeAttemptEvent) as Handler
           : definition.onDevice?.[item.event.device];
         if (handler === undefined) return;
         if (item.event.device === "http") {

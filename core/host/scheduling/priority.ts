@@ -5,13 +5,10 @@
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { fieldsOf } from "../../data/record.ts";
-import { isConfigAgent } from "../../grid/change.ts";
-import { gatewayType } from "../../grid/gateway.ts";
-import type { Grid } from "../../grid/grid.ts";
-import { roleOf } from "../../grid/parts.ts";
 import type { AgentId } from "../../id.ts";
 import type { Envelope, Input } from "../../messages/envelope.ts";
 import type { AgentInstance } from "../handlers/instance.ts";
+import type { HostOptions } from "../options.ts";
 
 /**
  * How much of an agent's work waits for a turn in a busy box: none (`protocol`), some (`executor`)
@@ -21,34 +18,17 @@ import type { AgentInstance } from "../handlers/instance.ts";
  */
 export type Priority = "protocol" | "executor" | "agent";
 
-const protocolTypes: ReadonlySet<string> = new Set([
-  gatewayType,
-  "vr_client",
-  "lease_node",
-  "gobby_server",
-  "gobby_client",
-]);
-
-export function priorityOf(agent: AgentId, { type, replica }: AgentDefinition): Priority {
-  const role = roleOf(type);
-  if (role === "executor") return role;
-  const isProtocol = (role ?? replica) !== undefined || protocolTypes.has(type) ||
-    isConfigAgent(agent);
-  return isProtocol ? "protocol" : "agent";
+export function priorityOf({ system, replica }: AgentDefinition): Priority {
+  if (system?.hosts !== undefined) return "executor";
+  return system?.skipsTurns || replica !== undefined ? "protocol" : "agent";
 }
 
-const relayTypes: ReadonlySet<string> = new Set([gatewayType, "gobby_gateway", "gobby_client"]);
-
-/**
- * Whether an agent stores nothing, and passes requests on to whichever box can serve them. See
- * unsynced_mail.ts.
- */
-export function isRelay({ type }: AgentDefinition): boolean {
-  return relayTypes.has(type) || roleOf(type) === "proxy";
-}
-
-export function timerTakesTurns(priority: Priority, name: string): boolean {
-  return priority === "executor" ? name === "wake" || name === "resume" : priority === "agent";
+export function timerTakesTurns(
+  priority: Priority,
+  { system }: AgentDefinition,
+  name: string,
+): boolean {
+  return system?.innerTimers?.includes(name) ?? priority === "agent";
 }
 
 export function inputTakesTurns(priority: Priority, input: Input): boolean {
@@ -69,15 +49,20 @@ export function awaitsStore({ data, status }: AgentInstance): boolean {
  */
 export function isBlocked(priority: Priority, instance: AgentInstance): boolean {
   if (priority !== "executor") return awaitsStore(instance);
-  return instance.status === "running" && fieldsOf(instance.state).waiting !== undefined;
+  const { status, definition: { system }, state } = instance;
+  return status === "running" && system?.hosts?.(state).isBlocked === true;
 }
 
 /**
  * Whether a sender gets a queue of its own, as clients and gateways do. Agents on single boxes
  * share one queue, which keeps their messages in causal order.
  */
-export function isCaller(sender: AgentId, { agents }: Grid): boolean {
-  return (agents.get(sender)?.type ?? gatewayType) === gatewayType;
+export function isCaller(
+  sender: AgentId,
+  { grid, definitions }: Pick<HostOptions, "grid" | "definitions">,
+): boolean {
+  const type = grid.agents.get(sender)?.type;
+  return type === undefined || definitions.get(type)?.system?.speaksForClients === true;
 }
 
 /** The original sender and message in an envelope. Proxies wrap the messages for an executor. */

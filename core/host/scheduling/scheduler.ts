@@ -208,7 +208,10 @@ export class Scheduler {
   /** Moves a due timer to its agent's backlog if it has to wait. Returns whether it has to. */
   #tryDeferTimer(timer: Timer, budget: Budget): boolean {
     const agent = this.#dispatcher.find(timer.agent);
-    if (agent === undefined || !timerTakesTurns(agent.priority, timer.name)) return false;
+    if (agent === undefined) return false;
+    if (!timerTakesTurns(agent.priority, agent.context.instance.definition, timer.name)) {
+      return false;
+    }
     if (this.#backlogs.size === 0 && budget.hasTime()) return false;
     this.#parts.effects.timers.deferNext();
     this.#backlogOf(agent).timers.push(timer);
@@ -235,7 +238,7 @@ export class Scheduler {
     }
     const { effects } = this.#parts;
     const capacity = bypassesQueueLimit(item) ? Infinity : this.#queueMax;
-    if (!this.#backlogOf(agent).add(item, effects.options.grid, effects.now, capacity)) {
+    if (!this.#backlogOf(agent).add(item, effects.options, effects.now, capacity)) {
       this.#dispatcher.refusals.overflow(self);
     }
     return true;

@@ -84,7 +84,9 @@ export class DurableState {
     const { data, definition } = this.#owner;
     const view = data && new WholeView(data);
     const shown = { enumerable: true, configurable: true };
-    const durable = definition["~entity"] ? { get: () => view?.entities } : { value: this.own };
+    const durable = definition.derived?.entity
+      ? { get: () => view?.entities }
+      : { value: this.own };
     Object.defineProperty(state, "durable", { ...durable, ...shown });
     if (view) Object.defineProperty(state, ledgerField, { get: () => view.ledger, ...shown });
   }
@@ -157,7 +159,7 @@ export class DurableState {
     const { attrs, definition, data, ownData, placement } = this.#owner;
     data?.end();
     // Updates change a state in place, so one that the handler has frozen is replaced by a copy.
-    const updates = definition["~updates"];
+    const updates = definition.derived?.updates;
     if (updates && this.own !== undefined && Object.isFrozen(this.own)) {
       const { own } = copyData(keepShared({ own: updates.stored(this.own) }));
       this.own = keepShared(updates.finish(own));
@@ -170,7 +172,7 @@ export class DurableState {
     ) return;
     // The savepoint omits the schema's defaults that no record has set yet, so that the next update
     // after a restore still records them.
-    this.#savepoint = savepointOf(definition["~updates"]?.stored(this.own) ?? this.own, attrs);
+    this.#savepoint = savepointOf(definition.derived?.updates?.stored(this.own) ?? this.own, attrs);
     this.#weightLeft = weights.least + weights.factor * (this.#savepoint?.text.length ?? Infinity);
   }
 

@@ -96,7 +96,7 @@ Deno.test("DurableState: a default that no record has set is still implied after
     on: {
       act(state, { throws }, ctx) {
         if (throws) throw new Error("no such customer");
-        recorded = definition["~updates"].recorded(state.durable);
+        recorded = definition.derived?.updates.recorded(state.durable);
         ctx.answer({ type: "ok" });
       },
     },

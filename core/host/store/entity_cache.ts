@@ -398,7 +398,7 @@ export class EntityCache {
    * Adds a new entity from its decoded state. Encoding is deferred until its first use or flush.
    */
   import(key: string, state: unknown): void {
-    this.#code.definition["~updates"]?.complete(state);
+    this.#code.definition.derived?.updates?.complete(state);
     const entry = { ...newEntry(key, rowKeyOf(key)), state, exists: true, isImported: true };
     this.#changed.set(entry.rowKey, entry);
     this.#imported++;
@@ -617,7 +617,7 @@ export class EntityCache {
     assert(this.#imported >= 0, "each imported entity was counted");
     entry.isImported = false;
     entry.records = undefined;
-    if (entry.state && this.#code.definition["~isCold"]?.(entry.state)) this.#cold.push(entry);
+    if (entry.state && this.#code.definition.derived?.isCold?.(entry.state)) this.#cold.push(entry);
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
@@ -639,7 +639,7 @@ export class EntityCache {
       entry.indexed = this.unindexedRowOf(entry.key, isChanged, before);
     } else if (fields) {
       const { version, sortable } = definition;
-      const state = definition["~projection"]?.(entry.state);
+      const state = definition.derived?.projection?.(entry.state);
       entry.indexed = (state ? formatProjectedFields : formatFields)(fields, sortable);
       if (state) index.setProjection(entry.rowKey, formatRow({ version, state }), isFlushing);
     } else entry.indexed = noFields;
@@ -659,7 +659,7 @@ export class EntityCache {
     if (this.isOutdated) return withRecords(key, this.#rowOf(rowKey), records, version);
     try {
       const loaded = this.#loaded(entry);
-      const state = this.#code.definition["~updates"]?.stored(loaded) ?? loaded;
+      const state = this.#code.definition.derived?.updates?.stored(loaded) ?? loaded;
       if (this.#digests === undefined) return formatRow({ version, state });
       return formatReplicaRow(key, version, state);
     } catch (error) {

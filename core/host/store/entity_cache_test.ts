@@ -3,6 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { accountOf, Accounts } from "../../../tests/rigs/stored.ts";
+import { withDerived } from "../../contract/own_parts.ts";
 
 setFlagsFromString("--expose-gc");
 const collectGarbage: () => void = runInNewContext("gc");
@@ -21,7 +22,8 @@ Deno.test("EntityCache.recode() frees the cached states, also after an eviction"
 
 Deno.test("a cold entity leaves memory once its row is encoded, and can be read again", async () => {
   for (const isCold of [false, true]) {
-    const agent = new Accounts({ ...accountOf(), "~isCold": () => isCold });
+    const account = accountOf();
+    const agent = new Accounts({ ...account, ...withDerived(account, { isCold: () => isCold }) });
     agent.act("a", "note:1");
     const { entities } = agent.data;
     const [state, copy] = [new WeakRef(entities.peek("a")), structuredClone(entities.peek("a"))];

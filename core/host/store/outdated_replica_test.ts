@@ -15,7 +15,7 @@ function startReplica() {
   const optionsOf = (more = {}, attrs = {}) => {
     const agent = { definition: accountOf({ upgrade: (old) => old, ...more }), attrs };
     const entry = { id: "replica", type: "replica" };
-    return replicaOptionsOf({ entry, storage, definition: { "~replicaOf": () => agent } });
+    return replicaOptionsOf({ entry, storage, definition: { system: { replicaOf: () => agent } } });
   };
   const store = new ReplicaStore(optionsOf(), undefined);
   const deploy = (more = {}, attrs = {}) => store.start(optionsOf(more, attrs), () => {});

@@ -146,7 +146,7 @@ export class OverlayEntities {
     let row: string | undefined;
     try {
       state = this.get(key);
-      const { version, "~updates": updates } = this.#cache.code.definition;
+      const { version, derived: { updates } = {} } = this.#cache.code.definition;
       row = formatRow({ version, state: updates?.recorded(state) ?? state });
     } catch (error) {
       if (isStoreError(error)) throw error;

@@ -49,7 +49,7 @@ export interface StoreOwner {
  * that agent's definition.
  */
 export function codeOf({ entry, definition, attrs }: StoreOwner): EntityCode {
-  const imported = definition["~importerOf"];
+  const imported = definition.system?.importerOf;
   // An importer's own attrs are unrelated to the attrs of the agent whose data it receives.
   return { definition: imported ?? definition, attrs, given: imported ? undefined : entry.attrs };
 }
@@ -116,10 +116,10 @@ export const hasRows = (image: DurableImage | undefined): boolean =>
 /** The options for the store of a replica; undefined for other agents. */
 export function replicaOptionsOf(owner: StoreOwner): OpenOptions | undefined {
   const { storage } = owner;
-  const agent = owner.definition["~replicaOf"]?.(owner.entry.id);
+  const agent = owner.definition.system?.replicaOf?.(owner.entry.id);
   if (agent === undefined || storage === undefined) return undefined;
   const { definition, attrs: given } = agent;
-  if (definition["~entity"] === undefined) {
+  if (definition.derived?.entity === undefined) {
     return { ...openOptionsOf(owner, storage), code: ledgerCode };
   }
   const read = validate(definition.attrs, given);

@@ -69,5 +69,5 @@ export function encodeState(
     : data
     ? data.entities.peek(key)
     : (fieldsOf(state).durable as Entities).get(key);
-  return encodeData(keepShared({ durable: stored ?? definition["~entity"]?.durable(attrs) }));
+  return encodeData(keepShared({ durable: stored ?? definition.derived?.entity?.durable(attrs) }));
 }

@@ -29,7 +29,7 @@ export function deleteEntity(step: Step, key: string): boolean {
     if (caller !== undefined) orphans.push(caller);
   }
   const { definition, attrs, state } = step.instance;
-  if (scope.entity !== undefined) scope.entity.durable = definition["~entity"]?.durable(attrs);
+  if (scope.entity !== undefined) scope.entity.durable = definition.derived?.entity?.durable(attrs);
   if (scope.isDetached) return true;
   scope.isChanged = false;
   scope.isDeleted = true;

@@ -86,7 +86,7 @@ export function pendingStatusOf(
   step: Pick<Step, "instance" | "wallNow">,
 ): PendingStatus | undefined {
   const { definition, data } = step.instance;
-  if (data === undefined || definition["~isIdle"]) return undefined;
+  if (data === undefined || definition.system?.isIdle) return undefined;
   const { queues: sizes } = data.ledger;
   const requests = abandonedIn(step);
   const otherMarkers = markersIn(step, rateName).size + markersIn(step, releaseName).size;

@@ -59,7 +59,7 @@ const nestedProbesMax = 64;
  */
 export function compareState(agent: AgentDefinition, stored: StoredState): FieldFinding[] {
   const { state: old, version } = stored;
-  const updates = agent["~updates"];
+  const updates = agent.derived?.updates;
   assert(updates !== undefined, "only a schema can be compared with a state");
   const upgrade = (state: Fields): Fields => updates.ownUpgrade?.(state as Data, version) as Fields;
   const isConverted = version < agent.version && updates.ownUpgrade !== undefined &&

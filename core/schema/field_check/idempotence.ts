@@ -21,7 +21,7 @@ const filledMax = 100;
  * @throws {Error} if `upgrade` does.
  */
 export function isIdempotent(
-  { "~updates": updates }: AgentDefinition,
+  { derived: { updates } = {} }: AgentDefinition,
   states: Iterable<StoredState>,
   since: number,
 ): boolean {

@@ -7,6 +7,7 @@ import type { Entities, EntityRecord } from "../../definitions/entities.ts";
 import { filterFields } from "../updates/state_schema.ts";
 import { isUpdateRecord } from "../updates/updates.ts";
 import type { StoredState } from "./compare.ts";
+import { withDerived } from "../../contract/own_parts.ts";
 
 /** The version that has written a state. It is a field, since readers encode and copy states. */
 const versionField = "ovid.writtenBy";
@@ -22,8 +23,9 @@ export function storedStateOf(agent: AgentDefinition, loaded: Fields): StoredSta
 
 /** The stand-in for an agent whose `durable` is a schema. It must never run, nor write to a disk. */
 export function unconverted(agent: AgentDefinition): AgentDefinition {
-  const { "~updates": updates, "~entity": entity, ...indexed } = agent;
-  const { index: _index, sortable: _sortable, unique: _unique, ...rest } = indexed;
+  const { updates, entity } = agent.derived ?? {};
+  const { index: _index, sortable: _sortable, unique: _unique, ...unindexed } = agent;
+  const rest = { ...unindexed, ...withDerived(agent, { updates: undefined }) };
   const defaulted = Object.keys(updates?.complete({}) ?? {});
   const marked = (state: unknown, version: number): Fields =>
     isFields(state) ? { ...state, [versionField]: version } : {};
@@ -42,7 +44,7 @@ export function unconverted(agent: AgentDefinition): AgentDefinition {
   if (entity === undefined) return { ...rest, durable: () => ({}), upgrade: marked, apply };
   return {
     ...rest,
-    "~entity": { ...entity, durable: () => ({}) },
+    ...withDerived(rest, { entity: { ...entity, durable: () => ({}) } }),
     upgrade: (entities, version) =>
       new Map(Array.from(entities as Entities, ([key, state]) => [key, marked(state, version)])),
     apply(entities: Entities, record: EntityRecord): undefined {
@@ -56,7 +58,7 @@ export function unconverted(agent: AgentDefinition): AgentDefinition {
 }
 
 function applyTo(agent: AgentDefinition, state: Fields, record: unknown): void {
-  if (agent["~entity"] === undefined) agent.apply?.(state, record);
+  if (agent.derived?.entity === undefined) agent.apply?.(state, record);
   else agent.apply?.(new Map([["", state]]), ["", record]);
 }
 
@@ -77,7 +79,7 @@ function applyToStoredFields(
 function upgradeInPlace(agent: AgentDefinition, loaded: Fields): void {
   const { state, version } = storedStateOf(agent, loaded);
   try {
-    const upgraded = agent["~updates"]?.ownUpgrade?.(state as Data, version) ?? state;
+    const upgraded = agent.derived?.updates?.ownUpgrade?.(state as Data, version) ?? state;
     for (const name in loaded) delete loaded[name];
     Object.assign(loaded, upgraded);
   } catch {

@@ -106,7 +106,7 @@ for (const [library, { stateOf, kinds }] of Object.entries(libraries)) {
   Deno.test(`an update takes what its schema takes, and a load gives it back: ${library}`, () => {
     for (const [at, kind] of kinds.entries()) {
       const code = codeOf(stateOf(kind));
-      const updates = code["~updates"];
+      const updates = code.derived?.updates;
       for (const x of values) {
         const what = `kind ${at} with ${Deno.inspect(x)}`;
         const state = code.durable();
@@ -175,7 +175,7 @@ for (const [name, [durable, good, bad]] of Object.entries(states)) {
 }
 
 Deno.test("an update cannot set a field that a load would take for Ovid's own", () => {
-  const updates = codeOf(z.record(z.string(), z.json()))["~updates"];
+  const updates = codeOf(z.record(z.string(), z.json())).derived?.updates;
   for (const name of ["ovid.ledger", "ovid.origin", "ovid.store"]) {
     assertThrows(() => updates.recordOf({}, { [name]: {} }), TypeError, `no field "${name}"`);
   }
@@ -187,7 +187,7 @@ Deno.test("an update fails if its fields do not fit beside the unchanged ones", 
     z.object({ is: z.literal("number"), x: z.coerce.number() }),
   ]);
   const code = codeOf(durable);
-  const update = () => code["~updates"].recordOf(code.durable(), { is: "number" });
+  const update = () => code.derived?.updates.recordOf(code.durable(), { is: "number" });
   assertThrows(update, TypeError, "durable.x is a string, expected a number");
 });
 
@@ -197,7 +197,7 @@ Deno.test("a large state is not searched after each record", () => {
     const state = code.durable();
     for (const fields of [{ x: new Set(Array(length).keys()) }, { n: "wrong" }]) {
       code.apply(state, fields);
-      code["~updates"].requireLoadable(state);
+      code.derived?.updates.requireLoadable(state);
     }
   };
   assertThrows(() => checkAfter(999), TypeError, "after apply(), durable.n is a string");

@@ -11,7 +11,7 @@ import { dateAt, encodeData, fromJsonValue } from "../../data/data.ts";
 
 const define = (durable, parts = {}) =>
   defineAgent({ type: "a", protocol: {}, on: {}, durable, ...parts });
-const updatesOf = (durable) => define(durable)["~updates"];
+const updatesOf = (durable) => define(durable).derived?.updates;
 const withField = (schema) => z.object({ x: schema.optional() });
 const misfitOf = (durable, state) => updatesOf(durable).findMisfit(state);
 
@@ -217,7 +217,7 @@ Deno.test("a replayed apply sees nested defaults, and stores only those that it 
       else state.items[1].tags.push("t");
     },
   });
-  const updates = code["~updates"];
+  const updates = code.derived?.updates;
   for (const prepare of [(state) => state, (state) => updates.complete(state)]) {
     const state = { items: [{}, {}], sum: 0 };
     for (const record of [0, 1]) code.apply(prepare(state), record);

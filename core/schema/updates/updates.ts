@@ -32,6 +32,7 @@ import { hasSameEncoding } from "../state/value_type.ts";
 import { filterFields, StateSchema } from "./state_schema.ts";
 import { UnknownFieldError, UpdateError } from "./update_error.ts";
 import { omissionAdvice } from "./upgrade_errors.ts";
+import { withDerived } from "../../contract/own_parts.ts";
 
 const updateField = "ovid.update";
 
@@ -60,9 +61,10 @@ export function fieldsOfUpdate(record: unknown): Fields {
 
 /** The parts that stand for a schema in `durable`. */
 export function updateParts(
-  { version, record, apply, upgrade }: AgentDefinition,
+  definition: AgentDefinition,
   durable: Schema<unknown>,
 ): Partial<AgentDefinition> {
+  const { version, record, apply, upgrade } = definition;
   const schema = new StateSchema(durable);
   const updates = new StateUpdates(schema, { version, apply, upgrade });
   const anyRecord = plainSchema<unknown>((value) => {
@@ -77,8 +79,7 @@ export function updateParts(
     return { issues: [{ message: `${problem}, so keep record and apply beside that schema` }] };
   }, {});
   return {
-    "~updates": updates,
-    "~schema": durable,
+    ...withDerived(definition, { updates, schema: durable }),
     durable: () => updates.complete({}),
     apply: (state, each) => updates.apply(state as Fields, each),
     upgrade: (state, from) => updates.upgrade(state, from),
@@ -395,7 +396,7 @@ class StateUpdates implements Updates {
  * @throws {TypeError} if a stored value is missing or has another type than the schema says.
  */
 export function requireType(
-  { "~updates": updates }: AgentDefinition,
+  { derived: { updates } = {} }: AgentDefinition,
   state: unknown,
   key?: string,
 ): void {
@@ -408,14 +409,20 @@ export function requireType(
 }
 
 /** Completes the whole durable state of an agent in place: with `keyedBy`, each entity. */
-export function completeWhole({ "~updates": updates }: AgentDefinition, durable: unknown): void {
+export function completeWhole(
+  { derived: { updates } = {} }: AgentDefinition,
+  durable: unknown,
+): void {
   if (updates === undefined) return;
   if (!(durable instanceof Map)) updates.finish(durable);
   else for (const [key, state] of durable) updates.finish(state, key);
 }
 
 /** The whole durable state of an agent without its implied fields. */
-export function recordedWhole({ "~updates": updates }: AgentDefinition, durable: unknown): unknown {
+export function recordedWhole(
+  { derived: { updates } = {} }: AgentDefinition,
+  durable: unknown,
+): unknown {
   if (updates === undefined) return durable;
   if (!(durable instanceof Map)) return updates.recorded(durable);
   return new Map(Array.from(durable, ([key, state]) => [key, updates.recorded(state)]));

@@ -28,7 +28,7 @@ function read(parts: object, records: readonly unknown[], state?: object): unkno
 }
 
 const recordOf = (parts: object, state: object, update: object) =>
-  define(parts)["~updates"]?.recordOf(state, update);
+  define(parts).derived?.updates?.recordOf(state, update);
 
 const count = z.number().default(0);
 const double = (n: number) => 2 * n;
@@ -157,7 +157,7 @@ Deno.test("upgrade() converts the updates of each older version", () => {
 
   const code = define(second);
   const image = { records: records.map((each) => JSON.stringify(each)) };
-  const later = code["~updates"]?.recordOf(finish(replay(code, image, {})), {
+  const later = code.derived?.updates?.recordOf(finish(replay(code, image, {})), {
     n: 1,
   });
   const upgrade = (old, from) => ({ ...old, cents: from === 1 ? -100 * old.euros : -old.cents });

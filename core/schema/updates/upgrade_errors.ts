@@ -32,7 +32,7 @@ export const renameSampleSize = 10_000;
  * lacks, and lacks a field of the same kind, whose default would take the place of the value.
  */
 export function likelyRenames(
-  { "~updates": updates }: AgentDefinition,
+  { derived: { updates } = {} }: AgentDefinition,
   state: unknown,
 ): { readonly from: string; readonly to: string }[] {
   if (updates === undefined) return [];

@@ -245,10 +245,10 @@ function withOpenProxies(
  */
 function asUpgraded(next: GridProgram, old: GridProgram): NonNullable<GridSimulation["shown"]> {
   const all = replacements(next, old);
-  return ({ type, version, "~updates": updates }, state) => {
+  return ({ type, version, derived: { updates } = {} }, state) => {
     const after = all.find(({ before }) => before.type === type && before.version === version)
       ?.after;
-    if (after === undefined || (after.version === version && after["~updates"] === updates)) {
+    if (after === undefined || (after.version === version && after.derived?.updates === updates)) {
       return state;
     }
     try {

@@ -6,11 +6,11 @@ import { ledgerOf } from "../../../core/host/records/ledger.ts";
 import { digestOf } from "../../../core/data/digest.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
 import type { RecordingContext } from "../../../core/host/handlers/context.ts";
-import { Host } from "../../../core/host/host.ts";
 import { describeGroup, groupOf } from "../../../core/grid/parts.ts";
 import { placesOf } from "../../world/workflow_runs.ts";
 import type { FaultLoss, StoryEntry } from "./entry.ts";
 import { entryAt, type Log } from "./log.ts";
+import { innerViewOf } from "../../../core/host/inner_view.ts";
 
 /** An agent or a shard from one start to the next. */
 export interface Life {
@@ -101,10 +101,9 @@ export class Lives {
   #placeOf({ self, instance }: RecordingContext): Pick<Life, "title" | "box" | "term"> {
     const { world } = this.#log;
     for (const { id, box } of placesOf(world.grid, self)) {
-      const { phase, term } = fieldsOf(world.stateOf(id));
-      const { host } = fieldsOf(phase);
-      const runsIt = host instanceof Host && host.instanceOf(self) === instance;
-      if (runsIt) return { title: describeGroup(groupOf(id)), box, term: Number(term) };
+      const view = innerViewOf(world.inspect(id));
+      if (view?.host?.instanceOf(self) !== instance) continue;
+      return { title: describeGroup(groupOf(id)), box, term: view.term };
     }
     return { title: self, box: instance.entry.box, term: undefined };
   }

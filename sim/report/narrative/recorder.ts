@@ -158,7 +158,7 @@ export class Recorder {
       if (isAnswer) step.handler = `onAnswer.${type}`;
       step.head = isAnswer
         ? `${to} answers ${formatMessage([args[1]].flat()[0])}`
-        : part === "onFailure" || part === "~failed"
+        : part === "onFailure" || part === "onFailed"
         ? `${type} to ${to} fails: ${failure}`
         : `${type} to ${to} times out`;
     } else if (part === "on") this.#receive(step, ctx, withoutTags(args[1] as AnyMessage));
@@ -233,7 +233,7 @@ export class Recorder {
         return this.#attempts.begin(String(result), { name: String(first), entity, step });
       case "note":
         // Omit the notes of a service, which mostly come from its host.
-        if (ctx.instance.definition["~isService"]) return;
+        if (ctx.instance.definition.derived?.isService) return;
         return void step.effects.push(`note ${first} ${formatValue(second ?? null)}`);
       case "delete":
         return forgetVolatile(life, entity);
@@ -383,7 +383,7 @@ function questionIn({ part, name, args, ctx }: TracedCall): number | undefined {
   const work = ctx.scope?.work?.[1];
   if (work?.kind === "question") return work.number;
   if (part === "onTimer" && name === "ask.timeout") return Number(args[2]);
-  if (part === "~failed") return Number(fieldsOf(args[1]).asked);
+  if (part === "onFailed") return Number(fieldsOf(args[1]).asked);
   const isAnswer = part === "on" &&
     Object.values(ctx.instance.definition.asks ?? {}).includes(name);
   return isAnswer ? answeredNumberOf(args[1] as AnyMessage) : undefined;

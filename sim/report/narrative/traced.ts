@@ -5,8 +5,8 @@
 import { mapValues } from "../../../core/data/record.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { RecordingContext } from "../../../core/host/handlers/context.ts";
-import { roleOf } from "../../../core/grid/parts.ts";
 import { isInfrastructure } from "../../world/service_words.ts";
+import { withDerived } from "../../../core/contract/own_parts.ts";
 
 /** The parts of a definition that have handlers by name. */
 const parts = [
@@ -21,7 +21,7 @@ const parts = [
 
 /** A handler that is about to run. */
 export interface TracedCall {
-  readonly part: typeof parts[number] | "start" | "onStop" | "~failed";
+  readonly part: typeof parts[number] | "start" | "onStop" | "onFailed";
   readonly name: string;
   readonly args: readonly unknown[];
   readonly ctx: RecordingContext;
@@ -47,8 +47,10 @@ export function tracing(tracer: Tracer): (definition: AgentDefinition) => AgentD
   const copies = new Map<AgentDefinition, AgentDefinition>();
   const trace = (definition: AgentDefinition): AgentDefinition =>
     copies.getOrInsertComputed(definition, () => {
-      const isOwn = roleOf(definition.type) === undefined && !isInfrastructure(definition.type);
-      return isOwn ? copyOf(definition, tracer) : definition["~withInner"]?.(trace) ?? definition;
+      const isOwn = definition.system?.role === undefined && !isInfrastructure(definition);
+      return isOwn
+        ? copyOf(definition, tracer)
+        : definition.system?.withInner?.(trace) ?? definition;
     });
   return trace;
 }
@@ -64,8 +66,15 @@ function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
       });
     };
   const copy = { ...definition, start: definition.start ?? (() => {}) };
-  for (const part of ["start", "onStop", "~failed"] as const) {
+  for (const part of ["start", "onStop"] as const) {
     if (copy[part] !== undefined) Reflect.set(copy, part, wrap(part, part, copy[part]));
+  }
+  const onFailed = definition.derived?.onFailed;
+  if (onFailed !== undefined) {
+    Object.assign(
+      copy,
+      withDerived(copy, { onFailed: wrap("onFailed", "onFailed", onFailed) as typeof onFailed }),
+    );
   }
   for (const part of parts) {
     if (copy[part] === undefined) continue;

@@ -7,9 +7,9 @@ import { type AskOutcome, gobbyClientProtocol } from "../../../agents/gobby/prot
 import type { DirectMessage } from "../../../core/contract/agent.ts";
 import { agentIdAttr } from "../../../agents/ids.ts";
 import type { Json } from "../../../core/data/data.ts";
-import { defineAgent } from "../../../core/definitions/define.ts";
 import type { World } from "../../world/world.ts";
 import type { WorldEvent } from "../../world/event.ts";
+import { defineSystemAgent } from "../../../core/host/system_agent.ts";
 
 const { ask, watch, unwatch } = gobbyClientProtocol;
 
@@ -20,7 +20,7 @@ const typed = z.discriminatedUnion("type", [
 ]);
 
 /** Takes messages for a gobby_client as JSON from its terminal, and prints the answers as JSON. */
-export const gobbyAsker = defineAgent({
+export const gobbyAsker = defineSystemAgent({
   type: "gobby_asker",
   doc: "Passes on what is typed to a gobby_client, and prints what it says.",
   attrs: z.strictObject({ client: agentIdAttr }),
@@ -39,7 +39,7 @@ export const gobbyAsker = defineAgent({
       if (event.type === "line") ctx.sendTo(ctx.attrs.client, typed.parse(JSON.parse(event.text)));
     },
   },
-});
+}, { needsOwnClock: true });
 
 function print(message: { readonly type: string }): { type: "print"; text: string } {
   return { type: "print", text: JSON.stringify(message) };

@@ -5,37 +5,41 @@ import { agentId } from "../../../core/id.ts";
 import { enableBatches } from "../../grid/operated.ts";
 import { plainGrid } from "../plain_grid.ts";
 import { World } from "../world.ts";
+import { withSystem } from "../../../core/contract/own_parts.ts";
 
 /**
  * The order of handlers on a box whose agent `a` passes each typed line on to `relay` and to `b`.
  */
 function orderOf(takesBatches: boolean, act: (world: World) => void): string[] {
   const order: string[] = [];
-  const definitions = ["plain", "gobby_client"].map((type) =>
-    defineAgent({
-      type,
-      protocol: { pass: z.object({ text: z.string() }) },
-      devices: ["terminal"],
-      timers: ["due"],
-      durable: z.object({ text: z.string().default("") }),
-      on: { pass: (_, { text }, ctx) => void order.push(`${ctx.self} ${text}`) },
-      onTimer: { due: () => void order.push("timer") },
-      onDevice: {
-        terminal(_, { text }, ctx) {
-          if (text === "arm") return ctx.setTimer("due", 5);
-          order.push(`a ${text}`);
-          if (text === "slow" && takesBatches) world.inboxOf("b1").spendBudget();
-          if (text === "write") {
-            ctx.update({ text });
-            ctx.sendTo(agentId("relay"), { type: "pass", text });
-          }
-          ctx.sendTo(agentId("b"), { type: "pass", text });
-        },
+  const agent = defineAgent({
+    type: "plain",
+    protocol: { pass: z.object({ text: z.string() }) },
+    devices: ["terminal"],
+    timers: ["due"],
+    durable: z.object({ text: z.string().default("") }),
+    on: { pass: (_, { text }, ctx) => void order.push(`${ctx.self} ${text}`) },
+    onTimer: { due: () => void order.push("timer") },
+    onDevice: {
+      terminal(_, { text }, ctx) {
+        if (text === "arm") return ctx.setTimer("due", 5);
+        order.push(`a ${text}`);
+        if (text === "slow" && takesBatches) world.inboxOf("b1").spendBudget();
+        if (text === "write") {
+          ctx.update({ text });
+          ctx.sendTo(agentId("relay"), { type: "pass", text });
+        }
+        ctx.sendTo(agentId("b"), { type: "pass", text });
       },
-    })
-  );
+    },
+  });
+  const definitions = [agent, {
+    ...agent,
+    type: "relay",
+    ...withSystem(agent, { isRelay: true, skipsTurns: true }),
+  }];
   const plain = { type: "plain", box: "b1" };
-  const grid = plainGrid({ a: plain, b: plain, relay: { ...plain, type: "gobby_client" } });
+  const grid = plainGrid({ a: plain, b: plain, relay: { ...plain, type: "relay" } });
   const world = new World({ grid, definitions, seed: 1n });
   if (takesBatches) enableBatches(world, [["a", definitions[0]], ["b", definitions[0]]]);
   world.start();

@@ -4,7 +4,6 @@
 // the state that was read reuses the old objects wherever they correspond. A state that comes back
 // unchanged is not touched.
 
-import { agentIn } from "../../../core/host/whole_agents.ts";
 import { Capture, finish } from "../../../core/data/capture.ts";
 import { isPlainObject } from "../../../core/data/data.ts";
 import { readPieces } from "../../../core/data/reader.ts";
@@ -12,8 +11,8 @@ import { messageOf, OvidError } from "../../../core/error.ts";
 import type { Host } from "../../../core/host/host.ts";
 import { fieldsOf, isObject } from "../../../core/data/record.ts";
 import type { AgentId } from "../../../core/id.ts";
-import { roleOf } from "../../../core/grid/parts.ts";
 import { entriesIn } from "../../../core/text/difference.ts";
+import { agentIn } from "../../../core/host/inner_view.ts";
 
 /** Splits a snapshot into several pieces, even if the state is small. */
 const slicing = { entriesMin: 1, length: 256 };
@@ -28,7 +27,7 @@ export function durableStatesIn(host: Host): [AgentId, object][] {
     if (own?.status !== "running" || own.definition.replica !== undefined) return [];
     // Skip entities in a store: normal operation already writes and reads them all the time.
     if (host.instanceOf(id)?.hasEntities || host.declaredBy(id)?.keyedBy) return [];
-    const agent = roleOf(own.definition.type) === "executor" ? agentIn(own.state) : { id, ...own };
+    const agent = own.definition.system?.hosts ? agentIn(own) : { id, ...own };
     const durable = agent && fieldsOf(agent.state).durable;
     return agent !== undefined && isObject(durable) ? [[agent.id, durable]] : [];
   });

@@ -8,7 +8,6 @@ import { z } from "zod";
 import { fieldsOf } from "../../../../core/data/record.ts";
 import type { Context, Done, Received } from "../../../../core/contract/agent.ts";
 import type { Json } from "../../../../core/data/data.ts";
-import { defineAgent } from "../../../../core/definitions/define.ts";
 import { assert } from "../../../../core/error.ts";
 import { virtualId } from "../../../../core/id.ts";
 import { text } from "../../../../core/contract/text.ts";
@@ -38,6 +37,7 @@ import { splitWord } from "../../../words.ts";
 import { type CommandLog, commandLog } from "./command_log.ts";
 import { chatroomRules, clientsMax } from "./rules.ts";
 import { type ChatCommand, committedText, dumpLine, parseCommand, parseCount } from "./texts.ts";
+import { defineSystemAgent, type SystemContext } from "../../../../core/host/system_agent.ts";
 
 /** How many slots a replica may be told to leave empty. */
 export const skippedMax = 1000;
@@ -84,13 +84,15 @@ interface Chatroom {
 
 type Replica = PaxosState & Chatroom;
 
-type ReplicaContext = Context<
-  z.infer<typeof attrsSchema>,
-  typeof protocol,
-  never,
-  PaxosTimer,
-  PaxosRecord,
-  "file"
+type ReplicaContext = SystemContext<
+  Context<
+    z.infer<typeof attrsSchema>,
+    typeof protocol,
+    never,
+    PaxosTimer,
+    PaxosRecord,
+    "file"
+  >
 >;
 
 /**
@@ -109,7 +111,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
     };
   }
 
-  return defineAgent({
+  return defineSystemAgent({
     type: "paxos_replica",
     replica: "paxos",
     doc:
@@ -175,7 +177,7 @@ export function makePaxosReplica(rules: PaxosRules = chatroomRules) {
       assert(state.asked.size <= clientsMax, "a client awaits one answer at a time");
       assert(state.skipped.size <= skippedMax, "not too many slots are skipped");
     },
-  });
+  }, {});
 
   function afterTimer(handle: (state: PaxosState, ctx: ReplicaContext) => Done) {
     const serveAfter = thenServe<undefined>((state, _message, ctx) => handle(state, ctx));
