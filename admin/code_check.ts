@@ -6,28 +6,26 @@ import { unlessThrown } from "../core/error.ts";
 import { withOwners } from "../core/config/check.ts";
 import { compareProblems, type Problem, Problems } from "../core/config/problem.ts";
 import { unsendableFindings } from "../core/config/unsendable.ts";
-import { checkModules } from "../box/plugins/check_modules.ts";
 import { findBelow } from "../box/start/loader.ts";
 import { checkTasks } from "../box/tasks/check_tasks.ts";
+import { checkDualPackages } from "./dual_packages.ts";
 import { type GridFile, refused } from "./grid_file.ts";
 import type { LoadedGrid } from "./load.ts";
 
 /**
  * All problems of a grid and its code. None of the code runs.
  *
- * @param warns Whether to look for warnings too where that takes time.
  * @param passed See {@linkcode checkTasks}.
  */
 export async function checkCode(
   file: GridFile,
-  warns = false,
   passed?: number,
 ): Promise<Problem[]> {
   const problems = [
     ...file.problems,
     ...checkSchemas(file),
     ...await checkTasks(file.loaded, passed),
-    ...await checkModules(modulesOf(file), warns),
+    ...await checkDualPackages(modulesOf(file)),
   ];
   return problems.map(({ stopsCode, ...problem }): Problem =>
     stopsCode ? { ...problem, severity: "error" } : problem
@@ -49,7 +47,7 @@ export async function requireRightCode(
   const file = "problems" in code ? code : code.written?.file;
   // A grid that a program has put together has no file, and only its workflows can be read.
   const problems = file
-    ? await checkCode(file, false, passed)
+    ? await checkCode(file, passed)
     : "types" in code
     ? await checkTasks(code)
     : [];

@@ -10,6 +10,12 @@ const os: string = typeof Deno === "undefined" ? "browser" : Deno.build.os;
 export const isWindows: boolean = os.startsWith("win");
 export const isLinux: boolean = os === "linux";
 
+// Defined by the bundler.
+declare const OVID_BUILT: true | undefined;
+
+/** Whether the program is bundled, as users get it, and does not run from its sources. */
+export const isBuilt: boolean = typeof OVID_BUILT !== "undefined";
+
 /** What Unix has and Windows lacks. */
 export const systemHas = {
   /**

@@ -18,9 +18,22 @@ export const entryPoints: ReadonlyMap<string, readonly string[]> = new Map(
   }).map(([specifier, names]) => [specifier, names.split(/\s+/)]),
 );
 
-/** Whether a name may be one of Ovid's types, which all begin with a capital. */
-export function mayNameType(name: string): boolean {
-  return /^[A-Z]/.test(name) && entryPointOf(name) === undefined;
+const reexport = /^\s*export\s*\{([^}]*)\}\s*from\s*["'](ovid[\w/]*)["']/gm;
+
+/**
+ * esbuild takes a name that a file re-exports for a type if it does not exist. Ovid's types all begin with a capital.
+ *
+ * @param modules The names that the entry points have.
+ * @throws {SyntaxError} if the file re-exports a value that its entry point lacks.
+ */
+export function requireReexports(file: string, text: string, modules = entryPoints): void {
+  for (const [, list = "", from = ""] of text.matchAll(reexport)) {
+    for (const [, name = ""] of list.matchAll(/(?:^|,)\s*(?!type\s)(\w+)/g)) {
+      const mayBeType = /^[A-Z]/.test(name) && entryPointOf(name) === undefined;
+      if (mayBeType || modules.get(from)?.includes(name) !== false) continue;
+      throw new SyntaxError(`In ${file}, '${from}' does not provide an export named '${name}'`);
+    }
+  }
 }
 
 /** The first entry point that exports a value of this name. */

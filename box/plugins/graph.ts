@@ -1,19 +1,12 @@
 // Finds all modules that a user's files import, those of packages too, without running any.
 
-import { dirname, extname } from "@std/path";
-import type { Loader, OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
-import { loadCompiled, scripts } from "./compile/transform.ts";
-import {
-  describeBuildError,
-  loadModules,
-  notFound,
-  resolveImport,
-  runBundler,
-} from "./bundled_imports.ts";
+import { dirname } from "@std/path";
+import type { OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
+import { loadModules, loadScript, notFound, runBundler } from "./bundler.ts";
+import { describeBuildError } from "./esbuild.ts";
 import { BundleError } from "./load_error.ts";
-import { isRemote, requireModule, type Resolved, Resolver } from "./resolver.ts";
-
-const loaders: Readonly<Record<string, Loader>> = { ...scripts, ".json": "json" };
+import { isScript } from "./own_files.ts";
+import { isRemote, type Resolved, Resolver } from "./resolver.ts";
 
 /** Who imports what. */
 export interface ImportGraph {
@@ -49,7 +42,8 @@ async function followImports(files: readonly string[], isWhole: boolean): Promis
   const found = new Map<string, Map<string, Resolved>>();
   const follow = (args: OnResolveArgs): OnResolveResult => {
     if (args.kind === "entry-point") return { path: args.path };
-    const resolved = requireModule(resolveImport(resolver, args, "node"));
+    const how = args.kind === "require-call" ? "require" : "import";
+    const resolved = resolver.requireModule(args.path, args.importer, ["node", how]);
     const { module: path } = resolved;
     found.getOrInsertComputed(args.importer, () => new Map()).set(args.path, resolved);
     return path === undefined || (!isWhole && resolver.isPackaged(path))
@@ -72,9 +66,11 @@ async function followImports(files: readonly string[], isWhole: boolean): Promis
         }
       });
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path, with: { type } }) => {
-        const loader: Loader = (type === undefined && loaders[extname(path)]) || "text";
-        const plan = loader === "text" ? undefined : resolver.planFor(path);
-        return plan ? loadCompiled(build, plan) : { contents: Deno.readFileSync(path), loader };
+        if (type === undefined && isScript(path)) {
+          return loadScript(build, path, resolver, !resolver.isPackaged(path));
+        }
+        const isJson = type === undefined && path.endsWith(".json");
+        return { contents: Deno.readFileSync(path), loader: isJson ? "json" : "text" };
       });
     },
   };

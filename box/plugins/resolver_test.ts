@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { Folder } from "../../tests/rigs/boxes.ts";
 import config from "../../deno.json" with { type: "json" };
 import { lockedDependency, mayFit } from "./deno_cache.ts";
-import { needsHooks } from "./import.ts";
+import { isPlain } from "./import.ts";
 import { zodVersion } from "./project.ts";
 import { Resolver } from "./resolver.ts";
 
@@ -134,27 +134,34 @@ Deno.test("lockedDependency() reads versions, aliases and peers of a deno.lock",
   ]);
 });
 
-Deno.test("needsHooks() spares a plugin the hooks unless it may import a package", async () => {
-  const needs = async (text: string, files: Files = {}) => {
+Deno.test("isPlain() spares a plugin esbuild unless it needs more than Deno does itself", () => {
+  const needs = (text: string, files: Files = {}) => {
     using folder = new Folder();
     for (const [name, content] of Object.entries(files)) {
       folder.write(name, typeof content === "string" ? content : JSON.stringify(content));
     }
-    return await needsHooks(folder.write("src/a.ts", text));
+    return !isPlain(folder.write("src/a.ts", text));
   };
   const usual =
     'import { z } from "zod"; import "node:fs"; import "ovid/sim";\n// Comes from "far".';
   const chosen = { "package.json": { dependencies: { zod: "4" } } };
-  assertEquals(await needs(usual, { ...chosen, ...installed("zod", zodVersion) }), false);
-  assertEquals(await needs(usual, { ...chosen, ...installed("zod", "4.0.0") }), true);
-  assertEquals(await needs('import "./b.ts";', { "src/b.ts": usual }), false);
-  assertEquals(await needs('import "./b.ts";', { "src/b.ts": 'export * from "x";' }), true);
-  assertEquals(await needs('import "./b.js";', { "src/b.ts": "" }), true);
+  assertEquals(needs(usual, { ...chosen, ...installed("zod", zodVersion) }), false);
+  assertEquals(needs(usual, { ...chosen, ...installed("zod", "4.0.0") }), true);
+  assertEquals(needs('import "./b.ts";', { "src/b.ts": usual }), false);
+  assertEquals(needs('import "./b.ts";', { "src/b.ts": 'export * from "x";' }), true);
+  assertEquals(needs('import "./b.js";', { "src/b.ts": "" }), true);
   const barrel = 'export { b } from "./b.ts"; class A { constructor(private n: number) {} }';
-  assertEquals(await needs(barrel, { "src/b.ts": "export const b = 1;" }), false);
-  assertEquals(await needs(barrel, { "src/b.ts": "export type b = 1;" }), true);
-  assertEquals(await needs('await import("x");'), true);
-  assertEquals(await needs("await import(name);"), true);
+  assertEquals(needs(barrel, { "src/b.ts": "export const b = 1;" }), false);
+  assertEquals(needs(barrel, { "src/b.ts": "export type b = 1;" }), true);
+  assertEquals(needs('await import("x");'), true);
+  assertEquals(needs("await import(name);"), true);
+  assertEquals(needs('import type { Pool } from "pg"; export { type Pool };'), false);
+  assertEquals(needs('export { PathLike } from "node:fs";'), true);
+  assertEquals(needs('if (typeof require === "function") main();'), true);
+  const configs = [[{ target: "ES2021" }, true], [{ target: "ES2022" }, false]];
+  for (const [compilerOptions, isNeeded] of configs) {
+    assertEquals(needs("class A { n!: 1 }", { "tsconfig.json": { compilerOptions } }), isNeeded);
+  }
 });
 
 Deno.test("Resolver follows the paths of a tsconfig.json, and of those that it extends", () => {

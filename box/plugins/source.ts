@@ -1,14 +1,10 @@
 // Maps errors from a plugin's code to the author's own file, line and column.
 
 import type { SourceMap } from "node:module";
-import { dirname, fromFileUrl, SEPARATOR } from "@std/path";
+import { dirname, fromFileUrl, resolve, SEPARATOR, toFileUrl } from "@std/path";
 import { decodeUrls, messageOf, stackOf, unlessThrown } from "../../core/error.ts";
 import type { PluginBundle } from "./bundle.ts";
-import { sourceUrl } from "./own_files.ts";
 import { isInstalled } from "./project.ts";
-
-/** The URL under which the module hooks serve a file. */
-const servedUrl = /(\bfile:\S+\.(?:[cm]?[jt]sx?|json))(?:\.\d+)?\.mjs\b/g;
 
 const sending = /\b(?:send|sendTo|reply)\(|\btype\b/;
 
@@ -66,7 +62,7 @@ export class PluginSource {
   }
 
   #inOwnFiles(text: string): string {
-    if (this.#bundled === undefined) return text.replaceAll(servedUrl, "$1");
+    if (this.#bundled === undefined) return text;
     const { url, bundle } = this.#bundled;
     if (!text.includes(url)) return text;
     const map = this.#map ??= readMap(bundle.map);
@@ -77,7 +73,8 @@ export class PluginSource {
       if (found === null || !place || !("originalSource" in place)) {
         return index === 0 ? part : `${url}${part}`;
       }
-      const file = sourceUrl(place.originalSource, this.file);
+      const { originalSource: name } = place;
+      const file = name.startsWith("file:") ? name : toFileUrl(resolve(this.#folder, name)).href;
       const position = `${place.originalLine + 1}:${place.originalColumn + 1}`;
       return `${file}:${position}${part.slice(found[0].length)}`;
     }).join("");

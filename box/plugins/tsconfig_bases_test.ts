@@ -16,10 +16,19 @@ const layouts: [manifest: object | undefined, names: string[]][] = [
   ]],
   [{ exports: { "./*": "./more/*.json" } }, ["base/app"]],
   [{ exports: { "./*.json": { types: "./more/*.json" } } }, ["base/app.json"]],
+  [{}, ["base/node-package.json", "base/node-package"]],
+  [{ tsconfig: "strict" }, ["base"]],
+  [{ exports: { "./*": "./*" } }, ["base/node-package.json"]],
   [{}, ["./own", "./own.json", "./own.config", "../app/own"]],
 ];
 
-const configs = ["tsconfig.json", "strict.json", "more/tsconfig.json", "more/app.json"];
+const configs = [
+  "tsconfig.json",
+  "strict.json",
+  "more/tsconfig.json",
+  "more/app.json",
+  "node-package.json",
+];
 
 /** Each file says by its `baseUrl` where it is, and which it is. */
 const configOf = (name: string) => JSON.stringify({ compilerOptions: { baseUrl: `./${name}` } });

@@ -2,10 +2,6 @@
 // several ways, and a module runs every file that it imports.
 
 import { unlessThrown } from "../../core/error.ts";
-import { textOf } from "../if_there.ts";
-import { followPath, ownFiles } from "../plugins/own_files.ts";
-
-const typeImport = /\b(?:import|export)\s+type\s+(?:\{[^}]*\}|\*(?:\s+as\s+\w+)?|\w+)\s*from\b/g;
 
 const targetOf = (file: string): string => unlessThrown(() => Deno.realPathSync(file)) ?? file;
 
@@ -22,10 +18,10 @@ export class ConfinedFiles {
   }
 
   /** @throws {Error} if running `module` outside a sandbox would run one of these files. */
-  requireNotImportedBy(module: string): void {
+  async requireNotImportedBy(module: string): Promise<void> {
     if (this.#targets.size === 0) return;
-    const codeOf = (file: string) => textOf(file)?.replaceAll(typeImport, "");
-    const file = [...ownFiles(module, followPath, codeOf).keys()].find((each) => this.has(each));
+    const { readSources } = await import("../plugins/sources.ts");
+    const file = (await readSources(module)).files.keys().find((each) => this.has(each));
     if (file === undefined) return;
     throw new Error(
       `would run ${file} outside its sandbox, since ${module} imports it. ` +

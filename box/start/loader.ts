@@ -13,11 +13,7 @@ import { ifThere, ignoreMissing, textOf } from "../if_there.ts";
 import type { SandboxedType, SandboxOptions } from "../isolation/sandbox/type.ts";
 import { asInCode, type OptionNamer } from "../../core/text/option_name.ts";
 import { LoadError } from "../plugins/load_error.ts";
-import { beginHookPollBeforeTests } from "../plugins/hook_poll.ts";
 import { ConfinedFiles } from "./confined_files.ts";
-
-// The code that reloads plugins is imported lazily, which is too late for this.
-beginHookPollBeforeTests();
 
 /** The part of an agent's entry that concerns its type. */
 export interface NamedType {
@@ -245,7 +241,7 @@ async function loadFrom(
   const activities = own.flatMap((each) => each.activities ?? []);
   for (const module of new Set([file, ...activities])) {
     for (const files of [confined.asked, confined.running]) {
-      files.requireNotImportedBy(resolve(dirname(gridFile), module));
+      await files.requireNotImportedBy(resolve(dirname(gridFile), module));
     }
   }
   const running = options.running?.get(type);

@@ -8,6 +8,7 @@ import type { ActivityCode } from "../../box/devices/activities.ts";
 import { importCatchingStrays } from "../../box/devices/strays.ts";
 import { strayLogger } from "../../box/telemetry/logger.ts";
 import { asVersion, type PluginBundle } from "../../box/plugins/bundle.ts";
+import { keepEsbuild } from "../../box/plugins/esbuild.ts";
 import { importTexts, loadSources } from "../../box/plugins/load.ts";
 import { isScript } from "../../box/plugins/own_files.ts";
 import { readSources, type Sources } from "../../box/plugins/sources.ts";
@@ -148,6 +149,7 @@ export function watchPlugins(
     return warnOfUnreadableEntities(box, log, scan.signal);
   };
   void tryEntities();
+  const releaseEsbuild = keepEsbuild();
   const watch = watchModules<Code>({
     modules: plugins,
     read: (file, type) =>
@@ -169,7 +171,8 @@ export function watchPlugins(
     lost: (reason) => log.error(`plugins are not watched any more: ${reason}`),
   });
   return {
-    [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose]().then(() => scan.abort()),
+    [Symbol.asyncDispose]: () =>
+      watch[Symbol.asyncDispose]().then(() => scan.abort()).then(releaseEsbuild),
   };
 }
 

@@ -36,12 +36,12 @@ export function ownModules({ modules, resolver }: ImportGraph): string[] {
  * outside the export, or extend a package that is not in it.
  */
 function tsconfigsOf({ modules, resolver }: ImportGraph): Map<string, string> {
-  const plans = [...modules.keys()].flatMap((module) => resolver.planFor(module) ?? []);
-  if (plans.every(({ configs }) => configs.length === 0)) return new Map();
-  const byPath = Map.groupBy(plans, ({ file }) => join(dirname(file), "tsconfig.json"));
-  return new Map(Array.from(byPath, ([path, plans]) => {
-    const compilerOptions = Object.assign({}, ...plans.map((plan) => plan.compilerOptions));
-    const files = plans.filter(({ compilerOptions: own }) =>
+  const configured = [...modules.keys()].map((file) => ({ file, ...resolver.optionsOf(file) }))
+    .filter(({ configs }) => configs.length > 0);
+  const byPath = Map.groupBy(configured, ({ file }) => join(dirname(file), "tsconfig.json"));
+  return new Map(Array.from(byPath, ([path, all]) => {
+    const compilerOptions = Object.assign({}, ...all.map((each) => each.compilerOptions));
+    const files = all.filter(({ compilerOptions: own }) =>
       "experimentalDecorators" in own || "useDefineForClassFields" in own
     ).map(({ file }) => basename(file));
     return [path, `${JSON.stringify({ compilerOptions, files }, undefined, 2)}\n`];
@@ -257,7 +257,7 @@ export function placesOfPackages(graph: ImportGraph): { project: string[]; cache
   const { projects } = resolver;
   // A tsconfig.json may be in a mounted folder, and is refused without the files that it extends.
   const configured = ownModules(graph).filter((module) =>
-    resolver.planFor(module)?.configs.length || (projects.tsconfig(module)?.files.length ?? 0) > 1
+    resolver.optionsOf(module).configs.length || (projects.tsconfig(module)?.files.length ?? 0) > 1
   );
   const project = new Set(configured.flatMap((module) => placesOfTsconfig(projects, module)));
   for (const [file] of mainsOf(graph)) project.add(file);

@@ -2,11 +2,10 @@
 // this program. cli/shell/run_confined.ts is its main function.
 
 import { dirname } from "@std/path";
-import { isWindows } from "../../box/system.ts";
+import { isBuilt, isWindows } from "../../box/system.ts";
 import { runtimeArgs } from "../shell/runtime_args.ts";
 import {
   configFile,
-  isBuilt,
   programFolder,
   type SelfCommand,
   selfCommand,

@@ -4,20 +4,20 @@ import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "@std/path";
 import { strToU8, type Zippable, zipSync } from "fflate";
 import { importGraph } from "../../box/plugins/graph.ts";
-import { needsHooks } from "../../box/plugins/import.ts";
+import { isPlain } from "../../box/plugins/import.ts";
 import { isInstalled } from "../../box/plugins/project.ts";
 import { quote } from "../../core/text/wording.ts";
 import { printable } from "../../core/text/escape.ts";
 import { readTests } from "../../master/grader.ts";
 import { formatSkipped } from "../../master/report.ts";
-import { configFile, isBuilt, selfCommand } from "../shell/self.ts";
+import { configFile, selfCommand } from "../shell/self.ts";
 import { blameUser, type Command, exitCodes, UsageError } from "../shell/command.ts";
 import { fileError, writeOutput } from "../shell/files.ts";
 import { isWithin } from "../export/files.ts";
 import { CarriedPackages, needsProject, ownModules } from "../export/packages.ts";
 import { labFlag, readLab } from "./launcher.ts";
 import { print, printError } from "../shell/output.ts";
-import { requireUnix } from "../../box/system.ts";
+import { isBuilt, requireUnix } from "../../box/system.ts";
 
 // Gradescope extracts the archive to /autograder/source. The executable unpacks itself at its first
 // start, so this script starts it once for all submissions.
@@ -125,7 +125,7 @@ async function addPackages(files: Zippable, lab: string): Promise<void> {
   const modules: string[] = [];
   for (const path of paths.filter((each) => /\.m?[jt]s$/.test(each))) {
     const isNamed = grids.some((text) => text.includes(`${basename(path)}"`));
-    if (isNamed && await needsHooks(path)) modules.push(path);
+    if (isNamed && !isPlain(path)) modules.push(path);
   }
   const graph = await importGraph(modules).catch(blameUser);
   if (!needsProject(graph)) return;

@@ -6,9 +6,9 @@ import { foldersAbove, isFolder } from "../../box/if_there.ts";
 import type { JsonFields, Projects } from "../../box/plugins/project.ts";
 import { Resolver } from "../../box/plugins/resolver.ts";
 import { fieldsOf, mapValues } from "../../core/data/record.ts";
-import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
+import { configFile, typesConfig } from "../shell/self.ts";
 import { isPath } from "../../box/plugins/own_files.ts";
-import { makeFolderLink } from "../../box/system.ts";
+import { isBuilt, makeFolderLink } from "../../box/system.ts";
 
 /** Writes a configuration for `file` and its project into an empty folder, and returns its path. */
 export async function writeTypesConfig(
@@ -68,7 +68,7 @@ function syntaxOptions(scripts: readonly string[]): JsonFields {
   const resolver = new Resolver();
   const files = new Set(scripts.flatMap((script) => [...resolver.ownFiles(script).keys()]));
   const options = [...files].flatMap((file) =>
-    Object.entries(resolver.planFor(file)?.compilerOptions ?? {})
+    Object.entries(resolver.optionsOf(file).compilerOptions)
   );
   return Object.fromEntries(options.filter(([name]) => /^(?:jsx|experimental)/.test(name)));
 }

@@ -2,7 +2,7 @@
 
 import { basename, dirname, fromFileUrl, isAbsolute, join, relative, resolve } from "@std/path";
 import { shellWord } from "../../core/text/wording.ts";
-import { configFile, isBuilt, typesConfig } from "../shell/self.ts";
+import { configFile, typesConfig } from "../shell/self.ts";
 import {
   type Command,
   exitCodes,
@@ -14,7 +14,7 @@ import {
 import { builtIns } from "../../agents/registry.ts";
 import { isReserved } from "../../core/grid/gateway.ts";
 import { exists, foldersAbove } from "../../box/if_there.ts";
-import { jsonWord } from "../../box/system.ts";
+import { isBuilt, jsonWord } from "../../box/system.ts";
 import { gridSchema } from "../../core/config/schema.ts";
 import { drawSecret } from "../../transport/secret.ts";
 import { withDraft } from "../shell/files.ts";

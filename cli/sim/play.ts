@@ -1,7 +1,7 @@
 // `ovid play`: a page in which a simulated grid runs, and in which one can kill its boxes by hand.
 
 import { builtInScenarios, caseScenarios } from "../../sim/scenarios/registry.ts";
-import { importsForPage } from "../../box/plugins/bundled_imports.ts";
+import { importsForPage } from "./page_imports.ts";
 import { bundleForBrowser, htmlPage, programs } from "../../web/viewer/page.ts";
 import { type Command, exitCodes, type ParsedArguments, readSeed } from "../shell/command.ts";
 import { writeOutput } from "../shell/files.ts";

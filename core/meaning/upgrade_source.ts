@@ -59,8 +59,6 @@ function normalized(tokens: Tokens, parameter: Tokens): Tokens {
   const states = [...parameter.length === 1 ? parameter : [], ...rests].filter(isName);
   return tokens.flatMap((token, at) => {
     if (states.includes(token) && tokens[at - 1] !== ".") return stateName;
-    if (token === "void" && tokens[at + 1] === "0") return "undefined";
-    if (token === "0" && tokens[at - 1] === "void") return [];
     if (/^\d/.test(token)) return String(Number(token.replaceAll("_", "")));
     if (!/^["'`]/.test(token)) return token;
     const text = token.slice(1, -1).replaceAll(/\\(?=["'])/g, "");

@@ -34,7 +34,27 @@ export function tokensOf(source: string): Tokens {
       tokens.push(")");
     } else if (!/Comment|WhiteSpace|LineTerminator/.test(type)) tokens.push(value);
   }
-  return tokens;
+  return source.includes("import_") || source.includes("void 0") ? asWritten(tokens) : tokens;
+}
+
+/** Undoes how esbuild spells `undefined` and an imported name: `void 0`, `import_lib.f`, and `(0, import_lib.f)` in a call. */
+function asWritten(tokens: Tokens): Tokens {
+  const isImport = (at: number): boolean =>
+    (tokens[at]?.startsWith("import_") ?? false) && tokens[at + 1] === "." &&
+    tokens[at - 1] !== ".";
+  const written: string[] = [];
+  for (let at = 0; at < tokens.length; at++) {
+    const [first = "", second, third] = tokens.slice(at, at + 3);
+    if (first === "void" && second === "0") {
+      written.push("undefined");
+      at += 1;
+    } else if (first === "(" && second === "0" && third === "," && isImport(at + 3)) {
+      written.push(tokens[at + 5] ?? "");
+      at += 6;
+    } else if (isImport(at)) at += 1;
+    else written.push(first);
+  }
+  return written;
 }
 
 /** Removes what formatters disagree on: quotes, semicolons, last commas, and the parentheses in `(x) =>`. */

@@ -67,13 +67,11 @@ function partsOf(
   const fields = ["word", "count", "add"].map((each) =>
     `get ${name}_${each}() { return ${id}_${each}; }`
   );
-  // Without a name, such a package runs early, which the manual lists as a difference.
-  const isSetup = edge.to.style && isInstalled(edge.to) && !isInstalled(from);
   return {
     named: { head: `import { ${names} } from ${quoted};`, all: `({ ${fields} })` },
     default: { head: `import ${id} from ${quoted};`, all: id },
     namespace: { head: `import * as ${id} from ${quoted};`, all: id },
-    bare: { head: isSetup ? `import ${id} from ${quoted}; void ${id};` : `import ${quoted};` },
+    bare: { head: `import ${quoted};` },
     reexport: { head: `export { ${name}_word as ${from.name}_passed_${name} } from ${quoted};` },
     star: { head: `export * from ${quoted};` },
     require: { body: `const ${id} = require(${quoted});`, all: id },
@@ -83,7 +81,7 @@ function partsOf(
   }[how];
 }
 
-function codeOf(module: DrawnModule, project: string): string {
+function codeOf(module: DrawnModule, project: string, isModule: boolean): string {
   const { name, style, edges, hasDefault } = module;
   const isPackage = isInstalled(module);
   const report = (text: string) =>
@@ -106,9 +104,9 @@ function codeOf(module: DrawnModule, project: string): string {
         star: `${each.to.name}_word`,
       }[each.how] ?? []
     );
-    // An installed package keeps its variables in a reload, and a name from CommonJS is a copy.
+    // An installed package keeps its variables in a reload. With `"type": "module"`, tsx copies a name from CommonJS.
     const isLive = !isInstalled(to) &&
-      (!to.style || !["named", "namespace", "dynamic"].includes(how));
+      (!to.style || !isModule || !["named", "namespace", "dynamic"].includes(how));
     const count = isLive ? ` \${all.${to.name}_add()} \${all.${to.name}_count}` : "";
     const shown = [`${to.name}_word`, ...passed].map((each) => `\${all.${each}}`).join(" ");
     later.push(`{ const all = ${all}; ${report(`has ${shown}${count}`)} }`);
@@ -181,7 +179,7 @@ export function filesOf(project: DrawnProject, name: string): ProjectFiles {
   links["deep/shortcut"] = "../lib";
   for (const module of project.modules) {
     const { home, style, extension } = module;
-    files[pathOf(module)] = codeOf(module, name);
+    files[pathOf(module)] = codeOf(module, name, project.isModule);
     if (home === "own" || home === "aliased") continue;
     const isModule = home === "linked" ? project.isModule : !style && extension === "js";
     files[`${folderOf(module)}/package.json`] = {

@@ -1,5 +1,5 @@
-// The plugin bundler, as files of the program. It is needed for sandboxes, for reloads, and for executables that cannot
-// import files from outside.
+// The plugin bundler, as files of the program. It is needed for sandboxes, for reloads, and for all plugins but
+// plain ones.
 
 // With a named import, an older Deno would fail before the check of its version.
 import nodeModule from "node:module";

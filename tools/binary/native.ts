@@ -39,7 +39,7 @@ function compileArgs(folder: string, files: Files, out: string): string[] {
     "--no-lock",
     // The flags hold for every process, and --node-modules-dir would let a sandbox read those folders.
     "--no-npm",
-    // A package's worker runs without our module hooks, and may be CommonJS.
+    // A package's worker may be CommonJS.
     "--unstable-detect-cjs",
     "--no-remote",
     engineFlags,

@@ -15,13 +15,14 @@ export const IN_NODE: ReadonlyMap<string, string> = new Map([
 ]);
 
 const DENO = "tools/npm/node/deno.ts";
+const ESBUILD = "tools/npm/node/esbuild.ts";
 const PATH = "tools/npm/node/path.ts";
 
 /** @param program The compiler's view of the entry points, and of the sources for Node. */
 export function bundleForNode(program: ts.Program): Promise<Map<string, Uint8Array>> {
   return withPackages(async (packages) => {
     const folder = join(dirname(packages), "out");
-    const { esbuild: _esbuild, zod: _zod, ...alias } = IMPORTS;
+    const { zod: _zod, ...alias } = IMPORTS;
     const { outputFiles } = await esbuild.build({
       entryPoints: Array.from(NODE_MODULES, ([name, file]) => ({
         in: name,
@@ -33,8 +34,8 @@ export function bundleForNode(program: ts.Program): Promise<Map<string, Uint8Arr
       platform: "node",
       target: "node20.0",
       mainFields: ["module", "main"],
-      alias: { ...alias, "@std/path": join(ROOT, PATH) },
-      external: ["esbuild", "zod"],
+      alias: { ...alias, "@std/path": join(ROOT, PATH), esbuild: join(ROOT, ESBUILD) },
+      external: ["zod"],
       nodePaths: [packages],
       absWorkingDir: dirname(packages),
       outdir: folder,
@@ -58,7 +59,10 @@ function forNode(lowering: Lowering): esbuild.Plugin {
     setup(build) {
       build.onLoad({ filter: /\.ts$/ }, ({ path, with: { type } }) => {
         const source = relative(ROOT, path);
-        if (!path.startsWith(ROOT) || type === "text" || [PONYFILLS, DENO, PATH].includes(source)) {
+        if (
+          !path.startsWith(ROOT) || type === "text" ||
+          [PONYFILLS, DENO, ESBUILD, PATH].includes(source)
+        ) {
           return;
         }
         const own = join(ROOT, IN_NODE.get(source) ?? source);

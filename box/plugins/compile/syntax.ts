@@ -3,7 +3,7 @@
 import { parse, type ParserPlugin } from "@babel/parser";
 import type * as ast from "@babel/types";
 import { unlessThrown } from "../../../core/error.ts";
-import { isTypeScript } from "./plain.ts";
+import { isTypeScript } from "../compiler_options.ts";
 
 export type Node = ast.Node;
 export type FunctionNode = ast.Function;
@@ -83,4 +83,9 @@ export function nodesBelow(root: Node, enters: (node: Node) => boolean = () => t
     if (enters(node)) { for (const [, child] of childrenOf(node)) nodes.push(child); }
   }
   return nodes;
+}
+
+/** All nodes of a script, parents first. Empty for a script that cannot be parsed, which its compiler reports. */
+export function nodesOf(file: string, text = ""): Node[] {
+  return unlessThrown(() => nodesBelow(parseScript(file, text).program)) ?? [];
 }

@@ -2,7 +2,7 @@
 // has only the modules that are imported, without their comments and white space.
 
 import { basename } from "@std/path";
-import { withEsbuild } from "../../../box/plugins/bundled_imports.ts";
+import { withEsbuild } from "../../../box/plugins/esbuild.ts";
 import type { ImportGraph } from "../../../box/plugins/graph.ts";
 import { printable } from "../../../core/text/escape.ts";
 import { printError } from "../../shell/output.ts";

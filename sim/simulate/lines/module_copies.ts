@@ -2,16 +2,19 @@
 // there: the test may have imported them already, and to the test runner a load hook looks like a
 // leak. A copy stands in for its original only if the test cannot tell them apart.
 
-import { registerHooks, type ResolveHookSync } from "node:module";
+import { registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module";
 import { parse } from "@babel/parser";
 import type { StringLiteral } from "@babel/types";
-import { basename } from "@std/path";
-import { withoutTypes } from "../../../box/plugins/compiler.ts";
-import { changesImport } from "../../../box/plugins/compile/plan.ts";
+import { basename, toFileUrl } from "@std/path";
+import { firstGeneration } from "../../../box/plugins/generation.ts";
+import { runnerOf } from "../../../box/plugins/import.ts";
 import { importBlob } from "../../../box/plugins/import_blob.ts";
 import { importsIn } from "../../../box/plugins/own_files.ts";
 import { type Resolved, Resolver, urlOf } from "../../../box/plugins/resolver.ts";
-import type { Rewriter } from "../../../box/plugins/rewriter.ts";
+import { realPath } from "../../../box/plugins/project.ts";
+import type { Rewriter, Script } from "../../../box/plugins/rewriter.ts";
+import { scriptOf } from "../../../box/plugins/rewriting.ts";
+import type { Runner } from "../../../box/plugins/runner.ts";
 import { messageOf, unlessThrown } from "../../../core/error.ts";
 import { keepsState } from "./module_state.ts";
 
@@ -41,6 +44,10 @@ export class ModuleCopies implements Disposable {
   readonly #copies = new Map<string, Copy>();
   /** The files that are copied without probes, such as invariants. */
   readonly #others = new Set<string>();
+  /** Runs the copies of files that a runner has run. They are compiled as their originals are. */
+  #runner: Runner | undefined;
+  /** The files of which that runner has copies. */
+  readonly #compiled = new Set<string>();
   /** Serializes the imports, since module hooks are global to the process. */
   #imports: Promise<unknown> = Promise.resolve();
 
@@ -75,9 +82,27 @@ export class ModuleCopies implements Disposable {
   }
 
   #inTurn(file: string): Promise<Module> {
-    const imported = this.#imports.then(() => this.#import(file));
+    const isCompiled = firstGeneration.loaders.get(realPath(file)) === "runner";
+    const imported = this.#imports.then(() => isCompiled ? this.#run(file) : this.#import(file));
     this.#imports = imported.catch(() => {});
     return imported;
+  }
+
+  async #run(first: string): Promise<Module> {
+    const originals = await runnerOf(firstGeneration);
+    const runner = this.#runner ??= originals.copy((file) => {
+      if (this.#compiled.has(file)) return true;
+      if (!this.#rewriter.wants(file)) return false;
+      this.#copiable(file);
+      return this.#compiled.add(file).has(file);
+    });
+    this.#copiable(first);
+    this.#compiled.add(first);
+    const copy = await runner.import(first, this.#others.has(first) ? undefined : this.#rewriter);
+    for (const file of this.#compiled) {
+      requireAlike(file, await originals.import(file), await runner.import(file));
+    }
+    return copy;
   }
 
   async #import(first: string): Promise<Module> {
@@ -91,8 +116,7 @@ export class ModuleCopies implements Disposable {
     const hooks = registerHooks({ resolve: this.#resolveHook });
     await importBlob(`data:text/javascript,${all}`).finally(() => hooks.deregister());
     for (const { file, url } of needed) {
-      if (isAlike(await importBlob(urlOf(file)), await importBlob(url), depthMax)) continue;
-      throw new Error(`the test has changed what ${basename(file)} exports`);
+      requireAlike(file, await importBlob(urlOf(file)), await importBlob(url));
     }
     return await importBlob(this.#copyOf(first).url);
   }
@@ -141,21 +165,39 @@ export class ModuleCopies implements Disposable {
   }
 
   #rewritten(file: string): string {
+    const script = this.#copiable(file);
+    if (script.code.includes("import.meta")) throw new Error(`${basename(file)} uses import.meta`);
+    const rewritten = this.#others.has(file) ? script : this.#rewriter.rewrite(script);
+    if (rewritten === undefined) throw new Error(`${basename(file)} cannot be read`);
+    return rewritten.code;
+  }
+
+  /**
+   * A file's JavaScript, as Deno compiles it.
+   *
+   * @throws {Error} if the test might tell a copy from the original.
+   */
+  #copiable(file: string): Script {
     const name = basename(file);
-    if (
-      !/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file) ||
-      changesImport(this.#resolver.planFor(file))
-    ) {
+    if (!/\.m?[jt]s$/.test(file) || this.#resolver.isCommonJs(file)) {
       throw new Error(`${name} is no plain ES module`);
     }
     const text = Deno.readTextFileSync(file);
     const script = file.endsWith("js") ? { file, code: text } : withoutTypes(file, text);
-    if (script.code.includes("import.meta")) throw new Error(`${name} uses import.meta`);
     if (keepsState(script.code)) throw new Error(`${name} has variables that the test may share`);
-    const rewritten = this.#others.has(file) ? script : this.#rewriter.rewrite(script);
-    if (rewritten === undefined) throw new Error(`${name} cannot be read`);
-    return rewritten.code;
+    return script;
   }
+}
+
+function withoutTypes(file: string, text: string): Script {
+  const script = scriptOf(file, stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }));
+  const map = { ...JSON.parse(script.map ?? "{}"), sources: [toFileUrl(file).href] };
+  return { ...script, map: JSON.stringify(map) };
+}
+
+function requireAlike(file: string, original: Module, copy: Module): void {
+  if (isAlike(original, copy, depthMax)) return;
+  throw new Error(`the test has changed what ${basename(file)} exports`);
 }
 
 /** Prefixes one import specifier in `code` with the private scheme. */

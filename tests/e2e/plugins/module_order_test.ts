@@ -1,7 +1,8 @@
-// The order in which a box runs CommonJS packages, and the names that it finds in them, where tsx differs.
+// Installed packages run in their turn among the user's files, where they are, and with their own files.
 
 import { assertEquals } from "@std/assert";
 import { gridOf, Project, teller } from "../shared/packages_support.ts";
+import { npmInstall } from "./typescript_support.ts";
 
 const note = (name: string) => `(globalThis.order ??= []).push("${name}");`;
 
@@ -29,24 +30,48 @@ const ordered = {
   "config.ts": `${note("config")} export {};`,
 };
 
-Deno.test("a package that is imported without names runs before the modules above it", async () => {
-  const head = `import "./config.ts"; import { a } from "above"; import "setup";
-import { b } from "below"; void [a, b];`;
-  assertEquals(await saidBy(ordered, head, "globalThis.order"), "above,setup,config,below");
-});
-
-Deno.test("such an import in another module leaves later packages in their turn", async () => {
+Deno.test("a package that is imported without names runs in its turn", async () => {
   const files = { ...ordered, "env.ts": `import "setup"; ${note("env")}` };
   const head = `import { a } from "above"; import "./config.ts"; import "./env.ts";
 import { b } from "below"; void [a, b];`;
-  assertEquals(await saidBy(files, head, "globalThis.order"), "above,setup,config,env,below");
+  assertEquals(await saidBy(files, head, "globalThis.order"), "above,config,setup,env,below");
 });
 
-Deno.test("a package destructures names of CommonJS that no lexer finds", async () => {
-  const code = 'import * as all from "old"; const { a, b: c } = all; export default a + c;';
+Deno.test("so does an ES package that awaits", async () => {
+  const slow = packageOf("slow", `await 0; ${note("slow")}`, { type: "module" });
+  const head = 'import "./config.ts"; import "slow"; import "setup";';
+  assertEquals(
+    await saidBy({ ...ordered, ...slow }, head, "globalThis.order"),
+    "config,slow,setup",
+  );
+});
+
+Deno.test("a package that depends on zod, through another, gets the zod of the user's files", async () => {
   const files = {
-    ...packageOf("old", "Object.assign(exports, { a: 1, b: 2 });"),
-    ...packageOf("modern", code, { type: "module" }),
+    ...packageOf("outer", 'export * from "inner";', {
+      type: "module",
+      dependencies: { inner: "1" },
+    }),
+    ...packageOf("inner", 'export { z as its } from "zod";', {
+      type: "module",
+      peerDependencies: { zod: "4" },
+    }),
   };
-  assertEquals(await saidBy(files, 'import sum from "modern";', "sum"), "3");
+  assertEquals(await saidBy(files, 'import { its } from "outer";', "its === z"), "true");
+});
+
+Deno.test("real packages with an addon, a worker and a data file load", async () => {
+  const head =
+    `import { crc32 } from "@node-rs/crc32"; import figlet from "figlet"; import Tinypool from "tinypool";
+const pool = new Tinypool({ filename: import.meta.resolve("./twice.mjs"), maxThreads: 1 });
+const twice = await pool.run(21); await pool.destroy();
+const said = [crc32("a"), twice, figlet.textSync("I").split("\\n")[0].trim()];`;
+  using project = new Project().write({
+    "package.json": { type: "module" },
+    "grid.json": gridOf(),
+    "twice.mjs": "export default (n) => 2 * n;",
+    "a.ts": teller(head, "said"),
+  });
+  await project.install(...npmInstall, "@node-rs/crc32@1.10.6", "figlet@1.8.0", "tinypool@1.1.1");
+  assertEquals(await project.said("grid.json"), "3904355907,42,___");
 });

@@ -44,6 +44,7 @@ const known = {
   },
   readDirSync,
   readFile: async (path: string) => new Uint8Array(await readFile(path)),
+  readFileSync: (path: string) => new Uint8Array(readFileSync(path)),
   readTextFileSync: (path: string) => readFileSync(path, "utf8"),
   realPathSync: (path: string) => realpathSync(path),
   stat: async (path: string) => infoOf(await stat(path)),

@@ -1,35 +1,27 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { resolve } from "@std/path";
-import { Projects } from "../project.ts";
-import { type Plan, planFor } from "./plan.ts";
+import { Resolver } from "../resolver.ts";
+import { inputOf } from "./script.ts";
 
 const compilerOptions = { experimentalDecorators: true };
 
-function planOf(text: string, config: object = {}): Plan | undefined {
-  const tsconfig = JSON.stringify({ compilerOptions, ...config });
-  return planFor(resolve("/project/src/[id]/a.ts"), {
-    projects: new Projects(new Map([[resolve("/project/tsconfig.json"), { text: tsconfig }]])),
-    read: () => text,
-    follow: () => undefined,
-  });
+/** The options that esbuild gets for a file with this text. */
+function optionsOf(text: string, config: object = {}): Record<string, unknown> {
+  const file = resolve("/project/src/[id]/a.ts");
+  const files = new Map([
+    [file, { text, imports: new Map() }],
+    [resolve("/project/tsconfig.json"), {
+      text: JSON.stringify({ compilerOptions, ...config }),
+      imports: new Map(),
+    }],
+  ]);
+  return JSON.parse(inputOf(file, text, new Resolver(files)).options.tsconfigRaw).compilerOptions;
 }
 
 function isExperimental(declaration: string, config?: object): boolean {
-  const plan = planOf(`${declaration}\nclass A { @mark run() {} }`, config);
-  return plan?.compilerOptions.experimentalDecorators === true;
+  return optionsOf(`${declaration}\nclass A { @mark run() {} }`, config).experimentalDecorators ===
+    true;
 }
-
-Deno.test("a file that the runtime can run needs no esbuild", () => {
-  const texts = [
-    '/** @see __dirname */ class A { to = "ann @example"; sql = `where id = @id` }',
-    "const __dirname = import.meta.dirname; const require = createRequire(url); require(__dirname);",
-    'if (typeof require !== "undefined" && require.main === module) main();',
-    'export { EventEmitter } from "node:events"; export { NonRetryableError } from "ovid";',
-    "class A { get = () => this.n; constructor(private n: number) { m = this.n; } }",
-    "class A { m = 1\n constructor(private n: number) {}\n add(k = this.n) {} }",
-  ];
-  for (const text of texts) assertEquals(planOf(text)?.needsLowering ?? false, false, text);
-});
 
 Deno.test("a decorator whose types are of the other kind is refused, with the step", () => {
   const off = { compilerOptions: {} };
@@ -46,10 +38,10 @@ class A { @mark(1) run() {} }`,
     ];
     for (const text of texts) {
       assertStringIncludes(
-        assertThrows(() => planOf(text, wrong), Error, step).message,
+        assertThrows(() => optionsOf(text, wrong), Error, step).message,
         "a.ts:2:11",
       );
-      assertEquals(planOf(text, right).needsLowering, true);
+      assertEquals(optionsOf(text, right), right?.compilerOptions ?? compilerOptions);
     }
   }
   const either = "function mark(_: any, it: string | DecoratorContext) {}";
@@ -66,13 +58,10 @@ Deno.test("a class assigns its fields where its tsconfig.json says so", () => {
     [{ compilerOptions: { target: "ES2021" }, include: ["lib"] }, false],
   ] as const;
   for (const [config, isAssigning] of configs) {
-    const plan = planOf("class Invoice extends Row { cents!: number }", config);
-    assertEquals(
-      plan?.compilerOptions,
-      isAssigning ? { useDefineForClassFields: false } : undefined,
-    );
+    const options = optionsOf("class Invoice extends Row { cents!: number }", config);
+    assertEquals(options, isAssigning ? { useDefineForClassFields: false } : {});
   }
-  assertThrows(() => planOf("class A { n = 1 }", { extends: "./gone" }), Error, "Cannot find");
+  assertThrows(() => optionsOf("class A { n = 1 }", { extends: "./gone" }), Error, "Cannot find");
 });
 
 Deno.test("experimental decorators are for the files that a tsconfig.json includes", () => {

@@ -1,0 +1,136 @@
+// Compiles the scripts of one runner, each once.
+
+import { runInThisContext } from "node:vm";
+import { dirname } from "@std/path";
+import type { TransformResult } from "esbuild";
+import { fieldsOf } from "../../../core/data/record.ts";
+import { messageOf } from "../../../core/error.ts";
+import { describeBuildError, type Esbuild, withEsbuild } from "../esbuild.ts";
+import { type Resolver, urlOf } from "../resolver.ts";
+import type { Rewriter } from "../rewriter.ts";
+import { withInlineMap } from "../rewriting.ts";
+import type { Runtime } from "../runtime.ts";
+import {
+  commonJsFunction,
+  esFunction,
+  type ModuleFunction,
+  transformOf,
+} from "./module_function.ts";
+
+/** The generator of a module, which stops at each static import. */
+export type ModuleBody =
+  | Generator<string, void, unknown>
+  | AsyncGenerator<string, void, unknown>;
+
+export interface CompiledScript extends Omit<ModuleFunction, "code"> {
+  /** Takes the variables of CommonJS, `import.meta` and `import()`. */
+  readonly instantiate: (...scope: unknown[]) => (this: unknown) => ModuleBody;
+}
+
+/** Undefined until esbuild has been loaded, which takes an asynchronous import. */
+let transformSync: Esbuild["transformSync"] | undefined;
+
+export class Compiler {
+  readonly #runtime: Runtime;
+  /** What esbuild has made of each file. An error is thrown only if its file is really imported. */
+  readonly #results = new Map<string, TransformResult | Error>();
+  readonly #scripts = new Map<string, CompiledScript>();
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  has(file: string): boolean {
+    return this.#scripts.has(file);
+  }
+
+  /**
+   * Compiles files all at once.
+   *
+   * @param files Importers come before what they import.
+   * @param rewriter Changes the first file, and those that it then wants.
+   */
+  async prepare(files: readonly string[], resolver: Resolver, rewriter?: Rewriter): Promise<void> {
+    const open = files.filter((file) => !this.#results.has(file) && !resolver.isCommonJs(file));
+    if (open.length > 0 || transformSync === undefined) await this.#transform(open, resolver);
+    const mapped: Promise<unknown>[] = [];
+    for (const file of files) {
+      const result = this.#results.get(file);
+      // A later import may want a file that this rewriter does not.
+      const isDue = rewriter === undefined || file === files[0] || rewriter.wants(file);
+      if (result === undefined || result instanceof Error || this.has(file) || !isDue) continue;
+      this.#scripts.set(file, this.#finish(file, result, resolver, mapped, rewriter));
+    }
+    await Promise.all(mapped);
+  }
+
+  async #transform(files: readonly string[], resolver: Resolver): Promise<void> {
+    await withEsbuild((esbuild) => {
+      transformSync = esbuild.transformSync;
+      const transform = async (file: string) => {
+        const input = transformOf(file, resolver, this.#runtime.target);
+        return await esbuild.transform(...input).catch((error) => errorOf(file, error));
+      };
+      return Promise.all(files.map(async (file) => {
+        this.#results.set(file, await transform(file).catch((error) => error));
+      }));
+    }).catch((error) => files.forEach((file) => this.#results.set(file, errorOf(file, error))));
+  }
+
+  /**
+   * A file's script. If it is not prepared, as for a `require` with a computed name, esbuild runs for it alone.
+   *
+   * @throws {Error} with the position, if the file does not compile.
+   */
+  scriptOf(file: string, resolver: Resolver): CompiledScript {
+    return this.#scripts.getOrInsertComputed(file, () => {
+      if (resolver.isCommonJs(file)) {
+        return evaluated(commonJsFunction(file, resolver.requireText(file)), urlOf(file));
+      }
+      const result = this.#results.get(file) ?? this.#transformNow(file, resolver);
+      // The file may be mended before it is imported again.
+      this.#results.delete(file);
+      if (result instanceof Error) throw result;
+      return this.#finish(file, result, resolver, []);
+    });
+  }
+
+  #transformNow(file: string, resolver: Resolver): TransformResult | Error {
+    const input = transformOf(file, resolver, this.#runtime.target);
+    try {
+      return transformSync?.(...input) ?? errorOf(file, "it could not be loaded");
+    } catch (error) {
+      return errorOf(file, error);
+    }
+  }
+
+  /** @param mapped Gets the promise after which stacks name the script's own lines. */
+  #finish(
+    file: string,
+    result: TransformResult,
+    resolver: Resolver,
+    mapped: Promise<unknown>[],
+    rewriter?: Rewriter,
+  ): CompiledScript {
+    const imports = () =>
+      esFunction(result).imports.flatMap(({ specifier }) => resolver.follow(specifier, file) ?? []);
+    const { code, map } = rewriter?.rewrite({ ...result, file, imports: imports() }) ?? result;
+    const made = esFunction({ code });
+    const { name, ready } = this.#runtime.nameScript(file, map);
+    mapped.push(ready);
+    // A debugger reads the map from the script itself.
+    return evaluated({ ...made, code: withInlineMap({ code: made.code, map }) }, name);
+  }
+}
+
+function evaluated({ code, ...rest }: ModuleFunction, filename: string): CompiledScript {
+  return { ...rest, instantiate: (...scope) => runInThisContext(code, { filename })(...scope) };
+}
+
+function errorOf(file: string, error: unknown): Error {
+  return new Error(
+    fieldsOf(error).errors
+      ? describeBuildError(error, dirname(file))
+      : `${file} needs esbuild, which cannot start: ${messageOf(error)}`,
+  );
+}
