@@ -118,7 +118,7 @@ export function esFunction({ code }: Pick<TransformResult, "code">): ModuleFunct
   return {
     code: wrapped(yielding + body, isAsync ? "async function*" : "function*", '"use strict";'),
     imports,
-    hasEsExports: head.includes("module.exports = __toCommonJS("),
+    hasEsExports: head.includes("module.exports = __toCommonJS(") || !/\bexports\b/.test(body),
     isAsync,
   };
 }

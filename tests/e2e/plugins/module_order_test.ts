@@ -62,16 +62,17 @@ Deno.test("a package that depends on zod, through another, gets the zod of the u
 
 Deno.test("real packages with an addon, a worker and a data file load", async () => {
   const head =
-    `import { crc32 } from "@node-rs/crc32"; import figlet from "figlet"; import Tinypool from "tinypool";
-const pool = new Tinypool({ filename: import.meta.resolve("./twice.mjs"), maxThreads: 1 });
-const twice = await pool.run(21); await pool.destroy();
-const said = [crc32("a"), twice, figlet.textSync("I").split("\\n")[0].trim()];`;
+    `import { crc32 } from "@node-rs/crc32"; import figlet from "figlet"; import pino from "pino";
+import { once } from "node:events";
+const worker = pino.transport({ target: "pino/file", options: { destination: "out.log" } });
+await once(worker, "ready"); pino(worker).info("logged"); worker.end(); await once(worker, "close");
+const { msg } = JSON.parse(Deno.readTextFileSync("out.log").split("\\n")[0]);
+const said = [crc32("a"), msg, figlet.textSync("I").split("\\n")[0].trim()];`;
   using project = new Project().write({
     "package.json": { type: "module" },
     "grid.json": gridOf(),
-    "twice.mjs": "export default (n) => 2 * n;",
     "a.ts": teller(head, "said"),
   });
-  await project.install(...npmInstall, "@node-rs/crc32@1.10.6", "figlet@1.8.0", "tinypool@1.1.1");
-  assertEquals(await project.said("grid.json"), "3904355907,42,___");
+  await project.install(...npmInstall, "@node-rs/crc32@1.10.6", "figlet@1.8.0", "pino@9.14.0");
+  assertEquals(await project.said("grid.json"), "3904355907,logged,___");
 });
