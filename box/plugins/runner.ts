@@ -110,7 +110,7 @@ export class Runner {
     if (owner !== undefined) return yield* owner.#load(target, request);
     const modules = resolver.isPackaged(file) ? packages : this.#modules;
     const key = realPath(file) + (request.query ?? "");
-    if (!modules.has(key) && !request.isSync && !this.#compiler.has(file)) {
+    if (!modules.has(key) && !request.isSync && isScript(file) && !this.#compiler.has(file)) {
       yield this.#prepare(file, request.rewriter);
     }
     const known = modules.get(key);
@@ -251,15 +251,18 @@ export class Runner {
 
   #requireOf(file: string): (specifier: string) => unknown {
     const runtimes = nodeModule.createRequire(isRemote(file) ? import.meta.url : file);
-    // Loading reads files, which the simulator forbids in a handler. But a module may be required lazily.
-    const require = (specifier: string) =>
-      outsideHandlers(() => {
-        const step = this.#load(this.#resolve(specifier, file, "require"), { isSync: true }).next();
-        if (!step.done || (step.value.pending && !step.value.loaded)) {
-          throw new Error(cannotRequire(specifier));
-        }
-        return step.value.exports;
-      });
+    const load = (specifier: string): RunningModule => {
+      const step = this.#load(this.#resolve(specifier, file, "require"), { isSync: true }).next();
+      if (step.done && (step.value.loaded || !step.value.pending)) return step.value;
+      throw new Error(cannotRequire(specifier));
+    };
+    const loaded = new Map<string, RunningModule>();
+    const require = (specifier: string) => {
+      // Loading reads files, which the simulator forbids in a handler. But a module may be required lazily.
+      const module = loaded.get(specifier) ?? outsideHandlers(() => load(specifier));
+      if (module.loaded) loaded.set(specifier, module);
+      return module.exports;
+    };
     const locate = (specifier: string, options?: { paths?: string[] }) => {
       const { module } = options ? {} : this.#resolve(specifier, file, "require");
       return module === undefined ? runtimes.resolve(specifier, options) : realPath(module);

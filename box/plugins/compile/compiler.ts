@@ -55,6 +55,7 @@ export class Compiler {
     if (open.length > 0 || transformSync === undefined) await this.#transform(open, resolver);
     const mapped: Promise<unknown>[] = [];
     for (const file of files) {
+      if (resolver.isCommonJs(file)) this.scriptOf(file, resolver);
       const result = this.#results.get(file);
       // A later import may want a file that this rewriter does not.
       const isDue = rewriter === undefined || file === files[0] || rewriter.wants(file);
