@@ -6,12 +6,13 @@ import { exposedBy } from "../grid/gateway.ts";
 import type { AgentId, VirtualId } from "../id.ts";
 import type { Draft, DraftEntry } from "./draft.ts";
 import type { AgentShape, LookUp } from "./shape.ts";
+import { quote } from "../text/wording.ts";
 
 /** A request or a query that clients may send by default, and that an agent sends too. */
 export interface InternalRequest {
   readonly sender: AgentId;
-  /** Undefined if the sender starts runs of the workflow as its children. */
-  readonly type: string | undefined;
+  /** What the sender does, such as `sends "draw"`. */
+  readonly use: string;
 }
 
 /** Finds the first internal request of an agent, unless its definition sets `fromClients`. */
@@ -26,15 +27,16 @@ export function findInternalRequest(
   for (const entry of agents.values()) {
     const sender = lookUp(entry.type ?? "");
     if (sender === undefined || "error" in sender) continue;
-    const { asks, protocol = {}, on = {}, derived: { children = [] } = {} } = sender;
+    const { asks, calls, protocol = {}, on = {}, derived: { children = [] } = {} } = sender;
     const leadsThere = (route: string) => destinationsOf(entry, route).includes(agent);
-    if (children.some(leadsThere)) return { sender: entry.id, type: undefined };
+    if (children.some(leadsThere)) return { sender: entry.id, use: "starts its runs as children" };
+    if (ownValue(calls, agent) !== undefined) return { sender: entry.id, use: "calls it" };
     const hasRoute = entry.routes.keys().some(leadsThere);
     const sent = served.find(({ type, answer }) =>
       ownValue(asks, type) === answer ||
       (hasRoute && Object.hasOwn(protocol, type) && !Object.hasOwn(on, type))
     );
-    if (sent !== undefined) return { sender: entry.id, type: sent.type };
+    if (sent !== undefined) return { sender: entry.id, use: `sends ${quote(sent.type)}` };
   }
 }
 

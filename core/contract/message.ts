@@ -97,6 +97,20 @@ export type AnswerByType<P extends Protocol, Ans> = {
     : never;
 };
 
+/**
+ * What the handler of the request or query `K` may return: its answer, without `type`. `then` refuses a promise.
+ *
+ * @internal
+ */
+export type ReturnedAnswer<P extends Protocol, Ans, K> = K extends keyof Ans
+  ? Ans[K] extends keyof P & string
+    ? WithoutType<AnswerByType<P, Ans>[Ans[K]] & { readonly then?: never }>
+  : never
+  : never;
+
+/** @internal */
+type WithoutType<T> = T extends unknown ? { [F in keyof T as Exclude<F, "type">]: T[F] } : never;
+
 /** A question as an agent writes it. If its schema has a number `id`, that may be left out, and is filled in. */
 export type Question<P extends Protocol, Q extends keyof P> = Q extends Numbered<P>
   ? WithoutId<MessageAsWritten<P, Q>> & { readonly id?: number }

@@ -24,6 +24,7 @@ const agentOptions: OptionTable<Agent> = {
   replica: true,
   record: true,
   devices: true,
+  calls: true,
   asks: true,
   requests: true,
   queries: true,

@@ -47,6 +47,7 @@ import { parseStored } from "../schema/fields/unknown.ts";
 import type { TraceContext } from "../messages/trace_context.ts";
 import { ownValue } from "../data/record.ts";
 import { withDerived } from "../contract/own_parts.ts";
+import { asAnswerTo, declaredQuestion, questionName } from "./calls.ts";
 
 /** How many questions of an agent may be open. Further ones are not sent, and time out at once. */
 export const questionsMax = 10_000;
@@ -56,6 +57,8 @@ interface Question {
   readonly id: number;
   /** As it is sent. */
   readonly message: AnyMessage;
+  /** Its receiver, if that is in `calls`. */
+  readonly callee?: string;
   /** Without those that have failed, if the agent gives up on them. */
   to: readonly AgentId[];
   /** Whom the agent was serving when it asked, and the number of their question, if it was one. */
@@ -135,7 +138,8 @@ function questionsOf(state: object): Questions {
 export function ask(
   agent: {
     readonly state: object;
-    isNumbered(question: AnyMessage): boolean;
+    readonly definition: AgentDefinition;
+    isNumbered(question: AnyMessage, to?: string): boolean;
     hasOwnId(type: string): boolean;
   },
   ctx: AskingContext,
@@ -145,9 +149,13 @@ export function ask(
 ): number {
   const questions = questionsOf(agent.state);
   const { open } = questions;
-  const given = typeof message.id === "number" && !agent.hasOwnId(message.type)
-    ? message.id
+  const callee = to.length === 1
+    ? declaredQuestion(agent.definition, to[0], message.type)?.callee
     : undefined;
+  const given =
+    typeof message.id === "number" && callee === undefined && !agent.hasOwnId(message.type)
+      ? message.id
+      : undefined;
   if (given === undefined) questions.last ||= Math.floor(ctx.random() * firstNumberMax);
   const id = given ?? ++questions.last;
   const replaced = open.get(id);
@@ -159,12 +167,15 @@ export function ask(
   });
   if (replaced) close(questions, id, ctx);
   const isFull = open.size >= questionsMax;
-  const hasIdentity = given === undefined &&
-    (message.id !== undefined || !agent.isNumbered(message));
+  const isNumbered = given !== undefined ||
+    (message.id === undefined && agent.isNumbered(message, callee));
+  const body = isNumbered ? withId(message, id) : message;
   const { scope } = ctx;
   const question: Question = {
     id,
-    message: hasIdentity ? withIdentity(message, questions, ctx) : withId(message, id),
+    // Only its tag tells the answer of a called agent from a message of the caller's own protocol.
+    message: isNumbered && callee === undefined ? body : withIdentity(body, questions, ctx),
+    ...callee !== undefined && { callee },
     to,
     enough,
     answers: new Map(),
@@ -275,17 +286,19 @@ export function detachQuestions(state: object, { key, claims, askedForEntity }: 
 /** The open questions of an agent, by their numbers. */
 export function openQuestionsOf(
   state: object,
-): ReadonlyMap<number, Pick<Question, "message" | "scope">> | undefined {
+): ReadonlyMap<number, Pick<Question, "message" | "callee" | "scope">> | undefined {
   return (Reflect.get(state, field) as Questions | undefined)?.open;
 }
 
 /** A question as the handlers of its outcome get it: read by its schema, unless a newer one refuses it. */
 export function readQuestion(
   definition: AgentDefinition,
+  to: string | undefined,
   sent: AnyMessage,
 ): AnyMessage {
   const question = withoutTags(sent);
-  const schema = definition.protocol[question.type] ?? anything;
+  const { protocol } = declaredQuestion(definition, to, question.type) ?? definition;
+  const schema = protocol[question.type] ?? anything;
   const body = bodyFor(schema, question) as AnyMessage;
   const verdict = parseStored(definition, schema, body, dropFromMessage);
   return verdict.ok && verdict.value !== question
@@ -310,41 +323,46 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
   const { asks, init, on, onTimer, timers = [] } = definition;
   const { onAnswer = {}, onTimeout = {} } = definition;
   if (asks === undefined) return {};
-  const takeAnswer = (state: object, message: unknown, context: unknown) => {
-    const ctx = context as AskingContext;
-    const answer = message as AnyMessage;
-    const id = answeredNumberOf(answer) ?? NaN;
-    const { open, losses } = questionsOf(state);
-    const question = open.get(id) ?? findByOwnId(questionsOf(state), answer);
-    const isAnswer = question !== undefined && question.to.includes(ctx.from) &&
-      asks[question.message.type] === answer.type;
-    if (!isAnswer) {
-      const durable = ctx.takeDurableAnswer(id, answer);
-      if (durable !== undefined) return durable.result as Done;
-      const own = ownValue(on, answer.type);
-      const body = withoutTags(answer);
-      // It was sent to the shard that had asked, and not to the one that has its key now.
-      const isAstray = own !== undefined && body !== answer && ctx.isForOtherShard(body);
-      if (own !== undefined && !isAstray) return own(state, body, context);
-      return ctx.note("ask.late", { type: answer.type, id: id || 0 });
-    }
-    const { answers, enough, message: asked } = question;
-    answers.set(ctx.from, withoutTags(answer));
-    if (answers.size < enough) return;
-    if (losses) noteReply(losses, ctx, question.id);
-    close(questionsOf(state), question.id, ctx);
-    goOn(question, ctx);
-    return ownValue(onAnswer, asked.type)?.call(
-      onAnswer,
-      state,
-      [...answers.values()],
-      ctx,
-      readQuestion(definition, asked),
-    );
-  };
+  const takerWith =
+    (handlers: typeof on) => (state: object, message: unknown, context: unknown) => {
+      const ctx = context as AskingContext;
+      const answer = message as AnyMessage;
+      const id = answeredNumberOf(answer) ?? NaN;
+      const { open, losses } = questionsOf(state);
+      const question = open.get(id) ?? findByOwnId(questionsOf(state), answer);
+      const declared = question?.to.includes(ctx.from)
+        ? declaredQuestion(definition, question.callee, question.message.type)
+        : undefined;
+      const accepted = declared && asAnswerTo(declared, answer);
+      if (question === undefined || declared === undefined || accepted === undefined) {
+        const durable = ctx.takeDurableAnswer(id, answer);
+        if (durable !== undefined) return durable.result as Done;
+        const own = ownValue(handlers, answer.type);
+        const body = withoutTags(answer);
+        // It was sent to the shard that had asked, and not to the one that has its key now.
+        const isAstray = own !== undefined && body !== answer && ctx.isForOtherShard(body);
+        if (own !== undefined && !isAstray) return own(state, body, context);
+        return ctx.note("ask.late", { type: answer.type, id: id || 0 });
+      }
+      const { answers, enough, message: asked } = question;
+      answers.set(ctx.from, accepted);
+      if (answers.size < enough) return;
+      if (losses) noteReply(losses, ctx, question.id);
+      close(questionsOf(state), question.id, ctx);
+      goOn(question, ctx);
+      return ownValue(onAnswer, declared.name)?.call(
+        onAnswer,
+        state,
+        [...answers.values()],
+        ctx,
+        readQuestion(definition, question.callee, asked),
+      );
+    };
+  const takeAnswer = takerWith(on);
   return {
     ...withDerived(definition, {
       onFailed: (state, failure, ctx) => takeNews(definition, state, failure, ctx as AskingContext),
+      onAnswered: takerWith({}),
     }),
     init: (attrs, self) => Object.assign(init(attrs, self), { [field]: newSession(new Map()) }),
     on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
@@ -357,14 +375,14 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
         const question = open.get(Number(key));
         if (question === undefined) return;
         const ctx = context as AskingContext;
-        const { message } = question;
+        const { message, callee } = question;
         close(questionsOf(state), question.id, ctx);
         note(timeout, question, ctx);
         goOn(question, ctx);
-        return ownValue(onTimeout, message.type)?.call(
+        return ownValue(onTimeout, questionName(definition, callee, message.type))?.call(
           onTimeout,
           state,
-          readQuestion(definition, message),
+          readQuestion(definition, callee, message),
           ctx,
         );
       },
@@ -372,9 +390,14 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
   };
 }
 
-/** The type of the plain question with this number; undefined unless it is open. */
-export function typeOfOpenQuestion(state: object, number: number): string | undefined {
-  return questionsOf(state).open.get(number)?.message.type;
+/** The name of the handlers of the plain question with this number; undefined unless it is open. */
+export function nameOfOpenQuestion(
+  definition: AgentDefinition,
+  state: object,
+  number: number,
+): string | undefined {
+  const question = questionsOf(state).open.get(number);
+  return question && questionName(definition, question.callee, question.message.type);
 }
 
 /** A receiver that declares no request answers by the `id` of the question, also if that is not its number. */
@@ -408,27 +431,37 @@ function takeNews(
   const question = open.get(asked);
   if (question === undefined) return ctx.takeDurableFailure(failure) as Done;
   if (!question.to.includes(ctx.from) || question.answers.has(ctx.from)) return;
-  const { message } = question;
+  const { message, callee } = question;
   note("ask.failed", question, ctx);
   if (losses) noteReply(losses, ctx, asked);
-  const handler = failureHandlerOf(definition, message.type, failure);
+  const handler = failureHandlerOf(
+    definition,
+    questionName(definition, callee, message.type),
+    failure,
+  );
   if (handler === undefined && !endsQuestion(failure)) return;
   question.to = question.to.filter((agent) => agent !== ctx.from);
   if (question.to.length >= question.enough) return;
   close(questionsOf(state), asked, ctx);
   goOn(question, ctx);
   if (handler === undefined) return ctx.passRefusal(failure);
-  return handler(state, readQuestion(definition, message), ctx, why, causeOfFailure(failure));
+  return handler(
+    state,
+    readQuestion(definition, callee, message),
+    ctx,
+    why,
+    causeOfFailure(failure),
+  );
 }
 
 /** Without `onFailure`, a failure that no repetition changes ends a question as a timeout does. */
 export function failureHandlerOf(
   { onFailure, onTimeout }: AgentDefinition,
-  type: string,
+  name: string,
   failure: QuestionFailure,
 ): NonNullable<AgentDefinition["onFailure"]>[string] | undefined {
-  return ownValue(onFailure, type) ??
-    (endsQuestion(failure) ? ownValue(onTimeout, type) : undefined);
+  return ownValue(onFailure, name) ??
+    (endsQuestion(failure) ? ownValue(onTimeout, name) : undefined);
 }
 
 function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {

@@ -3,7 +3,7 @@
 import { withParts } from "../../agents/replicated/definitions.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { isWorkflow } from "../../core/contract/is_workflow.ts";
-import { typeOfOpenQuestion } from "../../core/definitions/ask.ts";
+import { nameOfOpenQuestion } from "../../core/definitions/ask.ts";
 import type { GeneratedSettings, Simulation } from "../../core/config/simulation.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { roleOf, wholeType } from "../../core/grid/parts.ts";
@@ -17,6 +17,7 @@ import { wrappedList } from "./wrapped_list.ts";
 import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
 import type { RunRecord } from "../../core/workflow/records.ts";
 import { nameOfStep, type Run } from "../../core/workflow/run.ts";
+import { withDerived } from "../../core/contract/own_parts.ts";
 
 interface Simulated extends GridProgram {
   readonly simulation: Simulation;
@@ -86,6 +87,19 @@ export class HandlerCoverage {
         this.#reached.add(mark);
       });
     }
+    // The answer to a plain question goes straight to the original `onAnswer`, whose wrapper would
+    // not count the call.
+    const countPlain = (state: object, answer: AnyMessage) => {
+      const asked = nameOfOpenQuestion(definition, state, answeredNumberOf(answer) ?? NaN);
+      if (asked) this.#count(markOf(`${type}.onAnswer.${asked}`));
+    };
+    const { onAnswered } = definition.derived ?? {};
+    const derived = onAnswered && withDerived(definition, {
+      onAnswered(state, answer, ctx) {
+        countPlain(state, answer);
+        return onAnswered(state, answer, ctx);
+      },
+    });
     const counted = handlerGroups.filter((group) => definition[group]).map((group) => {
       const handlers = Object.entries(definition[group] ?? {}).map(([name, handler]) => {
         if (group === "onTimer" && /^(ask|ovid)\./.test(name)) return [name, handler];
@@ -93,17 +107,14 @@ export class HandlerCoverage {
         if (!isAnswer) this.#handlers.add(`${type}.${group}.${name}`);
         const mark = markOf(`${type}.${group}.${name}`);
         return [name, (state: object, second: AnyMessage, ...rest: unknown[]) => {
-          // The handler in `on` passes the answer to a plain question straight to the original
-          // `onAnswer`, so its wrapper would not count the call.
-          const asked = isAnswer && typeOfOpenQuestion(state, answeredNumberOf(second) ?? NaN);
-          if (asked) this.#count(markOf(`${type}.onAnswer.${asked}`));
-          else if (!isAnswer) this.#count(mark);
+          if (isAnswer) countPlain(state, second);
+          else this.#count(mark);
           return Reflect.apply(handler, undefined, [state, second, ...rest]);
         }];
       });
       return [group, Object.fromEntries(handlers)];
     });
-    return Object.freeze({ ...definition, ...Object.fromEntries(counted) });
+    return Object.freeze({ ...definition, ...derived, ...Object.fromEntries(counted) });
   }
 }
 

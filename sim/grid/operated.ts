@@ -29,6 +29,7 @@ import { WorkFaults } from "./work_faults.ts";
 import { StuckWatch } from "../checks/workflow_checks.ts";
 import { priorityOf } from "../../core/host/scheduling/priority.ts";
 import type { World } from "../world/world.ts";
+import { declaredQuestions } from "../../core/definitions/calls.ts";
 
 /** The agents that a grid file names, with their definitions. */
 type OwnAgents = readonly (readonly [name: string, definition: AgentDefinition])[];
@@ -82,7 +83,7 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
     callsAfterIdle: model === undefined,
   });
   const aiming = new WorkAims(stage, pending, {
-    asks: new Map(own.map(([name, { asks = {} }]) => [name, asks])),
+    asks: new Map(own.map(([name, definition]) => [name, declaredQuestions(definition)])),
     survivesLateCrashes: hasOwnClients,
     armIdle: (random) => rounds.armIdle(random),
   });

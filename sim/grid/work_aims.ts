@@ -15,6 +15,7 @@ import type { Mail } from "../world/event.ts";
 import type { PendingWatch } from "../workload/pending.ts";
 import { type FaultScript, type Letter, WorkDelay } from "./work_delays.ts";
 import { type AwaitedWork, describeWait, keyOf, remark, waitsOf } from "../checks/work_waits.ts";
+import type { DeclaredQuestion } from "../../core/definitions/calls.ts";
 
 /** A fault that is armed, and has not triggered yet. */
 interface Armed {
@@ -38,8 +39,8 @@ function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: AwaitedWork): nu
 const categoryOf = ({ kind, name, runner }: AwaitedWork) => `${kind} ${name} in ${runner.agent}`;
 
 export interface WorkAimsOptions {
-  /** The `asks` of each agent whose work the faults may hit. */
-  readonly asks: ReadonlyMap<string, { readonly [question: string]: string }>;
+  /** The questions of each agent whose work the faults may hit. */
+  readonly asks: ReadonlyMap<string, readonly DeclaredQuestion[]>;
   /** Whether the clients can cope with a crash after the other faults have ended. */
   readonly survivesLateCrashes: boolean;
   /** Arms `longIdle`, which waits for the end of all work. */
@@ -79,7 +80,7 @@ export class WorkAims implements Aiming {
     this.#stage = stage;
     this.#pending = pending;
     this.#questionTypes = new Set(
-      [...asks.values()].flatMap((each) => Object.entries(each).flat()),
+      [...asks.values()].flat().flatMap(({ type, answer }) => [type, answer]),
     );
   }
 

@@ -11,6 +11,7 @@ import type { PrescribedOutcome, SimulatedAttempt } from "../world/devices/activ
 import type { World } from "../world/world.ts";
 import { rateTimerOf } from "../checks/work_checks.ts";
 import { type AwaitedWork, describeWait, keyOf } from "../checks/work_waits.ts";
+import { declaredQuestion } from "../../core/definitions/calls.ts";
 
 /**
  * A coroutine that carries out one fault. It yields the milliseconds to sleep. Its code up to the
@@ -145,7 +146,11 @@ export class WorkDelay {
     const { runner, name, entity, inMs } = this.#target;
     const isAnswerLate = random() < 0.7;
     const late = isAnswerLate
-      ? { from: question.to, to: question.from, type: runner.definition?.asks?.[name] }
+      ? {
+        from: question.to,
+        to: question.from,
+        type: declaredQuestion(runner.definition ?? {}, question.to, name)?.answer,
+      }
       : question;
     this.holds = ({ from, to, type, id }, release) =>
       id === question.id && from === late.from && to === late.to && type === late.type &&

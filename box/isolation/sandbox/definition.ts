@@ -6,6 +6,7 @@ import type { Schema } from "../../../core/schema/schema.ts";
 import type { SandboxShape } from "./protocol.ts";
 import { withDerived } from "../../../core/contract/own_parts.ts";
 import { defaultClients } from "../../../core/workflow/protocol.ts";
+import { mapValues } from "../../../core/data/record.ts";
 
 /** Replaces the URL of the plugin's code in stacks that come from a sandbox. */
 export const codeUrl = "sandbox:code";
@@ -42,7 +43,8 @@ function byInSandbox(): never {
 
 /** A definition that describes a type and has no code. */
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
-  const { messages, activities, indexed, stops, judged: _judged, made: _made, ...rest } = shape;
+  const { messages, activities, calls, indexed, stops, judged: _judged, made: _made, ...rest } =
+    shape;
   const { served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
   const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...verbatim } = others;
   const declared = activities &&
@@ -69,6 +71,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
       ...hasDefaultClients && { defaultClients },
     }),
     ...declared && { activities: Object.fromEntries(declared) },
+    ...calls && { calls: mapValues(calls, (requests) => ({ protocol: {}, requests })) },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
     ...stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(

@@ -120,7 +120,7 @@ export class SystemAccess {
     const context = this.#context;
     const message = given as AnyMessage;
     context.requireOpen();
-    if (context.checks) context.instance.requireOwn(message);
+    if (context.checks) context.instance.requireOwn(message, "send", agent);
     this.#effects.mail(context.self, agent, message, context.early, undefined, true);
   }
 

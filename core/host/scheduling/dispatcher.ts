@@ -225,7 +225,7 @@ export class Dispatcher {
     if (context === undefined) {
       return this.refusals.undeliverable(envelope, this.find(to)?.context.instance);
     }
-    const intake = context.instance.intakes.of(message.type);
+    const intake = context.instance.intakes.ofMail(from, message);
     if (intake === undefined) return this.refusals.wrongType(context.instance, envelope);
     const handler = intake.quick(message)
       ? intake.handler

@@ -40,6 +40,7 @@ import { addNote, addRemark } from "./notes.ts";
 import { describeChange, describeUpdate, snapshotOf, type StateCopy } from "./state_change.ts";
 import { describeEffect, describeTrigger, timerName } from "./step_words.ts";
 import type { ContextCall, TracedCall, Tracer } from "./traced.ts";
+import { questionName } from "../../../core/definitions/calls.ts";
 
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;
@@ -152,17 +153,18 @@ export class Recorder {
     if (question !== undefined) {
       const { type, to, step: asked } = question;
       const failure = part === "onFailure" ? args[3] : fieldsOf(args[1]).why;
-      const isAnswer = part === "on" || part === "onAnswer";
+      const isAnswer = part === "on" || part === "onAnswer" || part === "onAnswered";
       step.cause = asked;
       step.isUnusual = !isAnswer;
-      if (isAnswer) step.handler = `onAnswer.${type}`;
+      if (isAnswer) step.handler = `onAnswer.${questionName(ctx.instance.definition, to, type)}`;
       step.head = isAnswer
         ? `${to} answers ${formatMessage([args[1]].flat()[0])}`
         : part === "onFailure" || part === "onFailed"
         ? `${type} to ${to} fails: ${failure}`
         : `${type} to ${to} times out`;
-    } else if (part === "on") this.#receive(step, ctx, withoutTags(args[1] as AnyMessage));
-    else step.head = name === "ask.timeout" ? "a question times out" : describeTrigger(call);
+    } else if (part === "on" || part === "onAnswered") {
+      this.#receive(step, ctx, withoutTags(args[1] as AnyMessage));
+    } else step.head = name === "ask.timeout" ? "a question times out" : describeTrigger(call);
     if (part === "onResult") {
       step.cause = this.#attempts.end(ctx.scope?.work?.[0] ?? "");
       step.isUnusual = !fieldsOf(args[1]).ok;
@@ -384,8 +386,8 @@ function questionIn({ part, name, args, ctx }: TracedCall): number | undefined {
   if (work?.kind === "question") return work.number;
   if (part === "onTimer" && name === "ask.timeout") return Number(args[2]);
   if (part === "onFailed") return Number(fieldsOf(args[1]).asked);
-  const isAnswer = part === "on" &&
-    Object.values(ctx.instance.definition.asks ?? {}).includes(name);
+  const isAnswer = part === "onAnswered" || (part === "on" &&
+    Object.values(ctx.instance.definition.asks ?? {}).includes(name));
   return isAnswer ? answeredNumberOf(args[1] as AnyMessage) : undefined;
 }
 

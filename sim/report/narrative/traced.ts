@@ -21,7 +21,7 @@ const parts = [
 
 /** A handler that is about to run. */
 export interface TracedCall {
-  readonly part: typeof parts[number] | "start" | "onStop" | "onFailed";
+  readonly part: typeof parts[number] | "start" | "onStop" | "onFailed" | "onAnswered";
   readonly name: string;
   readonly args: readonly unknown[];
   readonly ctx: RecordingContext;
@@ -69,12 +69,10 @@ function copyOf(definition: AgentDefinition, tracer: Tracer): AgentDefinition {
   for (const part of ["start", "onStop"] as const) {
     if (copy[part] !== undefined) Reflect.set(copy, part, wrap(part, part, copy[part]));
   }
-  const onFailed = definition.derived?.onFailed;
-  if (onFailed !== undefined) {
-    Object.assign(
-      copy,
-      withDerived(copy, { onFailed: wrap("onFailed", "onFailed", onFailed) as typeof onFailed }),
-    );
+  for (const part of ["onFailed", "onAnswered"] as const) {
+    const handler = definition.derived?.[part];
+    if (handler === undefined) continue;
+    Object.assign(copy, withDerived(copy, { [part]: wrap(part, part, handler) }));
   }
   for (const part of parts) {
     if (copy[part] === undefined) continue;

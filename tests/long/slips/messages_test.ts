@@ -14,12 +14,10 @@ type Slip = readonly [
 ];
 
 const total = 'ctx.answer({ type: "total", cents: durable.cents });';
-const toAnswer = "To answer, call ctx.answer";
 
 const slips: readonly Slip[] = [
-  [service, total, 'return { type: "total", cents: durable.cents };', toAnswer, 850],
-  [service, 'ctx.answer({ type: "ok" });', 'return { type: "ok" };', toAnswer, 650],
-  [service, "pay({", "async pay({", "to await, use ctx.run", 850],
+  [service, 'ctx.answer({ type: "ok" });', 'return { type: "ok" };', "or in `on` the answer", 650],
+  [service, "pay({", "async pay({", "To await, use ctx.run", 850],
   [counter, "durable.total += amount;", "return { total: amount };", "Return nothing", 400],
   [counter, 'throw new Error("negative")', "return false", "Return nothing", 600],
   [service, total, 'ctx.answer({ type: "total" });', "Property 'cents' is missing", 520],

@@ -1,0 +1,109 @@
+// The types of `calls`: the agents that a definition asks, whose own definitions type its questions.
+
+import type { Schema } from "../schema/schema.ts";
+import type { Answering, Answers, answerTypes, Protocol, Question, Received } from "./message.ts";
+
+/** The definition of a called agent, or a part of it: `{ protocol, requests, queries } as const`. */
+export interface CalledDefinition {
+  /** The schemas of its requests and queries, and of their answers. */
+  readonly protocol: Protocol;
+  /** Its requests, each with the type of its answer, or with `null`. */
+  readonly requests?: Readonly<Record<string, string | null>>;
+  /** Its queries, each with the type of its answer. */
+  readonly queries?: Readonly<Record<string, string>>;
+}
+
+/** The agents that a definition asks, by their names in the grid. */
+export type CalledDefinitions = { readonly [agent: string]: CalledDefinition };
+
+/** The type of the answer to a request that is declared with `null`. */
+export const doneType = "done";
+
+/**
+ * The requests of an agent, each with the type of its answer, or with `null` if that has no fields.
+ *
+ * @internal
+ */
+export type Requests<P extends Protocol> = {
+  readonly [Q in keyof P & string]?: (keyof P & string) | null;
+};
+
+/**
+ * The protocol of an agent as its callers see it.
+ *
+ * @internal
+ */
+export type Offered<P extends Protocol, Ans> = null extends Ans[keyof Ans] ? Answering<
+    P & { readonly done: Schema<Record<string, never>> },
+    { readonly [K in keyof Ans]: Ans[K] extends null ? typeof doneType : Ans[K] }
+  >
+  : Answering<P, Ans>;
+
+/**
+ * The protocol of the agent `N` in the calls `C`. That of a definition carries its answers already.
+ *
+ * @internal
+ */
+type ProtocolAt<C, N> = C[N & keyof C] extends infer D extends CalledDefinition
+  ? typeof answerTypes extends keyof D["protocol"] ? D["protocol"]
+  : Offered<
+    D["protocol"],
+    & (D extends { readonly requests: infer Req } ? Req : unknown)
+    & (D extends { readonly queries: infer Qry } ? Qry : unknown)
+  >
+  : never;
+
+/** @internal */
+type AnswersIn<P> = P extends { readonly [answerTypes]?: infer Ans } ? Ans : never;
+
+/**
+ * The requests and queries of the agent `N`.
+ *
+ * @internal
+ */
+export type ServedAt<C, N> = keyof AnswersIn<ProtocolAt<C, N>> & keyof ProtocolAt<C, N> & string;
+
+/** @internal */
+export type QuestionAt<C, N, K = ServedAt<C, N>> = K extends keyof ProtocolAt<C, N>
+  ? Question<ProtocolAt<C, N>, K>
+  : never;
+
+/** @internal */
+export type AnswerAt<C, N, K> = ProtocolAt<C, N> extends infer P extends Protocol
+  ? Received<P, AnswersIn<P>[K & keyof AnswersIn<P>] & keyof P>
+  : never;
+
+/**
+ * The names that can be asked: those of `calls`, and any other if `asks` has the questions `Q`.
+ *
+ * @internal
+ */
+export type ReceiverName<C, Q> = [Q] extends [never] ? keyof C & string : string;
+
+/**
+ * The names of the handlers in `onAnswer`, `onTimeout` and `onFailure`, such as `stock.reserve`.
+ *
+ * @internal
+ */
+export type QuestionName<P, Q, C> =
+  | (keyof Q & keyof P)
+  | { [N in keyof C & string]: `${N}.${ServedAt<C, N>}` }[keyof C & string];
+
+/**
+ * The question that the handlers named `Name` get.
+ *
+ * @internal
+ */
+export type QuestionNamed<P extends Protocol, C, Name> = Name extends
+  `${infer N extends keyof C & string}.${infer K}`
+  ? Received<ProtocolAt<C, N>, K & keyof ProtocolAt<C, N>>
+  : Received<P, Name & keyof P>;
+
+/**
+ * The answers that the handler named `Name` gets.
+ *
+ * @internal
+ */
+export type AnswersNamed<P extends Protocol, Q, C, Name> = Name extends
+  `${infer N extends keyof C & string}.${infer K}` ? readonly [AnswerAt<C, N, K>]
+  : Answers<P, Q[Name & keyof Q]>;
