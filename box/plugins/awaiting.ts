@@ -2,7 +2,7 @@
 // gives where some of them await at their top level.
 
 import type { ModuleBody } from "./compile/compiler.ts";
-import type { RunningModule } from "./module_exports.ts";
+import { hasBegun, type RunningModule } from "./module_exports.ts";
 
 /** The modules that wait, each after its imports, and the function that runs each. */
 const waiting = new Map<readonly RunningModule[], () => void>();
@@ -11,7 +11,7 @@ const waiting = new Map<readonly RunningModule[], () => void>();
 export function awaitedFor(importer: RunningModule, imported: RunningModule): RunningModule[] {
   const circle = new Set([imported]);
   for (const each of circle) for (const other of each.importers) circle.add(other);
-  const open = [...circle].filter(({ loaded, pending }) => !loaded && pending === undefined);
+  const open = [...circle].filter((each) => !hasBegun(each));
   for (const each of open) importer.importers.add(each);
   return (open.length > 0 ? [imported] : [...circle])
     .filter(({ loaded, pending }) => !loaded && pending !== undefined);

@@ -13,6 +13,8 @@ export interface RunningModule {
   readonly absent: Set<string>;
   /** The modules that it imports and that had not ended by then, since they import it too. */
   readonly importers: Set<RunningModule>;
+  /** The modules that have `export *` of it, and whose names must follow when it gets more. */
+  readonly reexporters: Set<RunningModule>;
   /** Settles when it has ended, if it waits for a top-level `await`. */
   pending?: Promise<unknown> | undefined;
 }
@@ -24,6 +26,7 @@ export function loadedModule(exports: unknown, hasEsExports: boolean): RunningMo
     hasEsExports,
     absent: new Set(),
     importers: new Set(),
+    reexporters: new Set(),
   };
 }
 
@@ -31,25 +34,43 @@ export function loadedModule(exports: unknown, hasEsExports: boolean): RunningMo
 const objectOf = (exports: unknown): object =>
   (typeof exports === "object" || typeof exports === "function") && exports || {};
 
-/** Compiled code takes `default` only from an object with `__esModule`. Getters keep the exports live. */
-function viewOf(exports: object, more: object = {}): object {
+/** Compiled code takes `default` only from an object with `__esModule`. */
+function viewOf(exports: object): object {
   const view = Object.defineProperty({}, "__esModule", { value: true });
-  for (const name of Object.keys(exports).filter((name) => name !== "__esModule")) {
+  addNames(view, exports, Object.keys(exports));
+  return view;
+}
+
+/** Gives `view` a live getter for each of the names that it lacks, and tells whether there were any. */
+function addNames(view: object, exports: object, names: readonly string[]): boolean {
+  const added = names.filter((name) => !Object.hasOwn(view, name));
+  for (const name of added) {
     const get = () => Reflect.get(exports, name);
     Object.defineProperty(view, name, { get, enumerable: true, configurable: true });
   }
-  return Object.defineProperties(view, Object.getOwnPropertyDescriptors(more));
+  return added.length > 0;
 }
 
-/** What `import()` gives. */
+/** What `import()` and `import * as` give. */
 export function namespaceOf({ exports, hasEsExports }: RunningModule): object {
-  return hasEsExports ? objectOf(exports) : viewOf(objectOf(exports), { default: exports });
+  if (hasEsExports) return objectOf(exports);
+  const view = viewOf(objectOf(exports));
+  // Inherited names count too, such as the methods of an instance, or those that are added later.
+  Object.defineProperty(view, "default", { value: exports, enumerable: true });
+  return Object.setPrototypeOf(view, objectOf(exports));
 }
 
-/** What the compiled code of a static import gets. Plain CommonJS stays as it is, so that names can be added to it later. */
-export function importedBy(module: RunningModule): unknown {
-  return Reflect.get(objectOf(module.exports), "__esModule") ? namespaceOf(module) : module.exports;
+/** In a circle, `export *` may come before a module has all its names. This passes on the others. */
+export function shareNames({ exports, reexporters }: RunningModule): void {
+  const names = Object.keys(objectOf(exports)).filter((name) => name !== "default");
+  for (const each of reexporters) {
+    if (addNames(objectOf(each.exports), objectOf(exports), names)) shareNames(each);
+  }
 }
+
+/** Whether a module's imports have all begun. */
+export const hasBegun = ({ loaded, pending }: RunningModule): boolean =>
+  loaded || pending !== undefined;
 
 /**
  * Notes the re-exports of `importer` that lead nowhere.
@@ -58,12 +79,13 @@ export function importedBy(module: RunningModule): unknown {
  */
 export function checkNames(
   importer: RunningModule,
-  { specifier, used, passed, isStar }: StaticImport,
+  { specifier, used, passed, kind }: StaticImport,
   module: RunningModule,
   placeOf: (name: string) => string,
 ): void {
+  if (kind === "star") module.reexporters.add(importer);
   // In a circle, a module may not have all its names yet.
-  if (!module.loaded && module.pending === undefined) return;
+  if (![module, ...module.importers].every(hasBegun)) return;
   const lacks = (name: string) =>
     (name !== "default" || module.hasEsExports) &&
     (!(name in objectOf(module.exports)) || module.absent.has(name));
@@ -73,5 +95,5 @@ export function checkNames(
     throw new SyntaxError(`${what} '${missing}' at ${placeOf(missing)}`);
   }
   for (const [alias, name] of passed) if (lacks(name)) importer.absent.add(alias);
-  for (const name of isStar ? module.absent : []) importer.absent.add(name);
+  for (const name of kind === "star" ? module.absent : []) importer.absent.add(name);
 }

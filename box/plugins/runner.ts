@@ -12,10 +12,10 @@ import { requireReexports } from "./entry_points.ts";
 import { importBlob } from "./import_blob.ts";
 import {
   checkNames,
-  importedBy,
   loadedModule,
   namespaceOf,
   type RunningModule,
+  shareNames,
 } from "./module_exports.ts";
 import { isPath, isScript, ownFiles } from "./own_files.ts";
 import type { ModuleFiles } from "./pinned.ts";
@@ -150,9 +150,10 @@ export class Runner {
       const imported = yield* this.#load(this.#resolve(specifier, file, "import"), request);
       checkNames(module, each, imported, (name) => this.#resolver.placeOf(name, file));
       awaited.push(...awaitedFor(module, imported));
-      exports = importedBy(imported);
+      exports = each.kind === "whole" ? namespaceOf(imported) : imported.exports;
     }
     if (awaited.length > 0 && isSync) throw new Error(cannotRequire(file));
+    shareNames(module);
     runAfter(awaited, body, module);
   }
 

@@ -111,6 +111,18 @@ Deno.test("Runner gives loads at the same time one run of a file, with all its n
   assertEquals([a.runs, a.runs === b.runs], [[1, 2], true]);
 });
 
+Deno.test("Runner gives each barrel of a circle all names, also as a namespace", async () => {
+  const files = {
+    "index.ts": 'export * from "./a"; export * from "./b";',
+    "outer.ts": 'export * from "./index";',
+    "a.ts": `import * as all from "./index"; import { b } from "./outer";
+export const a = () => [Object.keys(all).sort(), b];`,
+    "b.ts": "export const b = 2;",
+    "main.ts": 'import { a } from "./index"; export default a();',
+  };
+  assertEquals(await run(files), [["a", "b"], 2]);
+});
+
 Deno.test("Runner refuses a name that a module lacks, also behind re-exports, but not a type", async () => {
   const files = {
     "lib.ts": "export type T = 1; export const größe = 1;",

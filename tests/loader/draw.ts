@@ -117,7 +117,8 @@ function waysOf(
   if (hasNames) ways.push("named", "named");
   // Without `"type": "module"`, tsx copies the names that a module has so far, and unwraps `default`.
   if (hasNames && !(isInCircle && to.style)) ways.push("namespace", "reexport");
-  if (hasNames && !isInCircle && to.edges.length === 0) ways.push("star");
+  const isDenosOwn = to.style && isInstalled(from);
+  if (hasNames && !isInCircle && to.edges.length === 0 && !isDenosOwn) ways.push("star");
   if (to.hasDefault && (isModule || to.style !== "compiled")) ways.push("default");
   if (isInstalled(from)) return ways;
   // Without it, tsx also runs a module again for `import()`.

@@ -24,7 +24,8 @@ export interface StaticImport {
   readonly used: readonly string[];
   /** The names that it only exports again, each after the name that it gives them. Any may be a type. */
   readonly passed: readonly (readonly [alias: string, name: string])[];
-  readonly isStar: boolean;
+  /** `star` is `export *`. `whole` has a default or a namespace, and `named` only names. */
+  readonly kind: "star" | "whole" | "named";
 }
 
 export interface ModuleFunction {
@@ -108,13 +109,15 @@ export function esFunction({ code }: Pick<TransformResult, "code">): ModuleFunct
   const statements = head.matchAll(
     /^(?:var (\S+) = )?\S*?(?:\w+, )?\brequire\((".*"|'.*'|`.*`)\)/gm,
   );
-  const imports = Array.from(statements, ([, variable, literal = ""]): StaticImport => ({
+  const imports = Array.from(statements, ([statement, variable, literal = ""]): StaticImport => ({
     specifier: runInThisContext(literal),
     used: [...new Set(read.get(variable)?.map(([, , name = ""]) => name))],
     passed: passed.get(variable)?.map(([, alias = "", , name = ""]) => [alias, name]) ?? [],
-    isStar: variable === undefined,
+    kind: variable === undefined ? "star" : statement.includes("__toESM(") ? "whole" : "named",
   }));
-  const yielding = head.replaceAll(/(?<=[ (])require\((?=["'`])/g, "(yield  ");
+  // esbuild's `__toESM` copies the names that a module has so far, so the runner makes namespaces itself.
+  const yielding = head.replaceAll("__toESM(require(", "       (require(")
+    .replaceAll(/(?<=[ (])require\((?=["'`])/g, "(yield  ");
   return {
     code: wrapped(yielding + body, isAsync ? "async function*" : "function*", '"use strict";'),
     imports,

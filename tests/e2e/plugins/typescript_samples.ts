@@ -125,6 +125,25 @@ class Invoice extends Row { cents!: number }`,
       ),
     },
   },
+  ownReact: {
+    says: "react:p",
+    files: {
+      ...options({ jsx: "react-jsx" }),
+      "a.tsx": 'const React = { createElement: () => "own" }; export default <p />;',
+      "main.ts": main('import a from "./a.tsx";', "a"),
+    },
+  },
+  ownVariables: {
+    says: "mine,string",
+    files: { "main.ts": main('const __dirname = "mine";', "[__dirname, typeof __filename]") },
+  },
+  assignedLater: {
+    says: "open",
+    files: {
+      "pool.cjs": 'exports.pool = null; exports.open = () => { exports.pool = "open"; };',
+      "main.ts": main('import { open, pool } from "./pool.cjs";', "(open(), pool)"),
+    },
+  },
   commonJs: {
     says: "1,2,3",
     files: {
@@ -204,22 +223,12 @@ export { PathLike } from "node:fs"; export { ZodTypeAny } from "zod";`,
 
 /** These depend on no compiler option, or go against one. */
 export const despiteOptions: Readonly<Record<string, Sample>> = {
-  classicJsx: {
-    says: "own,pragma",
+  jsxPragma: {
+    says: "pragma",
     files: {
       ...options({ jsx: "react-jsx" }),
-      "a.tsx": 'const React = { createElement: () => "own" }; export default <p />;',
       "b.tsx": '/** @jsx h */\nconst h = () => "pragma"; export default <p />;',
-      "main.ts": main('import a from "./a.tsx"; import b from "./b.tsx";', "[a, b]"),
-    },
-  },
-  ownVariables: {
-    says: "mine,module",
-    files: {
-      "main.ts": main(
-        'const __dirname = "mine";',
-        '[__dirname, typeof __filename === "undefined" ? "module" : __filename]',
-      ),
+      "main.ts": main('import b from "./b.tsx";', "b"),
     },
   },
   meta: {
@@ -359,7 +368,7 @@ export const { Order } = { Order: "order" }; export type Order = string; export 
   },
   functionText: {
     says: "3",
-    except: ["sandbox", "node"],
+    except: ["sandbox"],
     files: {
       "sum.tsx": "export const sum = () => { const add = (a: number) => a + 2; return add(1); };",
       "main.ts": main('import { sum } from "./sum.tsx";', "new Function(`return (${sum})()`)()"),
@@ -367,7 +376,6 @@ export const { Order } = { Order: "order" }; export type Order = string; export 
   },
   sharedOnce: {
     says: "1,a,b",
-    except: ["node"],
     files: {
       "log.ts": "export const log: unknown[] = [1];",
       "a.ts": 'import { log } from "./log.ts"; log.push("a");',
