@@ -125,7 +125,7 @@ interface AskingContext {
 }
 
 /** The timer that repeats questions. Its key is the number of a question, or the name of a flow. */
-const again = "ask.again";
+export const repeatTimer = "ask.again";
 const timeout = "ask.timeout";
 /** Where the volatile state has its questions. */
 const field = "ovid.questions";
@@ -163,7 +163,7 @@ export function ask(
   ctx.scope?.claims?.undoes.push(() => {
     if (replaced === undefined) return void open.delete(id);
     open.set(id, replaced);
-    if (wasWatched) ctx.armTimer(again, replaced.retryMs, String(id));
+    if (wasWatched) ctx.armTimer(repeatTimer, replaced.retryMs, String(id));
   });
   if (replaced) close(questions, id, ctx);
   const isFull = open.size >= questionsMax;
@@ -239,10 +239,10 @@ function send(questions: Questions, question: Question, ctx: AskingContext): voi
       waitMsMin,
       repeatsAll: true,
     };
-    if (watch(questions.losses ??= newLossDetector(again), ctx, sent)) return;
+    if (watch(questions.losses ??= newLossDetector(repeatTimer), ctx, sent)) return;
   }
   const waitMs = Math.max(backoffMs(question, tries), waitMsMin);
-  ctx.armTimer(again, [waitMs, (1 + jitter) * waitMs], String(id));
+  ctx.armTimer(repeatTimer, [waitMs, (1 + jitter) * waitMs], String(id));
 }
 
 function repeat(questions: Questions, ctx: AskingContext, key: string): void {
@@ -250,7 +250,7 @@ function repeat(questions: Questions, ctx: AskingContext, key: string): void {
   for (const id of losses?.flows.has(key) ? takeDue(losses, ctx, key) : [Number(key)]) {
     const question = open.get(id);
     if (question !== undefined) {
-      note(again, question, ctx);
+      note(repeatTimer, question, ctx);
       ctx.tracing.enter(question.trace);
       send(questions, question, ctx);
     } else if (losses) unwatch(losses, id);
@@ -261,7 +261,7 @@ function close({ open, losses }: Questions, id: number, ctx: AskingContext): voi
   if (losses) unwatch(losses, id);
   open.get(id)?.scope?.questions?.delete(id);
   open.delete(id);
-  ctx.disarmTimer(again, String(id));
+  ctx.disarmTimer(repeatTimer, String(id));
   ctx.disarmTimer(timeout, String(id));
 }
 
@@ -366,10 +366,11 @@ export function askingParts(definition: AgentDefinition): Partial<AgentDefinitio
     }),
     init: (attrs, self) => Object.assign(init(attrs, self), { [field]: newSession(new Map()) }),
     on: { ...on, ...Object.fromEntries(Object.values(asks).map((type) => [type, takeAnswer])) },
-    timers: [...new Set([...timers, again, timeout])],
+    timers: [...new Set([...timers, repeatTimer, timeout])],
     onTimer: {
       ...onTimer,
-      [again]: (state, ctx, key = "") => repeat(questionsOf(state), ctx as AskingContext, key),
+      [repeatTimer]: (state, ctx, key = "") =>
+        repeat(questionsOf(state), ctx as AskingContext, key),
       [timeout](state, context, key) {
         const { open } = questionsOf(state);
         const question = open.get(Number(key));

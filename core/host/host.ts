@@ -27,7 +27,7 @@ import { deriveSeed, type Random, seededRandom } from "../random.ts";
 import type { Acting, HostOptions, MailMeter } from "./options.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { sizeCaches } from "./store/storage.ts";
-import type { Timer } from "./timers.ts";
+import type { Timer, Timers } from "./timers.ts";
 import type { DiskCondition } from "./disk/disk_condition.ts";
 import type { UnsyncedMail } from "./unsynced_mail.ts";
 
@@ -515,6 +515,15 @@ export class Host {
    */
   get timers(): Timer[] {
     return this.#effects.timers.inOrder();
+  }
+
+  /**
+   * The timers themselves, for a rig that skips time.
+   *
+   * @internal
+   */
+  get timerTable(): Timers {
+    return this.#effects.timers;
   }
 
   /**
