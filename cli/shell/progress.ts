@@ -2,17 +2,30 @@
 
 import { printable } from "../../core/text/escape.ts";
 
+/** How often {@linkcode ProgressLine.showOrLog} adds a line to a log. */
+const logMs = 5000;
+
 /** A line that is overwritten in place on a terminal. */
 export class ProgressLine {
   readonly #start = performance.now();
   readonly #shown = Deno.stderr.isTerminal();
   #shownAt = 0;
+  #loggedAt = this.#start;
 
   show(text: () => string): void {
     const now = performance.now();
     if (!this.#shown || now - this.#shownAt < 200) return;
     this.#shownAt = now;
     Deno.stderr.writeSync(new TextEncoder().encode(`\r\x1b[K${printable(text())}`));
+  }
+
+  /** Like `show`, but a log gets a line too, every few seconds. */
+  showOrLog(text: () => string): void {
+    const now = performance.now();
+    if (this.#shown) return this.show(text);
+    if (now - this.#loggedAt < logMs) return;
+    this.#loggedAt = now;
+    Deno.stderr.writeSync(new TextEncoder().encode(`${printable(text())}\n`));
   }
 
   end(): void {

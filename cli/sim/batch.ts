@@ -13,7 +13,8 @@ import { formatScript } from "../../sim/faults/script.ts";
 import { readingPackages } from "../../sim/world/simulated_machine.ts";
 import { KeptReadCheck } from "./kept_reads.ts";
 import { type SeedBatch, trialOf } from "./trial.ts";
-import { mayStartWorkers, serveJobs, WorkerProcess } from "./worker.ts";
+import { watchSeed } from "./seed_progress.ts";
+import { mayStartWorkers, sendProgress, serveJobs, WorkerProcess } from "./worker.ts";
 
 /** How many unanswered seeds a process is given: enough that it never waits for the next one. */
 const inFlight = 4;
@@ -40,13 +41,14 @@ function runOne(batch: SeedBatch, trial: SeedTrial): CoveredResult {
 }
 
 function runTrial(
-  { scenario, twice, guide }: SeedBatch,
+  { scenario, twice, guide, onSlowSeed }: SeedBatch,
   { seed, changes }: SeedTrial,
 ): CoveredResult {
   const run = twice ? checkDeterminism : judgeSeed;
-  if (guide === undefined) return run(scenario, seed, { changes });
+  const progress = onSlowSeed && watchSeed(onSlowSeed);
+  if (guide === undefined) return run(scenario, seed, { changes, progress });
   const coverage = new MomentCollector();
-  const result = run(scenario, seed, { changes, observer: coverage.see });
+  const result = run(scenario, seed, { changes, progress, observer: coverage.see });
   const script = formatScript(changes.script ?? []);
   return { ...result, ...script === "" ? {} : { script }, moments: coverage.moments };
 }
@@ -106,7 +108,9 @@ function startWorker(batch: SeedBatch): WorkerProcess<string, CoveredResult> {
     ...guide ? ["--guided"] : [],
     ...lines ? ["--count-lines"] : [],
   ];
-  return new WorkerProcess(batch, flags, interruption.signal);
+  const worker = new WorkerProcess<string, CoveredResult>(batch, flags, interruption.signal);
+  worker.onProgress = batch.onSlowSeed;
+  return worker;
 }
 
 const runnerOf =
@@ -120,7 +124,7 @@ export function serveSeeds(batch: SeedBatch): Promise<void> {
   return serveJobs((job: string): CoveredResult => {
     try {
       const [seed = "", script] = job.split(" ");
-      return runOne(batch, trialOf(batch, { seed, script }));
+      return runOne({ ...batch, onSlowSeed: sendProgress }, trialOf(batch, { seed, script }));
     } catch (error) {
       throw new Error(`Cannot run seed ${job}: ${messageOf(error)}`, { cause: error });
     }

@@ -277,8 +277,11 @@ async function runSeed(batch: SeedBatch, call: ParsedArguments): Promise<number>
   await quietly(() => writeRecords(batch, call));
   let result: Result | undefined;
   const recorder = new RunRecorder(batch.scenario);
-  const recorded = { ...batch, scenario: recorder.scenario };
+  const progress = new ProgressLine();
+  const onSlowSeed = (text: string) => progress.showOrLog(() => text);
+  const recorded = { ...batch, scenario: recorder.scenario, onSlowSeed };
   await muteIfNeeded(() => runBatch(recorded, (each) => result = each));
+  progress.end();
   if (result === undefined) return exitCodes.failure;
   if (call.has("json")) print(formatJson(result));
   else if (result.verdict === "fine") {
@@ -313,16 +316,18 @@ async function runSeeds(
   if (!json) print(`seed ${first} and up`);
   const summary = new Summary(scenario);
   const progress = new ProgressLine();
+  const done = () =>
+    `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds`;
+  const onSlowSeed = (text: string) => progress.showOrLog(() => `${done()}; ${text}`);
   const show = (result: Result) => {
     summary.add(result);
     if (json) print(formatJson(result));
     progress.show(() =>
-      `${summary.runs}${batch.runsMax === Infinity ? "" : ` of ${batch.runsMax}`} seeds, ` +
-      `${formatCount(summary.events / progress.seconds)} events a second, ` +
+      `${done()}, ${formatCount(summary.events / progress.seconds)} events a second, ` +
       plural(summary.failed, "failure")
     );
   };
-  await quietly(() => runBatch(batch, show));
+  await quietly(() => runBatch({ ...batch, onSlowSeed }, show));
   progress.end();
   const failures = summary.failures.filter(isFailure);
   const unjudged = summary.failures.filter((result) => !isFailure(result));

@@ -21,6 +21,8 @@ export interface SeedBatch extends NamedScenario, Seeds {
   readonly runsPlugins?: boolean;
   /** Counts the lines that the runs reach, in all processes; default: they are not counted. */
   readonly lines?: LineCoverage | undefined;
+  /** Gets a line on how far a slow seed has come, from any process; default: none is made. */
+  readonly onSlowSeed?: (text: string) => void;
   /** Ends the batch early. */
   readonly interruption: InterruptListener;
 }

@@ -10,6 +10,9 @@ import type { SeedBatch } from "./trial.ts";
 /** Begins each answer of a worker, to tell it from the lines that its agents print. */
 const answerPrefix = "ovid answers ";
 
+/** Begins a line that says how far the worker's present job has come. */
+const progressPrefix = "ovid progress ";
+
 const encoder = new TextEncoder();
 
 /** The parent's end of a worker process, which answers its jobs in order. */
@@ -18,6 +21,8 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
    * Resolves once the latest job is written to the worker. Await it before blocking this thread.
    */
   sent: Promise<void> = Promise.resolve();
+  /** Gets what the worker passes to {@linkcode sendProgress}. */
+  onProgress: ((text: string) => void) | undefined;
   #unanswered = 0;
   /** Settles once all earlier answers have been read. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -58,6 +63,9 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
 
   async #receive(errorPrefix: string): Promise<Answer | undefined> {
     for (let line; !(line = await this.#lines.next()).done;) {
+      if (line.value.startsWith(progressPrefix)) {
+        this.onProgress?.(line.value.slice(progressPrefix.length));
+      }
       if (!line.value.startsWith(answerPrefix)) continue;
       this.#unanswered--;
       return JSON.parse(line.value.slice(answerPrefix.length));
@@ -77,6 +85,11 @@ export class WorkerProcess<Job, Answer> implements AsyncDisposable {
 /** Whether this process may start workers. One that simulates a submission for the grader may not. */
 export function mayStartWorkers(): boolean {
   return Deno.permissions.querySync({ name: "run" }).state === "granted";
+}
+
+/** The worker's side: says how far its job has come. It writes at once, since a job never yields. */
+export function sendProgress(text: string): void {
+  Deno.stdout.writeSync(encoder.encode(`${progressPrefix}${text}\n`));
 }
 
 /** The worker's side: answers each job on standard input, until that ends. */

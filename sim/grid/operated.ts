@@ -157,6 +157,8 @@ export function operated(play: SkippingPlay, stage: Stage<string>, options: Oper
       faults.heal();
       for (const list of lists) list.heal();
     },
+    hasGivenUp: () => pending.hasGivenUp && groups.isWhole,
+    describeWait: () => pending.describeWait(),
     pacedAt: () => results.latestAt(paced),
     pending: () => pending.waitsFor() ?? (awaited && `a list of ${awaited.agent} gets no answer`),
     converged() {

@@ -5,9 +5,9 @@ import { plural } from "../../core/text/wording.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Call } from "../checker/history.ts";
 import { formatMs } from "../world/event.ts";
-import { RunFailure } from "../world/failure.ts";
+import { type FailureCause, RunFailure, timedOut } from "../world/failure.ts";
 import type { World } from "../world/world.ts";
-import type { Play } from "./scenario.ts";
+import { type Play, subjectOfUsersPlay } from "./scenario.ts";
 
 /**
  * How many messages may be sent after the faults while no client gets an answer: a fixed number,
@@ -37,6 +37,31 @@ export function unlessLivelocked(
     const text = `Livelock: over ${messages} messages after the last fault, and no answer`;
     throw new RunFailure("liveness", { kind: "standstill", text: `${text}: ${play.waitsFor?.()}` });
   };
+}
+
+/** The failure of a run that has waited in vain for `what` after the faults. */
+export function timeoutFor(play: Play, waitedMs: number, what: string): FailureCause {
+  const why = [play.waitsFor?.(), play.pending?.()].filter((each) => each !== undefined).join("; ");
+  return timedOut(waitedMs, `${what} after the last fault`, why);
+}
+
+/** The failure of a run that had all of its answers, and has not converged. */
+export function explainWait(play: Play, waitedMs: number): FailureCause {
+  const cause = findAwaited(play, waitedMs);
+  const wait = play.describeWait?.();
+  if (wait === undefined) return cause;
+  return { ...cause, text: `${cause.text}\n${wait}`, hasGivenUp: play.hasGivenUp?.() === true };
+}
+
+function findAwaited(play: Play, waitedMs: number): FailureCause {
+  const work = play.pending?.();
+  if (work !== undefined) return timedOut(waitedMs, "pending work after the last fault", work);
+  // The work that a request was waiting for has ended without an answer.
+  if (!play.done()) return timeoutFor(play, waitedMs, "all answers");
+  const subject = play.awaitedSubject ? play.awaitedSubject() : subjectOfUsersPlay(play);
+  if (subject === undefined) return timeoutFor(play, waitedMs, "all boxes to agree");
+  // More time would not have helped an invariant, so its failure is no timeout.
+  return play.broken?.() ?? { ...timeoutFor(play, waitedMs, "an invariant"), subject };
 }
 
 /**

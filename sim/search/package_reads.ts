@@ -50,14 +50,14 @@ const firstReads = new WeakMap<Scenario, Map<string, PlacedRead>>();
 export function checkPackageReads(
   scenario: Scenario,
   seed: bigint,
-  { changes = {} }: SeedRunOptions,
+  { changes = {}, progress }: SeedRunOptions,
   run: () => Result,
 ): Result {
   const result = runFirst(scenario, run);
   if (!firstReads.has(scenario)) return result;
   const trial = { seed, changes };
   const other = otherMachineOf(seed);
-  const options = { changes, brief: true, eventsMax: result.events };
+  const options = { changes, progress, brief: true, eventsMax: result.events };
   const repeat = () => onMachine(scenario, () => other, () => runScenario(scenario, seed, options));
   const again = muted(() => inTimeZone(other.timeZone, repeat));
   const isSame = again.hash === result.hash;

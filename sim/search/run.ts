@@ -9,6 +9,7 @@ import type { Json } from "../../core/data/data.ts";
 import { fieldsOf } from "../../core/data/record.ts";
 import type { Note } from "../../core/messages/envelope.ts";
 import { messageOf, OvidError } from "../../core/error.ts";
+import { outsideHandlers } from "../../core/in_handlers.ts";
 import { agentId } from "../../core/id.ts";
 import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { rollOut } from "../faults/rollout.ts";
@@ -35,15 +36,16 @@ import {
   verdictLines,
 } from "../checker/linearizable.ts";
 import type { Model } from "../checker/model.ts";
-import { describeLeftOut, describeStandingBy, unansweredIn, unlessLivelocked } from "./liveness.ts";
-import { faultEventsMax } from "./protocol.ts";
 import {
-  type ChangePlay,
-  type Exposure,
-  type Play,
-  type Scenario,
-  subjectOfUsersPlay,
-} from "./scenario.ts";
+  describeLeftOut,
+  describeStandingBy,
+  explainWait,
+  timeoutFor,
+  unansweredIn,
+  unlessLivelocked,
+} from "./liveness.ts";
+import { faultEventsMax } from "./protocol.ts";
+import type { ChangePlay, Exposure, Play, Scenario } from "./scenario.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
 import { startDate } from "../world/start_date.ts";
 import type { Observer } from "../world/transcript.ts";
@@ -121,9 +123,18 @@ const eventsPerLine = 8;
 /** The most messages in flight that a failure shows. It shows the latest. */
 const flyingMax = 10;
 
+/** How far a run has come. */
+export type RunProgress = Pick<Result, "seed" | "events" | "virtualMs"> & {
+  readonly skippedMs: number;
+};
+
+const eventsPerProgress = 256;
+
 export interface SeedRunOptions {
   readonly changes?: Changes;
   readonly observer?: Observer;
+  /** Called every few hundred events, outside of handlers, so that it may read the real clock. */
+  readonly progress?: ((progress: RunProgress) => void) | undefined;
   /** Called with the world before anything happens. */
   readonly world?: (world: World) => void;
   /**
@@ -194,9 +205,10 @@ export function runScenario(
   }
   // A correct agent may rely on the wall clock, so a failure under `wrongClock` counts only if it
   // is the host's. A first run finds that out, without the caller's callbacks.
-  const trial = { brief: true, eventsMax: options.eventsMax ?? Infinity };
+  const { progress, ...others } = options;
+  const trial = { brief: true, eventsMax: options.eventsMax ?? Infinity, progress };
   const tried = runPlan(scenario, plan, trial);
-  const isWatched = Object.values(options).some((each) => typeof each === "function");
+  const isWatched = Object.values(others).some((each) => typeof each === "function");
   if (tried.failure === undefined && !isWatched) return tried;
   if (tried.finding?.kind === "tooLong") return tried;
   const keepsFault = tried.finding === undefined || tried.finding.kind === "host";
@@ -214,6 +226,15 @@ function runPlan(scenario: Scenario, plan: RunPlan, options: SeedRunOptions): Re
   if (eventsMax !== Infinity) {
     run.world.observe(() => {
       if (run.world.transcript.events > eventsMax) throw tooLong;
+    });
+  }
+  const { progress } = options;
+  if (progress !== undefined) {
+    let seen = 0;
+    run.world.observe(() => {
+      if (++seen % eventsPerProgress !== 0) return;
+      const { transcript: { events }, now: virtualMs, skippedMs } = run.world;
+      outsideHandlers(() => progress({ seed: String(plan.seed), events, virtualMs, skippedMs }));
     });
   }
   options.world?.(run.world);
@@ -519,11 +540,6 @@ class Run {
 
   #awaitAnswers(play: Play): void {
     const { livenessMs: withinMs } = this.#plan;
-    const timeoutFor = (what: string) => {
-      const open = play.waitsFor?.();
-      const why = [open, play.pending?.()].filter((each) => each !== undefined).join("; ");
-      return timedOut(withinMs, `${what} after the last fault`, why);
-    };
     const inTime = `within ${withinMs / 1000} s of the last fault`;
     this.#mismatch = () => ({
       expected: `an answer to each call ${inTime}`,
@@ -532,7 +548,10 @@ class Run {
     const { endsWithChurn, sizes } = this.#plan;
     const isAfterChurn = endsWithChurn && this.#scenario.exposure?.(sizes).quorum !== undefined;
     const isDone = unlessLivelocked(this.world, play, isAfterChurn ? "afterChurn" : "otherwise");
-    this.#await(play, isDone, { withinMs, explain: () => timeoutFor("all answers") });
+    this.#await(play, isDone, {
+      withinMs,
+      explain: () => timeoutFor(play, withinMs, "all answers"),
+    });
     if (play.committed() === 0) {
       throw new RunFailure("liveness", { kind: "history", text: "Nothing was ever answered" });
     }
@@ -541,21 +560,11 @@ class Run {
       if (seen === undefined) return play.broken?.()?.mismatch;
       return { expected: `all pending work to end ${inTime}`, seen };
     };
-    this.#await(play, () => play.rounds?.isDue || (play.converged?.() ?? true), {
-      withinMs,
-      explain() {
-        const work = play.pending?.();
-        if (work !== undefined) {
-          return timedOut(withinMs, "pending work after the last fault", work);
-        }
-        // The work that a request was waiting for has ended without an answer.
-        if (!play.done()) return timeoutFor("all answers");
-        const subject = play.awaitedSubject ? play.awaitedSubject() : subjectOfUsersPlay(play);
-        if (subject === undefined) return timeoutFor("all boxes to agree");
-        // More time would not have helped an invariant, so its failure is no timeout.
-        return play.broken?.() ?? { ...timeoutFor("an invariant"), subject };
-      },
-    });
+    const since = this.world.now;
+    const explain = () => explainWait(play, Math.min(withinMs, Math.round(this.world.now - since)));
+    const isOver = () => play.rounds?.isDue || (play.converged?.() ?? true);
+    this.#await(play, () => isOver() || play.hasGivenUp?.() === true, { withinMs, explain });
+    if (play.hasGivenUp?.()) this.world.runUntil(isOver, { withinMs: 0, explain });
     this.#mismatch = () => undefined;
   }
 

@@ -23,8 +23,8 @@ export interface ShrinkOptions {
   /** Default 4000. */
   readonly runsMax?: number;
   /**
-   * How many other seeds to try in a row without finding a better one; default 1000, or 50 with
-   * churn.
+   * How many other seeds to try in a row without finding a better one; default 1000, 50 with
+   * churn, and 10 if the run has used up its skips of time.
    */
   readonly seedsMax?: number;
   /** Called before each run, and awaited. */
@@ -154,9 +154,18 @@ class Shrinker {
 
   /** The lightest run that fails in the same way, of this seed and the ones after it. */
   async lightest(): Promise<Shrunk> {
+    // A run that has used up its skips is slow with every seed, so each candidate must count. Such
+    // a bug often needs no fault, and each entity that is removed saves all of its alarms.
+    const isSlow = this.current.result.finding?.hasGivenUp === true;
+    if (isSlow) {
+      const { changes } = this.current;
+      const without = [...changes.without ?? [], ...this.#plan.profile.faults];
+      await this.#tryChanges({ ...changes, without });
+      await this.#lowerSizes();
+    }
     await this.#minimize();
     // With churn each candidate runs longer, and the first seed already shrinks well.
-    const seeds = this.#plan.churn === undefined ? 1000 : 50;
+    const seeds = isSlow ? 10 : this.#plan.churn === undefined ? 1000 : 50;
     // A script fits only the seed that it was written for, so other seeds are not tried with one.
     const { seedsMax = this.current.changes.script === undefined ? seeds : 0, found } =
       this.#options;

@@ -20,6 +20,7 @@ import { checkResultsKept, type LocatedAgent, RetryWatch } from "../checks/work_
 import { type AwaitedWork, waitsOf } from "../checks/work_waits.ts";
 import { awaitsRunAmong, hasLoop } from "../checks/workflow_checks.ts";
 import { isRetention, runningAt } from "../world/workflow_runs.ts";
+import { SkipBudget } from "./skip_budget.ts";
 import { innerViewOf } from "../../core/host/inner_view.ts";
 
 /** How often `PendingWatch` checks whether time can be skipped. */
@@ -83,6 +84,7 @@ export class PendingWatch {
   readonly #services = new Set<string>();
   #committed = (): number => 0;
   #skips = 0;
+  #budget: SkipBudget;
   /** When time was last skipped, or a request was answered. */
   #movedAt = 0;
   /**
@@ -112,6 +114,7 @@ export class PendingWatch {
     this.#world = world;
     this.#grid = grid;
     this.#livenessMs = livenessMs;
+    this.#budget = new SkipBudget(livenessMs);
     if (world.activities.states.size === 0) return;
     this.#retries = new RetryWatch(world);
     world.observe((event) => {
@@ -163,21 +166,38 @@ export class PendingWatch {
   beginRound(idleMs = 0): void {
     const { now, wallNow } = this.#world;
     this.#skips = 0;
+    this.#budget = new SkipBudget(this.#livenessMs);
     this.#movedAt = now;
     this.#drain = undefined;
     this.#callbacksUntilUs = undefined;
     this.#idle = undefined;
     if (idleMs === 0) return;
-    // Do not skip so far that ended workflow runs are deleted, even in the next round: see
-    // `isRetention`.
-    const keptMs = this.runners().flatMap((runner) =>
-      [...workIn(ledgerOf(runner.state))].filter((work) => isRetention(runner, work))
-        .map(({ at }) => at - wallNow)
-    );
     this.#idle = {
-      until: wallNow + Math.min(idleMs, least(keptMs) / 2),
+      until: wallNow + Math.min(idleMs, this.#spareMs(this.runners())),
       endsAt: now + Math.min(idling.ms, this.#livenessMs / 4),
     };
+  }
+
+  /**
+   * How far time may be skipped beyond the alarms. Ended workflow runs must not be deleted, even in
+   * the next round: see `isRetention`.
+   */
+  #spareMs(runners: readonly LocatedAgent[]): number {
+    const keptMs = runners.flatMap((runner) =>
+      [...workIn(ledgerOf(runner.state))].filter((work) => isRetention(runner, work))
+        .map(({ at }) => at - this.#world.wallNow)
+    );
+    return least(keptMs) / 2;
+  }
+
+  /** Whether this round has had all of its skips, and the agents have had time to act on the last. */
+  get hasGivenUp(): boolean {
+    return this.#budget.isSpent && this.#world.now - this.#movedAt >= draining.ms;
+  }
+
+  /** A sentence on how much time this round has skipped; undefined if none. */
+  describeWait(): string | undefined {
+    return this.#budget.describe();
   }
 
   /** How much time `longIdle` still wants to pass; 0 if none. */
@@ -289,6 +309,7 @@ export class PendingWatch {
     const world = this.#world;
     const isStuck = world.now - this.#movedAt >= stalledMs;
     if (!isAnswered && (!isStuck || world.now < this.#askingUntil)) return;
+    if (isAnswered && this.#budget.isSpent) return;
     const runners = this.runners();
     const roomMs = this.#retries?.check(runners) ?? Infinity;
     // The operator is about to retry held work.
@@ -323,7 +344,18 @@ export class PendingWatch {
     if (isAnswered && this.holdsSkip(alarm)) return;
     // A client that has no answer waits for its latest request, so skip to the latest due time.
     const isStepwise = isAnswered && this.#skips++ < stepwiseSkipsMax;
-    world.skip(Math.min(roomMs, (isStepwise ? least(far) : most(far)) - leadMs));
+    const { leastMs } = this.#budget;
+    const longMs = isAnswered && leastMs > 0 ? Math.min(leastMs, this.#spareMs(runners)) : 0;
+    const ms = Math.min(roomMs, Math.max(longMs, (isStepwise ? least(far) : most(far)) - leadMs));
+    if (isAnswered) {
+      const alarms = far.filter((inMs) => inMs < ms + nearMs.work).length;
+      this.#budget.spend({
+        ms,
+        alarms,
+        unfinished: runners.flatMap(workOf).filter(mustEnd).length,
+      });
+    }
+    world.skip(ms);
     this.#movedAt = world.now;
   }
 
