@@ -133,7 +133,11 @@ const eventsPerProgress = 256;
 export interface SeedRunOptions {
   readonly changes?: Changes;
   readonly observer?: Observer;
-  /** Called every few hundred events, outside of handlers, so that it may read the real clock. */
+  /**
+   * Called every few hundred events, outside of handlers, so that it may read the real clock.
+   *
+   * @internal
+   */
   readonly progress?: ((progress: RunProgress) => void) | undefined;
   /** Called with the world before anything happens. */
   readonly world?: (world: World) => void;

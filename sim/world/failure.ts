@@ -35,7 +35,7 @@ export interface FailureCause {
   readonly culprit?: { readonly handler: string; readonly agent: string; readonly key: unknown };
   /** For an invariant: whether its own code has failed, which says nothing about the agents. */
   readonly isCodeError?: boolean;
-  /** Whether the run has used up its skips of time. Every run with this bug is long. */
+  /** Whether the run has used up its skips of time, as every run with this bug will. */
   readonly hasGivenUp?: boolean;
   /** For an invariant: what it expects, and what it has seen. */
   readonly mismatch?: { readonly expected: string; readonly seen: string };
