@@ -25,12 +25,12 @@ export function isCodeError(error: unknown): boolean {
 }
 
 /**
- * Says why a function of an invariant must not return `answer`; undefined if it may. An `always` or
- * `atEnd` that returns its failure, and does not throw it, would let every run pass.
+ * Says why a function of an invariant must not return `answer`; undefined if it may. An `always`
+ * that returns its failure, and does not throw it, would let every run pass.
  */
 export function validateAnswer(answer: unknown, part?: string): string | undefined {
   if (answer instanceof Promise) return "it returned a promise; it must finish at once";
-  if (part !== "always" && part !== "atEnd") return undefined;
+  if (part === undefined || part === "eventually") return undefined;
   const isText = typeof answer === "string" && answer !== "";
   if (answer !== false && !isText && !(answer instanceof Error)) return undefined;
   const found = isText ? JSON.stringify(answer) : String(answer);

@@ -1,10 +1,11 @@
 // Invariants: a user's own read-only checks on the states of a simulated grid's agents. They run
-// after every handler, and after every event that may have changed what they read.
+// after every handler, and after every event that may have changed what they read. The requests and
+// changes of an agent are shown to them once they are committed.
 
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { Done } from "../../core/contract/agent.ts";
 import type { DeepReadonly, Json } from "../../core/data/data.ts";
-import type { AgentDefinition } from "../../core/definitions/define.ts";
+import { type AgentDefinition, isAgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf, unlessThrown } from "../../core/error.ts";
 import type { AgentEntry, Grid } from "../../core/grid/grid.ts";
 import type { AgentId } from "../../core/id.ts";
@@ -12,7 +13,11 @@ import { groupOf, roleOf } from "../../core/grid/parts.ts";
 import { isCodeError, validateAnswer, ViewError } from "./code_errors.ts";
 import { PastViews, type Scene, type Sighting } from "./past_views.ts";
 import { ReadOnly } from "./read_only.ts";
-import { statesToShow } from "./shown_states.ts";
+import { statesAround, statesToShow } from "./shown_states.ts";
+import { CommittedSteps, type WorldWithSteps } from "./committed_steps.ts";
+import { describeView, type Shown, type StepReport, StepReports } from "./step_reports.ts";
+import type { AnsweredRequest, EntityChange, RequestTypeOf } from "./step_views.ts";
+import { ownValue } from "../../core/data/record.ts";
 import { StateChanges, watchSyncs } from "./state_changes.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { describeThrown, placeOfThrow } from "../world/thrown.ts";
@@ -74,7 +79,7 @@ export interface View {
 }
 
 /** Something that must be true. Give it to {@linkcode defineInvariant}. */
-export interface Invariant<M = unknown> {
+export interface Invariant<M = unknown, G = unknown> {
   /** What must be true, as a sentence. */
   readonly doc: string;
   /**
@@ -96,6 +101,21 @@ export interface Invariant<M = unknown> {
   eventually?(view: View, memory: M): boolean | string;
   /** Checks the grid for the last time, and throws as `always` does. */
   atEnd?(view: View, memory: M): Done;
+  /** The definition of the agent or workflow that `onRequest` and `onChange` check. */
+  readonly agent?: G;
+  /**
+   * By their types, checks of the agent's requests and queries. Each is called once for a request,
+   * when its answer is committed, and throws as `always` does. `before` is the state before the
+   * request's first step, and `after` that after the step that answers.
+   */
+  readonly onRequest?: {
+    readonly [T in RequestTypeOf<G>]?: (answered: AnsweredRequest<G, T>, memory: M) => Done;
+  };
+  /**
+   * Checks each committed step of the agent that has changed a durable state, and throws as
+   * `always` does.
+   */
+  onChange?(change: EntityChange<G>, memory: M): Done;
 }
 
 const invariantOptions: OptionTable<Invariant> = {
@@ -104,6 +124,9 @@ const invariantOptions: OptionTable<Invariant> = {
   always: true,
   eventually: true,
   atEnd: true,
+  agent: true,
+  onRequest: true,
+  onChange: true,
 };
 
 /**
@@ -134,27 +157,54 @@ const invariantOptions: OptionTable<Invariant> = {
  *
  * @throws {TypeError} if the definition contradicts itself.
  */
-export function defineInvariant<M = undefined>(invariant: Invariant<M>): Invariant {
+export function defineInvariant<M = undefined, G = unknown>(invariant: Invariant<M, G>): Invariant {
   const problem = validateInvariant(invariant);
   if (problem !== undefined) throw new TypeError(`Cannot define an invariant: ${problem}`);
-  return Object.freeze(invariant);
+  // The cast is safe: an invariant gets only its own memory, and the steps of its own agent.
+  return Object.freeze(invariant) as Invariant;
 }
 
 export function validateInvariant(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return "it is not an object";
   const unknown = validateOptions(value, invariantOptions);
   if (unknown !== undefined) return unknown;
-  const { doc, memory, always, eventually, atEnd } = value as Partial<Invariant>;
+  const { doc, memory, always, eventually, atEnd, agent, onRequest, onChange } = value as Partial<
+    Invariant
+  >;
   if (typeof doc !== "string" || doc === "") {
     return "doc is empty, expected a sentence on what must be true";
   }
-  for (const [name, part] of Object.entries({ memory, always, eventually, atEnd })) {
+  for (const [name, part] of Object.entries({ memory, always, eventually, atEnd, onChange })) {
     if (part !== undefined && typeof part !== "function") return `${name} is not a function`;
   }
+  if ((onRequest ?? onChange) !== undefined) return validateStepChecks(agent, onRequest);
+  if (agent !== undefined) return "agent needs onRequest or onChange";
   return always === undefined && eventually === undefined && atEnd === undefined
-    ? "it looks at nothing, expected always, eventually or atEnd"
+    ? "it looks at nothing, expected always, eventually, atEnd, onRequest or onChange"
     : undefined;
 }
+
+function validateStepChecks(agent: unknown, onRequest: unknown = {}): string | undefined {
+  if (!isAgentDefinition(agent)) {
+    return "onRequest and onChange need agent, the definition of an agent or a workflow";
+  }
+  if (typeof onRequest !== "object" || onRequest === null) {
+    return "onRequest is not an object, expected a function for each type of request to check";
+  }
+  const types = Object.keys({ ...agent.requests, ...agent.queries });
+  for (const [type, check] of Object.entries(onRequest)) {
+    if (typeof check !== "function") return `onRequest.${type} is not a function`;
+    if (!types.includes(type)) {
+      return `onRequest.${type} names no request or query of ${agent.type}, which has ${
+        types.join(", ") || "none"
+      }`;
+    }
+  }
+}
+
+/** The type of the agent whose steps an invariant checks. */
+const checkedTypeOf = ({ agent }: Invariant): string | undefined =>
+  (agent as AgentDefinition | undefined)?.type;
 
 /** An invariant, and its name in reports. */
 export interface NamedInvariant {
@@ -170,8 +220,7 @@ export type Watched =
   & Partial<Pick<World, "handlers" | "staging" | "hostOf" | "clock" | "nowUs">>
   & { readonly skippedMs?: number; readonly activities: Pick<World["activities"], "states"> };
 
-/** Maps an agent's state to what invariants see of it; undefined hides the agent from them. */
-export type Shown = (definition: AgentDefinition, state: object) => object | undefined;
+export type { Shown };
 
 type Placed = readonly [agent: Sighting, since: number];
 
@@ -181,6 +230,8 @@ interface Tracked extends NamedInvariant {
   memory: unknown;
   /** The `PastViews.revision` from which `memory` was built. */
   revision: number;
+  /** The calls of `onRequest` and `onChange`, by how many checks `PastViews` had at the time. */
+  readonly stepCalls: Map<number, (() => unknown)[]>;
   /** The cached result of each check function, valid until the counters of `StateChanges` grow. */
   readonly answers: { [when in When]: Answer | undefined };
 }
@@ -200,6 +251,16 @@ const reading = {
   /** The check has read the time, printed lines, or the states of Ovid's own agents. */
   anything: 3,
 } as const;
+
+/** The worlds of `ovid explore` do not tell of their handlers. */
+const hasSteps = (world: Watched): world is Watched & WorldWithSteps =>
+  world.handlers !== undefined;
+
+/** With a type that the grid lacks, an invariant would always hold. */
+function requireType({ types }: Watched, type: string): void {
+  if (types.has(type)) return;
+  throw new ViewError(`the grid has no agent whose definition has the type "${type}"`);
+}
 
 /** Checks the invariants of one run. */
 export class InvariantWatch {
@@ -229,6 +290,8 @@ export class InvariantWatch {
    * for a fault of its agent.
    */
   #failure: { readonly error: unknown; readonly states: { [name: string]: Json } } | undefined;
+  /** The states that a failed `onRequest` or `onChange` has seen. */
+  #shownStates: { [name: string]: Json } | undefined;
   /** The agents that have had an output since the last check. */
   readonly #printers: AgentId[] = [];
   /**
@@ -247,6 +310,8 @@ export class InvariantWatch {
   readonly #terms = new Map<string, number>();
   /** By agent, the highest {@linkcode sinceOf} among the places in which the agent has run. */
   readonly #places = new Map<string, number>();
+  /** Undefined unless an invariant has an `agent`. */
+  #steps: { readonly committed: CommittedSteps; readonly reports: StepReports } | undefined;
   readonly #isSynced: (box: string) => boolean = () => true;
 
   /**
@@ -267,12 +332,28 @@ export class InvariantWatch {
       ...each,
       memory: memories ? memories[index] : this.#run(each, () => each.invariant.memory?.()),
       revision: 0,
+      stepCalls: new Map(),
       answers: { always: undefined, eventually: undefined, atEnd: undefined },
     }));
     if (invariants.length === 0) return;
     this.#isSynced = watchSyncs(world);
     this.#changes = new StateChanges(world, (agent) => this.#isOwn(agent));
     if (invariants.some(({ invariant }) => invariant.always)) this.#watchHandlers();
+    this.#watchSteps();
+  }
+
+  #watchSteps(): void {
+    const world = this.#world;
+    const types = new Set(this.#tracked.flatMap(({ invariant }) => checkedTypeOf(invariant) ?? []));
+    if (types.size === 0 || !hasSteps(world)) return;
+    for (const tracked of this.#tracked) {
+      const type = checkedTypeOf(tracked.invariant);
+      if (type !== undefined) this.#run(tracked, () => requireType(world, type));
+    }
+    this.#steps = {
+      committed: new CommittedSteps(world, types, (entry) => this.sinceOf(entry)),
+      reports: new StepReports(world, (definition, state) => this.shown(definition, state)),
+    };
   }
 
   #watchHandlers(): void {
@@ -326,10 +407,49 @@ export class InvariantWatch {
   checkAlways(): void {
     this.#hasBegun = true;
     this.#checkAll("always");
+    this.#checkSteps();
+  }
+
+  #checkSteps(): void {
+    if (this.#steps === undefined) return;
+    for (const step of this.#steps.committed.take()) {
+      for (const report of this.#steps.reports.of(step)) {
+        for (const tracked of this.#tracked) {
+          if (checkedTypeOf(tracked.invariant) === step.definition.type) {
+            this.#checkReport(tracked, report);
+          }
+        }
+      }
+    }
+  }
+
+  #checkReport(tracked: Tracked, { request, pointers, view: build }: StepReport): void {
+    const { invariant } = tracked;
+    const check = request === undefined
+      ? invariant.onChange
+      : ownValue(invariant.onRequest, request);
+    const view = check && build();
+    if (check === undefined || view === undefined) return;
+    const call = () => Reflect.apply(check, invariant, [this.#readOnly.show(view), tracked.memory]);
+    const part = request === undefined ? "onChange" : `onRequest.${request}`;
+    this.#run(tracked, () => this.#callWithMemory(tracked, call), part, (finding) => {
+      const broken = {
+        ...finding,
+        text: `${finding.text}\n${describeView(view)}`,
+        steps: pointers,
+      };
+      this.#shownStates = statesAround(view);
+      return broken;
+    });
+    if (tracked.memory === undefined) return;
+    tracked.answers.always = tracked.answers.eventually = undefined;
+    const count = this.#past?.checks?.length;
+    if (count !== undefined) tracked.stepCalls.getOrInsert(count, []).push(call);
   }
 
   /** Checks the grid for the last time. */
   end(): void {
+    this.#checkSteps();
     this.#checkAll("always");
     this.#checkAll("atEnd");
   }
@@ -357,6 +477,7 @@ export class InvariantWatch {
   /** The states of agents and stand-ins to show with a failure whose text is `seen`. */
   states(seen: string): { [name: string]: Json } {
     if (this.#failure !== undefined) return this.#failure.states;
+    if (this.#shownStates !== undefined) return this.#shownStates;
     const whole = new WholeAgents(this.#grid.agents.values());
     const views = this.#agents().filter(({ id }) => {
       // The grid has no entry for the name of a replicated agent.
@@ -436,48 +557,64 @@ export class InvariantWatch {
     return ofAll === true ? true : answer ?? ofAll;
   }
 
+  #call(tracked: Tracked, when: When, view: View): unknown {
+    const call = () => tracked.invariant[when]?.(view, tracked.memory);
+    return this.#callWithMemory(tracked, call, when);
+  }
+
   /**
    * Calls a check. If it fails and its memory includes steps that were undone, rebuilds the memory
    * and calls it again.
+   *
+   * @param when Undefined for `onRequest` and `onChange`.
    */
-  #call(tracked: Tracked, when: When, view: View): unknown {
+  #callWithMemory(tracked: Tracked, call: () => unknown, when?: When): unknown {
     try {
-      const answer = tracked.invariant[when]?.(view, tracked.memory);
-      if (when !== "eventually" || answer === true || !this.#forgetUndone(tracked)) return answer;
+      const answer = call();
+      const isMet = when !== "eventually" || answer === true;
+      if (isMet || !this.#forgetUndone(tracked, when)) return answer;
     } catch (error) {
-      if (!this.#forgetUndone(tracked)) throw error;
+      if (!this.#forgetUndone(tracked, when)) throw error;
     }
-    return tracked.invariant[when]?.(view, tracked.memory);
+    return call();
   }
 
   /**
    * Rebuilds an invariant's memory from the steps that were not undone. Returns whether it did so.
+   *
+   * @param failed The function that has failed on the latest view, and so must not get it here.
    */
-  #forgetUndone(tracked: Tracked): boolean {
+  #forgetUndone(tracked: Tracked, failed: When | undefined): boolean {
     const { invariant } = tracked;
     const past = this.#past;
     if (past === undefined || past.revision === tracked.revision) return false;
-    const { earlier, revision } = past;
+    const { checks, revision } = past;
     tracked.revision = revision;
-    if (earlier === undefined || invariant.memory === undefined) return false;
+    if (checks === undefined || invariant.memory === undefined) return false;
     tracked.memory = invariant.memory();
-    for (const [when, scene] of earlier) {
-      try {
-        invariant[when]?.(this.#view(scene), tracked.memory);
-      } catch {
-        // The check passed when it first ran, so a failure during the replay is ignored.
+    // Each check passed when it first ran, so a failure during the replay is ignored.
+    for (const [index, [when, scene]] of checks.entries()) {
+      if (failed === undefined || index < checks.length - 1) {
+        unlessThrown(() => invariant[when]?.(this.#view(scene), tracked.memory));
       }
+      for (const call of tracked.stepCalls.get(index + 1) ?? []) unlessThrown(call);
     }
     return true;
   }
 
-  #run({ name, invariant }: NamedInvariant, look: () => unknown, when?: When): unknown {
+  /** @param explain Adds to a failure what the invariant was shown. */
+  #run(
+    { name, invariant }: NamedInvariant,
+    look: () => unknown,
+    part?: string,
+    explain = (finding: FailureCause): FailureCause => finding,
+  ): unknown {
     let broken: string;
     let place: string | undefined;
     let isBug = true;
     try {
       const answer = this.#readOnly.withCloning(look);
-      const misuse = validateAnswer(answer, when);
+      const misuse = validateAnswer(answer, part);
       if (misuse === undefined) return answer;
       if (answer instanceof Promise) answer.catch(() => {});
       broken = misuse;
@@ -497,7 +634,7 @@ export class InvariantWatch {
     // A bug in the invariant gets no `subject`. Shrinking then matches failures by their place in
     // the code, and cannot turn a violation into a bug.
     const which = isBug ? { isCodeError: true } : { subject: name };
-    this.broken = { kind: "invariant", ...which, text, place, mismatch };
+    this.broken = explain({ kind: "invariant", ...which, text, place, mismatch });
     return this.#violated(this.broken);
   }
 
@@ -534,11 +671,8 @@ export class InvariantWatch {
     );
     const ofType = <S>({ type }: AgentDefinition<S>, level: number) => {
       const found = scene.agents().filter((each) => each.type === type).map(show);
-      // Finding no agent is fine, since its box may be down. But with a type that the grid lacks,
-      // the invariant would always hold.
-      if (found.length === 0 && !world.types.has(type)) {
-        throw new ViewError(`the grid has no agent whose definition has the type "${type}"`);
-      }
+      // Finding no agent is fine, since its box may be down.
+      if (found.length === 0) requireType(world, type);
       const areOwn = found.every(({ id }) => this.#isOwn(id as AgentId));
       // The cast is safe: agents of this definition's type have its type of state.
       return this.#reads(areOwn ? level : reading.anything, found as readonly AgentView<S>[]);

@@ -175,7 +175,10 @@ Deno.test("an invariant looks for the last time at the end, and cannot wait", ()
 
 Deno.test("defineInvariant() refuses an invariant without checks, and a check that is not a function", () => {
   const refusals: [unknown, string][] = [
-    [{ doc: "x" }, "it looks at nothing, expected always, eventually or atEnd"],
+    [
+      { doc: "x" },
+      "it looks at nothing, expected always, eventually, atEnd, onRequest or onChange",
+    ],
     [{ always() {} }, "doc is empty"],
     [{ doc: "x", always: 5 }, "always is not a function"],
     [{ doc: "x", always() {}, memory: {} }, "memory is not a function"],

@@ -55,9 +55,9 @@ export class PastViews<W> {
   #standIns: ReadonlyMap<string, unknown> | undefined;
   #lines: ReadonlyMap<string, number> = new Map();
 
-  /** All checks before the latest; undefined if they were too many. */
-  get earlier(): readonly (readonly [W, Scene])[] | undefined {
-    return this.#checks?.slice(0, -1);
+  /** All checks so far; undefined if they were too many. */
+  get checks(): readonly (readonly [W, Scene])[] | undefined {
+    return this.#checks;
   }
 
   /** Records how many lines an agent has printed so far. */

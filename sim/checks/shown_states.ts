@@ -7,6 +7,7 @@ import { fieldsOf, isObject, mapValues } from "../../core/data/record.ts";
 import { ownState } from "../../core/host/whole_agents.ts";
 import { wordsOf } from "../world/service_words.ts";
 import type { Sighting } from "./past_views.ts";
+import type { EntityStates } from "./step_views.ts";
 import { type PendingTimer, pendingTimers, type WorldWithTimers } from "./pending_timers.ts";
 
 /**
@@ -54,6 +55,20 @@ export function statesToShow(
     });
   });
   return Object.fromEntries([...states, ...outlines([...standIns])]);
+}
+
+/** The states to show with a failure in `onRequest` or `onChange`. */
+export function statesAround(view: EntityStates): { [name: string]: Json } {
+  const { agent, key, before, after } = view;
+  const name = key === undefined ? agent : `${agent} ${key}`;
+  const isChanged = (field: string) => fieldsOf(before)[field] !== fieldsOf(after)[field];
+  const show = (state: unknown): Json => {
+    if (!isObject(state) || !isPlainObject(state)) return outlineFields(state ?? null);
+    // Changed fields come first, since a report shortens a long state.
+    const changed = Object.entries(state).filter(([field]) => isChanged(field));
+    return outlineFields({ ...Object.fromEntries(changed), ...state });
+  };
+  return { [`${name} before`]: show(before), [`${name} after`]: show(after) };
 }
 
 /**

@@ -105,7 +105,10 @@ export function gridSubject(parts: GridSimulation, { clients, requests }: Script
     return asked && grid.agents.get(agentId(asked.agent))?.box;
   });
   const { bounds, rounds } = boundsOf(faults.spares, victims, script);
-  const kept = parts.invariants.filter(({ invariant }) => invariant.always !== undefined);
+  // Only `always` is called here, so a memory that `onRequest` or `onChange` fills would mislead it.
+  const kept = parts.invariants.filter(({ invariant: { always, agent, memory } }) =>
+    always !== undefined && (agent === undefined || memory === undefined)
+  );
   return {
     name,
     doc,

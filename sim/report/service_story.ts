@@ -3,6 +3,7 @@
 
 import { WholeAgents } from "../../core/host/whole_agents.ts";
 import type { GridStages } from "../world/staging.ts";
+import type { StepPointer } from "../world/failure.ts";
 import type { Code } from "../world/upgrade.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { Call } from "../checker/history.ts";
@@ -57,9 +58,11 @@ export function serviceStoryOf(
     : Math.max(...calls.map(({ returnUs = Infinity }) => returnUs));
   const entries = all.filter(({ atUs }) => atUs <= endUs);
   const isOfInvariant = finding?.kind === "invariant";
-  const steps = isOfInvariant ? [] : stepsOf(entries, calls, result);
+  const steps = isOfInvariant
+    ? finding.steps?.flatMap((pointer) => stepAt(entries, pointer) ?? []) ?? []
+    : stepsOf(entries, calls, result);
   // Drop the entries after a step that has failed a check, since they cannot be its cause.
-  const last = result.verdict === "determinism" ? steps.at(-1) : undefined;
+  const last = result.verdict === "determinism" || isOfInvariant ? steps.at(-1) : undefined;
   if (last !== undefined) entries.length = entries.indexOf(last) + 1;
   const focus = focusOf(entries, {
     text: steps.length > 0 ? "" : seen ?? finding?.text ?? failure,
@@ -204,6 +207,15 @@ function stepsOf(
     );
     return returnUs === undefined ? own.filter(({ cause }) => !cause).slice(0, 1) : own.slice(-1);
   });
+}
+
+function stepAt(entries: readonly StoryEntry[], pointer: StepPointer): StoryEntry | undefined {
+  const own = entries.filter(({ kind, atUs, entity }) =>
+    kind === "step" && atUs === pointer.atUs && entity?.agent === pointer.agent &&
+    entity.key === pointer.key
+  );
+  // An entry may name the handler of Ovid that has called the author's, as for a timeout.
+  return own.filter(({ handler }) => handler === pointer.handler)[pointer.earlier] ?? own.at(-1);
 }
 
 function addLastHeldRemark(entries: StoryEntry[], atUs: number): void {

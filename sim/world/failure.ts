@@ -39,6 +39,19 @@ export interface FailureCause {
   readonly hasGivenUp?: boolean;
   /** For an invariant: what it expects, and what it has seen. */
   readonly mismatch?: { readonly expected: string; readonly seen: string };
+  /** For `onRequest` and `onChange` of an invariant: the steps that it was shown. */
+  readonly steps?: readonly StepPointer[];
+}
+
+/** Finds a step again when its run is repeated. */
+export interface StepPointer {
+  readonly agent: string;
+  readonly key: string | undefined;
+  /** As in the definition: `on.add`. */
+  readonly handler: string;
+  readonly atUs: number;
+  /** How often this handler of this entity had run at that time already. */
+  readonly earlier: number;
 }
 
 /** The error that ends a failed run. */

@@ -2,6 +2,8 @@
 // a host may run many handlers, and those of an agent with `boxes` run inside a handler of its
 // executor.
 
+import { assert } from "../../core/error.ts";
+import type { RecordingContext } from "../../core/host/handlers/context.ts";
 import type { Acting } from "../../core/host/host.ts";
 import type { AgentId, BoxId } from "../../core/id.ts";
 
@@ -25,10 +27,17 @@ export interface TimerObserver {
   fired?(agent: AgentId, name: string): void;
 }
 
+/**
+ * Called before each step of an agent. The function that it returns is called when the step is
+ * over, even while its box starts. Both must neither throw nor change the world.
+ */
+type ContextObserver = (box: BoxId, context: RecordingContext) => (() => void) | undefined;
+
 /** @internal */
 export class HandlerObservers {
   readonly #observers: HandlerObserver[] = [];
   readonly #timerObservers: TimerObserver[] = [];
+  #onStep: ContextObserver | undefined;
   #isNotifying = false;
 
   /** Whether an observer is running. */
@@ -38,6 +47,12 @@ export class HandlerObservers {
 
   observe(observer: HandlerObserver): void {
     this.#observers.push(observer);
+  }
+
+  /** Sets the one observer of steps. */
+  observeSteps(observer: ContextObserver): void {
+    assert(this.#onStep === undefined, "an agent has one watcher");
+    this.#onStep = observer;
   }
 
   observeTimers(observer: TimerObserver): void {
@@ -54,10 +69,12 @@ export class HandlerObservers {
     const observers = this.#observers;
     const started = new Set<AgentId>();
     let actingAgent: AgentId;
+    let endStep: (() => void) | undefined;
     return {
-      begin: (agent) => {
+      begin: (agent, step) => {
         also?.begin(agent);
         actingAgent = agent;
+        endStep = step && this.#onStep?.(box, step as RecordingContext);
         if (observers.length === 0 || started.has(agent)) return;
         started.add(agent);
         this.#isNotifying = true;
@@ -66,6 +83,7 @@ export class HandlerObservers {
       },
       end: () => {
         also?.end();
+        endStep?.();
         if (observers.length === 0 || !isWhole()) return;
         this.#isNotifying = true;
         for (const observer of observers) observer.ended(box, actingAgent);

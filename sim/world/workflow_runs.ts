@@ -60,10 +60,15 @@ export function linesOfRun(
   run: Run,
   key: string,
 ): CodeLines | undefined {
-  const lines = muted(() => inHandlers(() => definition?.derived?.lines?.(run, key)));
+  return replayed(() => definition?.derived?.lines?.(run, key));
+}
+
+/** Calls a function that replays a run outside its handlers. */
+export function replayed<T>(replay: () => T): T {
+  const result = muted(() => inHandlers(replay));
   // A forbidden call in this replay must not be blamed on the next handler.
   takeRefusal();
-  return lines;
+  return result;
 }
 
 /** The open runs of a workflow of the grid file, on any box that runs it now. */

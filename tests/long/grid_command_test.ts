@@ -354,7 +354,7 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
       'simulation.invariants[0] is "missing.ts", expected a module with `export default defineInvariant({ ... })`. ' +
       "Cannot load invariant",
       "simulation.invariants[1]",
-      "it looks at nothing, expected always, eventually or atEnd",
+      "it looks at nothing, expected always, eventually, atEnd, onRequest or onChange",
       "simulation.invariants[3]",
       "not today",
       'simulation.invariants[5] is "../out.ts"',

@@ -12,6 +12,7 @@ export const readerFiles: Readonly<Record<string, string>> = {
   "./order.ts": "tools/manual/order.ts",
   "./program.ts": "tools/manual/program.ts",
   "./stock.ts": "tools/manual/stock.ts",
+  "./ticket.ts": "tools/manual/ticket.ts",
   "vitest": "tools/manual/program.ts",
 };
 
@@ -87,6 +88,7 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
     ),
   },
   "docs/reference/simulator.md": {
+    "agent": using("defineInvariant, review", `defineInvariant({ doc: "", ${hole} });`),
     "": using("defineInvariant, holdMs, seat", `defineInvariant({ doc: "", ${hole} });`),
   },
   "docs/reference/services.md": { "": inAgent(durable("items: z.array(z.string()).default([])")) },

@@ -74,6 +74,18 @@ const expenseWorkflow = defineWorkflow({
   },
 });
 
+export const review = defineWorkflow({
+  type: "review",
+  input,
+  output,
+  progress: z.object({ revision: z.int() }),
+  activities: { send: { input, output } },
+  signals: { approve: z.object({ revision: z.int() }) },
+  *run(flow, input) {
+    return yield* flow.run("send", input);
+  },
+});
+
 export declare const articles: AgentClient<typeof article>;
 export declare const carts: AgentClient<typeof cartAgent>;
 export declare const client: AgentClient<typeof order>;

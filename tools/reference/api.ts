@@ -20,7 +20,8 @@ const entryPoints: Readonly<Record<string, readonly [module: string, sections: s
   ],
   sim: [
     "sim/mod.ts",
-    `rig RigOptions Rig simulate SimulateOptions SimulationError defineInvariant Invariant View defineStandIn StandIn
+    `rig RigOptions Rig simulate SimulateOptions SimulationError defineInvariant Invariant View
+    AnsweredRequest EntityChange EntityStates RunView RunStepView defineStandIn StandIn
     defineScriptedClient ScriptedContext checkActivities CheckActivitiesOptions`,
   ],
   grid: [

@@ -284,7 +284,7 @@ export class Dispatcher {
     const { durable } = instance;
     const reads = instance.diskRows?.reads ?? 0;
     durable.begin();
-    acting?.begin(instance.entry.id);
+    acting?.begin(instance.entry.id, context);
     this.#effects.mark();
     const queued = this.#queue.size;
     instance.stopping = false;
@@ -307,6 +307,7 @@ export class Dispatcher {
       this.#effects.tracing.commit();
     } catch (error) {
       this.#effects.rollBack();
+      instance.watcher?.onRollBack();
       this.#queue.truncate(queued);
       if (isRefusal(error)) refuse = takeRefusal(context, error);
       else takeFault(context, error, this.#effects);

@@ -1,0 +1,16 @@
+// The reader's ticket.ts, of which an invariant in the manual checks the requests. Only its types count.
+
+import { defineAgent } from "ovid";
+import { z } from "zod";
+
+export default defineAgent({
+  type: "ticket",
+  keyedBy: "ticket",
+  protocol: {
+    change: z.object({ ticket: z.string(), tenant: z.string() }),
+    changed: z.object({ ok: z.boolean() }),
+  },
+  requests: { change: "changed" },
+  durable: z.object({ tenant: z.string().default("") }),
+  on: { change() {} },
+});
