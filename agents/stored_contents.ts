@@ -95,7 +95,9 @@ function loadContents(entry: AgentEntry, reader: ReadingCode, data: StoredData):
         return some(recordedStates(agent, states), (run) => isOpenWith(agent, run, path));
       }
       for (const work of pending()) {
-        if (work.kind === "alarm" || `${work.kind} ${nameOf(work)}` !== kind) continue;
+        if (work.kind === "alarm") continue;
+        const isCall = work.kind === "question" && `question ${work.to}.${nameOf(work)}` === kind;
+        if (!isCall && `${work.kind} ${nameOf(work)}` !== kind) continue;
         const input = work.kind === "question" ? bodyOf(work) : work.input;
         if (!hasField(input, path) || work.isGivenUp) continue;
         // Work that the schema refuses waits for an operator, and loses nothing.

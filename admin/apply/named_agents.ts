@@ -1,5 +1,6 @@
 // Finds the agents that a change removes while others ask them by name. A route to a missing agent is an error in the grid
 // file, but a name is only in the asker's code. Only a literal in a call of `ask` counts, so that no right change is refused.
+// The check of the grid finds a missing agent in `calls`.
 
 import type { ChangeRefusal } from "../../core/config/change/migration.ts";
 import type { DraftEntry } from "../../core/config/draft.ts";
@@ -9,6 +10,7 @@ import { tokensOf } from "../../core/text/tokens.ts";
 import { filesOf } from "../code_hashes.ts";
 import type { LoadedGrid } from "../load.ts";
 import { writtenOf } from "../versions.ts";
+import { callerFilesOf } from "../../box/plugins/calls_in_text.ts";
 
 export async function refusalsOfRemovals(
   from: LoadedGrid,
@@ -40,8 +42,10 @@ async function namesAskedBy(
   const { definition, file } = types.get(type) ?? {};
   if (definition && isWorkflow(definition) && definition.routes) return definition.routes;
   if (!questions.some((question) => definition?.asks?.[question] !== undefined)) return [];
-  const files = file === undefined ? [] : [...(await filesOf(file)).values()];
-  const tokens = files.flatMap(({ text }) => tokensOf(text));
+  if (file === undefined) return [];
+  const isCalled = (name: string) => Object.hasOwn(definition?.calls ?? {}, name);
+  const { files } = callerFilesOf(file, await filesOf(file), isCalled);
+  const tokens = [...files.values()].flatMap(({ text }) => tokensOf(text));
   const isAsked = (at: number) => tokens[at - 2] === "ask" && tokens[at - 1] === "(";
   return tokens.filter((token, at) => /^["'`]/.test(token) && isAsked(at))
     .map((literal) => literal.slice(1, -1));

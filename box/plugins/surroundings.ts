@@ -1,5 +1,6 @@
 // Finds what an agent's `index` or `queue.by` may depend on besides its own source: the files of its
 // module, their packages, the environment variables that they name, and the time zone and locale.
+// The files of the agents that it calls do not count.
 
 import { fromFileUrl, join } from "@std/path";
 import { declarationOf } from "../../core/contract/activity.ts";
@@ -15,6 +16,7 @@ import { tokensOf, withoutFormatting } from "../../core/text/tokens.ts";
 import { foldersAbove, isFile, textOf } from "../if_there.ts";
 import { readSources, type Sources } from "./sources.ts";
 import { withDerived } from "../../core/contract/own_parts.ts";
+import { callerFilesOf } from "./calls_in_text.ts";
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -39,7 +41,13 @@ export async function withSurroundings(
   if (!isForIndex && queued.length === 0) return definition;
   const sources = await read();
   if (sources === undefined) return definition;
-  const surroundings = surroundingsOf(sources, unlessThrown(() => Deno.env.toObject()) ?? {});
+  const isCalled = (name: string) => Object.hasOwn(definition.calls ?? {}, name);
+  const { file, manifests } = sources;
+  const { files } = callerFilesOf(file, sources.files, isCalled);
+  const surroundings = surroundingsOf(
+    { file, files, manifests },
+    unlessThrown(() => Deno.env.toObject()) ?? {},
+  );
   const digests = new Map(
     queued.map((name) => [name, digestOf([surroundings.essence(), surroundings.locale])]),
   );
@@ -55,7 +63,10 @@ export function readProgram(): Promise<Sources | undefined> {
   return program ??= file ? readSources(file).catch(() => undefined) : Promise.resolve(undefined);
 }
 
-export function surroundingsOf({ file, files, manifests }: Sources, env: Variables): Surroundings {
+export function surroundingsOf(
+  { file, files, manifests }: Pick<Sources, "file" | "files" | "manifests">,
+  env: Variables,
+): Surroundings {
   const locks = foldersAbove(file).flatMap((folder) => lockFiles.map((name) => join(folder, name)));
   const lock = manifests.length > 0 ? locks.find(isFile) ?? [] : [];
   const packages = digestOf(manifests.concat(lock).map((path) => withLineFeeds(textOf(path))));

@@ -15,8 +15,13 @@ export interface PluginWatchOptions<T extends Version>
   readonly read: (file: string, name: string) => Promise<T>;
   /** The unchanged modules that must be reloaded with the changed ones. Default: none. */
   readonly dependents?: (changed: readonly string[], all: ReadonlyMap<string, T>) => string[];
-  /** Replaces a running module. Those that are reloaded together have one number, from 1. */
-  readonly replace: (name: string, version: T, reload: number) => Promise<void>;
+  /** Replaces a running module. Those that are reloaded together have one number, from 1, and are all in `due`. */
+  readonly replace: (
+    name: string,
+    version: T,
+    reload: number,
+    due: ReadonlyMap<string, T>,
+  ) => Promise<void>;
   /** Reports why a module could not be read or replaced; the old one keeps running. */
   readonly failed: (name: string, reason: string) => void;
 }
@@ -52,11 +57,12 @@ export function watchModules<T extends Version>(options: PluginWatchOptions<T>):
         if (await hasChanged(name, version)) changed.push(name);
       }
       if (changed.length === 0) return;
-      const due = new Set([...changed, ...options.dependents?.(changed, versions) ?? []]);
+      const names = new Set([...changed, ...options.dependents?.(changed, versions) ?? []]);
+      const due = new Map(versions.entries().filter(([name]) => names.has(name)));
       reloads++;
-      for (const [name, version] of versions) {
-        if (closed.aborted || !due.has(name)) continue;
-        await options.replace(name, version, reloads)
+      for (const [name, version] of due) {
+        if (closed.aborted) return;
+        await options.replace(name, version, reloads, due)
           .catch((error) => options.failed(name, messageOf(error)));
       }
     },

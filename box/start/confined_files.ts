@@ -2,6 +2,7 @@
 // several ways, and a module runs every file that it imports.
 
 import { unlessThrown } from "../../core/error.ts";
+import { partAdvice } from "../../core/definitions/calls.ts";
 
 const targetOf = (file: string): string => unlessThrown(() => Deno.realPathSync(file)) ?? file;
 
@@ -21,11 +22,15 @@ export class ConfinedFiles {
   async requireNotImportedBy(module: string): Promise<void> {
     if (this.#targets.size === 0) return;
     const { readSources } = await import("../plugins/sources.ts");
-    const file = (await readSources(module)).files.keys().find((each) => this.has(each));
+    const { files } = await readSources(module);
+    const file = files.keys().find((each) => this.has(each));
     if (file === undefined) return;
+    const { callerFilesOf } = await import("../plugins/calls_in_text.ts");
+    const advice = callerFilesOf(module, files, () => true).files.has(file)
+      ? "Use `import type`, or move what they share to a file of its own"
+      : `To call that agent, ${partAdvice}`;
     throw new Error(
-      `would run ${file} outside its sandbox, since ${module} imports it. ` +
-        "Use `import type`, or move what they share to a file of its own",
+      `would run ${file} outside its sandbox, since ${module} imports it. ${advice}`,
     );
   }
 }

@@ -257,7 +257,10 @@ export function definitionsOf(loaded: Loaded): Map<string, AgentDefinition> {
 }
 
 /** The plugin folders that exist, the one beside the grid file last. */
-function pluginFolders(grid: TypeNames, { pluginFolders: folders = [] }: LoaderOptions): string[] {
+function pluginFolders(
+  grid: TypeNames,
+  { pluginFolders: folders = [] }: Pick<LoaderOptions, "pluginFolders">,
+): string[] {
   return [...folders.map((folder) => resolve(folder)), join(dirname(grid.file), "plugins")];
 }
 
@@ -280,7 +283,16 @@ export async function listPlugins(
   return found;
 }
 
-function findFile(type: string, grid: TypeNames, options: LoaderOptions): string | undefined {
+/**
+ * The file of a plugin; undefined if no plugin has that name.
+ *
+ * @throws {Error} if it is outside the folders that may have plugins.
+ */
+export function findFile(
+  type: string,
+  grid: TypeNames,
+  options: Pick<LoaderOptions, "pluginFolders" | "nameOption">,
+): string | undefined {
   const listed = grid.plugins.get(type);
   if (listed !== undefined) return resolve(dirname(grid.file), listed);
   const isPath = type.includes("/") || extensions.some((extension) => type.endsWith(extension));

@@ -22,6 +22,7 @@ import { readSandbox } from "../grid/sandbox.ts";
 import type { ParsedArguments } from "../shell/command.ts";
 import { requireRightCode } from "../../admin/code_check.ts";
 import { warnOfUnreadableEntities } from "./unreadable_entities.ts";
+import type { LoadedType } from "../../box/start/loader.ts";
 
 /** A module with activities, as it was when its box started. */
 export interface WatchedActivities extends ActivityModule {
@@ -81,7 +82,10 @@ export function watchPlugins(
     log.warn(`--watch cannot reload ${file} in one box; run all boxes by ovid box GRID --watch`);
   }
   const isSandboxed = (type: string) => types.get(type)?.sandboxed !== undefined;
-  const load = async (type: string, code: Code, reload: number): Promise<Replacement> => {
+  const loads = new WeakMap<Code, Promise<Replacement>>();
+  const load = (type: string, code: Code, reload: number) =>
+    loads.getOrInsertComputed(code, () => loadAnew(type, code, reload));
+  const loadAnew = async (type: string, code: Code, reload: number): Promise<Replacement> => {
     if ("files" in code) return await loadSources(code, reload);
     const own = [...grid.agents.values()].filter((entry) => entry.type === type);
     const attrs = own.map((entry) => entry.attrs);
@@ -120,18 +124,31 @@ export function watchPlugins(
     }
     return names;
   };
-  const replaceType = async (type: string, code: Code, reload: number) => {
+  /** The types that did not fit their callers or receivers. An edit of one of those may mend that. */
+  const unfit = new Set<string>();
+  const replaceType = async (
+    type: string,
+    code: Code,
+    reload: number,
+    due: ReadonlyMap<string, Code>,
+  ) => {
     const replacement = await load(type, code, reload);
-    const { definition, source, sandboxed } = replacement;
-    const plugin = "files" in code && source !== undefined && { definition, source, sources: code };
-    const loaded = {
-      definition,
-      file: code.file,
-      ...plugin && { plugin },
-      ...sandboxed && { sandboxed },
-    };
-    const next = present?.withType(type, loaded);
-    if (next) await requireRightCode("reload", next.source.file, next);
+    const { definition } = replacement;
+    const next = present?.withType(type, loadedTypeOf(code, replacement));
+    let checked = next;
+    unfit.delete(type);
+    // A caller and its receiver change together, so neither may fit the other's running code.
+    const isAsked = [definition, ...definitions.values()].some(({ asks }) => asks !== undefined);
+    if (checked !== undefined && checked.grid === undefined && isAsked) {
+      for (const [other, theirs] of due) {
+        if (other === type || watched.has(other)) continue;
+        // Its own turn reports why it does not load.
+        const loaded = await load(other, theirs, reload).catch(() => undefined);
+        if (loaded) checked = checked.withType(other, loadedTypeOf(theirs, loaded));
+      }
+      if (checked.grid === undefined) unfit.add(type);
+    }
+    if (checked) await requireRightCode("reload", checked.source.file, checked);
     const agents = await box.replace(type, replacement);
     present = next;
     definitions.set(type, definition);
@@ -154,12 +171,12 @@ export function watchPlugins(
     modules: plugins,
     read: (file, type) =>
       isSandboxed(type) ? bundleConfined(file).then(asVersion) : readSources(file),
-    dependents: (changed, all) => sharingFiles(changed, [...watched.keys()], all),
-    async replace(type, code, reload) {
+    dependents: (changed, all) => [...sharingFiles(changed, [...watched.keys()], all), ...unfit],
+    async replace(type, code, reload, due) {
       const module = watched.get(type);
       const agents = module && "files" in code
         ? await replaceActivities(module, code, reload)
-        : await replaceType(type, code, reload);
+        : await replaceType(type, code, reload, due);
       // Only boxes with agents of this type log the reload.
       if (agents.length > 0) log.info(`reloaded ${code.file} for ${agents.join(", ")}`);
       if (agents.length > 0 && module === undefined) void tryEntities();
@@ -174,6 +191,11 @@ export function watchPlugins(
     [Symbol.asyncDispose]: () =>
       watch[Symbol.asyncDispose]().then(() => scan.abort()).then(releaseEsbuild),
   };
+}
+
+function loadedTypeOf(code: Code, { definition, source, sandboxed }: Replacement): LoadedType {
+  const plugin = "files" in code && source !== undefined && { definition, source, sources: code };
+  return { definition, file: code.file, ...plugin && { plugin }, ...sandboxed && { sandboxed } };
 }
 
 /**

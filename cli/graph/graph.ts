@@ -9,18 +9,22 @@ import { isPartOf } from "../../core/grid/parts.ts";
 import { type Command, exitCodes, type ParsedArguments, UsageError } from "../shell/command.ts";
 import { printOrWrite } from "../shell/files.ts";
 import { graphMermaid } from "./mermaid.ts";
-import { type Distribution, graphOf, type GridGraph } from "./model.ts";
+import { type CallsByType, type Distribution, graphOf, type GridGraph } from "./model.ts";
 import { graphSvg, pictureLimits, tooLargeToDraw } from "./svg.ts";
 import { readGridOptions, refused } from "../grid/file.ts";
+import { findFile } from "../../box/start/loader.ts";
+import { callerFilesOf } from "../../box/plugins/calls_in_text.ts";
+import { ownFiles } from "../../box/plugins/own_files.ts";
+import { unlessThrown } from "../../core/error.ts";
 
 export const command: Command = {
   name: "graph",
   synopsis: "GRID",
   doc:
-    `Writes an SVG in black and white. A solid arrow is a route, with its name and port; a dashed arrow leads to an agent
-that is named in attrs. If many agents use a route of the same name, their arrows meet in a bar. An agent with
+    `Writes an SVG in black and white. A solid arrow is a call, or a route with its name and port; a dashed arrow leads to
+an agent that is named in attrs. If many agents use a route of the same name, their arrows meet in a bar. An agent with
 "boxes" is drawn as a stack.
-Plugins are not loaded, so none of their code runs.
+Plugins are not loaded, so none of their code runs. Their calls are read from their text.
 An SVG shows at most ${pictureLimits.agents} agents, ${pictureLimits.boxes} boxes and ${pictureLimits.arrows} arrows; --mermaid and --json have no limit.`,
   operands: [1, 1],
   hasDefaultGrid: true,
@@ -60,14 +64,23 @@ async function readGraph(path: string, call: ParsedArguments): Promise<GridGraph
   const options = { ...readGridOptions(call), insecure: true, runPlugins: false };
   const { grid, draft, problems } = await inspectGrid(path, options);
   if (grid === undefined) throw refused("draw", path, problems);
-  return call.has("expand") ? graphOf(grid) : graphAsWritten(grid, draft);
+  const calls = new Map<string, ReadonlySet<string>>();
+  for (const { type = "" } of draft.agents.values()) {
+    const file = calls.has(type)
+      ? undefined
+      : unlessThrown(() => findFile(type, grid, { pluginFolders: options.pluginFolders }));
+    if (file === undefined) continue;
+    const isAgent = (name: string) => draft.agents.has(name as AgentId);
+    calls.set(type, callerFilesOf(file, ownFiles(file), isAgent).called);
+  }
+  return call.has("expand") ? graphOf(grid, undefined, calls) : graphAsWritten(grid, draft, calls);
 }
 
 /**
  * The grid with each composite or replicated agent as one agent, in a frame that names all of its
  * boxes.
  */
-function graphAsWritten(grid: Grid, draft: Draft): GridGraph {
+function graphAsWritten(grid: Grid, draft: Draft, calls: CallsByType): GridGraph {
   const agents = new Map(grid.agents);
   const spreads = new Map<AgentId, Distribution>();
   for (const { id, type = "", boxes = [], routes, shard } of draft.agents.values()) {
@@ -77,5 +90,5 @@ function graphAsWritten(grid: Grid, draft: Draft): GridGraph {
     spreads.set(id, { replicas: boxes.length, ...shard && { shard } });
   }
   const boxes = [...new Set(Array.from(agents.values(), ({ box }) => box))];
-  return graphOf({ ...grid, agents, boxes }, spreads);
+  return graphOf({ ...grid, agents, boxes }, spreads, calls);
 }

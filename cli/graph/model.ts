@@ -1,5 +1,5 @@
-// The model of a grid's picture: boxes, their agents, and the links between agents, from routes and
-// attrs. It has no positions or styles.
+// The model of a grid's picture: boxes, their agents, and the links between agents, from routes,
+// calls and attrs. It has no positions or styles.
 
 import type { Json } from "../../core/data/data.ts";
 import type { AgentEntry, Grid, Target } from "../../core/grid/grid.ts";
@@ -7,8 +7,8 @@ import type { AgentId, BoxId } from "../../core/id.ts";
 import type { Sharding } from "../../core/grid/shard.ts";
 import { plural } from "../../core/text/wording.ts";
 
-/** The origin of a link: a route, or the attrs of one agent that name the other. */
-export type LinkKind = "route" | "attrs";
+/** The origin of a link: a route, the `calls` of a definition, or the attrs of one agent that name the other. */
+export type LinkKind = "route" | "calls" | "attrs";
 
 /** An arrow between two nodes: agents, or hubs. */
 export interface GraphLink {
@@ -67,7 +67,7 @@ export interface GridGraph {
   readonly links: readonly GraphLink[];
 }
 
-/** A route or an attr by which one agent refers to others. */
+/** A route, a call or an attr by which one agent refers to others. */
 interface Naming {
   readonly kind: LinkKind;
   readonly from: AgentId;
@@ -75,9 +75,18 @@ interface Naming {
   readonly targets: readonly AgentId[];
 }
 
+/** The names in `calls` of each type of agent. */
+export type CallsByType = ReadonlyMap<string, ReadonlySet<string>>;
+
 /** @param spreads The replication and sharding of each agent that stands for several parts. */
-export function graphOf(grid: Grid, spreads?: ReadonlyMap<AgentId, Distribution>): GridGraph {
-  const namings = [...grid.agents.values()].flatMap((entry) => namingsOf(entry, grid));
+export function graphOf(
+  grid: Grid,
+  spreads?: ReadonlyMap<AgentId, Distribution>,
+  calls?: CallsByType,
+): GridGraph {
+  const namings = [...grid.agents.values()].flatMap((
+    entry,
+  ) => [...namingsOf(entry, grid), ...callsOf(entry, grid, calls)]);
   const hubs: GraphHub[] = [];
   const links: GraphLink[] = [];
   for (const group of gather(namings)) {
@@ -106,6 +115,13 @@ function namingsOf(entry: AgentEntry, grid: Grid): Naming[] {
     return targets.length === 0 ? [] : [{ kind: "attrs", from: entry.id, label, targets }];
   });
   return [...routes, ...attrs];
+}
+
+function callsOf({ id, type }: AgentEntry, grid: Grid, calls?: CallsByType): Naming[] {
+  const targets = [...calls?.get(type) ?? []].flatMap((name) =>
+    grid.agents.get(name as AgentId)?.id ?? []
+  );
+  return targets.length === 0 ? [] : [{ kind: "calls", from: id, label: "calls", targets }];
 }
 
 function routeNamings({ id, routes }: AgentEntry, grid: Grid): Naming[] {

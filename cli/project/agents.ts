@@ -93,6 +93,7 @@ function describe({ name, definition, file }: KnownAgent): string {
     inColumns(Object.entries(types).map(([type, answer]) => [type, `answered by ${answer}`]));
   section("Requests", answered(definition.requests));
   section("Queries", answered(definition.queries));
+  section("Calls", Object.keys(definition.calls ?? {}));
   section("Keyed by", definition.keyedBy === undefined ? [] : [definition.keyedBy]);
   const indexed = indexNamesOf(definition);
   section("Index", indexed?.length === 0 ? ["(its fields depend on the state)"] : indexed ?? []);
@@ -166,6 +167,7 @@ function asJson({ name, definition, file }: KnownAgent) {
     devices,
     requests: definition.requests ?? {},
     queries: definition.queries ?? {},
+    calls: Object.keys(definition.calls ?? {}),
     keyedBy: definition.keyedBy ?? null,
     index: indexNamesOf(definition) ?? null,
     sortable: definition.sortable ?? [],

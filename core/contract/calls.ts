@@ -61,24 +61,51 @@ type AnswersIn<P> = P extends { readonly [answerTypes]?: infer Ans } ? Ans : nev
  *
  * @internal
  */
-export type ServedAt<C, N> = keyof AnswersIn<ProtocolAt<C, N>> & keyof ProtocolAt<C, N> & string;
+type ServedAt<C, N> = keyof AnswersIn<ProtocolAt<C, N>> & keyof ProtocolAt<C, N> & string;
 
 /** @internal */
-export type QuestionAt<C, N, K = ServedAt<C, N>> = K extends keyof ProtocolAt<C, N>
-  ? Question<ProtocolAt<C, N>, K>
+type QuestionAt<C, N, K> = K extends keyof ProtocolAt<C, N> ? Question<ProtocolAt<C, N>, K>
   : never;
 
 /** @internal */
-export type AnswerAt<C, N, K> = ProtocolAt<C, N> extends infer P extends Protocol
+type AnswerAt<C, N, K> = ProtocolAt<C, N> extends infer P extends Protocol
   ? Received<P, AnswersIn<P>[K & keyof AnswersIn<P>] & keyof P>
   : never;
 
 /**
- * The names that can be asked: those of `calls`, and any other if `asks` has the questions `Q`.
+ * The names to which a question of type `K` can go: those of `calls`, and any other if the question
+ * may be one of `Q`, which `asks` has.
  *
  * @internal
  */
-export type ReceiverName<C, Q> = [Q] extends [never] ? keyof C & string : string;
+export type ReceiverName<C, Q, K> = [Q] extends [never] ? keyof C & string
+  : [K] extends [{ [N in keyof C]: ServedAt<C, N> }[keyof C]] ? keyof C & string
+  : string;
+
+/**
+ * A question of type `K` to the name `N`. For a misspelt type it is any question to that name, so
+ * that the compiler's error lists them. The last option has no values, and serves to infer `K`.
+ *
+ * @internal
+ */
+export type QuestionTo<P extends Protocol, Q extends keyof P, C, N, K> =
+  | (N extends keyof C ? QuestionAt<C, N, K extends ServedAt<C, N> ? K : ServedAt<C, N>>
+    : Question<P, K extends Q ? K : Q>)
+  | (K extends string ? never : { readonly type: K });
+
+/**
+ * The answer to such a question. After a misspelt name it is `any`, which causes no further errors.
+ *
+ * @internal
+ */
+export type AnswerFrom<P extends Protocol, Q, C, N, K> = N extends keyof C
+  ? K extends ServedAt<C, N> ? AnswerAt<C, N, K> : Unchecked
+  : K extends keyof Q ? Received<P, Q[K] & keyof P>
+  : Unchecked;
+
+/** @internal */
+// deno-lint-ignore no-explicit-any
+type Unchecked = any;
 
 /**
  * The names of the handlers in `onAnswer`, `onTimeout` and `onFailure`, such as `stock.reserve`.

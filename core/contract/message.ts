@@ -104,7 +104,7 @@ export type AnswerByType<P extends Protocol, Ans> = {
  */
 export type ReturnedAnswer<P extends Protocol, Ans, K> = K extends keyof Ans
   ? Ans[K] extends keyof P & string
-    ? WithoutType<AnswerByType<P, Ans>[Ans[K]] & { readonly then?: never }>
+    ? WithoutType<AnswerByType<P, Ans>[Ans[K]] & { readonly then?: "To await, use ctx.run" }>
   : never
   : never;
 

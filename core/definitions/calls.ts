@@ -104,10 +104,14 @@ export function calledAgentsOf(calls: CalledDefinitions): Record<string, CalledA
   });
 }
 
-/** What to do if two agents' files import each other. */
+/** How to call an agent without importing its file. */
+export const partAdvice: string =
+  "move its { protocol, requests, queries } as const to a file of its own, " +
+  "spread that part in its definition, and name the part in calls";
+
+/** What to do if the files of two agents import each other. */
 export const circleAdvice: string =
-  "If two agents call each other, one must name a part of the other in calls, and not import its file: " +
-  "move { protocol, requests, queries } as const to a file of its own, and spread it in that agent's definition";
+  `If agents call each other in a circle, one must not import the file of the next: ${partAdvice}`;
 
 /** Describes what is wrong with the `calls` of a definition; undefined if nothing is. */
 export function validateCalls(

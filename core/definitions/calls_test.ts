@@ -99,6 +99,20 @@ Deno.test("a query calls too, and a timeout reaches its handler", () => {
   assertEquals(placed.answer, { type: "view", text: "get tea" });
 });
 
+Deno.test("rig.answer() finds a question by either name, and refuses another type of answer", () => {
+  const agent = rig(order, { peers: ["ann"] });
+  const [first, second] = ["a", "b"].map((order) => agent.request("ann", { type: "get", order }));
+  const wrong = () => agent.answer("get", { type: "done" });
+  assertThrows(wrong, TypeError, "Cannot answer prices.get by done, expected view");
+  agent.answer("prices.get", { type: "view", cents: 1 });
+  agent.answer("get", { type: "view", cents: 2 });
+  assertEquals([first?.answer?.text, second?.answer?.text], [
+    "get undefined 1 each",
+    "get undefined 2 each",
+  ]);
+  assertThrows(() => agent.answer("get", { type: "view", cents: 3 }), TypeError, "a question");
+});
+
 Deno.test("a call to a null request takes the answer that earlier code has stored", () => {
   for (const stored of [{ type: "ok", ok: true }, { type: "view", left: 1 }, { type: "done" }]) {
     const agent = rig(order);
@@ -136,7 +150,7 @@ Deno.test("defineAgent() refuses calls and null requests that cannot work", () =
     'calls names "ovid"': { calls: { ovid: stock } },
     'calls names "workflow"': { calls: { workflow: stock } },
     "calls is not an object": { calls: [stock] },
-    "calls.stock is undefined. If two agents call each other": { calls: { stock: undefined } },
+    "calls.stock is undefined. If agents call each other": { calls: { stock: undefined } },
     "calls.stock is neither the definition": { calls: { stock: { default: stock } } },
     "calls.stock has no requests and no queries": { calls: { stock: { protocol: { get } } } },
     "calls.stock has no schema for view": { calls: { stock: { ...prices, protocol: { get } } } },

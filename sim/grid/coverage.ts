@@ -123,7 +123,7 @@ export class HandlerCoverage {
  * which are Ovid's own and would tell its author nothing.
  */
 function declaredSteps(
-  { activities = {}, requests = {}, asks = {}, routes = [] }: AgentDefinition,
+  { activities = {}, requests = {}, asks = {}, routes = [], derived }: AgentDefinition,
 ): string[] {
   const questions = Object.keys(asks).filter((type) => asks[type] !== childTypes.answer);
   // If the workflow also asks questions, its routes do not say which of them lead to child
@@ -133,7 +133,7 @@ function declaredSteps(
   return [
     ...Object.keys(activities).map((name) => `run ${name}`),
     ...Object.keys(requests).filter(isSignal).map((name) => `signal ${name}`),
-    ...questions.map((name) => `ask ${name}`),
+    ...new Set([...questions, ...derived?.callTypes?.() ?? []].map((name) => `ask ${name}`)),
     ...children.map((name) => `child ${name}`),
     "return",
   ];

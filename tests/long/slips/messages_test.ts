@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { compile } from "./compile.ts";
-import { counter, generic, service, workflow } from "./programs.ts";
+import { caller, counter, generic, service, workflow } from "./programs.ts";
 
 type Slip = readonly [
   program: string,
@@ -17,7 +17,9 @@ const total = 'ctx.answer({ type: "total", cents: durable.cents });';
 
 const slips: readonly Slip[] = [
   [service, 'ctx.answer({ type: "ok" });', 'return { type: "ok" };', "or in `on` the answer", 650],
-  [service, "pay({", "async pay({", "To await, use ctx.run", 850],
+  [service, "pay({", "async pay({", "To await, use ctx.run", 1350],
+  // For a function with a block, the compiler's first line has only the shortened signatures.
+  [caller, "return { left:", "return { lefd:", "Type '{ lefd: number; }'", 900],
   [counter, "durable.total += amount;", "return { total: amount };", "Return nothing", 400],
   [counter, 'throw new Error("negative")', "return false", "Return nothing", 600],
   [service, total, 'ctx.answer({ type: "total" });', "Property 'cents' is missing", 520],
@@ -34,6 +36,22 @@ const slips: readonly Slip[] = [
   [workflow, '"rejected"', "0", "not assignable to type 'RunResult<", 1300],
 ];
 
+/** Misspelt names in the program `caller`. The first line of the first error must have the name. */
+const misspellings: readonly (readonly [right: string, name: string, misspelt: string])[] = [
+  ['"stock", { type: "get", item: "tea"', "stock", "stok"],
+  ['type: "get", item: "tea"', "get", "gett"],
+  ['item: "tea"', "item", "itme"],
+  ['"stock", { type: "get", item: "jar"', "stock", "stok"],
+  ['"stock", { type: "take"', "stock", "stok"],
+  ['type: "take", item', "take", "tace"],
+  ['item: "cup"', "item", "itme"],
+  ["const { left } = yield*", "left", "lefd"],
+  ['"stock.get": (', "stock", "stok"],
+  ['"prices.get": (', "get", "gett"],
+  ["answer.left", "left", "lefd"],
+  ["({ left: 0 })", "left", "lefd"],
+];
+
 /** Slips that only a running handler shows. */
 const accepted: readonly string[] = [
   service.replace(total, 'ctx.answer({ type: "ok" });'),
@@ -41,10 +59,17 @@ const accepted: readonly string[] = [
 ];
 
 Deno.test("tsc names each planted slip, and accepts the programs without them", async () => {
-  const right = [service, counter, workflow, generic, ...accepted];
+  const right = [service, counter, workflow, generic, caller, ...accepted];
   const planted = slips.map(([program, before, after]) => program.replace(before, after));
-  const messages = await compile([...planted, ...right]);
-  assertEquals(messages.slice(slips.length).flat(), []);
+  const misspelt = misspellings.map(([text, name, wrong]) =>
+    caller.replace(text, text.replace(name, wrong))
+  );
+  const messages = await compile([...planted, ...misspelt, ...right]);
+  assertEquals(messages.slice(slips.length + misspelt.length).flat(), []);
+  for (const [at, [text, , wrong]] of misspellings.entries()) {
+    const [first = ""] = messages[slips.length + at] ?? [];
+    assertStringIncludes(first.split("\n")[0] ?? "", wrong, `${text}: ${first}`);
+  }
   for (const [at, [, , wrong, says, lengthMax]] of slips.entries()) {
     const [first = ""] = messages[at] ?? [];
     assertStringIncludes(first.split("\n").at(-1) ?? "", says, `${wrong}: ${first}`);

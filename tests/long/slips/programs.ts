@@ -119,3 +119,95 @@ export function echo<T extends z.ZodType<string, string>>(value: T) {
   });
 }
 `;
+
+/** An agent and a workflow that call an agent, a part and a workflow. */
+export const caller: string =
+  `import { type ContextOf, defineAgent, defineWorkflow, type FlowOf } from "../../../mod.ts";
+import { z } from "zod";
+
+const item = z.object({ item: z.string() });
+
+const stock = defineAgent({
+  type: "stock",
+  keyedBy: "item",
+  protocol: { add: item, take: item, get: item, view: z.object({ left: z.int(), note: z.string().optional() }) },
+  requests: { add: null, take: "view" },
+  queries: { get: "view" },
+  durable: z.object({ left: z.int().default(0) }),
+  on: {
+    add: ({ durable }, _, ctx) => ctx.update({ left: durable.left + 1 }),
+    take({ durable }, _, ctx) {
+      ctx.update({ left: durable.left - 1 });
+      return { left: durable.left };
+    },
+    get: () => ({ left: 0 }),
+  },
+});
+
+const prices = {
+  protocol: { get: z.object({ sku: z.int() }), view: z.object({ cents: z.int() }) },
+  queries: { get: "view" },
+} as const;
+
+const quoting = { calls: { stock, prices }, input: z.null(), output: z.int() } as const;
+
+function* price(flow: FlowOf<typeof quoting>) {
+  return (yield* flow.ask("prices", { type: "get", sku: 2 })).cents;
+}
+
+const quote = defineWorkflow({
+  ...quoting,
+  type: "quote",
+  *run(flow) {
+    const { left } = yield* flow.ask("stock", { type: "take", item: "cup" });
+    return left * (yield* price(flow));
+  },
+});
+
+const parts = {
+  calls: { stock, prices, quote },
+  protocol: { place: z.object({ order: z.string() }), placed: z.object({ cents: z.int() }) },
+  requests: { place: "placed" },
+} as const;
+
+function fill(ctx: ContextOf<typeof parts>): void {
+  ctx.ask("stock", { type: "add", item: "pot" });
+}
+
+function finish(ctx: ContextOf<Omit<typeof parts, "calls">>, cents: number): void {
+  ctx.answer({ type: "placed", cents });
+}
+
+export const order = defineAgent({
+  ...parts,
+  type: "order",
+  keyedBy: "order",
+  durable: z.object({}),
+  on: {
+    place(_state, _message, ctx) {
+      fill(ctx);
+      ctx.ask("stock", { type: "get", item: "tea" });
+      ctx.ask("quote", { type: "start", key: ctx.key, input: null, wait: true });
+    },
+  },
+  onAnswer: {
+    "stock.add": (_state, [{ type }]) => void (type satisfies "done"),
+    "stock.get": (_state, [answer], ctx) => finish(ctx, answer.left),
+    "quote.start": (_state, [{ output = 0 }], ctx) => finish(ctx, output),
+  },
+  onTimeout: { "prices.get": (_state, { sku }, ctx) => finish(ctx, sku) },
+});
+
+export const mixed = defineAgent({
+  type: "mixed",
+  calls: { stock },
+  protocol: { ping: z.object({}), pong: z.object({}) },
+  asks: { ping: "pong" },
+  start(_state, ctx) {
+    ctx.ask("peers", { type: "ping" });
+    ctx.ask("stock", { type: "get", item: "jar" });
+  },
+  on: {},
+  onAnswer: { ping: (_state, [{ type }]) => void (type satisfies "pong") },
+});
+`;
