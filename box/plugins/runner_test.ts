@@ -123,6 +123,19 @@ export const a = () => [Object.keys(all).sort(), b];`,
   assertEquals(await run(files), [["a", "b"], 2]);
 });
 
+Deno.test("Runner gives each kind of importer the same default exports", async () => {
+  for (const end of ["ts", "mts", "js", "mjs"]) {
+    const files = {
+      "new.ts": "export default 1;",
+      "old.cjs": "exports.__esModule = true; exports.default = 2;",
+      [`user.${end}`]:
+        'import a from "./new.ts"; import b from "./old.cjs"; export default [a, b.default];',
+      "main.ts": `export { default } from "./user.${end}";`,
+    };
+    assertEquals(await run(files), [1, 2], end);
+  }
+});
+
 Deno.test("Runner refuses a name that a module lacks, also behind re-exports, but not a type", async () => {
   const files = {
     "lib.ts": "export type T = 1; export const größe = 1;",

@@ -116,7 +116,7 @@ export function esFunction({ code }: Pick<TransformResult, "code">): ModuleFunct
     kind: variable === undefined ? "star" : statement.includes("__toESM(") ? "whole" : "named",
   }));
   // esbuild's `__toESM` copies the names that a module has so far, so the runner makes namespaces itself.
-  const yielding = head.replaceAll("__toESM(require(", "       (require(")
+  const yielding = head.replaceAll("__toESM(require(", "Object (require(")
     .replaceAll(/(?<=[ (])require\((?=["'`])/g, "(yield  ");
   return {
     code: wrapped(yielding + body, isAsync ? "async function*" : "function*", '"use strict";'),
