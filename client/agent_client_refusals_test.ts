@@ -16,10 +16,14 @@ import { AgentClient } from "./agent_client.ts";
 
 const payout = defineWorkflow({
   type: "payout",
-  fromClients: ["approve"],
+  fromClients: ["approve", "veto"],
+  awaited: ["veto"],
   input: z.null(),
   output: z.unknown(),
-  signals: { approve: z.object({ cents: z.int(), "paid by": z.string().optional() }) },
+  signals: {
+    approve: z.object({ cents: z.int(), "paid by": z.string().optional() }),
+    veto: z.object({}),
+  },
   run: (flow) => flow.signal("approve"),
 });
 
@@ -63,6 +67,7 @@ for (const place of [{ box: boxes[0] }, { boxes }, { boxes, shard: { by: "key", 
     const payouts = connect("payouts");
     const approve = { type: "approve", key: "a", cents: 1 };
     assertEquals(await refusal(payouts.ask(approve)), "certain notStarted");
+    assertEquals(await refusal(payouts.ask({ type: "veto", key: "a" })), "certain unexpected");
     assertEquals(await refusal(payouts.ask({ ...approve, cents: "1" })), "certain invalid cents");
     const spaced = payouts.ask({ ...approve, "paid by": 1 });
     assertEquals(await refusal(spaced), "certain invalid paid by");

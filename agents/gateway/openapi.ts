@@ -60,7 +60,8 @@ const callErrors = {
 };
 const requestErrors = {
   ...callErrors,
-  409: "Another entity has this value of a unique field, or the run of a signal has not started",
+  409:
+    "Another entity has this value of a unique field, or the run of a signal has not started (notStarted) or does not expect it (unexpected)",
   410: "The entity was deleted while the request waited",
   422:
     "The idempotency key was used for a different request, or the key of a run for another input",

@@ -67,11 +67,11 @@ export function endsInHistory(
 ): Map<number, { readonly event: StepEnd; readonly index: number }> {
   const ends = new Map<number, { event: StepEnd; index: number }>();
   history.forEach((event, index) => isStepEnd(event) && ends.set(event[2], { event, index }));
-  // The oldest signal of a name has gone to the oldest step that waited for it (inbox.ts).
+  // The oldest buffered signal of a name has gone to the oldest step that waited for it (inbox.ts).
   const newestFirst = [...history.entries()].filter(([, [kind]]) => kind === "signal").reverse();
   const signals = Map.groupBy(newestFirst, ([, event]) => event[2]);
   steps.forEach(({ kind, name, end, earlierEnd }, step) => {
-    if (kind !== "signal" || earlierEnd !== undefined) return;
+    if (kind !== "signal" || earlierEnd !== undefined || ends.has(step)) return;
     const [index = -1, signal] = end?.[0] === "done" && signals.get(name)?.pop() || [];
     if (signal?.[0] !== "signal") return;
     const [, at, , ...value] = signal;

@@ -150,3 +150,17 @@ async function _calls(client: AgentClient<typeof workflow>) {
   // @ts-expect-error: there is no such status
   await client.list({ where: { status: "nope" } });
 }
+
+defineWorkflow({
+  ...parts,
+  type: "approval",
+  output: z.boolean(),
+  awaited: ["go"],
+  *run(flow) {
+    // @ts-expect-error: the signal has no such field
+    yield* flow.signal("go", { accept: (each) => each.okay });
+    // @ts-expect-error: the wait may time out
+    (yield* flow.signal("go", { accept: (each) => each.ok, timeoutMs: 1 })).ok;
+    return (yield* flow.signal("go", { accept: (each) => each.ok })).ok;
+  },
+});

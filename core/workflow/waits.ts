@@ -1,6 +1,7 @@
 // Gives each wait a place among the steps of its run. A repair finds the wait again by that place.
 
-import type { RunStep, WaitPosition } from "./run.ts";
+import { weakField } from "../data/weak_field.ts";
+import type { Run, RunStep, WaitPosition } from "./run.ts";
 import type { StepCommand } from "./tasks.ts";
 
 /** A sleep or a wait for a signal that the code has begun. All numbers are those of steps. */
@@ -39,4 +40,26 @@ export function placeOf(
   idOf: (step: number) => number,
 ): WaitPosition {
   return rival === undefined ? [idOf(previous)] : [idOf(previous), idOf(rival)];
+}
+
+/** For a run's list of steps, its waits by the id of the step that they follow. */
+const followers = weakField<{ count: number; waits: Map<number | undefined, RunStep[]> }>();
+
+/**
+ * Whether the record shows that the wait for a signal with this id was followed by the same wait
+ * alone, as when the code skips a signal.
+ */
+export function isRepeatedWait(
+  { steps, repair }: Readonly<Run>,
+  id: number,
+  name: string,
+): boolean {
+  let known = followers.get(steps);
+  if (known?.count !== steps.length) {
+    const setAside = repair?.steps.filter(({ verdict }) => verdict !== "redone") ?? [];
+    const waits = Map.groupBy([...steps, ...setAside], ({ place }) => place?.[0]);
+    followers.set(steps, known = { count: steps.length, waits });
+  }
+  const [next, other] = known.waits.get(id) ?? [];
+  return next?.name === name && next.place?.length === 1 && other === undefined;
 }

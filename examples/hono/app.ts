@@ -41,8 +41,10 @@ export function createApp(client: AgentClient<typeof stock>): Hono {
   return app;
 }
 
-function statusOf({ code }: OperationError): 400 | 422 | 500 | 503 {
+function statusOf({ code }: OperationError): 400 | 409 | 422 | 500 | 503 {
   if (code === "invalid") return 400;
+  // A unique value is taken, or a run does not wait for this signal.
+  if (code === "taken" || code === "notStarted" || code === "unexpected") return 409;
   if (code === "keyReused") return 422;
   // A handler has thrown.
   if (code === undefined || code === "later") return 500;

@@ -165,6 +165,8 @@ function reportingSteps(
 function reachedBy(record: RunRecord, { steps, since }: Run): string[] {
   if (record[0] === "ended") return [record[2].status === "done" ? "return" : record[2].status];
   if (record[0] === "began") return record[1] === since ? [] : ["restart"];
+  const wait = record[0] === "done" ? steps[record[2]] : undefined;
+  if (wait?.kind === "signal") return [nameOfStep(wait)];
   if (record[0] !== "stepped") return [];
   const taken = record[3].flatMap(([step, how]) => how === "done" ? steps[step] ?? [] : []);
   return [

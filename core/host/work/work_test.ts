@@ -374,6 +374,15 @@ Deno.test("questions: a durable one whose receiver throws waits longer each time
   assertStringIncludes(JSON.stringify(agent.status), '"error":"boom"');
 });
 
+Deno.test("questions: the refusal of a signal ends one, even without onFailure", () => {
+  for (const durable of [true, false]) {
+    const { agent, tell } = start();
+    const [{ "ovid.request": [asked] }] = tell("move", "a", { durable });
+    agent.deliver("peer", { type: "ovid.failed", asked, code: "unexpected", why: "it has ended" });
+    assertEquals([agent.advance(hourMs), agent.ledger?.work.size ?? 0], [[], 0]);
+  }
+});
+
 Deno.test("questions: a number `id` that the answer lacks is data, so two questions may share it", () => {
   const protocol = { go: z.object({}), add: z.object({ id: z.int() }), done: z.object({}) };
   const agent = new Stepper(defineAgent({

@@ -24,6 +24,7 @@ const warnings = [
   "activity.unusable",
   "answer.too_large",
   "value.too_large",
+  "signal.unexpected",
   "snapshot.differs",
   "state.nan",
   "state.unstored",

@@ -252,6 +252,11 @@ export class Recorder {
       case "answer":
       case "reply":
         return this.#answer(running, call);
+      case "refuse": {
+        const refusal = { type: first, why: second };
+        const request = third === ctx.request ? undefined : third;
+        return this.#answer(running, { ...call, args: [refusal, request] });
+      }
       case "ask":
       case "send": {
         const name = String(first);

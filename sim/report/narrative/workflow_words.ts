@@ -46,6 +46,8 @@ export function tellWorkflowCall(
   } else if (record[0] === "due") {
     const isSleep = run.steps[record[2]]?.kind === "sleep";
     entry.head = `${nameStep(run, record[2])} ${isSleep ? "is over" : "times out"}`;
+  } else if (record[0] === "done" && run.steps[record[2]]?.kind === "signal") {
+    effects.push(`${nameStep(run, record[2])} is done`);
   } else if (record[0] === "noticed") {
     effects.push(`${record[2].name} ${record[2].status}`);
     entry.isUnusual = true;

@@ -6,6 +6,7 @@
 import { isWorkflow } from "../../../core/contract/is_workflow.ts";
 import { withoutTags } from "../../../core/contract/tags.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
+import type { Expectation } from "../../../core/contract/definition.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { readJson } from "../../../core/data/json.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -37,6 +38,8 @@ export interface KnownEntity extends RequestTarget {
   state: readonly Fact[];
   /** The facts in the entity's latest messages, activities and events, oldest first. */
   readonly seen: Fact[];
+  /** Set while a run waits for an awaited signal. */
+  expectation?: Expectation | undefined;
 }
 
 /** A fact, with those of its values (`made`) that are new and that no client has sent. */
@@ -142,9 +145,13 @@ export class Knowledge {
       const identity = typeof key === "string" || typeof key === "number"
         ? [{ subject: about, value: key }]
         : [];
-      const entity = known ?? { ...aim, identity, phase: "", state: [], seen: [] };
+      const entity: KnownEntity = known ?? { ...aim, identity, phase: "", state: [], seen: [] };
       entity.phase = after.phase;
-      entity.state = after.facts;
+      if (!step.scope?.isQuery) {
+        const { durable } = fieldsOf(call.args[0]);
+        entity.expectation = definition.derived?.expectation?.(asRun(durable), aim.key ?? "");
+      }
+      entity.state = [...after.facts, ...progressFacts(entity, about)];
       const news = this.#read(entity, { call, uses, message, about, hasEffect });
       if (hasEffect) this.#promote(entity);
       else if (known === undefined && news.length > 0) {
@@ -208,6 +215,13 @@ export class Knowledge {
     this.forget(entity);
     keep(this.#entities.getOrInsert(entity.agent, []), entity, limits.entities);
   }
+}
+
+function progressFacts({ expectation }: KnownEntity, about: readonly string[]): Fact[] {
+  if (expectation === undefined) return [];
+  const reader = new FactReader();
+  reader.read(expectation.progress, about);
+  return reader.facts;
 }
 
 function isRecord({ method, text }: TapedCall, isOfWorkflow: boolean): boolean {

@@ -7,7 +7,8 @@ import type { AnyMessage } from "../../../core/contract/agent.ts";
 import { pick, pickWeighted } from "../../../core/random.ts";
 import type { StepObserver } from "../../checks/purity/step_checks.ts";
 import type { FieldValues } from "../values/attempts.ts";
-import { Composer, type GeneratedRequest } from "./composer.ts";
+import { acceptedVariant } from "./accepted.ts";
+import { Composer, type GeneratedRequest, type RequestOutline } from "./composer.ts";
 import { drawHabits, type Habits, weightOfType } from "./habits.ts";
 import { Knowledge, type KnownEntity, type Observation, type RequestTarget } from "./knowledge.ts";
 import { type Lead, Leads } from "./leads.ts";
@@ -29,6 +30,10 @@ const limits = { effective: 12, sent: 16 };
 
 /** The share of requests to a busy entity that repeat the previous one, as a double click does. */
 const secondClickShare = 0.4;
+
+/** The share of awaited signals that are sent as first drawn, and how often any other is redrawn. */
+const refusedShare = 0.2;
+const redrawsMax = 5;
 
 /** A type of request gains weight while it is not chosen, for up to this many requests. */
 const waitedMax = 40;
@@ -142,7 +147,7 @@ export class GeneratedRequests {
     const { offer, offer: { keyedBy }, entity, lead } = choice;
     const given = entity?.identity[0]?.value ?? this.#sentKey(offer, key);
     const fixed = keyedBy === undefined || given === undefined ? {} : { [keyedBy]: given };
-    const request = this.#composer.compose({ offer, entity, fixed, anchor: lead }, wallNow);
+    const request = this.#composeAccepted({ offer, entity, fixed, anchor: lead }, wallNow);
     if (request !== undefined) {
       this.#leads.use(offer, request.message, lead);
       return request;
@@ -150,6 +155,20 @@ export class GeneratedRequests {
     // No valid message was found. That search is slow and likely to fail again, so lower the score.
     this.#scores.add(offer, `in ${this.#phaseOf(offer, entity)}`, false);
     return this.#choose(choices.filter((each) => each.offer !== offer), wallNow, key);
+  }
+
+  /** Mostly looks for a signal that its run accepts, so that runs get past approvals. */
+  #composeAccepted(outline: RequestOutline, wallNow: number): GeneratedRequest | undefined {
+    const { entity } = outline;
+    const first = this.#composer.compose(outline, wallNow);
+    if (entity?.expectation === undefined || this.#options.random() < refusedShare) return first;
+    let request = first;
+    for (let left = redrawsMax; left > 0 && request !== undefined; left--) {
+      const fixed = acceptedVariant(request.message, entity) as FieldValues | undefined;
+      if (fixed === request.message) return request;
+      request = this.#composer.compose({ ...outline, ...fixed && { fixed } }, wallNow);
+    }
+    return request ?? first;
   }
 
   /** A key as the latest request to it had it, since that may be a number and not a text. */
@@ -293,7 +312,7 @@ export class GeneratedRequests {
 }
 
 /**
- * The weight of a request to a workflow. Each key runs once, and every signal is recorded, so what
+ * The weight of a request to a workflow. Each key runs once, and most signals are recorded, so what
  * a run waits for is a better guide than earlier effects.
  *
  * @param phase Undefined for a key without a run.
