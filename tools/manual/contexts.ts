@@ -75,10 +75,10 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   },
   "docs/services/workflows.md": {
     "await": using("expenses as client"),
-    "let decision": using(
+    "const decision": using(
       "type FlowOf, z",
-      `const parts = { signals: { decide: z.object({ call: z.int() }) } };
-      function* run(flow: FlowOf<typeof parts>, call: number) { ${hole} }`,
+      `const parts = { signals: { decide: z.object({ revision: z.int() }) } };
+      function* run(flow: FlowOf<typeof parts>, revision: number) { ${hole} }`,
     ),
     "const isExpected": inShipping(),
     "let isBug": inShipping("isExpected: (error: unknown) => boolean"),

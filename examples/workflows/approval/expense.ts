@@ -13,9 +13,13 @@ export default defineWorkflow({
     pay: { input: z.object({ cents: z.int() }), output: z.string() },
   },
   signals: { decide: z.object({ approve: z.boolean() }) },
+  awaited: ["decide"],
   *run(flow, { cents }) {
-    yield* flow.run("notify", { cents }); // returns the output, or throws
-    const decision = yield* flow.signal("decide", { timeoutMs: 3 * 24 * 3_600_000 }); // undefined after the timeout
+    // The wait begins with the mail, since a decision may come before the activity has returned.
+    const [decision] = yield* flow.all([
+      flow.signal("decide", { timeoutMs: 3 * 24 * 3_600_000 }), // undefined after the timeout
+      flow.run("notify", { cents }),
+    ]);
     if (!decision?.approve) return "rejected";
     yield* flow.sleep(60_000);
     return yield* flow.run("pay", { cents });

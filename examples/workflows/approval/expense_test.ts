@@ -22,3 +22,13 @@ Deno.test("an expense without a decision is rejected after three days", () => {
   expenses.advance(3 * 24 * 3_600_000);
   assertEquals(request.answer?.output, "rejected");
 });
+
+Deno.test("of an approval and a rejection, only the first succeeds", () => {
+  const expenses = rig(expense, { peers: ["ann", "bob"] });
+  const request = expenses.request("ann", start);
+  const no = expenses.request("ann", { type: "decide", key: "e1", approve: false });
+  const yes = expenses.request("bob", { type: "decide", key: "e1", approve: true });
+  expenses.finish("notify", null);
+  assertEquals([no.answer?.status, yes.answer?.code], ["running", "unexpected"]);
+  assertEquals(request.answer?.output, "rejected");
+});

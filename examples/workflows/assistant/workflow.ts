@@ -14,10 +14,10 @@ const messages = z.array(message);
 const phase = z.enum(["idle", "answering", "approval", "calling"]);
 
 /**
- * The number of the last message that the sender of a signal has seen. Early signals are kept, so
- * without it a double click would approve the next call too, or stop the next turn.
+ * The number of the last message that the sender of a signal has seen. Without it, a click on an
+ * outdated page would approve a later call, or stop a later turn.
  */
-const seen = z.int().meta({ examples: [2, 6] });
+const seen = z.int();
 
 const parts = {
   progress: z.object({ phase, messages }),
@@ -50,6 +50,7 @@ export default defineWorkflow({
   ...parts,
   type: "assistant",
   fromClients: ["start", "status", "cancel", "say", "decide", "stop"],
+  awaited: ["decide", "stop"],
   input: messages.default([]),
   output: z.null(),
   *run(flow, chat) {
@@ -94,20 +95,19 @@ function* runTool(flow: Flow, chat: Message[], wanted: z.infer<typeof call>) {
 
 function* askForApproval(flow: Flow, chat: Message[]) {
   show(flow, chat, "approval");
-  while (true) {
-    const decision = yield* flow.signal("decide", { timeoutMs: dayMs });
-    if (decision === undefined) return false;
-    if (decision.seen === lastNumber(chat)) return decision.approve;
-  }
+  const decision = yield* flow.signal("decide", {
+    accept: ({ seen }) => seen === lastNumber(chat),
+    timeoutMs: dayMs,
+  });
+  return decision?.approve === true;
 }
 
 function* waitForStop(flow: Flow, chat: Message[]) {
   const question = lastNumber(chat);
-  while (true) {
-    const { seen } = yield* flow.signal("stop");
-    if (seen < question || seen > lastNumber(chat)) continue;
-    return add(chat, { role: "note", text: "You stopped this answer." });
-  }
+  yield* flow.signal("stop", {
+    accept: ({ seen }) => seen >= question && seen <= lastNumber(chat),
+  });
+  add(chat, { role: "note", text: "You stopped this answer." });
 }
 
 function add(chat: Message[], next: Omit<Message, "number">): void {

@@ -28,9 +28,10 @@ Deno.test("each email needs its own approval", () => {
   const { send, progress, lastText } = openChat({ standIn });
   send("say", { text: "Send an email" });
   send("decide", { seen: 2, approve: true });
-  send("decide", { seen: 2, approve: true });
+  assertEquals(send("decide", { seen: 2, approve: false })?.code, "unexpected");
   assertEquals(lastText(), "Done. The team has the summary.");
   send("say", { text: "Send another email" });
+  assertEquals(send("decide", { seen: 2, approve: true })?.code, "unexpected");
   assertEquals(progress().phase, "approval");
   send("decide", { seen: 6, approve: false });
   assertEquals(lastText(), "All right, I have sent nothing.");
