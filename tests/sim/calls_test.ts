@@ -1,6 +1,6 @@
 // Agents and workflows that call each other by `calls`, on one box, on three, and in shards.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { z } from "zod";
 import { asNew } from "../../agents/new_group.ts";
 import { builtIns } from "../../agents/registry.ts";
@@ -9,6 +9,7 @@ import { parseGrid } from "../../core/config/parse.ts";
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
+import { simulate, SimulationError } from "../../sim/mod.ts";
 import { World } from "../../sim/world/world.ts";
 
 const key = z.object({ key: z.string() });
@@ -94,3 +95,48 @@ for (const [where, home] of Object.entries(homes)) {
     assertEquals(askAll("get"), keys.map(() => "all 5"));
   });
 }
+
+Deno.test("calls between shards survive the faults of the simulator", async () => {
+  const agents = {
+    stock: { type: stock, ...homes.shards },
+    refill: { type: refill, ...homes["three boxes"] },
+    shop: { type: shop, ...homes.shards },
+  };
+  const { reached } = await simulate({ agents }, { runs: 3 });
+  for (const mark of ["handler.shop.onAnswer.refill.start", "handler.shop.onAnswer.stock.get"]) {
+    assert(reached[mark], mark);
+  }
+});
+
+Deno.test("a story shows the answer to a call, and coverage names a call that no run makes", async () => {
+  const box = homes["one box"];
+  const careless = defineAgent({
+    type: "careless",
+    calls: { stock },
+    protocol: { add: key },
+    requests: { add: null },
+    on: { add: (_, { key }, ctx) => void ctx.ask("stock", { type: "add", key }) },
+    onAnswer: { "stock.add": () => assert(false, "reached") },
+  });
+  const agents = { stock: { type: stock, ...box } };
+  const options = { runs: 2, without: "all", shrink: false } as const;
+  const failing = () =>
+    simulate({ agents: { ...agents, shop: { type: careless, ...box } } }, options);
+  const { message } = await assertRejects(failing, SimulationError);
+  assertStringIncludes(message, "answers done => THROWS reached");
+  const idle = defineWorkflow({
+    type: "idle",
+    calls: { stock },
+    input: z.null(),
+    output: z.null(),
+    *run(flow) {
+      if (flow.version > 1) yield* flow.ask("stock", { type: "get", key: "a" });
+      return null;
+    },
+  });
+  const { advice = [] } = await simulate(
+    { agents: { ...agents, idle: { type: idle, ...box } } },
+    options,
+  );
+  assertStringIncludes(advice.join("\n"), "Workflow idle never reached: ask get\n");
+});

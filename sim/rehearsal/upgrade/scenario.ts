@@ -9,7 +9,7 @@ import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { type AgentEntry, agentsOf, type Grid } from "../../../core/grid/grid.ts";
 import { agentId } from "../../../core/id.ts";
 import { partType, proxyOn, roleOf, wholeType } from "../../../core/grid/parts.ts";
-import { type Schema, validate } from "../../../core/schema/schema.ts";
+import { anything, type Schema, validate } from "../../../core/schema/schema.ts";
 import { withCallbacks } from "../../workload/callback_sender.ts";
 import { generatedWorkload } from "../../workload/generated.ts";
 import { withGeneratedStandIns } from "../../workload/generated_stand_ins.ts";
@@ -235,7 +235,12 @@ function withOpenProxies(
       return { "~standard": { version: 1, vendor: "ovid", validate: accept } };
     });
     const protocol = { ...proxy.protocol, ...either };
-    all.set(partType(type, "proxy"), { ...proxy, protocol });
+    // The executor has checked a call by its own version.
+    const calls = mapValues({ ...proxy.calls, ...after.calls }, (_, agent) => {
+      const requests = { ...proxy.calls?.[agent]?.requests, ...after.calls?.[agent]?.requests };
+      return { requests, protocol: mapValues(requests, () => anything) };
+    });
+    all.set(partType(type, "proxy"), { ...proxy, protocol, calls });
   }
   return all;
 }
