@@ -68,7 +68,7 @@ function answeringDone(handler: Handler): Handler {
 function answeringReturned(handler: Handler, type: string): Handler {
   return function (this: unknown, state, message, ctx): Done {
     const result: unknown = handler.call(this, state, message, ctx);
-    if (!isFields(result)) return result as Done;
+    if (result === undefined || !isFields(result)) return result as Done;
     // The type comes first, as in a written answer, and no field of that name replaces it.
     const answer = { type, ...result };
     answer.type = type;

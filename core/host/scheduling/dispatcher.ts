@@ -225,7 +225,10 @@ export class Dispatcher {
     if (context === undefined) {
       return this.refusals.undeliverable(envelope, this.find(to)?.context.instance);
     }
-    const intake = context.instance.intakes.ofMail(from, message);
+    const { intakes, definition: { calls } } = context.instance;
+    const intake = calls === undefined
+      ? intakes.of(message.type) ?? intakes.ofAnswer(message)
+      : intakes.ofCaller(from, message);
     if (intake === undefined) return this.refusals.wrongType(context.instance, envelope);
     const handler = intake.quick(message)
       ? intake.handler
