@@ -154,6 +154,8 @@ Deno.test("a proxy whose boxes do not run the agent asks the others in turn to d
   add(agent, 2);
   agent.advance(0);
   assertEquals(asked(begin + 1000), [[begin + 300, "1 lead"], [begin + 900, "3 lead"]]);
+  // An executor that the proxy cannot reach may have taken over from 2.
+  assertEquals(asked(begin + 2200), [[begin + 2100, "2 lead"]]);
 });
 
 Deno.test("a proxy asks no other executor while the latest one is taking over a large state", () => {

@@ -248,10 +248,15 @@ export function pollExecutors(
  * 2. A still reaches a quorum, so the group elects no other leader, and the messages here would
  *    wait for ever.
  * 3. The proxy asks B to lead. If only that link is broken, B's box reaches both.
+ *
+ * The executor that the proxy has heard from last gets its turn after the others. It may be B, if A
+ * has taken over since the link broke.
  */
 function askToLead(proxy: ShardProxy, executors: readonly AgentId[], ctx: ProxyContext): void {
   const others = executors.filter((executor) => executor !== proxy.executor);
-  const next = others[proxy.moves++ % others.length];
+  const all = [...others, ...executors.filter((executor) => executor === proxy.executor)];
+  const next = others.length === 0 ? undefined : all[proxy.moves % all.length];
+  proxy.moves++;
   if (next !== undefined) ctx.sendTo(next, { type: "ovid.lead", door: ctx.self });
   proxy.moveAt = ctx.now + failoverMs(proxy, ctx);
 }
