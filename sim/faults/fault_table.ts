@@ -28,6 +28,8 @@ const hasActivities = ({ agents }: GridTraits): boolean =>
   agents.some(({ activities }) => activities);
 const hasWork = ({ agents }: GridTraits): boolean =>
   agents.some(({ activities, requests }) => activities ?? requests);
+const asksQuestions = (grid: GridTraits): boolean =>
+  hasWork(grid) && grid.agents.some(({ asks }) => asks);
 /** Whether a grid may have work that an operator can act on: activities or durable questions. */
 const hasOperableWork = ({ agents }: GridTraits): boolean =>
   agents.some(({ activities, asks, requests }) => activities ?? (asks && requests));
@@ -448,7 +450,7 @@ export const faultTable: { readonly [Kind in FaultKind]: FaultDefinition<Kind> }
     needs: ["pause"],
     applies: {
       scenario: isNoChange,
-      grid: (grid) => hasWork(grid) && grid.agents.some(({ asks }) => asks),
+      grid: asksQuestions,
       unlessGridSpares: ["idle", "delay", "reorder"],
     },
     share: 1 / 2,
@@ -583,5 +585,21 @@ export const faultTable: { readonly [Kind in FaultKind]: FaultDefinition<Kind> }
     rank: 8,
     lasts: true,
     describe: () => "the leader is suspended, and all its clocks stop",
+  },
+  questionRace: {
+    does: "holds a question or answer until an alarm of the receiver or the asker",
+    needs: ["idle", "pause"],
+    applies: {
+      scenario: ({ hasAlarms, isChange }) => hasAlarms && !isChange,
+      grid: asksQuestions,
+      unlessGridSpares: ["slowReceiver", "delay", "reorder"],
+    },
+    share: 1 / 2,
+    besideChurn: true,
+    isCalm: false,
+    steps: aimedAtWork("questionRace"),
+    rank: 9,
+    lasts: true,
+    describe: () => "an alarm comes due while a question or its answer is on its way",
   },
 };

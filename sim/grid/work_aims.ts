@@ -4,14 +4,15 @@
 
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AimedFault } from "../../core/config/fault_kinds.ts";
-import { deriveSeed, type Random, randomInteger, seededRandom } from "../../core/random.ts";
+import { entityKeyOf } from "../../core/definitions/entities.ts";
+import { deriveSeed, pick, type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { answeredNumberOf, requestTagOf } from "../../core/contract/tags.ts";
 import { WholeAgents } from "../../core/host/whole_agents.ts";
+import type { Envelope } from "../../core/messages/envelope.ts";
 import type { Aiming, Crashes } from "../faults/injector.ts";
 import type { AimedAct } from "../faults/schedule.ts";
 import type { Stage } from "../search/scenario.ts";
 import type { PrescribedOutcome, SimulatedAttempt } from "../world/devices/activities.ts";
-import type { Mail } from "../world/event.ts";
 import type { PendingWatch } from "../workload/pending.ts";
 import { type FaultScript, type Letter, WorkDelay } from "./work_delays.ts";
 import { type AwaitedWork, describeWait, keyOf, remark, waitsOf } from "../checks/work_waits.ts";
@@ -33,6 +34,7 @@ interface Armed {
  */
 function chanceOf(fault: AimedFault, { kind, isDurable, inMs }: AwaitedWork): number {
   if (fault === "busyCrash") return kind === "activity" || !isDurable ? 0.75 : 0.25;
+  if (fault === "questionRace") return 0.4;
   return kind === "question" && inMs === Infinity ? 0.15 : 0.75;
 }
 
@@ -96,7 +98,8 @@ export class WorkAims implements Aiming {
     });
     world.activities.troubleOf = (attempt, hasFault) => this.#onAttempt(attempt, hasFault);
     if (this.#questionTypes.size > 0) {
-      world.intercept((mail, release) => this.#onMail(mail, release));
+      world.intercept(({ envelope }, release) => this.#onMail(envelope, release));
+      world.localMail.onSend = (envelope) => this.#onLocalMail(envelope);
     }
   }
 
@@ -115,14 +118,15 @@ export class WorkAims implements Aiming {
   }
 
   /**
-   * Triggers an armed `busyCrash` if an agent has new pending work. It must be called after every
-   * event.
+   * Triggers an armed `busyCrash` if an agent has new pending work, and lets the running fault see
+   * what has happened. It must be called after every event.
    */
   look(): void {
     if (this.#waitingCrashes.length > 0) {
       this.#waitingCrashes = this.#waitingCrashes.filter((trySchedule) => !trySchedule());
     }
     if (this.#actingAgents.size === 0) return;
+    this.#running?.onActed?.(this.#actingAgents);
     const waits = this.#isArmed("busyCrash")
       ? this.#waits((agent) => this.#actingAgents.has(agent))
       : [];
@@ -189,10 +193,7 @@ export class WorkAims implements Aiming {
       }
       this.#remark(wait, `its box is killed while ${describeWait(wait)} is pending`);
       count(`fault.busyCrash.${wait.kind}`);
-      // Make the other armed crashes prefer other work.
-      for (const { kind, declined } of this.#armed) {
-        if (kind === "busyCrash") declined.add(keyOf(wait)).add(categoryOf(wait));
-      }
+      this.#preferOthers("busyCrash", wait);
       crashes.kill(box);
       if (this.#healedAt === Infinity) return;
       count("fault.busyCrash.late");
@@ -230,23 +231,70 @@ export class WorkAims implements Aiming {
     return this.#running?.troubleOf?.(attempt);
   }
 
-  #onMail({ envelope }: Mail, release: () => void): boolean {
-    if (this.#running ? !this.#running.holds : !this.#isArmed("slowReceiver")) return false;
+  #onMail(envelope: Envelope, release: () => void): boolean {
+    const mayStrike = this.#running === undefined &&
+      (this.#isArmed("slowReceiver") || this.#isArmed("questionRace"));
+    if (!mayStrike && !this.#running?.holds) return false;
     const { type, message: inner } = envelope.message;
     const isWrapped = type === "ovid.mail" || type === "ovid.hand";
     const message = isWrapped ? inner as AnyMessage : envelope.message;
-    const own = this.#questionTypes.has(message.type) &&
-      this.#wholeAgents?.ownMail(envelope, "crossings");
-    if (!own) return false;
-    const id = String(requestTagOf(message)?.[0] ?? answeredNumberOf(message));
-    const letter: Letter = { from: own.from, to: own.to, type: message.type, id };
-    if (this.#running === undefined) {
-      const wait = this.#waits((agent) => agent === own.from && this.#options.asks.has(agent))
-        .find((each) => each.kind === "question" && each.id === id && each.name === message.type);
-      if (wait === undefined) return false;
+    const letter = this.#letterOf(envelope, message);
+    if (letter === undefined) return false;
+    const wait = mayStrike ? this.#questionOf(letter) : undefined;
+    if (wait !== undefined) {
       this.#begin(this.#choose("slowReceiver", wait), wait, (delay) => delay.slowReceiver(letter));
+      this.#raceQuestion(letter, message, wait);
     }
     return this.#running?.holds?.(letter, release) ?? false;
+  }
+
+  #onLocalMail(envelope: Envelope): void {
+    if (this.#running !== undefined || !this.#isArmed("questionRace")) return;
+    // Messages to and from a replicated agent are held where they cross the network.
+    if ([envelope.from, envelope.to].some((id) => this.#wholeAgents?.isPart(id))) return;
+    const letter = this.#letterOf(envelope, envelope.message);
+    const wait = letter && this.#questionOf(letter);
+    if (wait) this.#raceQuestion({ ...letter, isLocal: true }, envelope.message, wait);
+  }
+
+  /** @param message The envelope's message, unwrapped. */
+  #letterOf(envelope: Envelope, message: AnyMessage): Letter | undefined {
+    const own = this.#questionTypes.has(message.type) &&
+      this.#wholeAgents?.ownMail(envelope, "crossings");
+    if (!own) return undefined;
+    const id = String(requestTagOf(message)?.[0] ?? answeredNumberOf(message));
+    return { from: own.from, to: own.to, type: message.type, id };
+  }
+
+  /** The open question that a letter carries; undefined for an answer, or a client's request. */
+  #questionOf({ from, id, type }: Letter): AwaitedWork | undefined {
+    return this.#waits((agent) => agent === from && this.#options.asks.has(agent))
+      .find((each) => each.kind === "question" && each.id === id && each.name === type);
+  }
+
+  /** May begin `questionRace`, with an alarm that is due before the question times out. */
+  #raceQuestion(letter: Letter, message: AnyMessage, question: AwaitedWork): void {
+    if (this.#running !== undefined || !this.#isArmed("questionRace")) return;
+    const isOfReceiver = ({ runner: { agent, definition: { keyedBy } }, entity }: AwaitedWork) =>
+      agent === letter.to && (keyedBy === undefined || entity === entityKeyOf(message[keyedBy]));
+    const isOfAsker = ({ runner, entity }: AwaitedWork) =>
+      runner.name === question.runner.name && entity === question.entity;
+    const alarms = this.#waits().filter((each) =>
+      each.kind === "alarm" && each.inMs > 0 && each.inMs < question.inMs &&
+      (isOfReceiver(each) || isOfAsker(each))
+    );
+    const armed = alarms.length > 0 ? this.#choose("questionRace", question) : undefined;
+    const alarm = armed && pick(armed.random, alarms);
+    if (alarm === undefined) return;
+    this.#preferOthers("questionRace", question);
+    this.#begin(armed, question, (delay) => delay.questionRace(letter, alarm));
+  }
+
+  /** Makes the other armed faults of a kind prefer other work than this, which one has hit. */
+  #preferOthers(fault: AimedFault, wait: AwaitedWork): void {
+    for (const { kind, declined } of this.#armed) {
+      if (kind === fault) declined.add(keyOf(wait)).add(categoryOf(wait));
+    }
   }
 
   #begin(

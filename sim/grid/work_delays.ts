@@ -25,6 +25,8 @@ export interface Letter {
   readonly to: string;
   readonly type: string;
   readonly id: string;
+  /** Whether the sender and the receiver share a box. */
+  readonly isLocal?: boolean;
 }
 
 export interface DelayOptions {
@@ -74,6 +76,8 @@ export class WorkDelay {
   troubleOf: ((attempt: SimulatedAttempt) => PrescribedOutcome | undefined) | undefined;
   /** Returns whether this fault delays a message. If so, it calls `release` later. */
   holds: ((letter: Letter, release: () => void) => boolean) | undefined;
+  /** Called after an event in which these agents have run handlers. */
+  onActed: ((agents: ReadonlySet<string>) => void) | undefined;
   readonly #target: AwaitedWork;
   readonly #options: DelayOptions;
   readonly #held: (() => void)[] = [];
@@ -143,20 +147,9 @@ export class WorkDelay {
   /** The fault `slowReceiver`: a question or its answer arrives only after the asker's timeout. */
   *slowReceiver(question: Letter): FaultScript {
     const { random, remark, waits } = this.#options;
-    const { runner, name, entity, inMs } = this.#target;
-    const isAnswerLate = random() < 0.7;
-    const late = isAnswerLate
-      ? {
-        from: question.to,
-        to: question.from,
-        type: declaredQuestion(runner.definition ?? {}, question.to, name)?.answer,
-      }
-      : question;
-    this.holds = ({ from, to, type, id }, release) =>
-      id === question.id && from === late.from && to === late.to && type === late.type &&
-      this.#held.push(release) > 0;
+    const { runner, entity, inMs } = this.#target;
+    const what = this.#holdUp(question, random() < 0.7);
     yield 0;
-    const what = `${isAnswerLate ? "the answer to " : ""}${describeWait(this.#target)}`;
     remark(`${question.to} is slow, and ${what} is held up`);
     if (random() < 0.25) yield* this.#letClientsAsk();
     // If the question has no timeout, the agent may time it with an alarm or a timer of its own.
@@ -190,6 +183,46 @@ export class WorkDelay {
     this.#release();
   }
 
+  /**
+   * The fault `questionRace`: an alarm of the receiver or of the asker fires while a question or its
+   * answer is on its way. Mostly that arrives just after the alarm's handler, and so before the
+   * outcome of any work that the handler has begun.
+   */
+  *questionRace(question: Letter, alarm: AwaitedWork): FaultScript {
+    const { world, random, remark, waits } = this.#options;
+    const isOfAsker = alarm.runner.name === this.#target.runner.name &&
+      alarm.entity === this.#target.entity;
+    const what = this.#holdUp(question, isOfAsker && random() < 0.7);
+    const dueAt = world.timeOfDay(alarm.runner.box).agreed + alarm.inMs;
+    // The handler may set the same alarm again.
+    const isSet = (each: AwaitedWork) =>
+      keyOf(each) === keyOf(alarm) &&
+      world.timeOfDay(each.runner.box).agreed + each.inMs < dueAt + pollMs;
+    if (random() < 0.8) {
+      this.onActed = (agents) => {
+        if (agents.has(alarm.runner.agent) && !waits().some(isSet)) this.#release();
+      };
+    }
+    yield 0;
+    remark(`${what} is held up until ${describeWait(alarm)} is due in ${alarm.runner.agent}`);
+    yield* this.#skipWhile((all) => all.find(isSet)?.inMs, 1);
+    this.#release();
+  }
+
+  /** Delays a question or its answer until the fault ends, and returns its description. */
+  #holdUp(question: Letter, isAnswerLate: boolean): string {
+    const { runner, name } = this.#target;
+    const type = declaredQuestion(runner.definition, question.to, name)?.answer;
+    const late = isAnswerLate ? { from: question.to, to: question.from, type } : question;
+    if (question.isLocal) this.#held.push(this.#options.world.localMail.hold(late.to));
+    else {
+      this.holds = ({ from, to, type, id }, release) =>
+        id === question.id && from === late.from && to === late.to && type === late.type &&
+        this.#held.push(release) > 0;
+    }
+    return `${isAnswerLate ? "the answer to " : ""}${describeWait(this.#target)}`;
+  }
+
   get #span(): string {
     return formatSpan(this.#options.world.wallNow - this.#since);
   }
@@ -207,6 +240,7 @@ export class WorkDelay {
 
   #release(): void {
     this.#isOver = true;
+    this.holds = this.onActed = undefined;
     for (const resume of this.#held.splice(0)) resume();
   }
 

@@ -17,6 +17,7 @@ import { type Clock, driftPpmMax, firstWallMs } from "./clock.ts";
 import { definitionsOf, requireMessageType, typesIn } from "./definitions.ts";
 import { runProcesses, SimulatedDevices } from "./devices/devices.ts";
 import type { DiskCounters } from "./disk/disk.ts";
+import { LocalMail } from "./box/local_mail.ts";
 import { HandlerObservers } from "./handlers.ts";
 import type { Load } from "./load.ts";
 import {
@@ -125,6 +126,8 @@ export class World {
   );
   /** @internal */
   readonly handlers: HandlerObservers = new HandlerObservers();
+  /** @internal */
+  readonly localMail: LocalMail = new LocalMail();
   readonly #activities: SimulatedActivities;
   readonly #options: WorldOptions;
   readonly #definitions: ReadonlyMap<string, AgentDefinition>;
@@ -181,6 +184,7 @@ export class World {
       staging: this.staging,
       operator: this.operator,
       handlers: this.handlers,
+      localMail: this.localMail,
       timeline: this.#timeline,
       network: this.#network,
       output: (output) => this.#devices.take(this.#timeline.nowUs, box, output),

@@ -32,7 +32,7 @@ const order = defineAgent({
       ctx.update({ count: durable.count + 1 });
       ctx.setAlarm("remind", ctx.wallNow + 60_000);
       ctx.run("charge", null);
-      ctx.askTo(agentId("stock"), { type: "take", key }, { durable: true, timeoutMs: 5000 });
+      ctx.askTo(agentId("stock"), { type: "take", key }, { durable: true, timeoutMs: 90_000 });
       ctx.answer({ type: "ok" });
     },
   },

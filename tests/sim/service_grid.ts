@@ -50,16 +50,20 @@ export function scenarioOf(
   });
 }
 
+/** The changes that leave a seed no other steps than those of one fault. */
+export function changesFor(scenario: Scenario, seed: bigint, only: FaultKind) {
+  const without = faultNames.filter((kind) => ![only, "kill", "pause", "idle"].includes(kind));
+  const { schedule } = makePlan(scenario, seed);
+  return { without, steps: schedule.flatMap(({ id, act }) => act.kind === only ? id : []) };
+}
+
 /** The runs of the first seeds, one by one. With `only`, they have no other steps, and those without any are left out. */
 export function* runsOf(service: Service, seeds: number, only?: FaultKind): Generator<Result> {
   const scenario = scenarioOf(service);
-  const without = faultNames.filter((kind) => ![only, "kill", "pause", "idle"].includes(kind));
   for (let seed = 1n; seed <= seeds; seed++) {
-    const steps = makePlan(scenario, seed).schedule.flatMap(({ id, act }) =>
-      act.kind === only ? id : []
-    );
-    if (only === undefined) yield runScenario(scenario, seed);
-    else if (steps.length > 0) yield runScenario(scenario, seed, { changes: { without, steps } });
+    const changes = only && changesFor(scenario, seed, only);
+    if (changes === undefined) yield runScenario(scenario, seed);
+    else if (changes.steps.length > 0) yield runScenario(scenario, seed, { changes });
   }
 }
 

@@ -31,6 +31,7 @@ import { compactBytesDefault, SimulatedDisk } from "../disk/disk.ts";
 import { drive, type UnstampedEvent } from "./driver.ts";
 import type { HandlerObservers } from "../handlers.ts";
 import { BoxInbox } from "./inbox.ts";
+import type { LocalMail } from "./local_mail.ts";
 import { operatorName } from "../inspections.ts";
 import type { Operator } from "../operator.ts";
 import type { Load } from "../load.ts";
@@ -67,6 +68,7 @@ export interface SimulatedBoxOptions extends Code, Omit<WorldOptions, keyof Code
   readonly staging: Staging | undefined;
   readonly operator: Pick<Operator, "take" | "onResult" | "onQuestion">;
   readonly handlers: HandlerObservers;
+  readonly localMail: LocalMail;
   readonly timeline: SimulatedTime;
   readonly network: SimulatedNetwork;
   readonly output: (output: Output) => void;
@@ -239,6 +241,7 @@ export class SimulatedBox {
         rules: this.#storeRules,
       },
       restoreOf: this.#options.restoreOf,
+      isDelayed: this.#options.localMail.isDelayed,
       isClient: (agent) => agent === operatorName || staging?.isClient(agent) === true,
       ...this.#hooks(),
     });
@@ -314,9 +317,13 @@ export class SimulatedBox {
     }
   }
 
-  /** Delivers a message from a client, unless the box is down. */
+  /** Delivers a message that has not crossed the network, unless the box is down. */
   visit(envelope: Envelope): void {
-    if (this.up) this.#at(this.#time.nowUs, () => this.takeMail({ kind: "mail", envelope }));
+    if (!this.up) return;
+    this.#at(this.#time.nowUs, () => {
+      this.#options.localMail.arrive(envelope);
+      this.takeMail({ kind: "mail", envelope });
+    });
   }
 
   /**
@@ -373,6 +380,7 @@ export class SimulatedBox {
    */
   crash(why: CrashReason, kept: "synced" | "written" = "synced"): void {
     this.#life?.commit.close();
+    this.#options.localMail.drop(this.#life?.host.agents ?? []);
     this.#life = undefined;
     this.hasClosedLinks = why !== "its power fails";
     const waiting = this.inbox.clear();
@@ -551,7 +559,7 @@ export class SimulatedBox {
   }
 
   #drive(host: Host, capacity: Capacity | undefined): CommitPath {
-    const { sendBeforeSync, network, staging, operator } = this.#options;
+    const { sendBeforeSync, network, staging, operator, localMail } = this.#options;
     const { compactBytes = compactBytesDefault } = this.#options.disk ?? {};
     return drive({
       host,
@@ -584,6 +592,8 @@ export class SimulatedBox {
           ? operator.take(outgoing.message)
           : staging?.isClient(outgoing.to)
           ? staging.take(this.id, outgoing)
+          : localMail.has(outgoing)
+          ? localMail.take(outgoing, () => this.visit(outgoing))
           : outgoing.box === this.id && staging !== undefined
           ? this.visit(outgoing)
           : network.send(this.#time.nowUs, this.id, outgoing.box, outgoing),
