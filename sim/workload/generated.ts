@@ -5,6 +5,7 @@ import type { GeneratedSettings, Simulation } from "../../core/config/simulation
 import { failureType } from "../../core/messages/failure.ts";
 import type { GridProgram } from "../world/definitions.ts";
 import { namesOf, type Offer, offersOf } from "./generated/offers.ts";
+import { entitySubjectOf } from "./generated/knowledge.ts";
 import { GeneratedRequests } from "./generated/requests.ts";
 import type { Play } from "../search/scenario.ts";
 import { ownAgentsOf, ownAgentsOfAll } from "../world/devices/activities.ts";
@@ -68,6 +69,10 @@ export function generatedWorkload(
     versions.flatMap(({ definitions }) => [...definitions.values()])
       .flatMap(({ keyedBy }) => keyedBy ?? []),
   );
+  const subjects = new Map(
+    ownAgentsOfAll(versions).filter(([, { keyedBy }]) => keyedBy !== undefined)
+      .map(([agent, definition]) => [agent, entitySubjectOf(definition)]),
+  );
   const { clients, requests, keys } = settings;
   const targets = new ScriptedTargets(
     versions.map((each) => ownAgentsOf(each.grid, each.definitions)),
@@ -94,6 +99,7 @@ export function generatedWorkload(
           keys: stage.sizes.keys,
           offers: [...early, ...late],
           keyFields,
+          subjects,
           onEffect: ({ agent, type }) => stage.count(effectMark(agent, type)),
         }),
         open: new OpenRequests(stage, settings.mayWait),

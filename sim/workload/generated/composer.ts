@@ -7,6 +7,7 @@ import type { FieldValues } from "../values/attempts.ts";
 import type { Scalar, ScalarSlot, ValueSupply } from "../values/scalars.ts";
 import type { KnownEntity, RequestTarget } from "./knowledge.ts";
 import { isStart, type Offer } from "./offers.ts";
+import type { Referent } from "./references.ts";
 import { type Anchor, Recall, type RequestSources } from "./recall.ts";
 
 export interface GeneratedRequest extends RequestTarget {
@@ -31,6 +32,8 @@ export interface RequestOutline {
    */
   readonly fixed: FieldValues;
   readonly anchor?: Anchor | undefined;
+  /** The values for the fields that name other agents' entities. */
+  readonly referents?: ReadonlyMap<string, Referent> | undefined;
 }
 
 export class Composer {

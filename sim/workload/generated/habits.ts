@@ -10,6 +10,18 @@ export interface Habits {
    * Whether the run is deep: clients use few entities, and ask each around the times of its alarms.
    */
   readonly isDeep: boolean;
+  /**
+   * Whether the run is focused: requests name few entities of other agents (see references.ts), and
+   * some types of request are left out.
+   */
+  readonly isFocused: boolean;
+  /**
+   * In a focused run, the weight of a request that creates an entity, which then calls one that the
+   * request has named.
+   */
+  readonly frontWeight: number;
+  /** The share of times that are the present, so that they rise from request to request. */
+  readonly presentShare: number;
   /** The share of texts that get another spelling. */
   readonly spellingShare: number;
   /** The weight of reusing an amount that was seen earlier in the run. */
@@ -39,10 +51,19 @@ export interface Habits {
   readonly types: ReadonlyMap<string, number>;
 }
 
-export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
+/** The share of runs that are focused, in a grid where that is possible. */
+const focusedShare = 0.6;
+
+/** @param canFocus Whether any request names another agent's entity. */
+export function drawHabits(random: Random, offers: readonly Offer[], canFocus: boolean): Habits {
   const among = (...values: number[]) => pick(random, values) ?? 0;
-  return {
+  const typesAmong = (...weights: number[]) =>
+    new Map(offers.map(({ agent, type }) => [`${agent} ${type}`, among(...weights)]));
+  const habits: Habits = {
     isDeep: random() < 0.5,
+    isFocused: false,
+    frontWeight: 1,
+    presentShare: 0,
     spellingShare: among(0, 0.1, 0.3),
     knownAmount: among(1, 5, 20),
     boundaryShare: among(0, 0.1, 0.3),
@@ -55,7 +76,16 @@ export function drawHabits(random: Random, offers: readonly Offer[]): Habits {
     otherName: among(0.5, 1, 3),
     sameValue: among(0.03, 0.1, 0.5),
     turnover: among(0.02, 0.1, 0.3),
-    types: new Map(offers.map(({ agent, type }) => [`${agent} ${type}`, among(0.1, 1, 1, 1, 3)])),
+    types: typesAmong(0.1, 1, 1, 1, 3),
+  };
+  if (!canFocus || random() >= focusedShare) return habits;
+  return {
+    ...habits,
+    isFocused: true,
+    frontWeight: among(3, 10, 30),
+    presentShare: among(0, 0.6, 0.95),
+    trueShare: among(0.3, 0.5, 0.5, 0.7),
+    types: typesAmong(0.002, 0.002, 1, 1, 3),
   };
 }
 

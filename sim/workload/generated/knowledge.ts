@@ -10,6 +10,7 @@ import type { Expectation } from "../../../core/contract/definition.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { readJson } from "../../../core/data/json.ts";
 import { fieldsOf } from "../../../core/data/record.ts";
+import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import type { HandlerCall } from "../../../core/definitions/monitor.ts";
 import { unlessThrown } from "../../../core/error.ts";
 import type { Step } from "../../../core/host/step.ts";
@@ -58,7 +59,11 @@ export interface Observation {
   /** Whether no earlier step of the entity is known. */
   readonly isNew: boolean;
   readonly hasEffect: boolean;
+  /** Whether the effect was only to replace values of the state by those of the message. */
+  readonly isOverwrite: boolean;
   readonly hasAnswered: boolean;
+  /** Whether the handler has sent a message or a question. */
+  readonly hasCalled: boolean;
   /** Whether the handler has cleared an alarm, and set none. */
   readonly endsWait: boolean;
   readonly news: readonly NewFact[];
@@ -128,8 +133,7 @@ export class Knowledge {
   readonly observe: StepObserver = (call, step) => {
     const aim = { agent: step.self, key: step.scope?.key };
     const { definition } = step.instance;
-    const subject = subjectOf(definition.keyedBy ?? "");
-    const about = subject.length > 0 ? subject : subjectOf(definition.type);
+    const about = entitySubjectOf(definition);
     const before = viewOf(call, step, about);
     return (uses) => {
       const message = call.name.startsWith("on.")
@@ -164,7 +168,11 @@ export class Knowledge {
         phase: before.phase,
         isNew: known === undefined,
         hasEffect,
+        isOverwrite: hasEffect && known !== undefined && !isWorkflow(definition) &&
+          !uses.some(({ method }) => acts.get(method) !== undefined) &&
+          isOverwritten(before, after, message),
         hasAnswered: calls("answer") || calls("reply"),
+        hasCalled: ["ask", "askTo", "send", "sendTo"].some(calls),
         endsWait: calls("clearAlarm") && !calls("setAlarm"),
         news,
       });
@@ -222,6 +230,30 @@ function progressFacts({ expectation }: KnownEntity, about: readonly string[]): 
   const reader = new FactReader();
   reader.read(expectation.progress, about);
   return reader.facts;
+}
+
+/** What the entities of an agent are, such as `["listing"]`. */
+export function entitySubjectOf(
+  { keyedBy = "", type }: Pick<AgentDefinition, "keyedBy" | "type">,
+): string[] {
+  const subject = subjectOf(keyedBy);
+  return subject.length > 0 ? subject : subjectOf(type);
+}
+
+/** Whether a state has kept its shape, and has new values, all of which are from the message. */
+function isOverwritten(before: View, after: View, message: AnyMessage | undefined): boolean {
+  const valuesOf = (facts: readonly Fact[]) =>
+    facts.flat().filter(({ isPart }) => !isPart).map(({ value }) => value);
+  const old = valuesOf(before.facts);
+  const now = valuesOf(after.facts);
+  if (message === undefined || after.text === undefined || old.length !== now.length) return false;
+  const reader = new FactReader();
+  reader.read(message, []);
+  const given = valuesOf(reader.facts);
+  const changed = now.filter((value, index) => value !== old[index]);
+  // Facts omit flags, so a state may have changed in none of them.
+  if (changed.length === 0) return before.text === after.text;
+  return changed.every((value) => given.includes(value));
 }
 
 function isRecord({ method, text }: TapedCall, isOfWorkflow: boolean): boolean {

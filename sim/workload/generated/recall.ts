@@ -10,6 +10,7 @@ import type { Fact } from "./facts.ts";
 import type { Habits } from "./habits.ts";
 import type { Knowledge, KnownEntity } from "./knowledge.ts";
 import type { Offer } from "./offers.ts";
+import type { Referent } from "./references.ts";
 import type { Scores } from "./scores.ts";
 
 /** A fact, and the entity that it is about. */
@@ -59,6 +60,7 @@ interface RecallOptions extends RequestSources {
   /** The receiver. */
   readonly entity: KnownEntity | undefined;
   readonly anchor?: Anchor | undefined;
+  readonly referents?: ReadonlyMap<string, Referent> | undefined;
 }
 
 /** A weighted choice for a field: a known value in `found`, or without `found` a new one. */
@@ -81,6 +83,9 @@ export class Recall {
   constructor(options: RecallOptions) {
     this.#options = options;
     this.#anchors = options.anchor ? [options.anchor] : [];
+    for (const { entity } of options.referents?.values() ?? []) {
+      this.#anchors.push({ entity, fact: [] });
+    }
     this.#named = new Set(options.entity?.state.flat().map(({ value }) => String(value)));
   }
 
@@ -91,8 +96,18 @@ export class Recall {
 
   /** Picks a known value for a field; undefined if the field is to get a new value. */
   valueFor(field: ScalarSlot): Scalar | undefined {
-    const { random, offer, keyFields, knowledge } = this.#options;
+    const { random, offer, keyFields, knowledge, referents, habits } = this.#options;
+    // A field that has had a value is drawn again, since the schema may have refused that.
+    const referent = this.#chosen.has(field.name) ? undefined : referents?.get(field.name);
+    const value = referent && valueAs(field, referent.value);
+    if (value !== undefined) {
+      this.#chosen.set(field.name, { source: "referent", value });
+      return value;
+    }
     const want = wantOf(field, offer, keyFields);
+    if (want.kind === "time" && habits.presentShare && random() < habits.presentShare) {
+      return undefined;
+    }
     const isReferring = want.kind === "key" || want.kind === "reference";
     const known = this.#optionsFor(want);
     // Known values must not crowd out new ones, such as the next member of a team.

@@ -14,6 +14,14 @@ import { Knowledge, type KnownEntity, type Observation, type RequestTarget } fro
 import { type Lead, Leads } from "./leads.ts";
 import { isStart, type Offer } from "./offers.ts";
 import { awaitsSignal, isOpenPhase } from "./phase.ts";
+import {
+  type EntityReference,
+  type EntitySubjects,
+  Favourites,
+  referencesOf,
+  type Referent,
+  referentsOf,
+} from "./references.ts";
 import { Scores } from "./scores.ts";
 import type { RequestSources } from "./recall.ts";
 
@@ -23,6 +31,8 @@ interface Choice {
   readonly entity: KnownEntity | undefined;
   readonly weight: number;
   readonly lead?: Lead;
+  /** An entity of another agent that the request is to name. */
+  readonly named?: KnownEntity;
 }
 
 /** How many requests are remembered: those that had an effect, and those not yet handled. */
@@ -41,7 +51,18 @@ const waitedMax = 40;
 /** The factor on the weight of a request that is avoided in a deep run (see `Habits.isDeep`). */
 const avoided = 0.002;
 
+/**
+ * A type of request loses weight once it has only overwritten values this many times, as one that
+ * changes a setting does. In a focused run, it also does once it has changed nothing this many
+ * times more often than something.
+ */
+const tolerated = { overwrites: 3, refusals: 4 };
+
+/** The factor on the weight of a type of request that has wasted more tries than are tolerated. */
+const factorAfter = (surplus: number): number => Math.max(0.05, 1 / (1 + Math.max(0, surplus)));
+
 export interface RequestsOptions extends Omit<RequestSources, "habits" | "knowledge" | "scores"> {
+  readonly subjects: EntitySubjects;
   /** Called when a request of this type has changed something. */
   onEffect(offer: Offer): void;
 }
@@ -55,6 +76,8 @@ export class GeneratedRequests {
   readonly #leads: Leads;
   readonly #depth: Depth | undefined;
   readonly #composer: Composer;
+  readonly #references: ReadonlyMap<Offer, readonly EntityReference[]>;
+  readonly #favourites: Favourites | undefined;
   /** For each entity, the latest type of request that has changed it. */
   readonly #latest = new WeakMap<KnownEntity, Offer>();
   /** For each agent, the phase of a key without an entity. */
@@ -70,8 +93,13 @@ export class GeneratedRequests {
   readonly observe: StepObserver = this.#knowledge.observe;
 
   constructor(options: RequestsOptions) {
-    const { random, offers, keyFields } = this.#options = options;
-    const habits = this.#habits = drawHabits(random, offers);
+    const { random, offers, keyFields, subjects } = this.#options = options;
+    this.#references = new Map(
+      offers.map((offer) => [offer, referencesOf(offer, subjects, keyFields)]),
+    );
+    const canFocus = this.#references.values().some((each) => each.length > 0);
+    const habits = this.#habits = drawHabits(random, offers, canFocus);
+    if (habits.isFocused) this.#favourites = new Favourites(random, this.#knowledge);
     const shared = { ...options, habits, knowledge: this.#knowledge, scores: this.#scores };
     if (habits.isDeep) this.#depth = new Depth(shared);
     this.#leads = new Leads(offers, keyFields);
@@ -85,13 +113,14 @@ export class GeneratedRequests {
   /**
    * Generates the next request; undefined if no message was found that the schema accepts.
    *
-   * @param aim The entity to ask, because it is waiting for something or is near an alarm.
+   * @param wanted The entity to ask, because it is waiting for something or is near an alarm.
    */
   next(
     offers: readonly Offer[],
     wallNow: number,
-    aim?: RequestTarget,
+    wanted?: RequestTarget,
   ): GeneratedRequest | undefined {
+    const aim = wanted && this.#isWorthAsking(offers, wanted) ? wanted : undefined;
     const repeatShare = aim && !aim.isAtDeadline ? secondClickShare : this.#habits.repeatShare;
     let request = this.#options.random() < repeatShare
       ? this.#repeat(offers, wallNow, aim)
@@ -112,6 +141,29 @@ export class GeneratedRequests {
     const request = this.#effective.find((each) => each.message === message);
     this.#effective = this.#effective.filter((each) => each !== request);
     if (request?.created !== undefined) this.#knowledge.forget(request.created);
+  }
+
+  /** Whether to ask a target. An agent that only has settings would use up many requests. */
+  #isWorthAsking(offers: readonly Offer[], { agent }: RequestTarget): boolean {
+    const writes = offers.filter(({ isRead }) => !isRead);
+    const own = writes.filter((offer) => offer.agent === agent);
+    const bestOf = (all: readonly Offer[]) => Math.max(...all.map((each) => this.#freshness(each)));
+    const share = own.length === 0 ? 1 : bestOf(own) / bestOf(writes);
+    return share >= 1 || this.#options.random() < share;
+  }
+
+  /** The factor on the weight of a type of request, which falls as it keeps overwriting values. */
+  #freshness(offer: Offer): number {
+    return factorAfter(this.#scores.of(offer, "overwrites").effects - tolerated.overwrites);
+  }
+
+  /** The weight of a choice, less what its type has wasted. */
+  #netWeightOf({ offer, lead, weight }: Choice): number {
+    const { tries, effects } = this.#scores.of(offer);
+    const mayTire = this.#habits.isFocused && !offer.isRead && !this.#isFront(offer) &&
+      (lead === undefined || lead.isOfKey);
+    const surplus = mayTire ? tries - 2 * effects - tolerated.refusals : 0;
+    return weight * this.#freshness(offer) * factorAfter(surplus);
   }
 
   /** Repeats a request that has had an effect, either unchanged or with one field drawn anew. */
@@ -142,12 +194,13 @@ export class GeneratedRequests {
   }
 
   #choose(choices: readonly Choice[], wallNow: number, key?: string): GeneratedRequest | undefined {
-    const choice = pickWeighted(this.#options.random, choices, ({ weight }) => weight);
+    const choice = pickWeighted(this.#options.random, choices, (each) => this.#netWeightOf(each));
     if (choice === undefined) return undefined;
-    const { offer, offer: { keyedBy }, entity, lead } = choice;
-    const given = entity?.identity[0]?.value ?? this.#sentKey(offer, key);
+    const { offer, offer: { keyedBy }, entity, lead, named } = choice;
+    const given = entity?.identity[0]?.value ?? this.#sentKey(offer, named ? undefined : key);
     const fixed = keyedBy === undefined || given === undefined ? {} : { [keyedBy]: given };
-    const request = this.#composeAccepted({ offer, entity, fixed, anchor: lead }, wallNow);
+    const outline = { offer, entity, fixed, anchor: lead, referents: this.#referentsOf(choice) };
+    const request = this.#composeAccepted(outline, wallNow);
     if (request !== undefined) {
       this.#leads.use(offer, request.message, lead);
       return request;
@@ -171,6 +224,24 @@ export class GeneratedRequests {
     return request ?? first;
   }
 
+  #referentsOf({ offer, entity, lead, named }: Choice): Map<string, Referent> | undefined {
+    // A lead brings the values that belong to it.
+    if (lead !== undefined || (named ?? this.#favourites) === undefined) return undefined;
+    const entityOf = (agent: string) =>
+      agent === named?.agent ? named : this.#favourites?.pick(agent);
+    return referentsOf(this.#references.get(offer) ?? [], entityOf, entity, this.#options.random);
+  }
+
+  /**
+   * Whether a type of request creates an entity that calls another agent, and names an entity of
+   * one. It is taken to do so until it has been tried.
+   */
+  #isFront(offer: Offer): boolean {
+    if (offer.isRead || !this.#references.get(offer)?.length) return false;
+    const { tries, effects } = this.#scores.of(offer, "creates and calls");
+    return tries === 0 || effects > 0;
+  }
+
   /** A key as the latest request to it had it, since that may be a number and not a text. */
   #sentKey(
     { agent, keyedBy = "" }: Offer,
@@ -182,8 +253,8 @@ export class GeneratedRequests {
   }
 
   /**
-   * The choices for a target and for the entities that its state names. Clients often reach a
-   * workflow run only through the entity that has started it.
+   * The choices for a target, for the entities that its state names, and for new entities that
+   * would call it. Clients often reach a workflow run only through the entity that has started it.
    */
   #choicesAt(offers: readonly Offer[], aim: RequestTarget): Choice[] {
     const entity = this.#knowledge.find(aim);
@@ -192,8 +263,13 @@ export class GeneratedRequests {
       if (offer.agent === aim.agent) {
         return [{ offer, entity, weight: this.#weightOf(offer, entity) }];
       }
-      return this.#knowledge.entitiesOf(offer.agent).filter(({ key }) => named.includes(key))
+      const choices: Choice[] = this.#knowledge.entitiesOf(offer.agent)
+        .filter(({ key }) => named.includes(key))
         .map((entity) => ({ offer, entity, weight: 0.2 * this.#weightOf(offer, entity) }));
+      const namesIt = this.#references.get(offer)?.some(({ agent }) => agent === aim.agent);
+      if (entity === undefined || !namesIt || !this.#isFront(offer)) return choices;
+      const weight = 0.5 * this.#weightOf(offer, undefined);
+      return [...choices, { offer, entity: undefined, named: entity, weight }];
     });
   }
 
@@ -225,8 +301,9 @@ export class GeneratedRequests {
     });
   }
 
-  #isFull({ agent }: Offer): boolean {
-    return this.#depth?.areEnough(this.#knowledge.entitiesOf(agent), this.#count) === true;
+  #isFull(offer: Offer): boolean {
+    if (this.#habits.isFocused && this.#isFront(offer)) return false;
+    return this.#depth?.areEnough(this.#knowledge.entitiesOf(offer.agent), this.#count) === true;
   }
 
   /** Lowers the weight of a choice that a deep run avoids. */
@@ -247,8 +324,12 @@ export class GeneratedRequests {
   }
 
   /** The weight of creating another entity of an agent that already has `entities`. */
-  #shareOfNew({ keyedBy, isOfWorkflow }: Offer, entities: readonly KnownEntity[]): number {
+  #shareOfNew(offer: Offer, entities: readonly KnownEntity[]): number {
+    const { keyedBy, isOfWorkflow } = offer;
     if (keyedBy === undefined) return entities.length === 0 ? 1 : 0;
+    const { isFocused, frontWeight } = this.#habits;
+    // A front agent needs a new key for each call, so its entities are not limited.
+    if (isFocused && this.#isFront(offer)) return frontWeight / weightOfType(this.#habits, offer);
     const inUse = entities.filter(({ phase }) => !isOfWorkflow || isOpenPhase(phase));
     return inUse.length < this.#options.keys ? 1 / (1 + inUse.length) : this.#habits.turnover;
   }
@@ -278,7 +359,7 @@ export class GeneratedRequests {
   }
 
   #learn(observation: Observation): void {
-    const { entity, message, phase, isNew, hasEffect, hasAnswered, news } = observation;
+    const { entity, message, phase, isNew, hasEffect, hasAnswered, hasCalled, news } = observation;
     const { agent, key } = entity;
     if (isNew) this.#firstPhases.getOrInsert(agent, phase);
     if (hasEffect) this.#changed = entity;
@@ -299,12 +380,14 @@ export class GeneratedRequests {
     for (const when of ["", `in ${phase}`, receiver, ...sources]) {
       this.#scores.add(offer, when, hasEffect);
     }
+    if (isNew) this.#scores.add(offer, "creates and calls", hasCalled);
+    this.#scores.add(offer, "overwrites", observation.isOverwrite);
     if (request !== undefined && !hasAnswered) request.isWaiting = true;
     if (!hasEffect) return;
     this.#options.onEffect(offer);
     this.#latest.set(entity, offer);
     this.#depth?.learn(offer, observation);
-    if (request !== undefined) {
+    if (request !== undefined && (isNew || this.#freshness(offer) === 1)) {
       if (isNew) request.created = entity;
       this.#effective = [...this.#effective, request].slice(-limits.effective);
     }

@@ -28,6 +28,8 @@ export interface TimeSupply {
   readonly wallNow: number;
   /** The share of values that are spread over their whole range. */
   readonly wideShare: number;
+  /** The share of instants that are the present; default 0. */
+  readonly presentShare?: number;
 }
 
 /** @param previous The time in an earlier field of the same value. */
@@ -38,11 +40,13 @@ export function drawDay({ random, wallNow, wideShare }: TimeSupply, previous?: n
 }
 
 /** @param previous The time in an earlier field of the same value. */
-export function drawInstant({ random, wallNow, wideShare }: TimeSupply, previous?: number): number {
+export function drawInstant(supply: TimeSupply, previous?: number): number {
+  const { random, wallNow, wideShare, presentShare } = supply;
   if (previous !== undefined && random() < followingShare) {
     const unitMs = pick(random, [hourMs / 2, hourMs, hourMs, dayMs]) ?? hourMs;
     return previous + drawLength(random, wideShare) * unitMs;
   }
+  if (presentShare && random() < presentShare) return Math.floor(wallNow);
   if (random() < 0.4) return Math.floor(wallNow) + (pick(random, soonMs) ?? 0);
   // Appointments begin on the hour, and overlap only if many are on one day.
   const isWide = random() < wideShare;

@@ -13,8 +13,7 @@ export const libraryBugs = {
   "a third renewal is allowed": /renewed too often/,
   "a lost book is released again when it returns": /loans are counted/,
   "a pickup leaves its alarm": /loans are counted/,
-  "all loans of a book share one run": /still overdue/,
-  // Only about one seed in 200 finds this race, since the agents share a box.
+  "all loans of a book share one run": /still overdue|has a run with another input/,
   "a book is lost just after its return": /lost without a borrower/,
 };
 
