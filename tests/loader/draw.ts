@@ -70,6 +70,10 @@ export function drawProject(seed: number): DrawnProject {
   for (const each of modules) {
     if (each.style && reaches(each, each)) Object.assign(each, { style: "properties" });
   }
+  // Without `"type": "module"`, tsx misses the names of an `export *` that a circle has not reached yet.
+  for (const each of modules.filter((each) => !isModule && reaches(each, each))) {
+    for (const edge of each.edges) if (edge.how === "star") Object.assign(edge, { how: "bare" });
+  }
   const configs = ["own", "path", "list", "package", "linked", "exports", "field"] as const;
   return { isModule, config: pick(random, configs), modules };
 }
