@@ -102,11 +102,26 @@ export type AnswerByType<P extends Protocol, Ans> = {
  *
  * @internal
  */
-export type ReturnedAnswer<P extends Protocol, Ans, K> = K extends keyof Ans
-  ? Ans[K] extends keyof P & string
-    ? WithoutType<AnswerByType<P, Ans>[Ans[K]] & { readonly then?: "To await, use ctx.run" }>
-  : never
+export type ReturnedAnswer<P extends Protocol, Ans, K> = [P] extends [never] ? Literals
+  : K extends keyof Ans
+    ? Ans[K] extends keyof P & string
+      ? WithoutType<AnswerByType<P, Ans>[Ans[K]] & { readonly then?: "To await, use ctx.run" }>
+    : never
   : never;
+
+/**
+ * Keeps the compiler from widening the literals and tuples in a returned answer, such as `"busy"` to `string`. It types a
+ * handler's result before it knows the protocol, by all branches of {@linkcode ReturnedAnswer}. No real protocol takes
+ * the branch with this type.
+ *
+ * @internal
+ */
+type Literals =
+  | ""
+  | 0
+  | boolean
+  | readonly [Literals, ...Literals[]]
+  | { readonly [field: string]: Literals };
 
 /** @internal */
 type WithoutType<T> = T extends unknown ? { [F in keyof T as Exclude<F, "type">]: T[F] } : never;
