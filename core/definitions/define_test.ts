@@ -65,9 +65,18 @@ const refusals: [change: Record<string, unknown>, fault: string][] = [
   [{ on: { add: 1 } }, "on.add is not a function"],
   [{ asks: { add: "sum" } }, "asks names sum, which is not a message in protocol"],
   [{ asks: { add: "text" }, onAnswer: { add: 1 } }, "onAnswer.add is not a function"],
-  [{ onAnswer: { add() {} } }, "onAnswer.add handles a question that is not declared in asks"],
-  [{ onTimeout: { add() {} } }, "onTimeout.add handles a question that is not declared in asks"],
-  [{ onFailure: { add() {} } }, "onFailure.add handles a question that is not declared in asks"],
+  [
+    { onAnswer: { add() {} } },
+    "onAnswer.add handles a question that is not declared in calls or asks",
+  ],
+  [
+    { onTimeout: { add() {} } },
+    "onTimeout.add handles a question that is not declared in calls or asks",
+  ],
+  [
+    { onFailure: { add() {} } },
+    "onFailure.add handles a question that is not declared in calls or asks",
+  ],
   [{ timers: ["a b"], onTimer: {} }, `timers names "a b", expected a name without white space`],
   [{ requiredAlarms: { tock: "" } }, "requiredAlarms names tock, which is not declared in timers"],
   [{ requiredAlarms: { tick: true } }, "requiredAlarms.tick is not a string"],

@@ -91,7 +91,8 @@ function noviceOf(strict: boolean, version: number) {
   });
 }
 
-const unanswered = /Cannot leave (write|read) with no way to an answer: call ctx.answer/;
+const unanswered = /Cannot leave (write|read) with no way to an answer: return the answer/;
+const unansweredLater = /Cannot leave (write|read) with no way to an answer: call ctx.answer/;
 const deadEnds = [[], ["name"], ["runUnheard"], ["askUnheard"], ["setAlarm", "clearAlarm"]];
 const kindsOfWork = ["run", "ask", "setAlarm"];
 
@@ -189,8 +190,8 @@ const withStrict: Record<string, Check> = {
     assertEquals([await office.lines("a"), office.attempts, await failing(office)], [[], [], []]);
   },
   async "a query with no way to an answer fails"(office) {
-    for (const acts of [["name"], ["ask"]]) {
-      assertMatch(`${(await office.ask({ type: "read", key: "query", acts })).why}`, unanswered);
+    for (const [act, advice] of [["name", unanswered], ["ask", unansweredLater]] as const) {
+      assertMatch(`${(await office.ask({ type: "read", key: "query", acts: [act] })).why}`, advice);
     }
   },
   async "a later step takes effect if the first may have forgotten to answer"(office) {
@@ -209,7 +210,7 @@ const withStrict: Record<string, Check> = {
       office.served.add(key);
       await reported(office, requests[at]);
       const work = (await failing(office, key)).find(({ kind }) => kind !== "request");
-      assertMatch(`${work?.error}`, unanswered);
+      assertMatch(`${work?.error}`, unansweredLater);
       assertEquals(await office.lines(key), ["first"]);
     }
     await office.upgrade();

@@ -79,7 +79,7 @@ for (const [place, isKeyed] of [["box", true], ["box", false], ["boxes", true], 
       const pattern of [
         /^3 /,
         /alarm expire is pending 1 time/,
-        /onAnswer do not have approve/,
+        /neither calls nor asks has approve/,
         /refuses the stored input\.n/,
       ]
     ) assertMatch(said, pattern);
