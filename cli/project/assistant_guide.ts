@@ -19,16 +19,15 @@ A failed run prints the command that repeats it. Fix the cause, and never weaken
 Between checks, run one test file. To try real boxes with free ports and throwaway data, use \`startGrid\` in a test.
 
 Do not guess Ovid's API, and never install \`ovid\` from the npm registry, where it is another package.
-The manual is in ${manual}; \`README.md\` there lists its pages.
-Begin with \`services/entities.md\`, and read on about activities, workflows, calling agents, lists and unit tests.
+The manual is in ${manual}; \`README.md\` there lists its pages. Begin with \`services/entities.md\`.
 
-- An agent (\`agent.ts\`) is a state machine with one durable state for each value of its \`keyedBy\` field.
-  Every message that it handles needs that field.
+- An agent (\`agent.ts\`) has one durable state for each value of its \`keyedBy\` field, which every request and query needs.
 - Give each message a schema in \`protocol\`. Name its answer in \`requests\`, or in \`queries\` if it changes nothing.
+- A handler returns its answer's fields, also to refuse: a throw is a bug. A request declared with \`null\` returns nothing.
 - Handlers are synchronous: no \`await\`, network, files, timers, or module variables that change.
   Use \`ctx.wallNow\`, \`ctx.random()\` and \`ctx.setAlarm\` for the time, for chance and for acting later.
 - Change \`durable\` only with \`ctx.update({ ... })\`. Each of its fields is optional or has a constant default.
-- Reply with \`ctx.answer({ type, ... })\`, not with \`return\`. To refuse a request, answer so: a throw is a bug.
+- To call another agent, import it into \`calls\`, and read \`services/calling_agents.md\`. Copy none of its schemas.
 - All I/O goes into an activity (\`activities.ts\`), which \`ctx.run\` starts and \`onResult\` ends. It is retried until it
   succeeds and may run twice, so pass its \`idempotencyKey\` on. Simulations run a stand-in (\`stand_in.ts\`) in its place.
 - A workflow (\`defineWorkflow\`) is a generator that is replayed: write \`yield*\` before each step, and do no I/O in it.

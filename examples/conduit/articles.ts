@@ -14,22 +14,20 @@ const post = draft.extend({ id: z.string(), createdAt: z.number(), updatedAt: z.
 const key = z.object({ article: z.string() });
 const state = z.object({ post: post.optional(), favoritesCount: z.int().default(0) });
 
-export const favoriteProtocol = { addFavorites: key.extend({ by: z.int() }), ok: z.object({}) };
-
 export default defineAgent({
   type: "article",
   keyedBy: "article",
   protocol: {
-    ...favoriteProtocol,
     publish: key.extend({ draft }),
     edit: key.extend({ changes: draft.omit({ author: true }).partial() }),
     remove: key,
+    addFavorites: key.extend({ by: z.int() }),
     get: key,
     state,
     getPreview: key,
     preview: state.extend({ post: post.omit({ body: true }).optional() }),
   },
-  requests: { publish: "ok", edit: "ok", remove: "ok", addFavorites: "ok" },
+  requests: { publish: null, edit: null, remove: null, addFavorites: null },
   queries: { get: "state", getPreview: "preview" },
   fromClients: ["publish", "edit", "remove", "get", "getPreview"],
   durable: state,
@@ -46,21 +44,15 @@ export default defineAgent({
     publish({ durable }, { draft }, ctx) {
       const post = { ...draft, id: ctx.key, createdAt: ctx.wallNow, updatedAt: ctx.wallNow };
       if (!durable.post) ctx.update({ post });
-      ctx.answer({ type: "ok" });
     },
     edit({ durable: { post } }, { changes }, ctx) {
       if (post) ctx.update({ post: Object.assign({}, post, changes, { updatedAt: ctx.wallNow }) });
-      ctx.answer({ type: "ok" });
     },
-    remove(_, __, ctx) {
-      ctx.delete();
-      ctx.answer({ type: "ok" });
-    },
+    remove: (_, __, ctx) => ctx.delete(),
     addFavorites({ durable }, { by }, ctx) {
       if (durable.post) ctx.update({ favoritesCount: durable.favoritesCount + by });
-      ctx.answer({ type: "ok" });
     },
-    get: ({ durable }, _, ctx) => ctx.answer({ type: "state", ...durable }),
-    getPreview: ({ durable }, _, ctx) => ctx.answer({ type: "preview", ...durable }),
+    get: ({ durable }) => durable,
+    getPreview: ({ durable }) => durable,
   },
 });

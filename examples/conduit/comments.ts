@@ -22,14 +22,14 @@ export default defineAgent({
   sortable: ["createdAt"],
   on: {
     add({ durable }, { comment, draft }, ctx) {
-      if (durable.note) return ctx.answer({ type: "state" }); // Another comment has this number.
+      if (durable.note) return {}; // Another comment has this number.
       ctx.update({ note: { ...draft, id: comment, createdAt: ctx.wallNow } });
-      ctx.answer({ type: "state", ...durable });
+      return durable;
     },
     remove(_, __, ctx) {
       ctx.delete();
-      ctx.answer({ type: "state" });
+      return {};
     },
-    get: ({ durable }, _, ctx) => ctx.answer({ type: "state", ...durable }),
+    get: ({ durable }) => durable,
   },
 });

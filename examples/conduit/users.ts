@@ -2,7 +2,7 @@
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
-import { favoriteProtocol } from "./articles.ts";
+import articles from "./articles.ts";
 
 /** The most follows, and the most favorites, of one user. A list takes that many values in `in`. */
 export const idsMax = 1000;
@@ -32,7 +32,6 @@ export default defineAgent({
   type: "user",
   keyedBy: "user",
   protocol: {
-    ...favoriteProtocol,
     register: key.extend({ account }),
     edit: key.extend({ changes: account.partial() }),
     follow: key.extend({ author: z.string(), isOn: z.boolean() }),
@@ -43,39 +42,39 @@ export default defineAgent({
     getProfile: key,
     profile: z.object({ profile: profile.optional() }),
   },
-  requests: { register: "ok", edit: "ok", follow: "toggled", favorite: "toggled" },
+  requests: { register: null, edit: null, follow: "toggled", favorite: "toggled" },
   queries: { get: "state", getProfile: "profile" },
-  asks: { addFavorites: "ok" },
+  calls: { articles },
   durable: state,
   index: ({ account }) => ({ id: account?.id, username: account?.username, email: account?.email }),
   unique: ["username", "email"],
   on: {
     register(_, { account }, ctx) {
       ctx.update({ account: { ...account, id: ctx.key } });
-      ctx.answer({ type: "ok" });
     },
     edit({ durable: { account } }, { changes }, ctx) {
       if (account) ctx.update({ account: Object.assign({}, account, changes) });
-      ctx.answer({ type: "ok" });
     },
     follow({ durable }, { author, isOn }, ctx) {
       const following = toggle(durable.following, author, isOn);
       const isFull = following.length > idsMax;
       if (!isFull) ctx.update({ following });
-      ctx.answer({ type: "toggled", isFull });
+      return { isFull };
     },
     favorite({ durable }, { article, isOn }, ctx) {
       const favorites = toggle(durable.favorites, article, isOn);
       const by = favorites.length - durable.favorites.length;
       const isFull = favorites.length > idsMax;
-      if (isFull || by === 0) return ctx.answer({ type: "toggled", isFull });
+      if (isFull || by === 0) return { isFull };
       ctx.update({ favorites });
       ctx.ask("articles", { type: "addFavorites", article, by });
     },
-    get: ({ durable }, _, ctx) => ctx.answer({ type: "state", ...durable }),
+    get: ({ durable }) => durable,
     // The schema of the answer drops the email and the hash.
-    getProfile: ({ durable }, _, ctx) => ctx.answer({ type: "profile", profile: durable.account }),
+    getProfile: ({ durable }) => ({ profile: durable.account }),
   },
   // The caller waits for the article, so that its next page shows the new count.
-  onAnswer: { addFavorites: (_, __, ctx) => ctx.answer({ type: "toggled", isFull: false }) },
+  onAnswer: {
+    "articles.addFavorites": (_, __, ctx) => ctx.answer({ type: "toggled", isFull: false }),
+  },
 });

@@ -17,7 +17,7 @@ export default defineAgent({
   on: {
     join(state, { name }, ctx) {
       if (!state.durable.names.includes(name)) ctx.append({ name });
-      ctx.answer({ type: "joined", names: [...state.durable.names] });
+      return { names: [...state.durable.names] };
     },
   },
 });

@@ -20,8 +20,8 @@ export default defineAgent({
   on: {
     add({ durable }, { amount }, ctx) {
       ctx.append({ amount });
-      ctx.answer({ type: "total", value: durable.value });
+      return { value: durable.value };
     },
-    get: ({ durable }, _, ctx) => ctx.answer({ type: "total", value: durable.value }),
+    get: ({ durable }) => ({ value: durable.value }),
   },
 });

@@ -24,8 +24,8 @@ export default defineAgent({
     change(state, { by }, ctx) {
       const isDone = state.durable.units + by >= 0;
       if (isDone) ctx.append({ by });
-      ctx.answer({ type: "changed", isDone, units: state.durable.units });
+      return { isDone, units: state.durable.units };
     },
-    count: (state, _, ctx) => ctx.answer({ type: "counted", units: state.durable.units }),
+    count: (state) => ({ units: state.durable.units }),
   },
 });

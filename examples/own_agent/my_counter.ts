@@ -26,10 +26,8 @@ export default defineAgent({
     add(state, { amount }, ctx) {
       ctx.append({ amount });
       // Ovid sends the answer once the record is on disk, so a crash cannot undo what a client was told.
-      ctx.answer({ type: "total", total: state.durable.total });
+      return { total: state.durable.total };
     },
-    get(state, _message, ctx) {
-      ctx.answer({ type: "total", total: state.durable.total });
-    },
+    get: (state) => ({ total: state.durable.total }),
   },
 });

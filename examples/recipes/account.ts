@@ -3,28 +3,33 @@
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
-export default defineAgent({
-  type: "account",
-  keyedBy: "account",
+// An account calls another, and a definition cannot name itself. So it names this part.
+const part = {
   protocol: {
     transfer: z.object({ account: z.string(), to: z.string(), cents: z.int().positive() }),
     credit: z.object({ account: z.string(), cents: z.int().positive() }),
     done: z.object({ ok: z.boolean() }),
   },
   requests: { transfer: "done", credit: "done" },
+} as const;
+
+export default defineAgent({
+  ...part,
+  type: "account",
+  keyedBy: "account",
   fromClients: ["transfer"], // A client that could send a credit would make money.
-  asks: { credit: "done" },
+  calls: { accounts: part },
   durable: z.object({ cents: z.int().default(0) }),
   on: {
     transfer({ durable }, { to, cents }, ctx) {
-      if (durable.cents < cents) return ctx.answer({ type: "done", ok: false });
+      if (durable.cents < cents) return { ok: false };
       ctx.update({ cents: durable.cents - cents });
-      ctx.askTo(ctx.self, { type: "credit", account: to, cents });
+      ctx.ask("accounts", { type: "credit", account: to, cents });
     },
     credit({ durable }, { cents }, ctx) {
       ctx.update({ cents: durable.cents + cents });
-      ctx.answer({ type: "done", ok: true });
+      return { ok: true };
     },
   },
-  onAnswer: { credit: (_, [answer], ctx) => ctx.answer(answer) }, // answers the transfer
+  onAnswer: { "accounts.credit": (_, [answer], ctx) => ctx.answer(answer) }, // answers the transfer
 });

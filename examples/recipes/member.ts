@@ -2,29 +2,28 @@
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
-import { claims, name } from "./name.ts";
+import names, { name } from "./name.ts";
 
 export default defineAgent({
   type: "member",
   keyedBy: "member",
   protocol: {
-    ...claims,
     rename: z.object({ member: z.string(), name }),
     renamed: z.object({ outcome: z.enum(["done", "taken", "busy"]) }),
   },
   requests: { rename: "renamed" },
-  asks: { claim: "owned", release: "owned" },
+  calls: { names },
   durable: z.object({ name: name.optional(), isRenaming: z.boolean().default(false) }),
   on: {
     rename({ durable }, { name }, ctx) {
       // The old name is released only after an answer, which could undo a claim made meanwhile.
-      if (durable.isRenaming) return ctx.answer({ type: "renamed", outcome: "busy" });
+      if (durable.isRenaming) return { outcome: "busy" };
       ctx.update({ isRenaming: true });
       ctx.ask("names", { type: "claim", name, owner: ctx.key });
     },
   },
   onAnswer: {
-    claim({ durable: { name: old } }, [{ name, isOwner }], ctx) {
+    "names.claim"({ durable: { name: old } }, [{ name, isOwner }], ctx) {
       if (isOwner) ctx.update({ name });
       if (isOwner && old !== undefined && old !== name) {
         ctx.ask("names", { type: "release", name: old, owner: ctx.key });
@@ -33,7 +32,7 @@ export default defineAgent({
       ctx.update({ isRenaming: false });
       ctx.answer({ type: "renamed", outcome: isOwner ? "done" : "taken" });
     },
-    release(_state, _answers, ctx) {
+    "names.release"(_state, _answers, ctx) {
       ctx.update({ isRenaming: false });
       ctx.answer({ type: "renamed", outcome: "done" });
     },

@@ -5,27 +5,25 @@ import { z } from "zod";
 
 export const name = z.string().regex(/^[a-z]{1,30}$/);
 
-export const claims = {
-  claim: z.object({ name, owner: z.string() }),
-  release: z.object({ name, owner: z.string() }),
-  owned: z.object({ name, isOwner: z.boolean() }),
-};
-
 export default defineAgent({
   type: "name",
   keyedBy: "name",
-  protocol: claims,
+  protocol: {
+    claim: z.object({ name, owner: z.string() }),
+    release: z.object({ name, owner: z.string() }),
+    owned: z.object({ name, isOwner: z.boolean() }),
+  },
   requests: { claim: "owned", release: "owned" },
   fromClients: [], // Only members claim and release names.
   durable: z.object({ owner: z.string().optional() }),
   on: {
     claim({ durable }, { name, owner }, ctx) {
       if (durable.owner === undefined) ctx.update({ owner });
-      ctx.answer({ type: "owned", name, isOwner: durable.owner === owner });
+      return { name, isOwner: durable.owner === owner };
     },
     release({ durable }, { name, owner }, ctx) {
       if (durable.owner === owner) ctx.delete();
-      ctx.answer({ type: "owned", name, isOwner: false });
+      return { name, isOwner: false };
     },
   },
 });

@@ -9,8 +9,8 @@ const contents = z.object({ owner: z.string(), text: z.string().max(10_000) }).n
 export default defineAgent({
   type: "note",
   keyedBy: "note",
-  protocol: { save: z.object({ note, contents }), saved: z.object({}) },
-  requests: { save: "saved" },
+  protocol: { save: z.object({ note, contents }) },
+  requests: { save: null },
   activities: {
     reindex: {
       input: z.object({ contents, revision: z.int() }),
@@ -25,7 +25,6 @@ export default defineAgent({
     save({ durable }, { contents }, ctx) {
       ctx.update({ contents, revision: durable.revision + 1 });
       ctx.run("reindex", { contents, revision: durable.revision });
-      ctx.answer({ type: "saved" });
     },
   },
 });

@@ -37,29 +37,29 @@ export default defineAgent({
     register({ durable }, { password }, ctx) {
       const ok = durable.password === null && durable.closedAt === undefined;
       if (ok) ctx.update({ password });
-      ctx.answer({ type: "done", ok });
+      return { ok };
     },
     logIn({ durable }, { session }, ctx) {
-      if (durable.password === null) return ctx.answer({ type: "done", ok: false });
+      if (durable.password === null) return { ok: false };
       ctx.update({ sessions: [...durable.sessions, session].slice(-10) });
       ctx.setAlarm("expire", ctx.wallNow + sessionMs, session);
-      ctx.answer({ type: "done", ok: true });
+      return { ok: true };
     },
     logOut({ durable: { sessions } }, { session }, ctx) {
       const ok = sessions.includes(session);
       if (ok) ctx.update({ sessions: sessions.filter((each) => each !== session) });
-      ctx.answer({ type: "done", ok });
+      return { ok };
     },
     close(_state, _message, ctx) {
       ctx.update({ password: null, sessions: [], closedAt: ctx.wallNow });
-      ctx.answer({ type: "done", ok: true });
+      return { ok: true };
     },
     erase({ durable }, _message, ctx) {
       const ok = durable.closedAt !== undefined;
       if (ok) ctx.delete();
-      ctx.answer({ type: "done", ok });
+      return { ok };
     },
-    get: ({ durable }, _message, ctx) => ctx.answer({ type: "state", ...durable }),
+    get: ({ durable }) => durable,
   },
   onTimer: {
     expire({ durable: { sessions } }, ctx, session) {

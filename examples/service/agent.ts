@@ -35,16 +35,14 @@ export default defineAgent({
   index: ({ total, charged }) => ({ total, owes: charged < total }),
   sortable: ["total"],
 
-  // All that a handler does through `ctx` is committed together, before its answer leaves.
+  // A handler returns its answer. All that it does through `ctx` is committed together, before that leaves.
   on: {
     add({ durable }, { amount }, ctx) {
       if (durable.billed === durable.total) ctx.setAlarm("bill", ctx.wallNow + billingMs);
       ctx.update({ total: durable.total + amount });
-      ctx.answer({ type: "usage", total: durable.total, charged: durable.charged });
+      return { total: durable.total, charged: durable.charged };
     },
-    get({ durable }, _message, ctx) {
-      ctx.answer({ type: "usage", total: durable.total, charged: durable.charged });
-    },
+    get: ({ durable }) => ({ total: durable.total, charged: durable.charged }),
   },
   onTimer: {
     bill({ durable }, ctx) {

@@ -4,22 +4,19 @@ import { defineAgent } from "ovid";
 import { z } from "zod";
 
 export const goods = z.object({ item: z.string(), units: z.int().min(1) });
-const counts = z.object({ held: z.int(), sold: z.int() });
-
-export const stockProtocol = {
-  hold: goods,
-  held: z.object({ ok: z.boolean() }),
-  settle: goods.extend({ isSold: z.boolean() }),
-  count: z.object({ item: z.string() }),
-  counts,
-};
 
 export default defineAgent({
   type: "stock",
   version: 2, // Version 1 had `record` and `apply`.
   keyedBy: "item",
   attrs: z.object({ unitsOfEach: z.int() }),
-  protocol: stockProtocol,
+  protocol: {
+    hold: goods,
+    held: z.object({ ok: z.boolean() }),
+    settle: goods.extend({ isSold: z.boolean() }),
+    count: z.object({ item: z.string() }),
+    counts: z.object({ held: z.int(), sold: z.int() }),
+  },
   requests: { hold: "held", settle: "counts" }, // Each takes effect once, however often it arrives.
   queries: { count: "counts" },
   fromClients: ["count"],
@@ -28,12 +25,12 @@ export default defineAgent({
     hold({ durable: { held, sold } }, { units }, ctx) {
       const ok = held + sold + units <= ctx.attrs.unitsOfEach;
       if (ok) ctx.update({ held: held + units });
-      ctx.answer({ type: "held", ok });
+      return { ok };
     },
     settle({ durable }, { units, isSold }, ctx) {
       ctx.update({ held: durable.held - units, sold: durable.sold + (isSold ? units : 0) });
-      ctx.answer({ type: "counts", ...durable });
+      return durable;
     },
-    count: ({ durable }, _, ctx) => ctx.answer({ type: "counts", ...durable }),
+    count: ({ durable }) => durable,
   },
 });

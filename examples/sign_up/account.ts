@@ -42,16 +42,16 @@ export default defineAgent({
         ctx.run("mail", { email, code });
         ctx.setAlarm("lapse", ctx.wallNow + lapseMs);
       }
-      ctx.answer({ type: "account", status: durable.status });
+      return { status: durable.status };
     },
     confirm({ durable }, { code }, ctx) {
       if (durable.status === "pending" && code === durable.code) {
         ctx.update({ status: "confirmed" });
         ctx.clearAlarm("lapse");
       }
-      ctx.answer({ type: "account", status: durable.status });
+      return { status: durable.status };
     },
-    get: ({ durable }, _message, ctx) => ctx.answer({ type: "account", status: durable.status }),
+    get: ({ durable }) => ({ status: durable.status }),
   },
   onTimer: { lapse: (_state, ctx) => ctx.delete() },
 });

@@ -14,7 +14,7 @@ export default defineAgent({
   on: {
     add(state, { amount }, ctx) {
       ctx.append({ amount });
-      ctx.answer({ type: "total", value: state.durable.value });
+      return { value: state.durable.value };
     },
   },
 });

@@ -117,7 +117,7 @@ export interface ScriptedClient<A extends ScriptedAgents = ScriptedAgents> {
  *   on: {
  *     add({ durable }, { amount }, ctx) {
  *       ctx.update({ total: durable.total + amount });
- *       ctx.answer({ type: "total", total: durable.total });
+ *       return { total: durable.total };
  *     },
  *   },
  * });

@@ -177,10 +177,37 @@ Deno.test("work with the name of an inherited method has no handler unless it is
   }
 });
 
-slow.test("the manual's order starts two workflows, and has a cancel of its own", async () => {
-  const page = await Deno.readTextFile(new URL("../../docs/services/recipes.md", import.meta.url));
-  const [, code] = /## Two workflows.*?```ts\n(.*?)```/s.exec(page);
-  const { default: order } = await import(`data:text/typescript,${encodeURIComponent(code)}`);
+slow.test("an order asks two workflows by one schema, and has a cancel of its own", () => {
+  const order = defineAgent({
+    type: "order",
+    keyedBy: "order",
+    protocol: {
+      place: z.object({ order: z.string(), cents: z.int() }),
+      cancel: z.union([
+        z.object({ order: z.string(), reason: z.string() }), // From a client.
+        z.strictObject({ key: z.string() }), // To a workflow.
+      ]),
+      ok: z.object({}),
+      start: z.object({ key: z.string(), input: z.unknown(), wait: z.boolean().optional() }),
+      run: z.object({ status: z.string(), output: z.unknown().optional() }),
+    },
+    requests: { place: "ok", cancel: "ok" },
+    fromClients: ["place", "cancel"],
+    asks: { start: "run", cancel: "run" },
+    durable: z.object({ reason: z.string().optional() }),
+    on: {
+      place(_, { order, cents }, ctx) {
+        ctx.ask("deliveries", { type: "start", key: order, input: { order } });
+        ctx.ask("invoices", { type: "start", key: order, input: { order, cents } });
+        ctx.answer({ type: "ok" });
+      },
+      cancel(_, message, ctx) {
+        if ("reason" in message) ctx.update({ reason: message.reason });
+        ctx.ask("deliveries", { type: "cancel", key: ctx.key });
+        ctx.answer({ type: "ok" });
+      },
+    },
+  });
   const flowOf = (type: string, input, ms: number) =>
     defineWorkflow({
       type,

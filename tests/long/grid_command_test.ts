@@ -269,7 +269,7 @@ Deno.test("ovid sim GRID: an agent that draws its own chance is exit 12, with it
   const flags = ["sim", "mine.json", "1", "--runs", "5", "--check-determinism"];
   const innocent = await folder.ovid(...flags);
   assertEquals(innocent.code, 0, innocent.out + innocent.err);
-  await folder.edit("mine.ts", "ctx.answer(", 'ctx.note("chance", Math.random()), ctx.answer(');
+  await folder.edit("mine.ts", "ctx.append(", 'ctx.note("chance", Math.random()), ctx.append(');
   const line = (await folder.read("mine.ts")).split("Math.random")[0]?.split("\n").length;
   const guilty = await folder.ovid("sim", "mine.json", "1");
   assertEquals(guilty.code, 12, guilty.out + guilty.err);
@@ -289,7 +289,7 @@ for (
     using folder = new Folder();
     await folder.ovid("new", "agent", "mine");
     await folder.edit("mine.ts", "export default", "let left = 0;\n\nexport default");
-    await folder.edit("mine.ts", "ctx.answer(", `${change}\n      ctx.answer(`);
+    await folder.edit("mine.ts", "ctx.append(", `${change}\n      ctx.append(`);
     const { code, out, err } = await folder.ovid(
       "sim",
       "mine.json",

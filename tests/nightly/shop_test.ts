@@ -43,11 +43,15 @@ const mistakes = [{
   says: /is still held/,
 }, {
   what: "a plain send in place of the durable question",
-  changes: [[
-    "order.ts",
-    `ctx.ask("stock", ${settle})`,
-    `ctx.send("stock", ${settle})`,
-  ], ...withoutStrict],
+  changes: [
+    [
+      "order.ts",
+      `ctx.ask("stock", ${settle})`,
+      `ctx.send("stock", ${settle})`,
+    ],
+    ["order.ts", "protocol: {", "protocol: { settle: stock.protocol.settle,"],
+    ...withoutStrict,
+  ],
   code: 11,
   says: /units: .* held/,
 }] as const;

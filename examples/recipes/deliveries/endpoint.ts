@@ -29,7 +29,7 @@ export default defineAgent({
   on: {
     configure(_, { url }, ctx) {
       ctx.update({ url });
-      ctx.answer({ type: "done", ok: true });
+      return { ok: true };
     },
     notify({ durable: { url, backlog } }, { event }, ctx) {
       const ok = url !== null && backlog < backlogMax;
@@ -37,7 +37,7 @@ export default defineAgent({
         ctx.update({ backlog: backlog + 1 });
         ctx.run("post", event);
       }
-      ctx.answer({ type: "done", ok });
+      return { ok };
     },
   },
   onResult: {

@@ -2,7 +2,7 @@
 
 import { defineWorkflow } from "ovid";
 import { z } from "zod";
-import { protocol } from "./ticket.ts";
+import tickets from "./ticket.ts";
 
 const place = z.object({ concert: z.string(), after: z.string().optional() });
 
@@ -10,8 +10,7 @@ export default defineWorkflow({
   type: "refunds",
   input: place,
   output: z.null(),
-  protocol: { refund: protocol.refund, ok: protocol.ok },
-  asks: { refund: "ok" },
+  calls: { tickets },
   activities: {
     list: {
       input: place,
@@ -19,9 +18,9 @@ export default defineWorkflow({
     },
   },
   *run(flow, input) {
-    const { tickets, next } = yield* flow.run("list", input);
-    yield* flow.all(tickets.map((ticket) => flow.ask("tickets", { type: "refund", ticket })));
-    if (next === undefined) return null;
-    return yield* flow.restart({ ...input, after: next });
+    const page = yield* flow.run("list", input);
+    yield* flow.all(page.tickets.map((ticket) => flow.ask("tickets", { type: "refund", ticket })));
+    if (page.next === undefined) return null;
+    return yield* flow.restart({ ...input, after: page.next });
   },
 });

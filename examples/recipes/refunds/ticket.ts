@@ -3,17 +3,14 @@
 import { defineAgent } from "ovid";
 import { z } from "zod";
 
-export const protocol = {
-  sell: z.object({ ticket: z.string(), concert: z.string(), cents: z.int().min(1) }),
-  refund: z.object({ ticket: z.string() }),
-  ok: z.object({}),
-};
-
 export default defineAgent({
   type: "ticket",
   keyedBy: "ticket",
-  protocol,
-  requests: { sell: "ok", refund: "ok" },
+  protocol: {
+    sell: z.object({ ticket: z.string(), concert: z.string(), cents: z.int().min(1) }),
+    refund: z.object({ ticket: z.string() }),
+  },
+  requests: { sell: null, refund: null },
   activities: {
     payBack: { input: z.int(), output: z.null(), perSecond: 25 },
   },
@@ -26,14 +23,12 @@ export default defineAgent({
   on: {
     sell({ durable }, { concert, cents }, ctx) {
       if (durable.status === "unsold") ctx.update({ concert, cents, status: "sold" });
-      ctx.answer({ type: "ok" });
     },
     refund({ durable }, _, ctx) {
       if (durable.status === "sold") {
         ctx.update({ status: "refunding" });
         ctx.run("payBack", durable.cents);
       }
-      ctx.answer({ type: "ok" });
     },
   },
   onResult: {

@@ -34,15 +34,13 @@ export default defineAgent({
         ctx.update({ status: "open" });
         ctx.run("collect", { cents });
       }
-      ctx.answer({ type: "state", status: durable.status });
+      return { status: durable.status };
     },
     report({ durable }, { sequence, status }, ctx) {
       if (sequence > durable.sequence) ctx.update({ sequence, status });
-      ctx.answer({ type: "state", status: durable.status });
+      return { status: durable.status };
     },
-    get({ durable }, _message, ctx) {
-      ctx.answer({ type: "state", status: durable.status });
-    },
+    get: ({ durable }) => ({ status: durable.status }),
   },
   onResult: {
     // A webhook may arrive before this result, so the result must not set the status.

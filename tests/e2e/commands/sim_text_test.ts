@@ -81,7 +81,7 @@ Deno.test("ovid sim: a wrong answer of an agent with boxes is told with its own 
 
 Deno.test("ovid sim: a call without an answer is named, with what its agent did last", async () => {
   // In a strict agent, the step itself would fail.
-  using counter = broken("survivor", "counter.ts", "ctx.answer(", "void (", { strict: false });
+  using counter = broken("survivor", "counter.ts", "return {", "void {", { strict: false });
   const { code, stdout } = await counter.sim("--set=clients=1", "--without=all");
   assertEquals(code, 11);
   assertMatch(stdout, /expected: an answer to each call within 60 s of the last fault\n/);
