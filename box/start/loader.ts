@@ -221,7 +221,10 @@ async function loadFrom(
   if (asked && sandbox === undefined) {
     throw new Error("is to run in a sandbox, but sandboxes are not available here");
   }
+  const activities = own.flatMap((each) => each.activities ?? []);
+  const modules = [file, ...activities.map((path) => resolve(dirname(gridFile), path))];
   if (sandbox !== undefined && sandbox !== "ignored" && (asked || sandbox.all)) {
+    const isOnlyDescribed = !asked && skip !== undefined;
     const entries = own.flatMap(({ id, box, boxes = box === undefined ? [] : [box], attrs = {} }) =>
       id === undefined ? [] : [{ name: id, boxes, attrs }]
     );
@@ -232,23 +235,32 @@ async function loadFrom(
     const bundle = await bundleConfined(file).catch(async (error) => {
       if (asked || skip === undefined || !await fitsWithAllOfOvid(file)) throw error;
     });
+    // A box will run this type outside a sandbox. The grid may be untrusted, so only its own files are read.
+    if (isOnlyDescribed) {
+      const allowed = modules.filter((each) => isAllowed(each, gridFile, options.pluginFolders));
+      await requireNoConfinedImport(allowed, confined);
+    }
     if (bundle === undefined) return void skip?.(type);
-    const described = { ...sandbox, isOnlyDescribed: !asked && skip !== undefined };
+    const described = { ...sandbox, isOnlyDescribed };
     const sandboxed = await describeConfined(bundle, attrs, described, entries);
     const staysSandboxed = !sandbox.all && !confined.asked.has(file);
     return { definition: sandboxed.definition, file, sandboxed, staysSandboxed };
   }
-  const activities = own.flatMap((each) => each.activities ?? []);
-  for (const module of new Set([file, ...activities])) {
-    for (const files of [confined.asked, confined.running]) {
-      await files.requireNotImportedBy(resolve(dirname(gridFile), module));
-    }
-  }
+  await requireNoConfinedImport(modules, confined);
   const running = options.running?.get(type);
   if (running?.file === file && running.sandboxed === undefined) return running;
   const { loadPlugin } = await import("../plugins/load.ts");
   const plugin = await loadPlugin(file, options);
   return { definition: plugin.definition, file, plugin };
+}
+
+async function requireNoConfinedImport(
+  modules: string[],
+  { asked, running }: Confined,
+): Promise<void> {
+  for (const module of new Set(modules)) {
+    for (const files of [asked, running]) await files.requireNotImportedBy(module);
+  }
 }
 
 /** Only the definitions, as a host needs them. */

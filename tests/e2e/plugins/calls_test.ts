@@ -1,6 +1,6 @@
 // Plugins that call each other: under --watch, in sandboxes, in a circle, and in `ovid graph`.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { eventually } from "../../eventually.ts";
 import { RealBoxes } from "../shared/real_boxes.ts";
 import { ovid } from "../shared/support.ts";
@@ -75,7 +75,20 @@ Deno.test("the error of a circle of calls says what to do, however the plugins a
 
 Deno.test("the caller of a sandboxed agent is told to name a part, and a graph shows the call", async () => {
   await using grid = new Shop(stock("taken"), ["stock"]);
-  assertStringIncludes(await grid.output("box"), "To call that agent, move its { protocol,");
+  for (const command of ["check", "box"]) {
+    assertStringIncludes(await grid.output(command), "To call that agent, move its { protocol,");
+  }
+  assertStringIncludes(await grid.output("check", "--sandbox"), "2 agents");
   const { links } = JSON.parse(await grid.output("graph", "--json"));
   assertEquals(links, [{ kind: "calls", from: "shop", to: "stock", label: "calls" }]);
+});
+
+Deno.test("ovid agents lists the calls of a type, and ovid apply keeps an agent that is called", async () => {
+  await using grid = new Shop(stock("taken"));
+  const { stdout } = await ovid(["agents", "shop", "--grid", grid.path]);
+  assertMatch(stdout, /^Calls:?\s+stock$/m);
+  const agents = { shop: { type: "./shop.ts", box: grid.addresses[0] } };
+  grid.writeFile("next.json", JSON.stringify({ agents }));
+  const refusal = await grid.output("apply", grid.workspace.file("next.json"), "--plan");
+  assertStringIncludes(refusal, 'calls "stock", which is no agent');
 });
