@@ -77,6 +77,7 @@ for (const [where, home] of Object.entries(homes)) {
     const types = Object.entries({ stock, refill, shop });
     const agents = Object.fromEntries(types.map(([type]) => [type, { type, ...home }]));
     const { grid } = parseGrid(JSON.stringify({ agents }), "grid.json");
+    assert(grid !== undefined);
     const definitions = withParts(new Map([...builtIns, ...types]), grid);
     const world = new World({ grid: asNew(grid, definitions), definitions, seed: 1n });
     world.start();
@@ -139,4 +140,23 @@ Deno.test("a story shows the answer to a call, and coverage names a call that no
     options,
   );
   assertStringIncludes(advice.join("\n"), "Workflow idle never reached: ask get\n");
+});
+
+Deno.test("a story shows the handler of a call to an entity, if a failure blames it", async () => {
+  let answers = 0;
+  const impure = defineAgent({
+    type: "impure",
+    calls: { stock },
+    protocol: { add: key },
+    requests: { add: null },
+    durable: z.object({ answers: z.int().default(0) }),
+    on: { add: (_, { key }, ctx) => void ctx.ask("stock", { type: "add", key }) },
+    onAnswer: { "stock.add": (_, __, ctx) => ctx.update({ answers: ++answers }) },
+  });
+  const box = homes["one box"];
+  const agents = { stock: { type: stock, ...box }, shop: { type: impure, ...box } };
+  const failing = () => simulate({ agents }, { runs: 1, without: "all", shrink: false });
+  const { message } = await assertRejects(failing, SimulationError);
+  assertStringIncludes(message, "depends on something outside its state");
+  assertStringIncludes(message, "What happened to shop");
 });

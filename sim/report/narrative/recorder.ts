@@ -45,6 +45,13 @@ import { questionName } from "../../../core/definitions/calls.ts";
 /** A message or an answer that takes this long is late. */
 const lateMs = 500;
 
+interface NarratedQuestion extends NarratedMessage {
+  /** Its receivers as the story names them, with their keys. */
+  readonly to: string;
+  /** The name of its handlers. */
+  readonly name: string;
+}
+
 /** A step while its handler runs. */
 interface Running {
   readonly step: StoryEntry;
@@ -78,7 +85,7 @@ export class Recorder {
   readonly #attempts: AttemptNarrator;
   readonly #messages: Messages;
   readonly #workflowEnds: WorkflowEnds;
-  readonly #questions = new Map<string, NarratedMessage & { readonly to: string }>();
+  readonly #questions = new Map<string, NarratedQuestion>();
   readonly #served = new Map<string, Served>();
   /** The steps that have last set each timer and alarm. */
   readonly #setters = new Map<string, StoryEntry>();
@@ -151,12 +158,12 @@ export class Recorder {
     step.isQuery = ctx.scope?.isQuery === true;
     const question = this.#questions.get(`${ctx.self} ${number}`);
     if (question !== undefined) {
-      const { type, to, step: asked } = question;
+      const { type, to, name: handlers, step: asked } = question;
       const failure = part === "onFailure" ? args[3] : fieldsOf(args[1]).why;
       const isAnswer = part === "on" || part === "onAnswer" || part === "onAnswered";
       step.cause = asked;
       step.isUnusual = !isAnswer;
-      if (isAnswer) step.handler = `onAnswer.${questionName(ctx.instance.definition, to, type)}`;
+      if (isAnswer) step.handler = `onAnswer.${handlers}`;
       step.head = isAnswer
         ? `${to} answers ${formatMessage([args[1]].flat()[0])}`
         : part === "onFailure" || part === "onFailed"
@@ -307,7 +314,8 @@ export class Recorder {
       ...(timeoutMs ?? Infinity) === Infinity ? [] : [`timeout ${timeoutMs} ms`],
     ].join(", ");
     addChange(step, `ask ${text}${options && ` (${options})`}`);
-    this.#questions.set(`${entity.agent} ${number}`, { ...sent, to });
+    const name = questionName(ctx.instance.definition, targets[0], type);
+    this.#questions.set(`${entity.agent} ${number}`, { ...sent, to, name });
     if (durable) return;
     life.volatile.set(`question ${number}`, {
       entity,
