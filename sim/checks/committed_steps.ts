@@ -58,6 +58,9 @@ interface Disk {
   synced: number;
 }
 
+/** The rules for a restart. A test can break one to check that the error is noticed. */
+export const restartRules = { survivorsOf };
+
 export class CommittedSteps {
   readonly #world: WorldWithSteps;
   readonly #sinceOf: (entry: AgentEntry) => number;
@@ -172,7 +175,7 @@ export class CommittedSteps {
     const incarnation = { instance, disk: this.#diskOf(box), executor: executor?.id, term, place };
     if (term < (place.latest?.term ?? 0)) return incarnation;
     place.latest = incarnation;
-    place.open = survivorsOf(place.open, incarnation)
+    place.open = restartRules.survivorsOf(place.open, incarnation)
       .map(({ step, position, hasRecords }) => ({ step, position, hasRecords }));
     return incarnation;
   }

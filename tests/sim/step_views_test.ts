@@ -10,6 +10,7 @@ import { simulationSchema } from "../../core/config/simulation.ts";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
+import { restartRules } from "../../sim/checks/committed_steps.ts";
 import { defineInvariant, type Invariant } from "../../sim/checks/invariant.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import { serviceStoryOf } from "../../sim/report/service_story.ts";
@@ -220,44 +221,66 @@ function loggingInvariants(shown: [string, number | string][], stamps: Set<unkno
 
 const seeds = 8;
 
+/** Asserts that the invariants were shown exactly what the clients have got. */
+function compareWithClients(agents: readonly AgentDefinition[], where: Where): void {
+  const seen = new Set<unknown>();
+  let undone = 0;
+  for (let seed = 1n; seed <= seeds; seed++) {
+    const got = new Map<string, number | string>();
+    const shown: [string, number | string][] = [];
+    const [committed, all] = [new Set<unknown>([0]), new Set<unknown>()];
+    const ofAllSteps = defineInvariant({
+      doc: "Collects all stamps, also those that a fault takes back.",
+      always(view) {
+        for (const { stamp } of view.entities(card).values()) all.add(stamp);
+        for (const { state } of view.of(counter)) all.add(state.durable.stamp);
+      },
+    });
+    const invariants = [...loggingInvariants(shown, committed), ofAllSteps];
+    const client = loggingClient(got);
+    const { failure } = runScenario(scenarioOf({ agents, where, invariants, client }), seed);
+    assertEquals(failure, undefined, `seed ${seed}`);
+    const byTag = Map.groupBy(shown, ([tag]) => tag);
+    assertEquals(new Set(byTag.keys()), new Set(got.keys()), `seed ${seed}`);
+    for (const [tag, outcome] of got) {
+      const outcomes = byTag.get(tag)?.map(([, each]) => each) ?? [];
+      // A query that is repeated may find another state.
+      if (tag.endsWith("get")) assert(outcomes.includes(outcome), `seed ${seed}: ${tag}`);
+      else assertEquals(outcomes, [outcome], `seed ${seed}: ${tag}`);
+    }
+    for (const each of [...got.values(), ...committed]) seen.add(each);
+    undone += all.difference(committed).size;
+  }
+  assert(undone > 0, "some step was undone");
+  const expected = ["thrown", "onTimer.age", "onAnswer.counter.draw", "on.drop"];
+  for (const each of where === "in shards" ? expected : [...expected, "taken"]) {
+    assert(seen.has(each), each);
+  }
+}
+
+const canaries: Record<string, typeof restartRules.survivorsOf> = {
+  "keeps all": (open) => [...open],
+  "drops all": () => [],
+};
+
+for (const [name, canary] of Object.entries(canaries)) {
+  Deno.test(`canary: a restart that ${name} unconfirmed steps is noticed`, () => {
+    const { survivorsOf } = restartRules;
+    restartRules.survivorsOf = canary;
+    try {
+      assertThrows(() => compareWithClients([card, counter], "on one box"), Error, "seed ");
+    } finally {
+      restartRules.survivorsOf = survivorsOf;
+    }
+  });
+}
+
 for (const where of Object.keys(places) as Where[]) {
   const agents = [where === "in shards" ? shardedCard : card, counter];
   const test = where === "on one box" ? Deno.test : verySlow.test;
 
   test(`an invariant sees what clients get, and no step that is undone, ${where}`, () => {
-    const seen = new Set<unknown>();
-    let undone = 0;
-    for (let seed = 1n; seed <= seeds; seed++) {
-      const got = new Map<string, number | string>();
-      const shown: [string, number | string][] = [];
-      const [committed, all] = [new Set<unknown>([0]), new Set<unknown>()];
-      const ofAllSteps = defineInvariant({
-        doc: "Collects all stamps, also those that a fault takes back.",
-        always(view) {
-          for (const { stamp } of view.entities(card).values()) all.add(stamp);
-          for (const { state } of view.of(counter)) all.add(state.durable.stamp);
-        },
-      });
-      const invariants = [...loggingInvariants(shown, committed), ofAllSteps];
-      const client = loggingClient(got);
-      const { failure } = runScenario(scenarioOf({ agents, where, invariants, client }), seed);
-      assertEquals(failure, undefined, `seed ${seed}`);
-      const byTag = Map.groupBy(shown, ([tag]) => tag);
-      assertEquals(new Set(byTag.keys()), new Set(got.keys()), `seed ${seed}`);
-      for (const [tag, outcome] of got) {
-        const outcomes = byTag.get(tag)?.map(([, each]) => each) ?? [];
-        // A query that is repeated may find another state.
-        if (tag.endsWith("get")) assert(outcomes.includes(outcome), `seed ${seed}: ${tag}`);
-        else assertEquals(outcomes, [outcome], `seed ${seed}: ${tag}`);
-      }
-      for (const each of [...got.values(), ...committed]) seen.add(each);
-      undone += all.difference(committed).size;
-    }
-    assert(undone > 0, "some step was undone");
-    const expected = ["thrown", "onTimer.age", "onAnswer.counter.draw", "on.drop"];
-    for (const each of where === "in shards" ? expected : [...expected, "taken"]) {
-      assert(seen.has(each), each);
-    }
+    compareWithClients(agents, where);
   });
 
   test(`onRequest and onChange leave the hash of a run as it is, ${where}`, () => {
@@ -436,5 +459,61 @@ for (const where of Object.keys(places) as Where[]) {
       assert(ends > 0, "some run is done");
     }
     assertMatch(failureOfReviews(reviewWith({ takesStale: true }), where).failure, /broken: stale/);
+  });
+}
+
+const vote = defineWorkflow({
+  type: "vote",
+  input: z.null(),
+  output: z.string(),
+  signals: { decide: z.object({ tag: z.string(), revision: z.int() }) },
+  awaited: ["decide"],
+  *run(flow) {
+    return (yield* flow.signal("decide", { accept: ({ revision }) => revision === 2 })).tag;
+  },
+});
+
+for (const where of Object.keys(places) as Where[]) {
+  const test = where === "on one box" ? Deno.test : verySlow.test;
+
+  test(`an invariant sees each refusal of an awaited signal once, ${where}`, () => {
+    for (let seed = 1n; seed <= 3n; seed++) {
+      const [got, shown]: [string[], string[]] = [[], []];
+      const invariant = defineInvariant({
+        doc: "A refused signal changes nothing.",
+        agent: vote,
+        onRequest: {
+          decide({ request, answer, failure, before, after }) {
+            if (failure !== undefined) assertEquals(after, before);
+            else assertEquals([before?.status, after?.output], ["running", request.tag]);
+            shown.push(`${request.tag}: ${failure?.code ?? answer?.status}`);
+          },
+        },
+      });
+      const client = defineScriptedClient({
+        name: "user",
+        agents: { vote },
+        clients: [3, 3],
+        *run({ ask, name }) {
+          for (const key of ["a", "b", "c"]) {
+            yield* ask("vote", { type: "start", key, input: null });
+            for (const revision of [1, 2]) {
+              const tag = `${name} ${key} ${revision}`;
+              try {
+                const { status } = yield* ask("vote", { type: "decide", key, tag, revision });
+                got.push(`${tag}: ${status}`);
+              } catch (error) {
+                assert(error instanceof OperationError);
+                got.push(`${tag}: ${error.code}`);
+              }
+            }
+          }
+        },
+      });
+      const scenario = scenarioOf({ agents: [vote], where, invariants: [invariant], client });
+      assertEquals(runScenario(scenario, seed).failure, undefined, `seed ${seed}`);
+      assertEquals(shown.sort(), got.sort(), `seed ${seed}`);
+      assertEquals(got.filter((each) => each.endsWith("unexpected")).length, 15, `seed ${seed}`);
+    }
   });
 }
