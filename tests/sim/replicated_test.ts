@@ -328,6 +328,37 @@ for (const boxes of [3, 5]) {
   });
 }
 
+Deno.test("an agent is reached though it has moved behind a cut link since its sender last heard of it", () => {
+  const boxes = [1, 2, 3].map((port) => `127.0.0.1:${port}`);
+  const [near = "", , far = ""] = boxes;
+  const agents = {
+    counter: { type: "counter", boxes },
+    ann: { type: "asker", box: near },
+    bob: { type: "asker", box: far },
+  };
+  const { world } = worldOf(agents, [counter, makeAsker("asker", ["add", "lead"], ["total"])]);
+  const add = () => {
+    const count = world.printed("ann").length;
+    world.line("ann", formatRequest("counter", { type: "add", amount: 1 }));
+    const what = "an answer";
+    world.runUntil(() => world.printed("ann").length > count, { withinMs: 10_000, what });
+  };
+  const lead = (replica: number) => {
+    world.line("bob", formatRequest(`counter/r${replica}of3`, { type: "lead" }));
+    world.runFor(50);
+  };
+  world.start();
+  world.runFor(1000);
+  lead(2);
+  add();
+  world.cut(near, far);
+  lead(3);
+  world.runFor(1000);
+  assertEquals(world.statusOf("counter/r2of3")?.leader, "counter/r3of3");
+  // Only the box in between reaches both, and that is the one which the proxy knows.
+  add();
+});
+
 Deno.test("the shards of an agent share the boxes again after each has been down", () => {
   const boxes = ["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"];
   const entry = { type: "counter", boxes, shard: { by: "amount", into: 6 } };
