@@ -15,9 +15,14 @@ export class MixedGrid implements AsyncDisposable {
    * @param folder The files of the project, relative to this file.
    */
   constructor(readonly release: string, folder: string, agentsOn: (boxes: string[]) => object) {
-    writeFiles(this.project.path, readFiles(fromFileUrl(new URL(folder, import.meta.url))));
+    this.writeProject(folder);
     const grid = JSON.stringify({ agents: agentsOn(this.boxes) });
     Deno.writeTextFileSync(this.project.file("grid.json"), grid);
+  }
+
+  /** Copies the files of a folder, relative to this file, over those of the project. */
+  writeProject(folder: string): void {
+    writeFiles(this.project.path, readFiles(fromFileUrl(new URL(folder, import.meta.url))));
   }
 
   /** Starts boxes, and waits until they are ready. */

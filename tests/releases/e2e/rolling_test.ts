@@ -7,20 +7,8 @@ import { ovid } from "../../e2e/shared/support.ts";
 import type { MixedGrid } from "../mixed_grid.ts";
 import { latestRelease } from "../releases.ts";
 import { newGrid, releasedLibrary } from "../rolling/grid.ts";
+import { underLoad } from "../rolling/under_load.ts";
 import { User } from "../rolling/user.ts";
-
-/** Keeps the users busy until an action has ended, and for ten more rounds each. */
-async function underLoad(users: readonly User[], action: () => Promise<void>): Promise<void> {
-  let isOver = false;
-  const results = await Promise.allSettled([
-    ...users.map(async (user) => {
-      while (!isOver) await user.round();
-      for (let round = 0; round < 10; round++) await user.round();
-    }),
-    action().finally(() => isOver = true),
-  ]);
-  for (const result of results) if (result.status === "rejected") throw result.reason;
-}
 
 /** Checks that each run is done, and has had each effect under one idempotency key. */
 async function checkRuns({ boxes, project }: MixedGrid, runs: readonly string[]): Promise<void> {
