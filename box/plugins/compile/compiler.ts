@@ -5,6 +5,7 @@ import { dirname } from "@std/path";
 import type { TransformResult } from "esbuild";
 import { fieldsOf } from "../../../core/data/record.ts";
 import { messageOf } from "../../../core/error.ts";
+import { wantsDebugger } from "../../debugger.ts";
 import { describeBuildError, type Esbuild, withEsbuild } from "../esbuild.ts";
 import { type Resolver, urlOf } from "../resolver.ts";
 import type { Rewriter } from "../rewriter.ts";
@@ -119,8 +120,10 @@ export class Compiler {
     const made = esFunction({ code });
     const { name, ready } = this.#runtime.nameScript(file, map);
     mapped.push(ready);
-    // A debugger reads the map from the script itself.
-    return evaluated({ ...made, code: withInlineMap({ code: made.code, map }) }, name);
+    if (!wantsDebugger()) return evaluated(made, name);
+    // A debugger reads the map from the script itself, and shows the text that runs.
+    const whole = JSON.stringify({ ...JSON.parse(map), sourcesContent: [resolver.read(file)] });
+    return evaluated({ ...made, code: withInlineMap({ code: made.code, map: whole }) }, name);
   }
 }
 

@@ -173,9 +173,9 @@ Deno.test("with --watch, a debugger gets the author's files from a source map", 
   socket.onmessage = ({ data }) => {
     const { id, params } = JSON.parse(data);
     if (id === 1) return socket.close();
-    if (!params.url?.endsWith(".1.mjs") || !params.sourceMapURL) return;
+    if (!params.url?.startsWith("blob:") || !params.sourceMapURL) return;
     const { sources, sourcesContent } = JSON.parse(atob(params.sourceMapURL.split(",")[1]));
-    sources.forEach((url, index) => files.set(sourcesContent[index], url));
+    sources.forEach((url, index) => files.set(sourcesContent?.[index], url));
   };
   await new Promise((closed) => socket.onclose = closed);
   assertEquals(Deno.readTextFileSync(new URL(files.get(job))), job);
