@@ -13,7 +13,11 @@ export interface CalledDefinition {
   readonly queries?: Readonly<Record<string, string>>;
 }
 
-/** The agents that a definition asks, by their names in the grid. */
+/**
+ * The agents that a definition asks, by their names in the grid.
+ *
+ * @internal
+ */
 export type CalledDefinitions = { readonly [agent: string]: CalledDefinition };
 
 /** The type of the answer to a request that is declared with `null`. */

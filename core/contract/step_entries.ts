@@ -6,10 +6,12 @@ import type { TimelineEntry } from "./timeline.ts";
 /** The kinds of step. The name of a step's entry begins with its kind. */
 export const stepKinds = ["run", "sleep", "signal", "ask", "child"] as const;
 
+/** @internal */
 export type StepKind = typeof stepKinds[number];
 
 const stepOutcomes = ["done", "failed", "cancelled", "timed out"] as const;
 
+/** @internal */
 export type StepOutcome = typeof stepOutcomes[number];
 
 /** The status of a step's entry. An open step has no outcome. */

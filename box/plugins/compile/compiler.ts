@@ -8,12 +8,13 @@ import { messageOf } from "../../../core/error.ts";
 import { wantsDebugger } from "../../debugger.ts";
 import { describeBuildError, type Esbuild, withEsbuild } from "../esbuild.ts";
 import { type Resolver, urlOf } from "../resolver.ts";
-import type { Rewriter } from "../rewriter.ts";
+import type { Rewriter, Rewritten } from "../rewriter.ts";
 import { withInlineMap } from "../rewriting.ts";
 import type { Runtime } from "../runtime.ts";
 import {
   commonJsFunction,
   esFunction,
+  headAndBody,
   type ModuleFunction,
   transformOf,
 } from "./module_function.ts";
@@ -114,10 +115,8 @@ export class Compiler {
     mapped: Promise<unknown>[],
     rewriter?: Rewriter,
   ): CompiledScript {
-    const imports = () =>
-      esFunction(result).imports.flatMap(({ specifier }) => resolver.follow(specifier, file) ?? []);
-    const { code, map } = rewriter?.rewrite({ ...result, file, imports: imports() }) ?? result;
-    const made = esFunction({ code });
+    const { code, map } = rewriter ? rewritten(file, result, resolver, rewriter) : result;
+    const made = esFunction(code);
     const { name, ready } = this.#runtime.nameScript(file, map);
     mapped.push(ready);
     if (!wantsDebugger()) return evaluated(made, name);
@@ -125,6 +124,21 @@ export class Compiler {
     const whole = JSON.stringify({ ...JSON.parse(map), sourcesContent: [resolver.read(file)] });
     return evaluated({ ...made, code: withInlineMap({ code: made.code, map: whole }) }, name);
   }
+}
+
+/** The rewriter gets empty lines in place of esbuild's own, whose functions are not the user's. */
+function rewritten(
+  file: string,
+  { code, map }: Rewritten,
+  resolver: Resolver,
+  rewriter: Rewriter,
+): Rewritten {
+  const [head, body] = headAndBody(code);
+  const blank = head.replaceAll(/./g, "");
+  const imports = esFunction(code).imports
+    .flatMap(({ specifier }) => resolver.follow(specifier, file) ?? []);
+  const made = rewriter.rewrite({ file, code: blank + body, map, imports });
+  return made ? { ...made, code: head + made.code.slice(blank.length) } : { code, map };
 }
 
 function evaluated({ code, ...rest }: ModuleFunction, filename: string): CompiledScript {

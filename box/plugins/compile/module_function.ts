@@ -2,7 +2,7 @@
 // The function is a generator that yields for each static import, so that the runner can wait there.
 
 import { runInThisContext } from "node:vm";
-import type { TransformOptions, TransformResult } from "esbuild";
+import type { TransformOptions } from "esbuild";
 import type { Resolver } from "../resolver.ts";
 import { atEnd, atStart, type Edit, edited } from "./edits.ts";
 import { inputOf } from "./script.ts";
@@ -96,11 +96,15 @@ function withAwaits(code: string): string {
     .replaceAll(/ovid\$using;(\s*)using\b/g, "$1await using");
 }
 
-/** @param code What esbuild has made of {@linkcode transformOf}. */
-export function esFunction({ code }: Pick<TransformResult, "code">): ModuleFunction {
+/** Splits what esbuild has made into its own first lines, with the imports and exports, and the script's code. */
+export function headAndBody(code: string): [head: string, body: string] {
   const end = code.indexOf("\n", code.indexOf(`require("${endOfImports}")`));
-  const head = code.slice(0, end);
-  const written = code.slice(end);
+  return [code.slice(0, end), code.slice(end)];
+}
+
+/** @param code What esbuild has made of {@linkcode transformOf}. */
+export function esFunction(code: string): ModuleFunction {
+  const [head, written] = headAndBody(code);
   const body = withAwaits(written);
   const isAsync = body !== written;
   const read = Map.groupBy(body.matchAll(/\b(import_[\w$]+)\.([\p{IDC}$]+)/gu), ([, from]) => from);
