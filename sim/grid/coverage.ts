@@ -43,9 +43,10 @@ export class HandlerCoverage {
     const all = new Map(definitions);
     for (const [type, definition] of definitions) {
       const isUsers = definition.requests ?? definition.queries ?? /\.[jt]s$/.test(type);
-      // An executor embeds its agent's definition, so `withParts` must rebuild it from the wrapped
-      // one.
-      if (roleOf(type) === "executor") all.delete(type);
+      // An executor embeds its agent's definition, and so does a replica, whose store applies the
+      // executor's records. So `withParts` must rebuild both from the wrapped one.
+      const role = roleOf(type);
+      if (role === "executor" || role === "replica") all.delete(type);
       else if (used.has(type) && isUsers) all.set(type, this.#counted(definition));
     }
     this.definitions = withParts(all, grid);

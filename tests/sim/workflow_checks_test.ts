@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch, assertRejects } from "@std/assert";
 import { z } from "zod";
 import { defineWorkflow } from "../../core/workflow/define.ts";
-import { defineInvariant, simulate, SimulationError } from "../../sim/mod.ts";
+import { defineInvariant, defineScriptedClient, simulate, SimulationError } from "../../sim/mod.ts";
 
 const boxes = ["127.0.0.1:5001", "127.0.0.1:5002", "127.0.0.1:5003"];
 const [oneBox, shards] = [{ box: boxes[0] }, { boxes, shard: { by: "key", into: 2 } }];
@@ -94,6 +94,26 @@ Deno.test("a cancelled run compensates, invariants see ended runs, and the summa
   assertEquals(advice.filter((line) => line.includes("never")), [
     "Workflow trip never reached: run pay",
   ]);
+});
+
+Deno.test("the summary counts a step that a replicated run takes once, after many others", async () => {
+  const type = workflow(function* (flow) {
+    for (let round = 0; round < 150; round++) yield* flow.sleep(1);
+    yield* flow.run("pay", null);
+    for (let round = 0; round < 5; round++) yield* flow.sleep(1);
+    return null;
+  });
+  const traveller = defineScriptedClient({
+    name: "traveller",
+    clients: [1, 1],
+    *run(client) {
+      yield* client.ask("trips", { type: "start", key: "a", input: null, wait: true });
+    },
+  });
+  const workload = { type: "generated", clients: [0, 0] };
+  const simulation = { workload, scriptedClients: [traveller] };
+  const { reached } = await simulate({ ...gridOf(type, { boxes }), simulation }, { runs: 3 });
+  assertEquals(reached["workflow.trip.run pay"], 3);
 });
 
 function* tryToPay(flow) {
