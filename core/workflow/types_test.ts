@@ -161,6 +161,37 @@ defineWorkflow({
     yield* flow.signal("go", { accept: (each) => each.okay });
     // @ts-expect-error: the wait may time out
     (yield* flow.signal("go", { accept: (each) => each.ok, timeoutMs: 1 })).ok;
+    // @ts-expect-error: the signal is not awaited
+    yield* flow.signal("ping", { accept: () => true });
+    // @ts-expect-error: a timeout does not make it awaited
+    yield* flow.signal("ping", { accept: () => true, timeoutMs: 1 });
+    yield* flow.signal("ping", { timeoutMs: 1 });
+    yield* approval(flow);
+    yield* declaredApproval(flow);
     return (yield* flow.signal("go", { accept: (each) => each.ok })).ok;
+  },
+});
+
+/** The parts do not say which signals are awaited, so any may be. */
+function* approval(flow: FlowOf<typeof parts>) {
+  yield* flow.signal("go", { accept: (each) => each.ok });
+}
+
+function* declaredApproval(flow: FlowOf<typeof parts & { awaited: readonly ["go"] }>) {
+  yield* flow.signal("go", { accept: (each) => each.ok });
+  // @ts-expect-error: the signal is not awaited
+  yield* flow.signal("ping", { accept: () => true });
+  yield* approval(flow);
+}
+
+defineWorkflow({
+  ...parts,
+  type: "buffered",
+  output: z.null(),
+  *run(flow) {
+    // @ts-expect-error: no signal is awaited
+    yield* flow.signal("go", { accept: () => true });
+    yield* helper(flow, 1);
+    return null;
   },
 });
