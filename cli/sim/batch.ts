@@ -13,7 +13,7 @@ import { formatScript } from "../../sim/faults/script.ts";
 import { readingPackages } from "../../sim/world/simulated_machine.ts";
 import { KeptReadCheck } from "./kept_reads.ts";
 import { type SeedBatch, trialOf } from "./trial.ts";
-import { watchSeed } from "./seed_progress.ts";
+import { describeFailedSeed, watchSeed } from "./seed_progress.ts";
 import { mayStartWorkers, sendProgress, serveJobs, WorkerProcess } from "./worker.ts";
 
 /** How many unanswered seeds a process is given: enough that it never waits for the next one. */
@@ -69,6 +69,7 @@ export async function runBatch(batch: SeedBatch, show: (result: Result) => void)
     batch.lines?.add(hits);
     if (result.verdict === "fine") batch.guide?.learn(trialOf(batch, result), moments);
     if (!isFailure(result) || interruption.signal.aborted) return show(result);
+    if (failures === 0) batch.onFirstFailure?.(describeFailedSeed(result));
     show(failures++ < confirmedMax ? await confirm(batch, result) : result);
   };
   const isWanted = (result: Result) => untilFailure && isFailure(result);

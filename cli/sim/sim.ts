@@ -279,7 +279,8 @@ async function runSeed(batch: SeedBatch, call: ParsedArguments): Promise<number>
   const recorder = new RunRecorder(batch.scenario);
   const progress = new ProgressLine();
   const onSlowSeed = (text: string) => progress.showOrLog(() => text);
-  const recorded = { ...batch, scenario: recorder.scenario, onSlowSeed };
+  const onFirstFailure = (text: string) => progress.announce(text);
+  const recorded = { ...batch, scenario: recorder.scenario, onSlowSeed, onFirstFailure };
   await muteIfNeeded(() => runBatch(recorded, (each) => result = each));
   progress.end();
   if (result === undefined) return exitCodes.failure;
@@ -327,7 +328,8 @@ async function runSeeds(
       plural(summary.failed, "failure")
     );
   };
-  await quietly(() => runBatch({ ...batch, onSlowSeed }, show));
+  const onFirstFailure = (text: string) => progress.announce(text);
+  await quietly(() => runBatch({ ...batch, onSlowSeed, onFirstFailure }, show));
   progress.end();
   const failures = summary.failures.filter(isFailure);
   const unjudged = summary.failures.filter((result) => !isFailure(result));

@@ -23,6 +23,8 @@ export interface SeedBatch extends NamedScenario, Seeds {
   readonly lines?: LineCoverage | undefined;
   /** Gets a line on how far a slow seed has come, from any process; default: none is made. */
   readonly onSlowSeed?: (text: string) => void;
+  /** Gets a line on the first failure, before the runs that confirm and explain it. */
+  readonly onFirstFailure?: (text: string) => void;
   /** Ends the batch early. */
   readonly interruption: InterruptListener;
 }
