@@ -187,3 +187,18 @@ verySlow.test("eventually waits for the election of a group whose agent has no l
   });
   await simulate({ agents: { it: { type, boxes } }, simulation: { invariants: [present] } }, quick);
 });
+
+Deno.test("the story says that an answer returned by a later step is ignored", async () => {
+  const type = defineAgent({
+    type: "shop",
+    keyedBy: "order",
+    protocol: { pay: z.object({ order: z.string() }), paid: z.object({ ok: z.boolean() }) },
+    requests: { pay: "paid" },
+    durable: z.object({}),
+    activities: { charge: { input: z.null(), output: z.null() } },
+    on: { pay: (_, __, ctx) => void ctx.run("charge", null) },
+    onResult: { charge: (_, { ok }) => ({ ok }) },
+  });
+  const { story } = await failureOf(gridOf(type));
+  assertStringIncludes(story.join("\n"), "the handler returned a value, which is ignored");
+});

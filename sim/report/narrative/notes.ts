@@ -2,6 +2,7 @@
 
 import { fieldsOf } from "../../../core/data/record.ts";
 import { entityKeyOf } from "../../../core/definitions/entities.ts";
+import { abandonedEvent } from "../../../core/host/reports.ts";
 import type { Note } from "../../../core/messages/envelope.ts";
 import { stuckNote } from "../../../core/workflow/runner.ts";
 import {
@@ -31,7 +32,7 @@ const warnings = [
 ];
 
 export function addNote(log: Log, box: string, { agent, event, detail }: Note): void {
-  const { key, action, from } = fieldsOf(detail);
+  const { key, action, from, hint } = fieldsOf(detail);
   const own = agent && log.whole.nameOf(agent);
   if (event === "work.action") {
     const entity = log.entity(own ?? "", entityKeyOf(key));
@@ -41,6 +42,8 @@ export function addNote(log: Log, box: string, { agent, event, detail }: Note): 
     });
   } else if (event === stuckNote) {
     addUntoldStuck(log, log.entity(own ?? "", entityKeyOf(key)), box, detail);
+  } else if (event === abandonedEvent && typeof hint === "string") {
+    log.add("attempt", hint, { entity: log.entity(own ?? "", entityKeyOf(key)), isUnusual: true });
   } else if (event === remarkNote) {
     // Remarks that name no agent are about wrong clocks and damaged stores.
     log.add("fault", `${box}: ${detail}`, { isUnusual: true });
