@@ -30,8 +30,11 @@ export class RigAttempts {
   readonly running = new Map<string, ActivityStart>();
   readonly #emitted = new WeakMap<ActivityStart, number>();
   readonly #agent: AgentId;
+  readonly #hint: () => string;
 
-  constructor(agent: AgentId) {
+  /** @param hint Returns the end of the error for an attempt that does not exist. */
+  constructor(agent: AgentId, hint: () => string) {
+    this.#hint = hint;
     this.#agent = agent;
   }
 
@@ -50,7 +53,9 @@ export class RigAttempts {
     const found = typeof attempt === "string" ? all.find(({ name }) => name === attempt) : attempt;
     if (found !== undefined) return found;
     const running = all.map(({ name }) => name).join(", ") || "no activity";
-    throw new RangeError(`Cannot ${act} an attempt of ${attempt}: ${this.#agent} runs ${running}`);
+    throw new RangeError(
+      `Cannot ${act} an attempt of ${attempt}: ${this.#agent} runs ${running}${this.#hint()}`,
+    );
   }
 
   emitting(start: ActivityStart, event: AnyMessage): Input {

@@ -4,11 +4,13 @@ import { unstoredEvent, unstoredMeaning } from "../../core/messages/unstored.ts"
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { Json } from "../../core/data/data.ts";
 import { readJson } from "../../core/data/json.ts";
+import { fieldsOf } from "../../core/data/record.ts";
 import type { HttpOutput, ProcessOutput } from "../../core/contract/devices.ts";
 import type { Batch, Note } from "../../core/messages/envelope.ts";
 import type { Published } from "../../core/host/subscriber_table.ts";
 import { isLedgerRecord } from "../../core/host/records/ledger.ts";
 import { isCheckNote } from "../../core/host/work_rules.ts";
+import { stuckNote } from "../../core/workflow/runner.ts";
 
 /** A message that left the agent. */
 export interface Sent {
@@ -87,4 +89,12 @@ export function addEffects(effects: Effects, { outputs, appends, notes }: Batch)
       );
     } else if (!isCheckNote(note.event)) effects.notes.push(note);
   }
+}
+
+/** The end of an error about a missing step: why a workflow's run is stuck. Empty if none is. */
+export function stuckHint(notes: readonly Note[]): string {
+  const stuck = notes.findLast(({ event }) => event === stuckNote);
+  if (stuck === undefined) return "";
+  const { key, error } = fieldsOf(stuck.detail);
+  return `. The run ${JSON.stringify(key)} got stuck: ${error}`;
 }

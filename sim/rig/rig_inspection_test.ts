@@ -1,6 +1,7 @@
 import { assertEquals, assertObjectMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { defineAgent } from "../../core/definitions/define.ts";
+import { defineWorkflow } from "../../core/workflow/define.ts";
 import { rig } from "./rig.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
@@ -114,4 +115,20 @@ Deno.test("rig.countBy() without a limit counts every value", () => {
   for (let at = 0; at < 1001; at++) agent.request("web", { type: "put", name: `n${at}` });
   assertEquals(agent.countBy("name").length, 1001);
   assertEquals(agent.countBy("name", { limit: 7 }).length, 7);
+});
+
+Deno.test("rig.answer() and rig.finish() say so if the run got stuck before their step", () => {
+  const agent = rig(defineWorkflow({
+    type: "trip",
+    input: z.null(),
+    output: z.null(),
+    activities: { book: { input: z.int(), output: z.null() } },
+    *run(flow) {
+      return yield* flow.run("book", 0.5);
+    },
+  }));
+  agent.request("ann", { type: "start", key: "a", input: null });
+  const stuck = 'The run "a" got stuck: Cannot begin step 1 (run book)';
+  assertThrows(() => agent.finish("book", null), RangeError, stuck);
+  assertThrows(() => agent.answer("stock.take", { type: "done" }), TypeError, stuck);
 });
