@@ -257,6 +257,7 @@ Deno.test("valibot, arktype and another zod, installed by npm", withBrowser, asy
     assertEquals(code, 1);
     assertMatch(stdout, /2 tests from \.\/a_test\.ts[^]*in a passing test[^]*in a failing test/);
     assertMatch(stdout, /a_test\.ts:10:9[^]*1 passed \| 1 failed/);
+    assertMatch(stdout, /FAILURES[^]* => \S*a_test\.ts:\d+:1\b/);
   });
   await test.step("ovid test leaves vitest's files to it", async () => {
     await Deno.writeTextFile(project.file("b.test.ts"), 'import { test } from "vitest";');
