@@ -190,7 +190,7 @@ function variablesIn(tokens: Tokens): string[] {
 }
 
 /** The parameters and the variables of a function, and of the arrow functions in it. */
-function declaredIn(tokens: Tokens): string[] {
+export function declaredIn(tokens: Tokens): string[] {
   return boundIn(splitFunction(tokens).parameters).concat(tokens.flatMap((token, at) => {
     if (token !== "=>" && token !== "=" && token !== "of") return [];
     return boundIn(tokens.slice(openerOf(tokens, at - 1), at));

@@ -2,9 +2,9 @@
 // parameter and of rest variables. Boxes store them, so a change here lets an unchanged function pass for a new one.
 
 import { digestOf } from "../data/digest.ts";
-import { hasFreeNames } from "../definitions/index_code.ts";
+import { declaredIn, hasFreeNames } from "../definitions/index_code.ts";
 import { isName, openerOf, splitFunction, splitTokens, tokensOf } from "../text/tokens.ts";
-import type { Tokens } from "../text/tokens.ts";
+import { type Tokens, withPlainNumbers } from "../text/tokens.ts";
 
 export interface UpgradeSource {
   /** Of the whole function. */
@@ -25,7 +25,7 @@ const ignored = ["(", ")", "{", "}", ";", ",", "return"];
 const stateName = "$state";
 
 export function upgradeSourceOf(upgrade: unknown): UpgradeSource {
-  const tokens = tokensOf(String(upgrade));
+  const tokens = tokensOfFunction(upgrade);
   const { parameters, body: written } = splitFunction(tokens);
   const [state = [], version = []] = splitTokens(parameters, ",");
   const source = normalized([...state, "=>", ...written], state);
@@ -49,17 +49,35 @@ export function upgradeSourceOf(upgrade: unknown): UpgradeSource {
 
 /** The digest of any function's source, which also ignores what a formatter changes. */
 export const digestOfFunction = (code: unknown): number =>
-  digestOfTokens(normalized(tokensOf(String(code)), []));
+  digestOfTokens(normalized(tokensOfFunction(code), []));
 
 const digestOfTokens = (tokens: Tokens): number =>
   digestOf(tokens.filter((token) => !ignored.includes(token)));
+
+/**
+ * The same tokens, whether Deno or esbuild has compiled the function. esbuild numbers a variable that
+ * hides another, so that `{ price }` becomes `{ price: price2 }`.
+ */
+function tokensOfFunction(code: unknown): Tokens {
+  const tokens = tokensOf(withPlainNumbers(String(code)));
+  const fields = tokens.filter((_, at) =>
+    tokens[at - 1] === "." || /^[{,][:,}=]$/.test(`${tokens[at - 1]}${tokens[at + 1]}`)
+  );
+  const variables = declaredIn(tokens).filter((name) => !fields.includes(name));
+  const plain = tokens.map((token) =>
+    variables.includes(token) ? token.replace(/\d+$/, "") : token
+  );
+  const isShorthand = (colon: number): boolean =>
+    plain[colon] === ":" && plain[colon - 1] === plain[colon + 1] &&
+    /^[,}=]$/.test(plain[colon + 2] ?? "");
+  return plain.filter((_, at) => !isShorthand(at) && !isShorthand(at - 1));
+}
 
 function normalized(tokens: Tokens, parameter: Tokens): Tokens {
   const rests = tokens.filter((_, at) => tokens[at - 1] === "..." && tokens[at + 1] === "}");
   const states = [...parameter.length === 1 ? parameter : [], ...rests].filter(isName);
   return tokens.flatMap((token, at) => {
     if (states.includes(token) && tokens[at - 1] !== ".") return stateName;
-    if (/^\d/.test(token)) return String(Number(token.replaceAll("_", "")));
     if (!/^["'`]/.test(token)) return token;
     const text = token.slice(1, -1).replaceAll(/\\(?=["'])/g, "");
     return tokens[at + 1] === ":" ? text : `"${text}"`;

@@ -37,6 +37,15 @@ export function tokensOf(source: string): Tokens {
   return source.includes("import_") || source.includes("void 0") ? asWritten(tokens) : tokens;
 }
 
+/** The source with each number in its shortest decimal form. esbuild writes `1e-3` for `0.001`, and `1.1` for `1.10`. */
+export function withPlainNumbers(source: string): string {
+  return Array.from(
+    jsTokens(source),
+    ({ type, value }) =>
+      type === "NumericLiteral" && !value.endsWith("n") ? Number(value.replaceAll("_", "")) : value,
+  ).join("");
+}
+
 /** Undoes how esbuild spells `undefined` and an imported name: `void 0`, `import_lib.f`, and `(0, import_lib.f)` in a call. */
 function asWritten(tokens: Tokens): Tokens {
   const isImport = (at: number): boolean =>
