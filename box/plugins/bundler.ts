@@ -1,7 +1,7 @@
 // Makes esbuild bundle a user's files with their packages, for code that cannot read files: a sandbox, or
 // a page. Its own resolution knows no deno.json, and would bundle an installed copy of Ovid.
 
-import { dirname, extname, resolve } from "@std/path";
+import { dirname, resolve } from "@std/path";
 import type {
   BuildOptions,
   BuildResult,
@@ -15,7 +15,7 @@ import type {
 import { messageOf } from "../../core/error.ts";
 import { edited } from "./compile/edits.ts";
 import { isTypeScript } from "./compiler_options.ts";
-import { inputOf, scripts } from "./compile/script.ts";
+import { inputOf, loaderOf } from "./compile/script.ts";
 import { cachedText } from "./deno_cache.ts";
 import { withEsbuild } from "./esbuild.ts";
 import { isRemote, type Resolved, type Resolver, urlOf } from "./resolver.ts";
@@ -48,9 +48,8 @@ export async function loadScript(
   const text = resolver.requireText(file);
   const isOwn = !resolver.isPackaged(file);
   const variables = hasPlace ? variablesOf(file, text, isOwn) : [];
-  const loader = scripts[extname(file)] ?? "js";
   if (variables.length === 0 && (!isOwn || (!/x$/.test(file) && !/\bclass\b/.test(text)))) {
-    return { contents: text, loader };
+    return { contents: text, loader: loaderOf(file) };
   }
   const { edits, options } = inputOf(file, text, resolver);
   const nameOf = (variable: string) => `ovid$${variable.replace(".", "_")}`;

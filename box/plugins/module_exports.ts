@@ -7,11 +7,11 @@ export interface RunningModule {
   exports: unknown;
   /** Whether it has run to its end. */
   loaded: boolean;
-  /** Otherwise its default export is all of `exports`. */
+  /** False for CommonJS and JSON, whose default export is all of `exports`. */
   readonly hasEsExports: boolean;
   /** Its re-exports that lead to no value, as those of types do. */
   readonly absent: Set<string>;
-  /** The modules that it imports and that had not ended by then, since they import it too. */
+  /** The modules that import it and that it imports in turn, while their own imports were still being loaded. */
   readonly importers: Set<RunningModule>;
   /** The modules that have `export *` of it, and whose names must follow when it gets more. */
   readonly reexporters: Set<RunningModule>;
@@ -73,22 +73,26 @@ export const hasBegun = ({ loaded, pending }: RunningModule): boolean =>
   loaded || pending !== undefined;
 
 /**
- * Notes the re-exports of `importer` that lead nowhere.
+ * Compares one import with the names that `module` has, and notes the re-exports that lead nowhere.
  *
+ * @param read Gives the text of `module`. CommonJS may assign a name after it has been loaded.
  * @throws {SyntaxError} if its code reads a name that `module` lacks.
  */
 export function checkNames(
   importer: RunningModule,
   { specifier, used, passed, kind }: StaticImport,
   module: RunningModule,
+  read: () => string,
   placeOf: (name: string) => string,
 ): void {
   if (kind === "star") module.reexporters.add(importer);
   // In a circle, a module may not have all its names yet.
   if (![module, ...module.importers].every(hasBegun)) return;
+  const isInCommonJs = (name: string) =>
+    name === "default" || new RegExp(`\\bexports\\.${RegExp.escape(name)}\\s*=`).test(read());
   const lacks = (name: string) =>
-    (name !== "default" || module.hasEsExports) &&
-    (!(name in objectOf(module.exports)) || module.absent.has(name));
+    (!(name in objectOf(module.exports)) || module.absent.has(name)) &&
+    (module.hasEsExports || !isInCommonJs(name));
   const missing = used.find(lacks);
   if (missing !== undefined) {
     const what = `The requested module '${specifier}' does not provide an export named`;

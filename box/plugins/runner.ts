@@ -1,7 +1,7 @@
 // Runs the user's files that the runtime cannot import itself, each once, in the order of their
 // imports. Installed packages are left to the runtime, unless it would not find their imports.
 
-import nodeModule from "node:module";
+import nodeModule, { type Module } from "node:module";
 import { dirname, fromFileUrl, resolve, toFileUrl } from "@std/path";
 import { outsideHandlers } from "../../core/in_handlers.ts";
 import { awaitedFor, runAfter } from "./awaiting.ts";
@@ -33,8 +33,11 @@ export interface RunnerOptions {
   readonly ownerOf?: (file: string) => Runner | undefined;
 }
 
-/** The steps of a load. They yield a promise only if they must wait, so that other code rarely runs between two modules. */
+/** The steps of a load. Unlike an async function, they let other code run only where they must wait. */
 type Steps<T> = Generator<Promise<unknown>, T, unknown>;
+
+/** A module of the runner's. */
+type OwnModule = RunningModule & Module;
 
 /** How a module is asked for. `require` cannot wait. */
 interface Request {
@@ -44,6 +47,8 @@ interface Request {
   readonly type?: string | undefined;
   /** A query makes another instance of a module. */
   readonly query?: string | undefined;
+  /** The module that asks. CommonJS without a `module.parent` takes itself for the main program. */
+  readonly parent?: Module;
 }
 
 // Installed packages run once in a process, and are never reloaded.
@@ -57,6 +62,8 @@ export class Runner {
   readonly #compiler: Compiler;
   /** By real path. */
   readonly #modules = new Map<string, RunningModule>();
+  /** What each `require` has found, by the file that calls it and the specifier. */
+  readonly #required = new Map<string, RunningModule>();
   #resolver: Resolver;
   /** Imports take turns until their modules have begun, so that a module that has not ended is always part of a circle. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -120,8 +127,13 @@ export class Runner {
       return modules.getOrInsert(key, loadedModule(resolver.requireJson(file), false));
     }
     const script = this.#compiler.scriptOf(file, resolver);
-    const module = { ...loadedModule({}, false), loaded: false, hasEsExports: script.hasEsExports };
-    modules.set(key, Object.assign(module, { id: file, filename: file, path: dirname(file) }));
+    const own = { loaded: false, hasEsExports: script.hasEsExports, filename: file };
+    const module = Object.assign(
+      new nodeModule(file, request.parent),
+      loadedModule({}, false),
+      own,
+    );
+    modules.set(key, module);
     try {
       yield* this.#run(file, script, module, request.isSync);
     } catch (error) {
@@ -133,10 +145,10 @@ export class Runner {
   }
 
   /** As in an ES module, the imports begin in their order, and the file's own code runs when all have ended. */
-  *#run(file: string, script: CompiledScript, module: RunningModule, isSync: boolean): Steps<void> {
+  *#run(file: string, script: CompiledScript, module: OwnModule, isSync: boolean): Steps<void> {
     if (script.isAsync && isSync) throw new Error(cannotRequire(file));
-    const text = this.#resolver.read(file) ?? "";
-    requireReexports(file, text);
+    const { read, placeOf } = this.#resolver;
+    requireReexports(file, read(file) ?? "");
     const body = script.instantiate(...this.#scopeOf(file, module)).call(module.exports);
     const awaited: RunningModule[] = [];
     let exports: unknown;
@@ -146,9 +158,11 @@ export class Runner {
       if (each.specifier === endOfImports) break;
       const [prefix = "", type] = typePrefix.exec(each.specifier) ?? [];
       const specifier = each.specifier.slice(prefix.length);
-      const request = { isSync, type, query: queryOf(specifier) };
-      const imported = yield* this.#load(this.#resolve(specifier, file, "import"), request);
-      checkNames(module, each, imported, (name) => this.#resolver.placeOf(name, file));
+      const request = { isSync, type, query: queryOf(specifier), parent: module };
+      const target = this.#resolve(specifier, file, "import");
+      const imported = yield* this.#load(target, request);
+      const readImported = () => (target.module && read(target.module)) ?? "";
+      checkNames(module, each, imported, readImported, (name) => placeOf(name, file));
       awaited.push(...awaitedFor(module, imported));
       exports = each.kind === "whole" ? namespaceOf(imported) : imported.exports;
     }
@@ -166,7 +180,7 @@ export class Runner {
     return loadedModule(namespaces.get(url) ?? require(fromFileUrl(url)), true);
   }
 
-  /** Compiles a file and all that it seems to import, and loads what their `require` could not. */
+  /** Compiles a file and all that it seems to import. Also imports the runtime's ES modules that they may `require`. */
   async #prepare(first: string, rewriter?: Rewriter): Promise<void> {
     const { loaders } = this.#options;
     const resolver = this.#resolver;
@@ -220,69 +234,72 @@ export class Runner {
   }
 
   /** The variables of CommonJS, `import.meta` and `import()`, for one module. */
-  #scopeOf(file: string, module: RunningModule): unknown[] {
+  #scopeOf(file: string, module: OwnModule): unknown[] {
+    const url = urlOf(file);
     const locate = (specifier: string) => {
-      if (isPath(specifier)) return new URL(specifier, urlOf(file)).href;
+      if (isPath(specifier)) return new URL(specifier, url).href;
       const { module, external } = this.#resolve(specifier, file, "import");
       return module === undefined ? this.#urlOf(external) : urlOf(module);
     };
     const folder = dirname(file);
-    const meta = {
-      url: urlOf(file),
-      filename: file,
-      dirname: folder,
-      main: false,
-      resolve: locate,
-    };
+    const meta = { url, filename: file, dirname: folder, main: false, resolve: locate };
     const importLater = (name: unknown, options?: ImportCallOptions) => {
       const request = { isSync: false, type: options?.with?.type, query: queryOf(String(name)) };
-      return this.#import(() => this.#resolve(String(name), file, "import"), request);
+      const find = () => this.#resolve(String(name), file, "import");
+      return this.#import(find, { ...request, parent: module });
     };
-    const require = this.#requireOf(file);
-    return [
-      module.exports,
-      require,
-      Object.assign(module, { require }),
-      file,
-      folder,
-      meta,
-      importLater,
-    ];
+    const require = this.#requireOf(file, module);
+    Object.assign(module, { require, paths: require.resolve.paths("package") });
+    return [module.exports, require, module, file, folder, meta, importLater];
   }
 
-  #requireOf(file: string): (specifier: string) => unknown {
+  #requireOf(file: string, parent: Module = new nodeModule(file)): NodeJS.Require {
     const runtimes = nodeModule.createRequire(isRemote(file) ? import.meta.url : file);
     const load = (specifier: string): RunningModule => {
-      const step = this.#load(this.#resolve(specifier, file, "require"), { isSync: true }).next();
+      const target = this.#resolve(specifier, file, "require");
+      const step = this.#load(target, { isSync: true, parent }).next();
       if (step.done && (step.value.loaded || !step.value.pending)) return step.value;
       throw new Error(cannotRequire(specifier));
     };
-    const loaded = new Map<string, RunningModule>();
     const require = (specifier: string) => {
+      const key = `${file}\0${specifier}`;
       // Loading reads files, which the simulator forbids in a handler. But a module may be required lazily.
-      const module = loaded.get(specifier) ?? outsideHandlers(() => load(specifier));
-      if (module.loaded) loaded.set(specifier, module);
+      const module = this.#required.get(key) ?? outsideHandlers(() => load(specifier));
+      if (module.loaded) this.#required.set(key, module);
       return module.exports;
     };
     const locate = (specifier: string, options?: { paths?: string[] }) => {
       const { module } = options ? {} : this.#resolve(specifier, file, "require");
       return module === undefined ? runtimes.resolve(specifier, options) : realPath(module);
     };
-    return Object.assign(require, runtimes, { resolve: Object.assign(locate, runtimes.resolve) });
+    Object.assign(locate, runtimes.resolve);
+    return Object.assign(require, runtimes, { resolve: locate, cache: this.#cache });
   }
+
+  /** `require.cache`. A user's file that is deleted from it is read and run again. */
+  readonly #cache = new Proxy(nodeModule.createRequire(import.meta.url).cache, {
+    get: (all, file: string) => this.#modules.get(file) ?? all[file],
+    deleteProperty: (all, file: string) => {
+      if (!this.#modules.delete(file)) return delete all[file];
+      this.#options.files?.delete(file);
+      this.#compiler.forget(file);
+      this.#required.clear();
+      return true;
+    },
+  });
 
   /** `node:module`, whose `createRequire` must find the same instances as an import. */
   readonly #nodeModule = new Proxy(nodeModule, {
     get: (all, name) =>
       name === "createRequire"
-        ? (from: string | URL) =>
-          this.#requireOf(String(from).startsWith("file:") ? fromFileUrl(from) : String(from))
+        ? (from: string | URL) => this.#requireOf(callerAt(String(from)))
         : Reflect.get(all, name),
   });
 }
 
 async function importByRuntime(url: string): Promise<void> {
-  namespaces.set(url, await import(/* @vite-ignore */ url));
+  const imported = url.startsWith("blob:") ? importBlob(url) : import(/* @vite-ignore */ url);
+  namespaces.set(url, await imported);
 }
 
 /**
@@ -294,6 +311,10 @@ async function importDeferred(url: string): Promise<void> {
   const { default: found } = await importBlob(`data:text/javascript,${encodeURIComponent(code)}`);
   namespaces.getOrInsert(url, (found as [object])[0]);
 }
+
+/** The file that `createRequire` is given. A folder stands for any file in it. */
+const callerAt = (place: string): string =>
+  (place.startsWith("file:") ? fromFileUrl(place) : place).replace(/[\\/]$/, "$&index.js");
 
 const queryOf = (specifier: string): string | undefined =>
   isPath(specifier) ? /[?#].*/.exec(specifier)?.[0] : undefined;

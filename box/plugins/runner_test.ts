@@ -1,5 +1,6 @@
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { toFileUrl } from "@std/path";
+import { upgradeSourceOf } from "../../core/meaning/upgrade_source.ts";
 import { type Random, randomInteger, seededRandom } from "../../core/random.ts";
 import { tokensOf } from "../../core/text/tokens.ts";
 import { Folder } from "../../tests/rigs/boxes.ts";
@@ -8,6 +9,7 @@ import { Generation } from "./generation.ts";
 import { importFromProject } from "./import.ts";
 import { Runner } from "./runner.ts";
 import { deno } from "./runtime.ts";
+import { readSources } from "./sources.ts";
 
 function folderOf(files: Record<string, string>): Folder {
   const folder = new Folder();
@@ -169,6 +171,49 @@ export default [a, job("one"), require("./old") === old, code];`,
   assertEquals(await run(files), [1, "one", true, "MODULE_NOT_FOUND"]);
 });
 
+Deno.test("Runner gives CommonJS its parent and paths, and runs again what leaves require.cache", async () => {
+  using folder = folderOf({
+    "tool.cjs": "module.exports = [module.parent.filename, module.paths[0]];",
+    "limit.json": "1",
+    "limit.ts": "export const limit = 1;",
+    "main.ts": `export const tool = require("./tool.cjs");
+export const limits = () => [require("./limit.json"), require("./limit").limit];
+export function forget(name) {
+  const file = require.resolve(name);
+  if (require.cache[file]) delete require.cache[file];
+}`,
+  });
+  const main = `${folder.path}/main.ts`;
+  const runner = new Runner(deno, { files: (await readSources(main)).files });
+  const { tool, limits, forget } = await runner.import(main);
+  assertEquals([tool, limits()], [[main, `${folder.path}/node_modules`], [1, 1]]);
+  folder.write("limit.json", "2");
+  folder.write("limit.ts", "export const limit = 2;");
+  forget("./limit.json");
+  assertEquals(limits(), [2, 1]);
+  forget("./limit");
+  assertEquals(limits(), [2, 2]);
+});
+
+Deno.test("Runner lets code require from a folder, and import within eval", async () => {
+  const files = {
+    "node_modules/one/index.js": "module.exports = 1;",
+    "main.ts": `import { createRequire } from "node:module";
+const one = createRequire(new URL("./", import.meta.url))("one");
+export default [one, (await eval('import("node:path")')).posix.sep];`,
+  };
+  assertEquals(await run(files), [1, "/"]);
+});
+
+Deno.test("Runner misses no name in a string, nor one that CommonJS assigns later", async () => {
+  const files = {
+    "users.cjs": "exports.connect = () => { exports.pool = 1; };",
+    "main.ts": `\ufeff#!/usr/bin/env tsx\r\nimport { connect, pool } from "./users.cjs";\r
+connect(); export default [pool, "import_users.csv"]; // The last line.`,
+  };
+  assertEquals(await run(files), [1, "import_users.csv"]);
+});
+
 Deno.test("Runner refuses to require a module that awaits, and runs a failed one again", async () => {
   using folder = folderOf({
     "slow.ts": "export const slow = await 1;",
@@ -210,4 +255,27 @@ export default ({ total, note }: any) => ({ large: total > limit, rank: rank(tot
   const [byDeno, byEsbuild] = both.map((each) => String(each.default));
   assertStringIncludes(byEsbuild, "import_lib.rank");
   assertEquals(tokensOf(byEsbuild), tokensOf(byDeno));
+});
+
+Deno.test("an upgrade has the same digests, whether Deno or esbuild has compiled it", async () => {
+  using folder = folderOf({
+    "lib.ts": "export const unit = 3;",
+    "main.ts": `import { unit } from "./lib.ts";
+export const price = 1, item = 2;
+export default [
+  (old: any) => ({ ...old, price: old.price * 1.10 }),
+  (old: any) => ({ ...old, price: old.price * 0.01 }),
+  (old: any) => ({ ...old, price: old.price * 0.001 }),
+  ({ price, ...rest }: any) => ({ ...rest, unit, price: price * 100 }),
+  ({ price1, price2 }: any) => ({ price1: price1 * 100, price2 }),
+  ({ price1, price2 }: any) => ({ price2: price2 * 100, price1 }),
+  (old: any) => ({ items: old.items.map((item: any) => ({ ...item, size: item.size * 2 })) }),
+];`,
+  });
+  const sourcesIn = async (generation?: Generation) =>
+    (await importFromProject(`${folder.path}/main.ts`, undefined, generation)).default
+      .map(upgradeSourceOf);
+  const byDeno = await sourcesIn();
+  assertEquals(await sourcesIn(new Generation()), byDeno);
+  assertEquals(new Set(byDeno.map(({ calculations }) => calculations.join())).size, byDeno.length);
 });

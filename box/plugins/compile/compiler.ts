@@ -1,6 +1,6 @@
 // Compiles the scripts of one runner, each once.
 
-import { runInThisContext } from "node:vm";
+import vm from "node:vm";
 import { dirname } from "@std/path";
 import type { TransformResult } from "esbuild";
 import { fieldsOf } from "../../../core/data/record.ts";
@@ -46,6 +46,11 @@ export class Compiler {
     return this.#scripts.has(file);
   }
 
+  forget(file: string): void {
+    this.#results.delete(file);
+    this.#scripts.delete(file);
+  }
+
   /**
    * Compiles files all at once.
    *
@@ -70,10 +75,9 @@ export class Compiler {
   async #transform(files: readonly string[], resolver: Resolver): Promise<void> {
     await withEsbuild((esbuild) => {
       transformSync = esbuild.transformSync;
-      const transform = async (file: string) => {
-        const input = transformOf(file, resolver, this.#runtime.target);
-        return await esbuild.transform(...input).catch((error) => errorOf(file, error));
-      };
+      const transform = async (file: string) =>
+        await esbuild.transform(...transformOf(file, resolver, this.#runtime.target))
+          .catch((error) => errorOf(file, error));
       return Promise.all(files.map(async (file) => {
         this.#results.set(file, await transform(file).catch((error) => error));
       }));
@@ -116,12 +120,13 @@ export class Compiler {
     rewriter?: Rewriter,
   ): CompiledScript {
     const { code, map } = rewriter ? rewritten(file, result, resolver, rewriter) : result;
-    const made = esFunction(code);
+    const text = resolver.requireText(file);
+    const made = esFunction(code, text);
     const { name, ready } = this.#runtime.nameScript(file, map);
     mapped.push(ready);
     if (!wantsDebugger()) return evaluated(made, name);
     // A debugger reads the map from the script itself, and shows the text that runs.
-    const whole = JSON.stringify({ ...JSON.parse(map), sourcesContent: [resolver.read(file)] });
+    const whole = JSON.stringify({ ...JSON.parse(map), sourcesContent: [text] });
     return evaluated({ ...made, code: withInlineMap({ code: made.code, map: whole }) }, name);
   }
 }
@@ -135,14 +140,19 @@ function rewritten(
 ): Rewritten {
   const [head, body] = headAndBody(code);
   const blank = head.replaceAll(/./g, "");
-  const imports = esFunction(code).imports
+  const imports = esFunction(code, resolver.requireText(file)).imports
     .flatMap(({ specifier }) => resolver.follow(specifier, file) ?? []);
   const made = rewriter.rewrite({ file, code: blank + body, map, imports });
   return made ? { ...made, code: head + made.code.slice(blank.length) } : { code, map };
 }
 
 function evaluated({ code, ...rest }: ModuleFunction, filename: string): CompiledScript {
-  return { ...rest, instantiate: (...scope) => runInThisContext(code, { filename })(...scope) };
+  // For an `import()` within `eval`. Early versions of Node 20 lack the constants.
+  const options = {
+    filename,
+    importModuleDynamically: vm.constants?.USE_MAIN_CONTEXT_DEFAULT_LOADER,
+  };
+  return { ...rest, instantiate: (...scope) => vm.runInThisContext(code, options)(...scope) };
 }
 
 function errorOf(file: string, error: unknown): Error {

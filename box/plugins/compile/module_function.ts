@@ -102,12 +102,14 @@ export function headAndBody(code: string): [head: string, body: string] {
   return [code.slice(0, end), code.slice(end)];
 }
 
-/** @param code What esbuild has made of {@linkcode transformOf}. */
-export function esFunction(code: string): ModuleFunction {
+/** @param code What esbuild has made of {@linkcode transformOf} for the script with this `text`. */
+export function esFunction(code: string, text: string): ModuleFunction {
   const [head, written] = headAndBody(code);
   const body = withAwaits(written);
   const isAsync = body !== written;
-  const read = Map.groupBy(body.matchAll(/\b(import_[\w$]+)\.([\p{IDC}$]+)/gu), ([, from]) => from);
+  // esbuild writes an imported name as `import_lib.name`. The script's own strings may look the same.
+  const uses = body.matchAll(/\b(import_[\w$]+)\.([\p{IDC}$]+)/gu);
+  const read = Map.groupBy(uses.filter(([use]) => !text.includes(use)), ([, from]) => from);
   const getters = head.matchAll(/([\p{IDC}$]+): \(\) => ([\w$]+)\.([\p{IDC}$]+)/gu);
   const passed = Map.groupBy(getters, ([, , from]) => from);
   const statements = head.matchAll(

@@ -1,25 +1,16 @@
 // What esbuild gets for one script. The runner and the bundles both ask here, so that a file means
 // the same in each.
 
-import { extname } from "@std/path";
-import type { TransformOptions } from "esbuild";
+import type { Loader, TransformOptions } from "esbuild";
 import { type Resolver, urlOf } from "../resolver.ts";
 import { checkDecorators } from "./decorators.ts";
 import { atStart, type Edit } from "./edits.ts";
 import { classSign, isTypeScript } from "../compiler_options.ts";
 import { nameOf, type Node, nodesOf } from "./syntax.ts";
 
-/** How esbuild reads each kind of script. */
-export const scripts: Readonly<Record<string, "ts" | "tsx" | "js" | "jsx">> = {
-  ".ts": "ts",
-  ".mts": "ts",
-  ".cts": "ts",
-  ".tsx": "tsx",
-  ".js": "js",
-  ".mjs": "js",
-  ".cjs": "js",
-  ".jsx": "jsx",
-};
+/** How esbuild reads a script. */
+export const loaderOf = (file: string): Loader =>
+  `${isTypeScript(file) ? "ts" : "js"}${/\.[jt]sx$/.test(file) ? "x" : ""}`;
 
 export interface ScriptInput {
   /** Its syntax tree; empty unless it may have a class, or matches the caller's pattern. */
@@ -46,7 +37,7 @@ export function inputOf(
     nodes,
     edits: keepNames ? checks : classNameEdits(nodes),
     options: {
-      loader: scripts[extname(file)] ?? "js",
+      loader: loaderOf(file),
       sourcefile: urlOf(file),
       logLevel: "silent",
       tsconfigRaw: JSON.stringify({ compilerOptions }),
