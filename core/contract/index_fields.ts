@@ -34,9 +34,20 @@ interface IndexedAgent {
   readonly type?: string;
   readonly requests?: object | undefined;
   readonly sortable?: readonly string[] | undefined;
-  readonly derived?: { readonly entity?: { durable(attrs: unknown): unknown } | undefined };
+  readonly derived?: {
+    readonly entity?: { durable(attrs: unknown): unknown } | undefined;
+    readonly inputIndexSource?: string;
+  };
   index?(durable: unknown): IndexedFields;
 }
+
+/** Whether the index is only Ovid's own code, as that of a workflow without the option `index` is. */
+export const isOwnIndex = (agent: IndexedAgent): boolean =>
+  isWorkflow(agent) && agent.derived?.inputIndexSource === undefined;
+
+/** The source that shows which fields an index has, and when they change. */
+export const indexSourceOf = ({ index, derived }: IndexedAgent): string =>
+  derived?.inputIndexSource ?? String(index);
 
 /** The values by which a field finds its entity. An array may repeat one. */
 export function valuesOf(fields: IndexedFields, field: string): readonly IndexValue[] {
@@ -98,8 +109,7 @@ function validateArrays(arrays: readonly [string, unknown[]][], key: string): st
 
 /** @throws {Error} if `index` throws for this state, or returns what no index can hold. */
 export function indexFieldsOf(agent: IndexedAgent, durable: unknown, key?: string): IndexedFields {
-  // The index of a workflow is Ovid's own code.
-  if (agent.index && isWorkflow(agent)) return agent.index(durable);
+  if (agent.index && isOwnIndex(agent)) return agent.index(durable);
   const fields = withinLimit(
     agent,
     pureCall("index", key),

@@ -4,7 +4,16 @@
 import type { TimelineEntry } from "./timeline.ts";
 
 /** The kinds of step. The name of a step's entry begins with its kind. */
-export const stepKinds = ["run", "sleep", "signal", "ask", "child"] as const;
+export const stepKinds = [
+  "run",
+  "sleep",
+  "signal",
+  "ask",
+  "child",
+  "list",
+  "count",
+  "countBy",
+] as const;
 
 /** @internal */
 export type StepKind = typeof stepKinds[number];

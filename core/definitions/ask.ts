@@ -12,6 +12,7 @@
 import type { AnyMessage, AskOptions, Done } from "../contract/agent.ts";
 import type { AgentDefinition } from "../contract/definition.ts";
 import { causeOfFailure, endsQuestion, type QuestionFailure } from "../messages/failure.ts";
+import { isListing } from "../messages/inspection.ts";
 import { retryMsMinOf } from "../messages/bulk.ts";
 import type { AgentId } from "../id.ts";
 import {
@@ -461,8 +462,9 @@ export function failureHandlerOf(
   name: string,
   failure: QuestionFailure,
 ): NonNullable<AgentDefinition["onFailure"]>[string] | undefined {
-  return ownValue(onFailure, name) ??
-    (endsQuestion(failure) ? ownValue(onTimeout, name) : undefined);
+  // An invalid request waits for a deploy, since its sender cannot go on without its effect. A list has none.
+  const isFinal = endsQuestion(failure) || (failure.code === "invalid" && isListing(name));
+  return ownValue(onFailure, name) ?? (isFinal ? ownValue(onTimeout, name) : undefined);
 }
 
 function note(event: string, { id, message: { type } }: Question, ctx: AskingContext): void {

@@ -3,7 +3,7 @@
 // the entities are compared with the index (../host/store/index_sweep.ts).
 
 import type { AgentDefinition, Surroundings } from "../contract/definition.ts";
-import { isWorkflow } from "../contract/is_workflow.ts";
+import { indexSourceOf, isOwnIndex } from "../contract/index_fields.ts";
 import { digestOf } from "../data/digest.ts";
 import {
   isName,
@@ -46,8 +46,8 @@ const localName =
 
 /** @param before What the store has, which saves work if the surroundings are the same. */
 export function indexCodeOf(definition: AgentDefinition, before?: IndexCode): IndexCode {
-  const { index, version, sortable = [] } = definition;
-  const sources = sourcesOf(tokensOf(String(index)));
+  const { version, sortable = [] } = definition;
+  const sources = sourcesOf(tokensOf(indexSourceOf(definition)));
   return {
     version,
     sortable: [...sortable],
@@ -72,15 +72,19 @@ function defaultsOf({ derived: { updates } = {} }: AgentDefinition): Map<string,
   return new Map(Array.from(updates?.defaults() ?? [], ([name, all]) => [name, digestOf(all)]));
 }
 
-/** Whether `index` uses a function or a constant from outside itself. That of a workflow is Ovid's own. */
+/** Whether the argument of `index` comes from a workflow's input schema, which a deploy may change. */
+const readsInput = ({ derived }: AgentDefinition): boolean =>
+  derived?.inputIndexSource !== undefined;
+
+/** Whether `index` uses a function, a constant or a schema from outside itself. */
 export function usesOuterNames(definition: AgentDefinition): boolean {
-  if (definition.index === undefined || isWorkflow(definition)) return false;
-  return hasFreeNames(tokensOf(String(definition.index)), []);
+  if (definition.index === undefined || isOwnIndex(definition)) return false;
+  return readsInput(definition) || hasFreeNames(tokensOf(String(definition.index)), []);
 }
 
 /** Whether `index` itself may use the time zone or the locale. */
 export function usesLocale(definition: AgentDefinition): boolean {
-  return !isWorkflow(definition) && hasLocalName(tokensOf(String(definition.index)));
+  return !isOwnIndex(definition) && hasLocalName(tokensOf(indexSourceOf(definition)));
 }
 
 /** Whether the result of a function may depend on more than its source and its arguments. */
@@ -104,9 +108,9 @@ export function changedFields(
   definition: AgentDefinition,
 ): string[] {
   if (before === undefined || definition.index === undefined) return [anyField];
-  const tokens = tokensOf(String(definition.index));
+  const tokens = tokensOf(indexSourceOf(definition));
   const sources = sourcesOf(tokens);
-  const known = new Set([...builtIn, ...declaredIn(tokens)]);
+  const known = new Set([...builtIn, ...readsInput(definition) ? [] : declaredIn(tokens)]);
   const { updates, entity } = definition.derived ?? {};
   const upgrade = tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade));
   if (before.version !== definition.version && delegates(upgrade)) return [anyField];

@@ -32,8 +32,10 @@ export const resultType = "ovid.result";
 export const isInspection = (type: string): type is InspectionType =>
   Object.hasOwn(inspections, type);
 
-export const needsControl = (type: string): boolean =>
-  type !== "ovid.list" && type !== "ovid.count" && isInspection(type);
+/** Whether a question is for a list or a count, which an agent may ask too. */
+export const isListing = (type: string): boolean => type === "ovid.list" || type === "ovid.count";
+
+export const needsControl = (type: string): boolean => !isListing(type) && isInspection(type);
 
 /** How many items a page has by default, and at most. */
 export const pageLimits = { usual: 100, most: 1000 } as const;

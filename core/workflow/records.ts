@@ -2,8 +2,10 @@
 // code, so a run can be stored, replicated and shown whatever that code does.
 
 import type { Retries } from "../contract/timeline.ts";
+import type { Json } from "../data/data.ts";
 import { jsonLength } from "../data/lengths.ts";
 import { assert } from "../error.ts";
+import { advanceCall, beginCall } from "../messages/list_calls.ts";
 import { withQuickCheck } from "../schema/quick_check.ts";
 import { plainSchema, type Schema } from "../schema/schema.ts";
 import { applyRewind, reuseRewound } from "./legacy/format6_rewind.ts";
@@ -51,6 +53,9 @@ export type RunRecord =
     keepsHistory?: true,
   ]
   | readonly [kind: "retried", step: number, Retries]
+  /** The answer to a question of a list or a count, and the question that follows it. Since format 8. */
+  | readonly [kind: "listed", question: number, part: Json]
+  | readonly [kind: "continued", question: number, next: number]
   | readonly [kind: "noticed", at: number, Notice, count: number]
   | readonly [kind: "rewound", at: number, Divergence]
   | readonly [kind: "repaired", at: number, Verdicts]
@@ -97,6 +102,8 @@ const recordKinds: readonly RunRecord[0][] = [
   "failureTaken",
   "spared",
   "dropped",
+  "listed",
+  "continued",
 ];
 
 const isRunRecord = (value: unknown): value is RunRecord =>
@@ -165,6 +172,10 @@ export function applyToRun(run: Run, record: RunRecord): void {
       return replaceRun(run, withoutValues(run));
     case "retried":
       return void (stepOf(run, record[1]).retries = record[2]);
+    case "listed":
+      return addPart(stepAsking(run, record[1]), record[2]);
+    case "continued":
+      return continueStep(run, record);
     default:
       return addEvent(run, record);
   }
@@ -255,6 +266,7 @@ function endSetAside(run: Run, event: StepEnd): void {
   const step = repair.steps.find(({ id, work }) => id === event[2] && work);
   assert(step !== undefined, "only a set-aside step with pending work ends");
   step.work = null;
+  if (step.listing) delete step.listing;
   step.end = [event[0] === "done" ? "done" : "failed", event[1]];
   if (event[0] === "failed") step.detail = event[3];
   if (event[3] !== undefined) run.size.length += jsonLength(event[3]);
@@ -304,11 +316,31 @@ function stepOf({ steps }: Run, number: number): RunStep {
   return step;
 }
 
+/** The step that waits for a question. It may be set aside. */
+function stepAsking(run: Run, question: number): RunStep {
+  const step = run.steps[run.pending?.get(question) ?? -1] ??
+    run.repair?.steps.find(({ work }) => work === question);
+  assert(step !== undefined, "a step waits for the question");
+  return step;
+}
+
+function addPart({ listing }: RunStep, part: Json): void {
+  assert(listing !== undefined, "only an open list or count gets a part");
+  advanceCall(listing.progress ??= beginCall(listing.call), part);
+}
+
+function continueStep(run: Run, [, question, next]: RunRecord & { 0: "continued" }): void {
+  stepAsking(run, question).work = next;
+  const number = run.pending?.get(question);
+  if (number !== undefined) run.pending?.set(next, number).delete(question);
+}
+
 function endStep(run: Run, number: number, end: NonNullable<RunStep["end"]>): RunStep {
   const step = stepOf(run, number);
   if (step.work) run.pending?.delete(step.work);
   if (run.pending?.size === 0) run.pending = null;
   if (step.work) step.work = null;
+  if (step.listing) delete step.listing;
   step.end = end;
   return step;
 }

@@ -117,6 +117,7 @@ export function repairedRun(stored: Run, at: number, verdicts: Verdicts): Run {
     else if (keep.has(number) || redo.has(number)) delete step.isLeftOut;
     if (!redo.has(number)) return [step];
     const isStopped = !isWait(step) && step.end === undefined;
+    delete step.listing;
     return [{ ...step, verdict: "redo", ...isStopped && { work: null, end: ["cancelled", at] } }];
   });
   const cancels = history.flatMap(([kind, at]) => kind === "cancel" ? [at] : []);

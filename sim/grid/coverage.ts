@@ -14,6 +14,7 @@ import { effectMark, offersIn } from "../workload/generated.ts";
 import { waitingMark } from "../workload/open_requests.ts";
 import { sentMark } from "../workload/request_sender.ts";
 import { wrappedList } from "./wrapped_list.ts";
+import { isListing } from "../../core/messages/inspection.ts";
 import { childTypes, ownRequests } from "../../core/workflow/protocol.ts";
 import type { RunRecord } from "../../core/workflow/records.ts";
 import { nameOfStep, type Run } from "../../core/workflow/run.ts";
@@ -126,7 +127,9 @@ export class HandlerCoverage {
 function declaredSteps(
   { activities = {}, requests = {}, asks = {}, routes = [], derived }: AgentDefinition,
 ): string[] {
-  const questions = Object.keys(asks).filter((type) => asks[type] !== childTypes.answer);
+  const questions = Object.keys(asks).filter((type) =>
+    asks[type] !== childTypes.answer && !isListing(type)
+  );
   // If the workflow also asks questions, its routes do not say which of them lead to child
   // workflows.
   const children = questions.length === 0 && childTypes.start in asks ? routes : [];

@@ -11,6 +11,7 @@ export const readerFiles: Readonly<Record<string, string>> = {
   "./members.ts": "examples/embedded/members.ts",
   "./order.ts": "tools/manual/order.ts",
   "./program.ts": "tools/manual/program.ts",
+  "./refunds/ticket.ts": "examples/recipes/refunds/ticket.ts",
   "./stock.ts": "tools/manual/stock.ts",
   "./ticket.ts": "tools/manual/ticket.ts",
   "vitest": "tools/manual/program.ts",
@@ -66,6 +67,11 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   "docs/services/lists.md": {
     "index: ({ email": inAgent(durable("email: z.string().optional()")),
     "index": inAgent(durable("author: z.string(), tags: z.array(z.string()), at: z.int()")),
+    "const { entities, next } = yield*": using(
+      "type FlowOf",
+      `import type tickets from "./refunds/ticket.ts";
+      function* run(flow: FlowOf<{ calls: { tickets: typeof tickets } }>, concert: string, after?: string) { ${hole} }`,
+    ),
     "const": using("AgentClient, type article, boxes"),
     "": using("articles"),
   },

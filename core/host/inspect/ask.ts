@@ -4,7 +4,7 @@
 
 import type { AnyMessage } from "../../contract/agent.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
-import { withoutTags } from "../../contract/tags.ts";
+import { optionsOf, withoutTags } from "../../contract/tags.ts";
 import {
   Interruption,
   type LimitedCall,
@@ -35,7 +35,7 @@ type EntityAnswer = ItemAnswer & { readonly durable?: unknown };
 export function askerOf(step: Step, ask: AnyMessage): (key: string) => EntityAnswer {
   const { instance, instance: { definition }, scope } = step;
   const { keyedBy = "", on: { [ask.type]: unguarded } } = definition;
-  requireQuery(definition, ask);
+  requireQuery(step, ask);
   const intake = instance.intakes.of(ask.type);
   assert(intake !== undefined, "a query has a handler");
   const body = withoutTags(ask);
@@ -93,21 +93,26 @@ const failed = (code: string, error: unknown): ItemAnswer => ({
   error: { code, why: String(failureOf(undefined, error).why) },
 });
 
-/**
- * Throws unless `ask` is a query that clients may send, without the entity's key. Only clients and
- * gateways list entities, so `fromClients` always applies.
- */
-function requireQuery(definition: AgentDefinition, ask: AnyMessage): void {
-  const { keyedBy = "", queries = {} } = definition;
-  if (findExposed(definition, ask.type)?.kind !== "query") {
+/** Whether a list is that of a run. A gateway is no client either, but it never asks durably. */
+const isOfRun = (step: Step): boolean =>
+  optionsOf(step.scope?.tag)?.durable === true && !step.isClient(step.from);
+
+/** Throws unless `ask` is a query without the entity's key. `fromClients` limits all callers but a run. */
+function requireQuery(step: Step, ask: AnyMessage): void {
+  const { definition, definition: { keyedBy = "", queries = {} } } = step.instance;
+  const isLimited = !isOfRun(step);
+  const isQuery = Object.hasOwn(queries, ask.type);
+  if (isLimited ? findExposed(definition, ask.type)?.kind !== "query" : !isQuery) {
     const name = JSON.stringify(ask.type.slice(0, 100));
-    if (Object.hasOwn(queries, ask.type)) {
+    if (isQuery) {
       throw new InspectionRefusal(`ask: ${name} is not in the agent's fromClients`, "forbidden");
     }
-    const known = exposedBy(definition).flatMap(({ kind, type }) => kind === "query" ? type : []);
+    const known = isLimited
+      ? exposedBy(definition).flatMap(({ kind, type }) => kind === "query" ? type : [])
+      : Object.keys(queries);
     const hint = known.length > 0
       ? `expected one of ${known.join(", ")}`
-      : "and the agent has none for clients";
+      : `and the agent has none${isLimited ? " for clients" : ""}`;
     throw new InspectionRefusal(invalidAt("ask", `${name} is not a query, ${hint}`));
   }
   if (Object.hasOwn(ask, keyedBy)) {

@@ -2,7 +2,7 @@
 // changes. A changed entity still has stale rows in the store, so its current fields decide whether
 // a row is valid.
 
-import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
+import { type IndexedFields, indexFieldsOf, indexSourceOf } from "../../contract/index_fields.ts";
 import { copyJson } from "../../data/data.ts";
 import { textOfRowKey } from "../../store.ts";
 import { dataOf, type Step } from "../step.ts";
@@ -158,7 +158,7 @@ export class IndexReader {
     const isKnown = known.length === 0 || known.includes(field) ||
       this.hasRow(fieldPrefix(field)) ||
       // Only some states may have the field, so look for its name in the source of `index` too.
-      String(definition.index).split(/[^\w$]+/).includes(field);
+      indexSourceOf(definition).split(/[^\w$]+/).includes(field);
     if (isKnown) return;
     const expected = `expected one of ${known.join(", ")}`;
     return `${option}: the index has no field ${JSON.stringify(field)}, ${expected}`;

@@ -10,6 +10,7 @@
 
 import { entityKeyOf } from "../../definitions/entities.ts";
 import { ownValue } from "../../data/record.ts";
+import { isListing } from "../../messages/inspection.ts";
 import type { DurableQuestion } from "../records/ledger.ts";
 import { agendaOf, dataOf, type QuestionTurns, type Step, type Turn } from "../step.ts";
 import { isTaken } from "./probes.ts";
@@ -47,11 +48,11 @@ interface Scan {
 
 /**
  * Whether the receiver's host confirms a question, so that later ones can wait for it. That holds
- * for a type that only a deploy will bring, too. A plain message gets no receipt.
+ * for a type that only a deploy will bring, too. A plain message gets no receipt, nor does a list.
  */
 export function getsReceipt(step: Step, { to, message: { type } }: DurableQuestion): boolean {
   const receiver = step.declaredBy(to);
-  if (receiver === undefined) return false;
+  if (receiver === undefined || isListing(type)) return false;
   const answer = ownValue(receiver.requests, type) ?? ownValue(receiver.queries, type);
   return answer !== undefined || !Object.hasOwn(receiver.on, type);
 }

@@ -2,6 +2,7 @@
 // internal to Ovid, and would mean nothing to its author.
 
 import { formatSpan } from "../../../core/text/span.ts";
+import { isListMethod } from "../../../core/workflow/listing.ts";
 import type { RunRecord } from "../../../core/workflow/records.ts";
 import { nameOfStep, type Run, type RunStatus } from "../../../core/workflow/run.ts";
 import { formatValue, type StoryEntry } from "./entry.ts";
@@ -82,6 +83,8 @@ function tellSteps(
       ? `${step.kind === "signal" ? "await " : ""}${nameOfStep(step)}${limit}`
       : step.kind === "child"
       ? told.shift()?.replace(/^ask/, "child")
+      : isListMethod(step.kind)
+      ? told.shift()?.replace(/^ask (\S+) ovid\.\w+/, `${step.kind} $1`).replace(/:$/, "")
       : told.shift();
     return [first + at, `step ${first + at + 1}: ${own}`];
   });

@@ -69,10 +69,12 @@ export class SimulatedPlacement implements Placement {
   readonly #world: World;
   #plans: Plans;
   #stages: RunStages;
+  readonly #others: Record<string, AgentDefinition>;
   #changes = 0;
 
-  constructor(places: readonly object[], definition: AgentDefinition, random: Random) {
-    [this.#places, this.#random] = [places, random];
+  /** @param others Further agents by their names, which are always in the same place as `items`. */
+  constructor(places: readonly object[], definition: AgentDefinition, random: Random, others = {}) {
+    [this.#places, this.#random, this.#others] = [places, random, others];
     this.#plan(definition);
     const { operator } = this.#world = new World({
       grid: this.#stages.first,
@@ -106,11 +108,15 @@ export class SimulatedPlacement implements Placement {
   }
 
   /** Asks a question again and again while `act` runs the world, and returns all answers. */
-  askDuring(question: AnyMessage, act: () => void): AnyMessage[] {
+  askDuring(
+    given: AnyMessage | (() => AnyMessage),
+    act: () => void,
+    agent = "items",
+  ): AnyMessage[] {
     const answers: AnyMessage[] = [];
     let [isActing, isOver] = [true, false];
     const ask = () =>
-      this.#world.operator.ask("items", question, (answer) => {
+      this.#world.operator.ask(agent, typeof given === "function" ? given() : given, (answer) => {
         answers.push(answer);
         if (isActing) ask();
         else isOver = true;
@@ -118,7 +124,7 @@ export class SimulatedPlacement implements Placement {
     ask();
     act();
     isActing = false;
-    this.#world.runUntil(() => isOver, { what: `the answer to ${question.type}` });
+    this.#world.runUntil(() => isOver, { what: `the answer of ${agent}` });
     return answers;
   }
 
@@ -166,9 +172,12 @@ export class SimulatedPlacement implements Placement {
   }
 
   #plan(definition: AgentDefinition): void {
+    const agents = Object.entries({ items: definition, ...this.#others });
+    const entriesAt = (place: object) =>
+      agents.map(([name]) => [name, { type: `./${name}.ts`, ...place }]);
     this.#plans = new Plans({
-      versions: this.#places.map((place) => written({ items: { type: "./item.ts", ...place } })),
-      definitions: new Map([...builtIns, ["./item.ts", definition]]),
+      versions: this.#places.map((place) => written(Object.fromEntries(entriesAt(place)))),
+      definitions: new Map([...builtIns, ...agents.map(([name, each]) => [`./${name}.ts`, each])]),
     });
     this.#stages = new RunStages(this.#plans, plainGrid({}), new Map());
   }
