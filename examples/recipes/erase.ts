@@ -1,23 +1,43 @@
-// Erases the users who have closed their accounts, with their notes. A user goes last, so an interrupted call can be repeated.
+// Erases the users who have closed their accounts, with their drafts and notes. Each round removes one page, and restarts.
 
-import type { AgentClient } from "ovid/client";
-import type note from "./note.ts";
-import type user from "./user.ts";
+import { defineWorkflow, type FlowOf } from "ovid";
+import { z } from "zod";
+import drafts from "./draft.ts";
+import notes from "./note.ts";
+import users from "./user.ts";
 
-/** @param closedBefore A time far enough back that no request of those users is still on its way. */
-export async function eraseUsers(
-  users: AgentClient<typeof user>,
-  notes: AgentClient<typeof note>,
-  closedBefore: number,
-): Promise<void> {
-  for (;;) {
-    const closed = await users.list({ where: { closedAt: { lt: closedBefore } }, limit: 1 });
-    const owner = closed.entities[0]?.key;
-    if (owner === undefined) return;
-    const { entities } = await notes.list({ where: { owner } });
-    await Promise.all(
-      entities.map(({ key }) => notes.ask({ type: "save", note: key, contents: null })),
-    );
-    if (entities.length === 0) await users.ask({ type: "erase", user: owner });
-  }
+const calls = { users, notes, drafts };
+
+type Flow = FlowOf<{ calls: typeof calls }>;
+
+export default defineWorkflow({
+  type: "erase",
+  // A time far enough back that no request of those users is still on its way.
+  input: z.object({ closedBefore: z.number() }),
+  output: z.null(),
+  calls,
+  *run(flow, input) {
+    const where = { closedAt: { lt: input.closedBefore } };
+    const [user] = (yield* flow.list("users", { where, limit: 1 })).entities;
+    if (user === undefined) return null;
+    yield* eraseSome(flow, user.key);
+    return yield* flow.restart(input);
+  },
+});
+
+/** Drafts go first, since they make notes. The user goes last, so that the next round finds the rest. */
+function* eraseSome(flow: Flow, owner: string) {
+  const { entities: runs } = yield* flow.list("drafts", { where: { owner } });
+  if (runs.length > 0) return yield* flow.all(runs.map(({ key }) => deleteDraft(flow, key)));
+  const { entities } = yield* flow.list("notes", { where: { owner } });
+  if (entities.length === 0) return yield* flow.ask("users", { type: "erase", user: owner });
+  yield* flow.all(
+    entities.map(({ key }) => flow.ask("notes", { type: "save", note: key, contents: null })),
+  );
+}
+
+function* deleteDraft(flow: Flow, key: string) {
+  yield* flow.ask("drafts", { type: "cancel", key });
+  yield* flow.ask("drafts", { type: "result", key });
+  yield* flow.ask("drafts", { type: "workflow.delete", key });
 }

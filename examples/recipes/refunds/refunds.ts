@@ -4,23 +4,17 @@ import { defineWorkflow } from "ovid";
 import { z } from "zod";
 import tickets from "./ticket.ts";
 
-const place = z.object({ concert: z.string(), after: z.string().optional() });
-
 export default defineWorkflow({
   type: "refunds",
-  input: place,
+  input: z.object({ concert: z.string(), after: z.string().optional() }),
   output: z.null(),
   calls: { tickets },
-  activities: {
-    list: {
-      input: place,
-      output: z.object({ tickets: z.array(z.string()), next: z.string().optional() }),
-    },
-  },
-  *run(flow, input) {
-    const page = yield* flow.run("list", input);
-    yield* flow.all(page.tickets.map((ticket) => flow.ask("tickets", { type: "refund", ticket })));
-    if (page.next === undefined) return null;
-    return yield* flow.restart({ ...input, after: page.next });
+  *run(flow, { concert, after }) {
+    const { entities, next } = yield* flow.list("tickets", { where: { concert }, after });
+    yield* flow.all(
+      entities.map(({ key }) => flow.ask("tickets", { type: "refund", ticket: key })),
+    );
+    if (next === undefined) return null;
+    return yield* flow.restart({ concert, after: next });
   },
 });

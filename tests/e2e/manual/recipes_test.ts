@@ -2,7 +2,6 @@
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "ovid/client";
-import { eraseUsers } from "../../../examples/recipes/erase.ts";
 import { createApp } from "../../../examples/recipes/logins.ts";
 import { eventually } from "../../eventually.ts";
 import { ovid, Running, Workspace } from "../shared/support.ts";
@@ -31,6 +30,8 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
   await using _box = new Running(["box", grid, box], { env });
   await using users = new AgentClient({ agent: "users", boxes: [box], deadlineMs: 120_000 });
   await using notes = new AgentClient({ agent: "notes", boxes: [box], deadlineMs: 120_000 });
+  await using drafts = new AgentClient({ agent: "drafts", boxes: [box], deadlineMs: 120_000 });
+  await using erasures = new AgentClient({ agent: "erasures", boxes: [box], deadlineMs: 120_000 });
   const app = createApp(users);
   const headers = { origin: "http://localhost", cookie: "" };
   async function post(path, password = "open sesame") {
@@ -55,7 +56,10 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
       notes.ask({ type: "save", note: `n${at}`, contents: { owner, text: `diary of ${owner}` } })
     ),
   );
-  await eventually("all notes are in the index", () => texts.size === 121);
+  for (const [key, owner, at] of [["d1", "ann", 0], ["d2", "ann", 1e15], ["d3", "bob", 1e15]]) {
+    await drafts.ask({ type: "start", key, input: { owner, text: `diary of ${owner}`, at } });
+  }
+  await eventually("all notes are in the index", () => texts.size === 122);
   assertEquals(["diary of ann", "open sesame"].map(isOnDisk), [true, false]);
 
   assertEquals([await post("/login"), await post("/me/close")], [200, 200]);
@@ -64,7 +68,9 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
     401,
     409,
   ]);
-  await eraseUsers(users, notes, Date.now() + 1000);
+  const input = { closedBefore: Date.now() + 1000 };
+  assertEquals((await erasures.ask({ type: "start", key: "e", input, wait: true })).status, "done");
+  assertEquals((await drafts.list()).entities.map(({ key }) => key), ["d3"]);
   await eventually("the index has only the other user's note", () => texts.size === 1);
   assertEquals([(await ovid(["compact", grid])).code, await users.count()], [0, 1]);
   assertEquals(["diary of ann", "diary of bob"].map(isOnDisk), [false, true]);

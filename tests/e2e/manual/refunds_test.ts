@@ -12,7 +12,7 @@ Deno.test("examples/recipes/refunds pays back all pages of a list, although one 
   await using provider = new LimitedProvider(25);
   provider.failing.add("t0");
   const { boxes } = JSON.parse(Deno.readTextFileSync(grid)).agents.tickets;
-  const env = { PROVIDER_URL: provider.url, BOXES: boxes.join() };
+  const env = { PROVIDER_URL: provider.url };
   await using _boxes = new Running(["box", grid, "--new"], { env });
   await using tickets = new AgentClient({ agent: "tickets", boxes, deadlineMs: 120_000 });
   await using refunds = new AgentClient({ agent: "refunds", boxes, deadlineMs: 120_000 });
