@@ -17,7 +17,11 @@ Deno.test("the public types accept the samples, and refuse each marked line", as
   const fixtures = files.filter((path) => path.startsWith("tests/long/types/"));
   assert(fixtures.length > 0);
   await check([...samples, ...fixtures]);
-  await runDeno(["test", "--no-check", ...fixtures]);
+  // The others are only for the checker, and may contain what a definition refuses.
+  const tests = fixtures.filter((path) =>
+    Deno.readTextFileSync(join(ROOT, path)).includes("Deno.test(")
+  );
+  await runDeno(["test", "--no-check", ...tests]);
 });
 
 Deno.test("canary: the checker notices a marked line that compiles", async () => {

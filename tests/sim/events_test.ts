@@ -68,7 +68,7 @@ const canaries: [what: string, home: object, broken: Break, noticed: RegExp, see
       rules: { mayLeave: () => true },
     },
     /not committed/,
-    8,
+    9,
   ],
   [
     "a feed that outlives another leader's term",
@@ -77,7 +77,7 @@ const canaries: [what: string, home: object, broken: Break, noticed: RegExp, see
       rules: { keepsFeeds: () => true },
     },
     /a silent gap/,
-    110,
+    165,
   ],
   [
     "a lost last event",

@@ -46,17 +46,17 @@ const canaries = [
   {
     what: "the writes of its own entities",
     breakage: without(/^[a-z]$/),
-    seeds: { "one box": 3, vr: 4, shards: 6 },
+    seeds: { "one box": 3, vr: 11, shards: 12 },
   },
   {
     what: "creations and deletions",
     breakage: without(/^exists$/),
-    seeds: { "one box": 3, paxos: 1, shards: 13 },
+    seeds: { "one box": 3, paxos: 12, shards: 15 },
   },
   {
     what: "a field of its filter",
     breakage: misread(({ fields }) => ({ fields: fields.filter((each) => each === "rank") })),
-    seeds: { "one box": 3, vr: 4 },
+    seeds: { "one box": 3, vr: 15 },
   },
   {
     what: "the field of its order or its count",
@@ -85,7 +85,7 @@ const canaries = [
         return reads.shown.length === 0 ? of.call(this, reads) : 0;
       },
     },
-    seeds: { "one box": 3, vr: 9 },
+    seeds: { "one box": 3, vr: 15 },
   },
 ];
 

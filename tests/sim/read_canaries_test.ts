@@ -39,13 +39,13 @@ const canaries = [
     what: "a read before the leader has synced its vote",
     breakage: { rules: { writesBeforeRead: () => 0 } },
     failure: /which is on 1 disks/,
-    seeds: { vr: 119, paxos: 47 },
+    seeds: { vr: 119, paxos: 8 },
   },
   {
     what: "a read from a deposed leader",
     breakage: { rules: { mayRead: () => true } },
     failure: /is answered in term|not linearizable/,
-    seeds: { vr: 50, paxos: 10 },
+    seeds: { vr: 11, paxos: 10 },
   },
 ];
 
