@@ -348,7 +348,7 @@ Deno.test("ovid sim GRID: all that is wrong is told with its place, and is exit 
   for (
     const words of [
       'modules.json:9:17: simulation.workload is "./wrong.ts", expected a module with ' +
-      "`export default defineWorkload({ ... })`: sizes is not an object of ranges",
+      '`export default defineWorkload({ ... })`: unknown option "doc"',
       'simulation.model is "./nothing.ts", expected a module with `export default { initial, apply, encode }`: ' +
       "it has no default export",
       'simulation.invariants[0] is "missing.ts", expected a module with `export default defineInvariant({ ... })`. ' +

@@ -8,7 +8,7 @@ import type { Json } from "../../data/data.ts";
 import type { AgentId } from "../../id.ts";
 import type { Fault, Note } from "../../messages/envelope.ts";
 import type { SpaceLevel } from "../disk/free_space.ts";
-import type { HostOptions } from "../options.ts";
+import type { AllNamed, HostOptions } from "../options.ts";
 import { type PeerState, unknownPeers } from "../peer_state.ts";
 import type { Step } from "../step.ts";
 import type { EffectRecorder } from "./effects.ts";
@@ -22,7 +22,7 @@ interface Owner extends Step {
 }
 
 /** The options that an inner host takes from the host around it. */
-type InheritedOptions = Required<
+type InheritedOptions = AllNamed<
   Pick<
     HostOptions,
     | "checks"
