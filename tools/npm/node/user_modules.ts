@@ -10,29 +10,28 @@ import type { Runtime } from "../../../box/plugins/runtime.ts";
 import type { UserModules } from "../../../sim/simulate/user_modules.ts";
 import { CLIENT, NODE_MODULES } from "./modules.ts";
 
-/** A place in a compiled script, which is named after its index. */
-const compiledPlace = /ovid-script:(\d+)(?::(\d+):(\d+))?/g;
+/** The end of a compiled script's name, which is its file's URL with its index, and a place in it. */
+const compiledPlace = /\.(\d+)\.ovid(?::(\d+):(\d+))?/g;
 
 export function openUserModules(_needsLines?: boolean): UserModules {
-  const scripts: { readonly file: string; readonly map: string }[] = [];
+  const maps: string[] = [];
   const node: Runtime = {
     target: `node${process.versions.node}`,
     conditions: [],
     urlOf: ownModule,
     findsImportsOf: () => true,
     nameScript: (file, map) => (
-      { name: `ovid-script:${scripts.push({ file, map }) - 1}`, ready: Promise.resolve() }
+      { name: `${pathToFileURL(file)}.${maps.push(map) - 1}.ovid`, ready: Promise.resolve() }
     ),
   };
   const inOwnFiles = (text: string): string =>
     text.replaceAll(compiledPlace, (whole, index, line, column) => {
-      const { file, map } = scripts[Number(index)] ?? {};
-      if (file === undefined || map === undefined) return whole;
+      const map = maps[Number(index)];
+      if (map === undefined) return whole;
       // Stack traces count from 1, source maps from 0.
       const found = line && new SourceMap(JSON.parse(map)).findEntry(line - 1, column - 1);
-      const { href } = pathToFileURL(file);
-      if (!found || !("originalLine" in found)) return href;
-      return `${href}:${found.originalLine + 1}:${found.originalColumn + 1}`;
+      if (!found || !("originalLine" in found)) return "";
+      return `:${found.originalLine + 1}:${found.originalColumn + 1}`;
     });
   const runner = new Runner(node);
   return {
