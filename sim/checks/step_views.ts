@@ -20,7 +20,7 @@ export interface EntityStates<G = unknown> {
   readonly isFromClient: boolean;
   /** The durable state; undefined if the entity did not exist. For a workflow, a `RunView`. */
   readonly before: StateView<G>;
-  /** The same afterwards. Every unchanged part, or the whole, is `===` that of `before`. */
+  /** The state afterwards. Every unchanged part, or the whole, is `===` that of `before`. */
   readonly after: StateView<G>;
 }
 

@@ -39,7 +39,7 @@ export function unlessLivelocked(
   };
 }
 
-/** The failure of a run that has waited in vain for `what` after the faults. */
+/** The failure of a run that still lacks `what` when its time after the faults is up. */
 export function timeoutFor(play: Play, waitedMs: number, what: string): FailureCause {
   const why = [play.waitsFor?.(), play.pending?.()].filter((each) => each !== undefined).join("; ");
   return timedOut(waitedMs, `${what} after the last fault`, why);

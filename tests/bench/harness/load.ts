@@ -7,9 +7,9 @@ import { costOf, memoryMb } from "./usage.ts";
 
 /** How calls arrive. */
 export type Arrivals =
-  /** So many calls a second, whether or not earlier ones were answered. */
+  /** Sends this many calls a second, whether or not earlier ones were answered. */
   | { readonly rate: number }
-  /** So many callers, of which each waits for its answer. */
+  /** Runs this many callers, each of which waits for its answer. */
   | { readonly callers: number };
 
 export type TimedLoad = Arrivals & {
