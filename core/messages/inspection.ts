@@ -75,6 +75,8 @@ export type WorkAction = "retry" | "hold" | "release" | "cancel" | "resolve";
 export interface Inspections {
   "ovid.list": Paging & Filter & {
     readonly orderBy?: Ordering | undefined;
+    /** The fields of the index that each item has; default: all. */
+    readonly fields?: readonly string[] | undefined;
     /** A query for each entity, without the field of its key. */
     readonly ask?: AnyMessage | undefined;
     /** Set if the caller only skips the entities, and so needs no `index`. */
@@ -84,8 +86,13 @@ export interface Inspections {
     /** Sent by clients of 0.6.0, which leave it to the host to refuse an option that is a field of the index. */
     readonly unknownOptions?: readonly string[];
   };
-  /** With `by`, each value of that field is counted. */
-  "ovid.count": Filter & { readonly by?: string | undefined; readonly resume?: CountPlace };
+  "ovid.count": Filter & {
+    /** A field whose values are each counted. */
+    readonly by?: string | undefined;
+    /** A field whose numbers are added up. It cannot be combined with `by`. */
+    readonly sum?: string | undefined;
+    readonly resume?: CountPlace;
+  };
   "ovid.entities": Inspections["ovid.list"] & {
     readonly prefix?: string;
     readonly failing?: boolean;
@@ -133,6 +140,8 @@ export interface Results {
   "ovid.count": {
     readonly count: number;
     readonly counts: readonly (readonly [value: IndexValue, count: number])[];
+    /** Set if the question has `sum`. */
+    readonly sum?: number;
     readonly resume?: CountPlace;
     readonly isRestarted?: true;
   };
@@ -423,11 +432,15 @@ export function validateInspection(message: AnyMessage): Invalid | undefined {
   }
   const isOfEntity = type === "ovid.entity" || isCorrection;
   const needed = isOfEntity ? "key" : type === "ovid.work" ? "work" : undefined;
-  const wrong = ["key", "work", "prefix", "name", "by", ...type === "ovid.entity" ? ["value"] : []]
+  const names = ["key", "work", "prefix", "name", "by", "sum"];
+  const wrong = [...names, ...type === "ovid.entity" ? ["value"] : []]
     .find((field) =>
       typeof message[field] !== "string" && (message[field] !== undefined || field === needed)
     );
   if (wrong !== undefined) return invalidAt(wrong, `expected a string`);
+  if (message.sum !== undefined && message.by !== undefined) {
+    return invalidAt("sum", 'give either "sum" or "by"');
+  }
   if (type !== "ovid.work" || workActions.some((each) => each === action)) return undefined;
   return invalidAt("action", `expected one of ${workActions.join(", ")}`);
 }

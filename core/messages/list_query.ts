@@ -5,42 +5,64 @@ import { indexLimits, type IndexValue, validateIndexValue } from "../contract/in
 import { isFields } from "../data/data.ts";
 import { type Invalid, invalidAt } from "./failure.ts";
 
-/** The most values of `in`, the largest offset, and the most distinct values that `countBy` compares. */
-export const queryLimits = { in: 1000, offset: 10_000, distinct: 100_000 } as const;
+export const queryLimits = {
+  /** The values of `in`, and those of `all`. */
+  in: 1000,
+  all: 32,
+  /** The characters of `search`, and its distinct words. The host counts the words. */
+  searchLength: 1000,
+  searchWords: 32,
+  offset: 10_000,
+  /** The distinct values that `countBy` compares. */
+  distinct: 100_000,
+} as const;
 
 export const boundOperators = ["gt", "gte", "lt", "lte"] as const;
 
 /** The operators that need a sortable field. */
 export const rangeOperators = [...boundOperators, "startsWith"] as const;
 
+const allOperators = ["in", "not", "all", ...rangeOperators] as const;
+
 /** @internal */
 export type RangeBounds<Bound> = { readonly [Operator in "gt" | "gte" | "lt" | "lte"]?: Bound };
 
-/** A value must satisfy all operators. A bound finds only values of its own type. */
+/** All operators of a field must hold. A bound finds only values of its own type. */
 export type Operators = RangeBounds<string | number> & {
   readonly in?: readonly IndexValue[];
+  /** Finds exactly the entities that its operand does not find. */
+  readonly not?: IndexValue | { readonly in: readonly IndexValue[] };
+  /** Finds the entities that have each of these values. */
+  readonly all?: readonly IndexValue[];
   readonly startsWith?: string;
 };
 
 export type Filter = {
   readonly where?: { readonly [field: string]: IndexValue | Operators | undefined } | undefined;
+  /** Words that the text of an entity must all have. The last one is a prefix. */
+  readonly search?: string | undefined;
   /** With this, "7" also stands for 7, for callers that have only text. */
   readonly asText?: boolean | undefined;
 };
 
-/** One sortable field, with its direction. */
+/** Sortable fields with their directions. The order of the keys matters: the first one decides first. */
 export type Ordering = { readonly [field: string]: "asc" | "desc" };
 
 const quote = (text: string): string => JSON.stringify(text.slice(0, 100));
 
+const validators = [
+  ["where", validateWhere],
+  ["search", validateSearch],
+  ["orderBy", validateOrdering],
+  ["fields", validateFields],
+] as const;
+
 /** What is wrong with the options of a list or a count, beginning with the option; undefined if nothing is. */
 export function validateQuery(question: AnyMessage): Invalid | undefined {
-  const { where = {}, orderBy, offset = 0, after, ask, partial = false, unknownOptions = [] } =
-    question;
-  const problem = validateWhere(where);
-  if (problem !== undefined) return invalidAt("where", problem);
-  if (orderBy !== undefined && !isOrdering(orderBy)) {
-    return invalidAt("orderBy", 'expected one field with "asc" or "desc", such as { at: "desc" }');
+  const { offset = 0, after, ask, partial = false, unknownOptions = [] } = question;
+  for (const [option, validate] of validators) {
+    const problem = question[option] === undefined ? undefined : validate(question[option]);
+    if (problem !== undefined) return invalidAt(option, problem);
   }
   if (!Number.isInteger(offset) || Number(offset) < 0 || Number(offset) > queryLimits.offset) {
     return invalidAt(
@@ -59,9 +81,33 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
   return invalidAt("ask", 'expected a query without its key, such as { type: "get" }');
 }
 
-function isOrdering(orderBy: unknown): boolean {
-  const directions = isFields(orderBy) ? Object.values(orderBy) : [];
-  return directions.length === 1 && (directions[0] === "asc" || directions[0] === "desc");
+function validateSearch(search: unknown): string | undefined {
+  if (typeof search !== "string") return "expected a string";
+  if (search.length <= queryLimits.searchLength) return undefined;
+  return `it has ${search.length} characters, expected at most ${queryLimits.searchLength}`;
+}
+
+function validateOrdering(orderBy: unknown): string | undefined {
+  const orders = isFields(orderBy) ? Object.entries(orderBy) : [];
+  if (orders.length === 0 || orders.some(([, way]) => way !== "asc" && way !== "desc")) {
+    return 'expected fields with "asc" or "desc", such as { at: "desc" }';
+  }
+  if (orders.length > indexLimits.sortable) {
+    return `it has ${orders.length} fields, expected at most ${indexLimits.sortable}`;
+  }
+  const [integer] = orders.find(([field]) => /^(0|[1-9]\d*)$/.test(field)) ?? [];
+  if (integer === undefined || orders.length === 1) return undefined;
+  return `the field ${quote(integer)} cannot be one of several, since JavaScript reorders ` +
+    "keys that are integers; rename it in the index";
+}
+
+function validateFields(fields: unknown): string | undefined {
+  const isName = (name: unknown) => typeof name === "string" && name.length <= indexLimits.length;
+  if (!Array.isArray(fields) || !Array.from(fields).every(isName)) {
+    return 'expected an array of names, such as ["status"]';
+  }
+  if (fields.length <= indexLimits.fields) return undefined;
+  return `it has ${fields.length} names, expected at most ${indexLimits.fields}`;
 }
 
 function validateWhere(where: unknown): string | undefined {
@@ -83,10 +129,10 @@ function validateWhere(where: unknown): string | undefined {
 
 function validateOperators(field: string, operators: Record<string, unknown>): string | undefined {
   const name = field.slice(0, 100);
-  const expected = `expected one of in, ${rangeOperators.join(", ")}`;
+  const expected = `expected one of ${allOperators.join(", ")}`;
   if (Object.keys(operators).length === 0) return `${name} has no operator, ${expected}`;
   for (const [operator, operand] of Object.entries(operators)) {
-    if (operator !== "in" && !rangeOperators.some((each) => each === operator)) {
+    if (!allOperators.some((each) => each === operator)) {
       return `${name} has the operator ${quote(operator)}, ${expected}`;
     }
     const problem = validateOperand(`${name}.${operator}`, operator, operand);
@@ -95,10 +141,11 @@ function validateOperators(field: string, operators: Record<string, unknown>): s
 }
 
 function validateOperand(path: string, operator: string, operand: unknown): string | undefined {
-  if (operator === "in") {
+  if (operator === "not") return validateNegated(path, operand);
+  if (operator === "in" || operator === "all") {
     if (!Array.isArray(operand)) return `${path} is not an array`;
-    if (operand.length > queryLimits.in) {
-      return `${path} has ${operand.length} values, expected at most ${queryLimits.in}`;
+    if (operand.length > queryLimits[operator]) {
+      return `${path} has ${operand.length} values, expected at most ${queryLimits[operator]}`;
     }
     return Array.from(operand, (value) => validateIndexValue(path, value)).find(Boolean);
   }
@@ -108,4 +155,13 @@ function validateOperand(path: string, operator: string, operand: unknown): stri
   }
   const found = operand === null || operand === undefined ? operand : `of type ${typeof operand}`;
   return `${path} is ${found}, expected a string${isPrefix ? "" : " or a number"}`;
+}
+
+function validateNegated(path: string, operand: unknown): string | undefined {
+  if (typeof operand !== "object" || operand === null) return validateIndexValue(path, operand);
+  if (isFields(operand) && Object.keys(operand).join() === "in") {
+    return validateOperand(`${path}.in`, "in", operand.in);
+  }
+  const found = Array.isArray(operand) ? "an array" : "another object";
+  return `${path} is ${found}, expected one value or { in: [...] }`;
 }
