@@ -1,5 +1,7 @@
 // What the type of a definition says about its index. Clients derive the types of their lists from it.
 
+import type { SearchText } from "./search_text.ts";
+
 /**
  * The names of the fields of an index. The compiler checks a definition once before it has inferred `Index`, so `never`
  * must allow all names.
@@ -16,6 +18,13 @@ export type IndexField<Index> = [Index] extends [never] ? string
  * @internal
  */
 export type IndexResult<Index> = Index | ([Index] extends [never] ? object : never);
+
+/**
+ * What `search` returns. As in {@linkcode IndexResult}, `Text` may be left at `never`.
+ *
+ * @internal
+ */
+export type SearchResult<Text> = Text | ([Text] extends [never] ? SearchText : never);
 
 /**
  * The names of the fields that are never arrays.
@@ -37,7 +46,14 @@ type ArrayField<Index, F = IndexField<Index>> = string extends F ? never
  *
  * @internal
  */
-export type Indexed<Index, Sort, Queries, Key> = [Index] extends [never] ? unknown : {
-  readonly "~index"?: Index;
-  readonly "~lists"?: { readonly sortable: Sort; readonly queries: Queries; readonly key: Key };
-};
+export type Indexed<Index, Sort, Queries, Key, Text = never> = [Index | Text] extends [never]
+  ? unknown
+  : {
+    readonly "~index"?: [Index] extends [never] ? Record<never, never> : Index;
+    readonly "~lists"?: {
+      readonly sortable: Sort;
+      readonly queries: Queries;
+      readonly key: Key;
+      readonly search: [Text] extends [never] ? false : true;
+    };
+  };

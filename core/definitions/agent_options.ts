@@ -31,6 +31,7 @@ const agentOptions: OptionTable<Agent> = {
   keyedBy: true,
   index: true,
   sortable: true,
+  search: true,
   unique: true,
   timeline: true,
   verify: true,

@@ -1,9 +1,12 @@
-// Decides whether an agent is a service, and gives it the defaults that follow from that.
+// Decides whether an agent is a service, and gives it the defaults that follow from that and from `search`.
 
 import type { AgentDefinition } from "../contract/definition.ts";
 import { withDerived } from "../contract/own_parts.ts";
 
-type SafeDefaults = Pick<AgentDefinition, "derived" | "strict" | "recover" | "unknownFields">;
+type SafeDefaults = Pick<
+  AgentDefinition,
+  "derived" | "strict" | "recover" | "unknownFields" | "index"
+>;
 
 /**
  * An explicit option wins. Any other agent gets no value for what only a service has, so that a
@@ -18,6 +21,8 @@ export function safeDefaultsOf(definition: AgentDefinition): SafeDefaults {
     ...isService && strict === undefined && { strict: true },
     // A service that sets `strict: false` to send plain messages must not leak fields for that.
     ...(isService || strict) && { unknownFields },
+    // A host keeps the text in the index, and lists only an agent that has one.
+    ...definition.search && definition.index === undefined && { index: () => ({}) },
   };
 }
 

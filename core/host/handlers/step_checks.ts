@@ -1,6 +1,7 @@
 // The checks that run after a handler has returned. Each throws if the step must be rolled back.
 
 import { indexFieldsOf } from "../../contract/index_fields.ts";
+import { checkSearch } from "../../contract/search_text.ts";
 import { checkingBudget, servingBudget } from "../../data/storable.ts";
 import { dataOf, refusePromise, type Step } from "../step.ts";
 import { checkAnswerable } from "../work/abandoned.ts";
@@ -21,6 +22,10 @@ export function checkEntity(step: CheckedStep, effects: EffectRecorder, result: 
   if (scope?.isChanged && instance.definition.index) {
     const fields = indexFieldsOf(instance.definition, durable, scope.key);
     instance.guard.requireUnchanged("index");
+    if (instance.definition.search) {
+      checkSearch(instance.definition, durable, scope.key);
+      instance.guard.requireUnchanged("search");
+    }
     if (scope.claims) requireUnique(step, scope.claims, fields);
     if (scope.key !== undefined) instance.listWrites?.noteFields(scope.key, fields);
   }

@@ -24,7 +24,8 @@ export function storedStateOf(agent: AgentDefinition, loaded: Fields): StoredSta
 /** The stand-in for an agent whose `durable` is a schema. It must never run, nor write to a disk. */
 export function unconverted(agent: AgentDefinition): AgentDefinition {
   const { updates, entity } = agent.derived ?? {};
-  const { index: _index, sortable: _sortable, unique: _unique, ...unindexed } = agent;
+  const { index: _index, sortable: _sortable, unique: _unique, search: _search, ...unindexed } =
+    agent;
   const rest = { ...unindexed, ...withDerived(agent, { updates: undefined }) };
   const defaulted = Object.keys(updates?.complete({}) ?? {});
   const marked = (state: unknown, version: number): Fields =>
