@@ -1,6 +1,6 @@
-// Finds what an agent's `index` or `queue.by` may depend on besides its own source: the files of its
-// module, their packages, the environment variables that they name, and the time zone and locale.
-// The files of the agents that it calls do not count.
+// Finds what an agent's `index`, `search` or `queue.by` may depend on besides its own source: the
+// files of its module, their packages, the environment variables that they name, and the time zone
+// and locale. The files of the agents that it calls do not count.
 
 import { fromFileUrl, join } from "@std/path";
 import { declarationOf } from "../../core/contract/activity.ts";
@@ -28,7 +28,7 @@ const lockFiles = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock", "bun.lock
 /** The files of this program. It keeps running the code that it had at its start. */
 let program: Promise<Sources | undefined> | undefined;
 
-/** Adds its surroundings to a definition whose `index` or `queue.by` may depend on them. */
+/** Adds its surroundings to a definition whose `index`, `search` or `queue.by` may depend on them. */
 export async function withSurroundings(
   definition: AgentDefinition,
   read: () => Sources | Promise<Sources | undefined>,

@@ -96,8 +96,14 @@ function describe({ name, definition, file }: KnownAgent): string {
   section("Calls", Object.keys(definition.calls ?? {}));
   section("Keyed by", definition.keyedBy === undefined ? [] : [definition.keyedBy]);
   const indexed = indexNamesOf(definition);
-  section("Index", indexed?.length === 0 ? ["(its fields depend on the state)"] : indexed ?? []);
+  const hasSearch = definition.search !== undefined;
+  // The index of an agent with `search` may have no fields at all.
+  const unnamed = hasSearch
+    ? "(no fields, or they depend on the state)"
+    : "(its fields depend on the state)";
+  section("Index", indexed?.length === 0 ? [unnamed] : indexed ?? []);
   section("Sortable", definition.sortable ?? []);
+  section("Search", hasSearch ? ["a list can find its entities by words"] : []);
   section("Unique", definition.unique ?? []);
   section(
     "Activities",
@@ -171,6 +177,7 @@ function asJson({ name, definition, file }: KnownAgent) {
     keyedBy: definition.keyedBy ?? null,
     index: indexNamesOf(definition) ?? null,
     sortable: definition.sortable ?? [],
+    search: definition.search !== undefined,
     unique: definition.unique ?? [],
     activities: mapValues(definition.activities ?? {}, ({ input, output, ...options }) => ({
       input: jsonOf(input),

@@ -6,6 +6,7 @@ import type { AgentDefinition } from "../../core/definitions/define.ts";
 import { messageOf } from "../../core/error.ts";
 import { type EntitySource, findDuplicates } from "./check_unique.ts";
 import { indexFieldsOf } from "../../core/contract/index_fields.ts";
+import { checkSearch } from "../../core/contract/search_text.ts";
 
 /**
  * How many entities of one agent or replica are listed, and the longest text of a problem. Further
@@ -34,10 +35,12 @@ export class EntityCheck {
 
   /** @throws {Error} if the entity cannot be indexed. */
   add(key: string, durable: unknown): void {
-    try {
-      indexFieldsOf(this.#agent, durable);
-    } catch (cause) {
-      throw new Error(`index() fails for entity ${JSON.stringify(key)}: ${messageOf(cause)}`);
+    for (const [name, call] of [["index", indexFieldsOf], ["search", checkSearch]] as const) {
+      try {
+        call(this.#agent, durable);
+      } catch (cause) {
+        throw new Error(`${name}() fails for entity ${JSON.stringify(key)}: ${messageOf(cause)}`);
+      }
     }
     this.#count++;
     const problem = this.#problemOf(key, durable)?.slice(0, most.problem);

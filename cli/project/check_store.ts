@@ -78,8 +78,8 @@ export function dataToCheck(
 }
 
 /**
- * A warning if `index` now returns other values for stored entities, and a start would not expect
- * the change.
+ * A warning if `index` or `search` now returns other values for stored entities, and a start would
+ * not expect the change.
  */
 export function checkIndex(
   { stores: [data], entry }: AgentInstance,
@@ -94,7 +94,13 @@ export function checkIndex(
     tell(() => `compared the index with ${count} of ${entities.size} entities of ${entry.id}`);
   }
   if (!index.hasUnforeseen) return undefined;
-  return `index() gives stored entities other values for ${index.takeUnforeseen().join(", ")}, ` +
+  const unforeseen = index.takeUnforeseen();
+  const fields = unforeseen.filter((field) => field !== searchField);
+  const changes = [
+    fields.length > 0 && `index() gives stored entities other values for ${fields.join(", ")}`,
+    unforeseen.includes(searchField) && "search() gives stored entities other texts",
+  ].filter(Boolean);
+  return `${changes.join(", and ")}, ` +
     "so lists may use the old ones for a while after the deploy. " +
     "Raise version, so that lists wait for the new ones";
 }

@@ -1,9 +1,11 @@
-// Predicts from the source of `index` and `upgrade` which fields of the index a deploy changes, so that lists of the other
-// fields need not wait. Source that it cannot take apart counts for all fields. What the source does not show is found when
-// the entities are compared with the index (../host/store/index_sweep.ts).
+// Predicts from the source of `index`, `search` and `upgrade` which fields of the index a deploy changes, so that lists of
+// the other fields need not wait. The text of `search` counts as one more field. An `index` that it cannot take apart counts
+// for all fields. What the source does not show is found when the entities are compared with the index
+// (../host/store/index_sweep.ts).
 
 import type { AgentDefinition, Surroundings } from "../contract/definition.ts";
 import { indexSourceOf, isOwnIndex } from "../contract/index_fields.ts";
+import { searchField } from "../contract/search_text.ts";
 import { digestOf } from "../data/digest.ts";
 import {
   isName,
@@ -22,12 +24,21 @@ export const anyField = "*";
 export interface IndexCode {
   readonly version: number;
   readonly sortable: readonly string[];
-  /** A digest of the source of each field, and of {@linkcode anyField}. */
+  /** A digest of the source of each field, of {@linkcode anyField}, and of {@linkcode searchField}. */
   readonly fields: ReadonlyMap<string, number>;
   /** See `Derived.surroundings`. */
   readonly surroundings?: Readonly<Record<keyof Surroundings, number>> | undefined;
   /** For each field of the state, a digest of its default and of those within it. */
   readonly defaults?: ReadonlyMap<string, number>;
+}
+
+/** The code that computes one field. */
+interface FieldCode {
+  readonly source: Tokens;
+  /** The parameters of its function. */
+  readonly parameters: Tokens;
+  /** The names whose meaning the source of its function settles. */
+  readonly known: ReadonlySet<string>;
 }
 
 /** The names that mean the same in all code. */
@@ -47,14 +58,29 @@ const localName =
 /** @param before What the store has, which saves work if the surroundings are the same. */
 export function indexCodeOf(definition: AgentDefinition, before?: IndexCode): IndexCode {
   const { version, sortable = [] } = definition;
-  const sources = sourcesOf(tokensOf(indexSourceOf(definition)));
+  const codes = fieldCodesOf(definition);
   return {
     version,
     sortable: [...sortable],
-    fields: new Map(Array.from(sources, ([field, source]) => [field, digestOfSource(source)])),
+    fields: new Map(Array.from(codes, ([field, { source }]) => [field, digestOfSource(source)])),
     surroundings: surroundingsOf(definition, before),
     defaults: defaultsOf(definition),
   };
+}
+
+function fieldCodesOf(definition: AgentDefinition): Map<string, FieldCode> {
+  const codes = new Map<string, FieldCode>();
+  const index = tokensOf(indexSourceOf(definition));
+  const shared = {
+    parameters: splitFunction(index).parameters,
+    known: new Set([...builtIn, ...readsInput(definition) ? [] : declaredIn(index)]),
+  };
+  for (const [field, source] of sourcesOf(index)) codes.set(field, { source, ...shared });
+  if (definition.search === undefined) return codes;
+  const search = tokensOf(String(definition.search));
+  const { parameters, body } = splitFunction(search);
+  const known = new Set([...builtIn, ...declaredIn(search)]);
+  return codes.set(searchField, { source: [...parameters, ";", ...body], parameters, known });
 }
 
 const digestOfSource = (source: Tokens): number => digestOf(withoutFormatting(source));
@@ -76,15 +102,21 @@ function defaultsOf({ derived: { updates } = {} }: AgentDefinition): Map<string,
 const readsInput = ({ derived }: AgentDefinition): boolean =>
   derived?.inputIndexSource !== undefined;
 
-/** Whether `index` uses a function, a constant or a schema from outside itself. */
+/** Whether `index` or `search` uses a function, a constant or a schema from outside itself. */
 export function usesOuterNames(definition: AgentDefinition): boolean {
   if (definition.index === undefined || isOwnIndex(definition)) return false;
-  return readsInput(definition) || hasFreeNames(tokensOf(String(definition.index)), []);
+  return readsInput(definition) || functionsOf(definition).some((each) => hasFreeNames(each, []));
 }
 
-/** Whether `index` itself may use the time zone or the locale. */
+/** Whether `index` or `search` itself may use the time zone or the locale. */
 export function usesLocale(definition: AgentDefinition): boolean {
-  return !isOwnIndex(definition) && hasLocalName(tokensOf(indexSourceOf(definition)));
+  return !isOwnIndex(definition) && functionsOf(definition).some(hasLocalName);
+}
+
+/** The source of `index`, and of `search` if the agent has it. */
+function functionsOf(definition: AgentDefinition): Tokens[] {
+  const index = tokensOf(indexSourceOf(definition));
+  return definition.search === undefined ? [index] : [index, tokensOf(String(definition.search))];
 }
 
 /** Whether the result of a function may depend on more than its source and its arguments. */
@@ -108,9 +140,7 @@ export function changedFields(
   definition: AgentDefinition,
 ): string[] {
   if (before === undefined || definition.index === undefined) return [anyField];
-  const tokens = tokensOf(indexSourceOf(definition));
-  const sources = sourcesOf(tokens);
-  const known = new Set([...builtIn, ...readsInput(definition) ? [] : declaredIn(tokens)]);
+  const codes = fieldCodesOf(definition);
   const { updates, entity } = definition.derived ?? {};
   const upgrade = tokensOf(String(updates ? updates.ownUpgrade : entity?.upgrade));
   if (before.version !== definition.version && delegates(upgrade)) return [anyField];
@@ -124,10 +154,10 @@ export function changedFields(
   const hasMoved = surroundings?.locale !== (before.surroundings ?? surroundings)?.locale;
   const isEdited = isNewVersion || hasMoved || redefaulted.length > 0 ||
     surroundings?.essence !== before.surroundings?.essence;
-  const { parameters } = splitFunction(tokens);
-  return [...new Set([...sources.keys(), ...before.fields.keys()])].filter((field) => {
-    const source = sources.get(field);
-    if (source === undefined) return true;
+  return [...new Set([...codes.keys(), ...before.fields.keys()])].filter((field) => {
+    const code = codes.get(field);
+    if (code === undefined) return true;
+    const { source, parameters, known } = code;
     // Until format 8, a digest included the formatting.
     const stored = before.fields.get(field);
     if (stored !== digestOfSource(source) && stored !== digestOf(source)) return true;

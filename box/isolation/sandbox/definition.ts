@@ -45,7 +45,7 @@ function byInSandbox(): never {
 export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefinition {
   const { messages, activities, calls, indexed, stops, judged: _judged, made: _made, ...rest } =
     shape;
-  const { served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
+  const { searched, served, keyChange, keyless, unsendable, "~meaning": meaning, ...others } = rest;
   const { "~children": children, "~hasDefaultClients": hasDefaultClients, ...verbatim } = others;
   const declared = activities &&
     Object.entries(activities).map(([name, { input, output, options, queue }]) => [
@@ -73,6 +73,7 @@ export function standIn(shape: SandboxShape, attrs: Schema<unknown>): AgentDefin
     ...declared && { activities: Object.fromEntries(declared) },
     ...calls && { calls: mapValues(calls, (requests) => ({ protocol: {}, requests })) },
     ...indexed && { index: () => Object.fromEntries(indexed.map((field) => [field, null])) },
+    ...searched && { search: () => "" },
     ...stops ? { onStop: () => undefined } : {},
     protocol: Object.fromEntries(
       Object.entries(messages).map(([name, { body }]) => [name, schemaOf(body, () => [])]),
