@@ -6,6 +6,7 @@ import { finish } from "../../core/data/capture.ts";
 import type { AgentDefinition } from "../../core/definitions/define.ts";
 import type { DurableImage } from "../../core/messages/envelope.ts";
 import { assert, messageOf } from "../../core/error.ts";
+import { searchField } from "../../core/contract/search_text.ts";
 import {
   checkpointOf,
   countRecords,
