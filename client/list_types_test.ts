@@ -42,8 +42,10 @@ Deno.test("client.list() refuses fields and values that the definition does not 
     () => client.list({ where: { author: { gt: "a" } } }),
     // @ts-expect-error: The field is not sortable.
     () => client.list({ orderBy: { author: "asc" } }),
-    // @ts-expect-error: An order has one field.
-    () => client.list({ orderBy: { at: "asc", title: "asc" } }),
+    // @ts-expect-error: The second field is not sortable.
+    () => client.list({ orderBy: { at: "asc", author: "asc" } }),
+    // @ts-expect-error: An order has a field.
+    () => client.list({ orderBy: {} }),
     // @ts-expect-error: An array matches by one element.
     () => client.list({ where: { tags: ["deno"] } }),
     // @ts-expect-error: There is no such field.

@@ -13,6 +13,7 @@ export const stepKinds = [
   "list",
   "count",
   "countBy",
+  "sum",
 ] as const;
 
 /** @internal */

@@ -83,8 +83,8 @@ export interface Inspections {
     readonly onlyKeys?: boolean;
     /** Set if the caller can read {@linkcode Page.packed}. */
     readonly mayPack?: boolean;
-    /** Sent by clients of 0.6.0, which leave it to the host to refuse an option that is a field of the index. */
-    readonly unknownOptions?: readonly string[];
+    /** Sent by clients of 0.6.0, which leave it to the host to refuse an option that is a field of the index. Null is set by `markNewOptions`. */
+    readonly unknownOptions?: readonly string[] | null;
   };
   "ovid.count": Filter & {
     /** A field whose values are each counted. */
@@ -140,8 +140,8 @@ export interface Results {
   "ovid.count": {
     readonly count: number;
     readonly counts: readonly (readonly [value: IndexValue, count: number])[];
-    /** Set if the question has `sum`. */
-    readonly sum?: number;
+    /** Set if the question has `sum`, unless the step has counted nothing. Null if it is too large for a number. */
+    readonly sum?: number | null;
     readonly resume?: CountPlace;
     readonly isRestarted?: true;
   };

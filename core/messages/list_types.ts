@@ -2,6 +2,7 @@
 
 import type { AnyMessage, Protocol, Question } from "../contract/agent.ts";
 import type { IndexFields } from "../contract/index_fields.ts";
+import type { IndexField } from "../contract/index_types.ts";
 import type { EntityList, FailedEntity, Paging } from "./inspection.ts";
 import type { AgentAnswer, Declared, ProtocolOf } from "./client_types.ts";
 import type { RangeBounds } from "./list_query.ts";
@@ -21,6 +22,30 @@ type Carried<A, Name, Otherwise> = string extends keyof A ? Otherwise
  * @internal
  */
 export type IndexOf<A> = Carried<A, "~index", IndexFields>;
+
+/**
+ * The names of the fields of an agent's index.
+ *
+ * @internal
+ */
+export type FieldOf<A> = IndexField<IndexOf<A>>;
+
+/**
+ * The names of the fields that can have numbers.
+ *
+ * @internal
+ */
+export type NumberFieldOf<A, F = FieldOf<A>> = F extends string
+  ? [ValueOf<IndexOf<A>, F> & number] extends [never] ? never : F
+  : never;
+
+/**
+ * A string, unless the definition shows that the agent declares no `search`.
+ *
+ * @internal
+ */
+type SearchOf<A> = Carried<Carried<A, "~lists", unknown>, "search", true> extends false ? never
+  : string;
 
 /** @internal */
 type SortableOf<A> = Carried<Carried<A, "~lists", unknown>, "sortable", string> & string;
@@ -52,23 +77,37 @@ type RangeOf<Value> = Value extends string ? RangeBounds<string> & { readonly st
   : never;
 
 /** @internal */
+type AnyOf<Value> = { readonly in: readonly Value[] };
+
+/**
+ * `all` is for arrays. In an untyped index, any field may be one.
+ *
+ * @internal
+ */
+type AllOf<Value, F> = string extends F ? { readonly all: readonly Value[] }
+  : Value extends readonly (infer Element)[] ? { readonly all: readonly Element[] }
+  : never;
+
+/** @internal */
 type Conditions<Index, Sort> = {
   readonly [F in keyof Index]?:
     | ElementOf<Index[F]>
-    | { readonly in: readonly ValueOf<Index, F>[] }
+    | AnyOf<ValueOf<Index, F>>
+    | { readonly not: ValueOf<Index, F> | AnyOf<ValueOf<Index, F>> }
+    | AllOf<Exclude<Index[F], undefined>, F>
     | ([F & Sort] extends [never] ? never : RangeOf<Index[F]>);
 };
 
-/** A filter for the entities of agent `A`. A field takes a value, `{ in: [...] }` or, if it is sortable, a range. */
+/** A filter for the entities of agent `A`. A field takes a value, `in`, `not`, `all` if it is an array, and a range if it is sortable. */
 export type Where<A = Protocol> = Conditions<IndexOf<A>, SortableOf<A>>;
 
 /** @internal */
-type OneOrder<F extends string, All extends string = F> = F extends unknown
-  ? { readonly [_ in F]: "asc" | "desc" } & { readonly [_ in Exclude<All, F>]?: never }
+type Orders<F extends string, All extends string = F> = F extends unknown
+  ? { readonly [_ in F]: "asc" | "desc" } & { readonly [_ in Exclude<All, F>]?: "asc" | "desc" }
   : never;
 
-/** One sortable field of agent `A`, with its direction. */
-export type OrderBy<A = Protocol> = OneOrder<SortableOf<A>>;
+/** Sortable fields of agent `A`, with their directions. Each field breaks the ties of those before it. */
+export type OrderBy<A = Protocol> = Orders<SortableOf<A>>;
 
 /**
  * A query without the field of its key. If that field is not known, any may be missing.
@@ -88,6 +127,8 @@ type AskOf<A, K> = string extends keyof ProtocolOf<A> ? AnyMessage : WithoutKey<
 export type CountOptions<A = Protocol> = {
   /** Only those whose index meets all these conditions; default: all. */
   readonly where?: Where<A> | undefined;
+  /** Only those whose text has all these words, the last as a prefix; default: all. The agent must declare `search`. */
+  readonly search?: SearchOf<A> | undefined;
 };
 
 /** Which entities of agent `A` are counted, and how many values are wanted. */
@@ -96,10 +137,12 @@ export type CountByOptions<A = Protocol> = CountOptions<A> & {
   readonly limit?: number | undefined;
 };
 
-/** Which entities of agent `A` a page has, in which order, and the type `K` of the query that each is asked. */
-export type PageOptions<A = Protocol, K = undefined> = Paging & CountOptions<A> & {
+/** Which entities of agent `A` a page has, in which order, the type `K` of the query that each is asked, and its fields `F`. */
+export type PageOptions<A = Protocol, K = undefined, F = FieldOf<A>> = Paging & CountOptions<A> & {
   /** Default: the order of the keys, which also breaks ties. */
   readonly orderBy?: OrderBy<A> | undefined;
+  /** The fields that the `index` of each entity has; default: all. */
+  readonly fields?: readonly F[] | undefined;
   /** How many entities to skip, up to 10,000; default 0. It cannot be combined with `after`. */
   readonly offset?: number | undefined;
   /** A query for each entity, without the field of its key; default: none. */
@@ -122,9 +165,18 @@ export type AnsweredList<Index = IndexFields, Answer = AnyMessage> = {
   readonly next?: string | undefined;
 };
 
+/**
+ * An index with only the fields `F`.
+ *
+ * @internal
+ */
+type Narrowed<Index, F> = [IndexField<Index>] extends [F] ? Index
+  : Index extends unknown ? Pick<Index, F & keyof Index>
+  : never;
+
 /** @internal */
-export type PageOf<A, K> = [K] extends [string] ? AnsweredList<
-    IndexOf<A>,
+export type PageOf<A, K, F = FieldOf<A>> = [K] extends [string] ? AnsweredList<
+    Narrowed<IndexOf<A>, F>,
     K extends keyof Declared<ProtocolOf<A>> ? AgentAnswer<ProtocolOf<A>, K> : AnyMessage
   >
-  : EntityList<IndexOf<A>>;
+  : EntityList<Narrowed<IndexOf<A>, F>>;

@@ -1,5 +1,5 @@
-// The steps `list`, `count` and `countBy`. The receiver answers in bounded parts, so such a step asks one
-// durable question after another. It stores its progress between them, which lets a long count
+// The steps `list`, `count`, `countBy` and `sum`. The receiver answers in bounded parts, so such a step asks
+// one durable question after another. It stores its progress between them, which lets a long count
 // outlast crashes. Only its result becomes an event of the run's history.
 
 import type { AnyMessage } from "../contract/agent.ts";
@@ -25,6 +25,7 @@ export const sampleResults: Readonly<Record<ListMethod, Json>> = {
   list: { entities: [{ key: "sample", index: {}, answer: {} }] },
   count: 1,
   countBy: [{ value: "sample", count: 1 }],
+  sum: 1,
 };
 
 export const isListMethod = (kind: string): kind is ListMethod =>

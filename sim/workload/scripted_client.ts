@@ -12,7 +12,13 @@ import type {
   ProtocolOf,
   RequestOf,
 } from "../../core/messages/client_types.ts";
-import type { CountOptions, PageOf, PageOptions, QueryOf } from "../../core/messages/list_types.ts";
+import type {
+  CountOptions,
+  FieldOf,
+  PageOf,
+  PageOptions,
+  QueryOf,
+} from "../../core/messages/list_types.ts";
 import type { StandIn } from "../world/devices/stand_in.ts";
 import { type OptionTable, validateOptions } from "../../core/text/option_table.ts";
 
@@ -62,10 +68,14 @@ export interface ScriptedContext<A extends ScriptedAgents = ScriptedAgents> {
     message: { readonly type: K } & NoInfer<AgentQuestion<ProtocolOf<A[N]>, K>>,
   ): ScriptedStep<AgentAnswer<ProtocolOf<A[N]>, K>>;
   /** Returns a page of the entities of an agent with `index`, as `AgentClient.list` does. */
-  list<N extends keyof A & string, K extends QueryOf<A[N]> | undefined = undefined>(
+  list<
+    N extends keyof A & string,
+    K extends QueryOf<A[N]> | undefined = undefined,
+    F extends FieldOf<A[N]> = FieldOf<A[N]>,
+  >(
     agent: N,
-    options?: PageOptions<A[N], K>,
-  ): ScriptedStep<PageOf<A[N], K>>;
+    options?: PageOptions<A[N], K, F>,
+  ): ScriptedStep<PageOf<A[N], K, F>>;
   /** Counts the entities that `list` would find. */
   count<N extends keyof A & string>(agent: N, options?: CountOptions<A[N]>): ScriptedStep<number>;
   /**

@@ -17,6 +17,7 @@ import {
   type ErrorOf,
   type ListCall,
   listCall,
+  sumCall,
 } from "../../core/messages/list_calls.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import { withoutTags } from "../../core/contract/tags.ts";
@@ -41,6 +42,10 @@ export class AgentInspector {
   countBy<Value>(field: string, options: object): ValueCount<Value>[] {
     const counts = this.#complete("count", (errorOf) => countByCall(field, options, errorOf));
     return counts as ValueCount<Value>[];
+  }
+
+  sum(field: string, options: object): number {
+    return this.#complete("sum", (errorOf) => sumCall(field, options, errorOf));
   }
 
   entity(key: string): Results["ovid.entity"] {

@@ -93,6 +93,11 @@ export class Operator {
     return this.#inspectorOf(agent).countBy(field, options);
   }
 
+  /** The sum of the numbers in a field, as `client.sum` gives it. */
+  sum(agent: string, field: string, options: CountOptions = {}): number {
+    return this.#inspectorOf(agent).sum(field, options);
+  }
+
   /** The state and the pending work of an entity, as `ovid entity` shows them. */
   entity(agent: string, key: string): EntityView {
     return this.#inspectorOf(agent).entity(key);

@@ -5,6 +5,7 @@ import type { IndexValue } from "../../../core/contract/index_fields.ts";
 import { jsonLength, lengths } from "../../../core/data/lengths.ts";
 import type { Counted } from "../../../core/host/inspect/counts.ts";
 import { type Inspections, partShards, type Results } from "../../../core/messages/inspection.ts";
+import { addSums } from "../../../core/messages/list_steps.ts";
 import { type Doubts, type PartQuestion, refuseMistakes, type ShardAnswer } from "./parts.ts";
 
 export interface CountMerge {
@@ -18,12 +19,14 @@ export interface CountMerge {
   readonly doubts: (Doubts | null)[];
   count: number;
   readonly counts: Map<IndexValue, number>;
+  /** Undefined unless the question has `sum`. */
+  sum: Results["ovid.count"]["sum"];
   /** The length of the result, and how many parts it has. */
   length: number;
   added: number;
 }
 
-export function beginCount({ resume }: Inspections["ovid.count"], shards: number): CountMerge {
+export function beginCount({ resume, sum }: Inspections["ovid.count"], shards: number): CountMerge {
   const start = resume?.places?.length === shards ? resume : undefined;
   const places = [...start?.places ?? Array<string>(shards).fill("")];
   return {
@@ -35,6 +38,7 @@ export function beginCount({ resume }: Inspections["ovid.count"], shards: number
     doubts: Array(shards).fill(null),
     count: 0,
     counts: new Map(),
+    sum: sum === undefined ? undefined : 0,
     length: jsonLength(places),
     added: 0,
   };
@@ -60,7 +64,7 @@ export function addCountPart(
   shard: number,
   { found, verdicts }: ShardAnswer,
 ): void {
-  const { count, counts, resume, problems } = found as Counted;
+  const { count, counts, sum, resume, problems } = found as Counted;
   merge.doubts[shard] = { problems, verdicts };
   const fresh = counts.filter(([value]) => !merge.counts.has(value));
   const growth = jsonLength([fresh, resume?.from]);
@@ -68,6 +72,7 @@ export function addCountPart(
   merge.length += growth;
   merge.added++;
   merge.count += count;
+  if (merge.sum !== undefined) merge.sum = addSums(merge.sum, sum);
   for (const [value, more] of counts) {
     merge.counts.set(value, (merge.counts.get(value) ?? 0) + more);
   }
@@ -76,13 +81,14 @@ export function addCountPart(
 
 /** @throws {Refusal} if the question has a mistake. */
 export function countResultOf(merge: CountMerge): Results["ovid.count"] {
-  const { count, counts, places, doubts, added, isRestarted } = merge;
+  const { count, counts, sum, places, doubts, added, isRestarted } = merge;
   if (doubts.every((each) => each !== null)) refuseMistakes(doubts);
   // The window keeps the next step from asking for many more parts than it has room for.
   const resume = { shard: 0, shards: 0, from: "", places, window: Math.max(1, 2 * added) };
   return {
     count,
     counts: [...counts],
+    ...sum !== undefined && { sum },
     ...isRestarted && { isRestarted },
     ...places.some((place) => place !== null) && { resume },
   };
