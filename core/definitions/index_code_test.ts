@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { defineAgent } from "./define.ts";
 import { assertEquals } from "@std/assert";
-import { changedFields, indexCodeOf } from "./index_code.ts";
+import { changedFields, indexCodeOf, usesLocale, usesOuterNames } from "./index_code.ts";
 
 /** Only the source of a function counts, so texts stand for the functions. */
 function changed(before, { index = before, upgrade = undefined, version = 2 } = {}) {
@@ -153,4 +153,58 @@ for (const [name, hold] of Object.entries(holders)) {
 Deno.test("a constant in the default of a parameter comes from outside", () => {
   const index = "({ a = LIMIT, b = 1, c }) => ({ a, b, c })";
   assertEquals(changed(index, { index, version: 2 }), "a");
+});
+
+const titled = "({ title }) => title";
+
+/** The fields that a deploy changes, if both versions have the index `plain`. */
+function changedWith(before, after) {
+  const code = indexCodeOf({ index: plain, version: 1, ...before });
+  return changedFields(code, { index: plain, version: 1, ...before, ...after }).join();
+}
+
+Deno.test("adding, editing or removing search changes only the text", () => {
+  assertEquals(changedWith({}, { search: titled }), "(search)");
+  assertEquals(changedWith({ search: titled }, { search: "(s) => [s.title, s.body]" }), "(search)");
+  assertEquals(changedWith({ search: titled }, { search: undefined }), "(search)");
+  assertEquals(changedWith({ search: titled }, { search: "({ title, }) => /* a */ title" }), "");
+  assertEquals(
+    changedWith({ search: titled }, { index: "({ status }) => ({ status })" }),
+    "customer",
+  );
+});
+
+Deno.test("a new version changes the text if search uses an outside name or an upgraded field", () => {
+  const upgrading = (upgrade) => ({ version: 2, derived: { entity: { upgrade } } });
+  assertEquals(changedWith({ search: titled }, upgrading("(s) => ({ ...s, body: '' })")), "");
+  assertEquals(
+    changedWith({ search: titled }, upgrading("(s) => ({ ...s, title: '' })")),
+    "(search)",
+  );
+  assertEquals(changedWith({ search: "(s) => clean(s.title)" }, { version: 2 }), "(search)");
+  // Only `index` declares this name.
+  assertEquals(changedWith({ search: "(s) => status(s.title)" }, { version: 2 }), "(search)");
+});
+
+Deno.test("other surroundings change the text only if search may depend on them", () => {
+  const around = (exact, locale) => ({
+    derived: { surroundings: { exact, locale, essence: () => exact } },
+  });
+  const searches = {
+    [titled]: [false, false, "", ""],
+    "(s) => clean(s.title)": [true, false, "(search)", "(search)"],
+    "(s) => s.title.toLocaleLowerCase()": [false, true, "", "(search)"],
+  };
+  for (const [search, expected] of Object.entries(searches)) {
+    const before = { index: plain, search, ...around(1, 1) };
+    const changes = [around(2, 1), around(1, 2)].map((after) => changedWith(before, after));
+    assertEquals([usesOuterNames(before), usesLocale(before), ...changes], expected, search);
+  }
+});
+
+Deno.test("a changed default changes the text only if search may read it", () => {
+  const defaulting = (title) => ({ derived: { updates: { defaults: () => [["title", title]] } } });
+  const changes = [titled, "(s) => JSON.stringify(s)", "(s) => s.body"]
+    .map((search) => changedWith({ search, ...defaulting("a") }, defaulting("b")));
+  assertEquals(changes, ["(search)", "(search)", ""]);
 });

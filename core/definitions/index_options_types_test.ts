@@ -1,5 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
+import { defineWorkflow } from "../workflow/define.ts";
 import { defineAgent } from "./define.ts";
 
 const durable = z.object({ at: z.int().default(0), tags: z.array(z.string()).default([]) });
@@ -50,4 +51,46 @@ Deno.test("defineAgent() accepts a field that the source of index may hide", () 
     },
   ];
   for (const index of indexes) assertEquals(define({ index, unique: ["at"] }).unique, ["at"]);
+});
+
+Deno.test("search gets the state, returns text, and shows in the type", () => {
+  const searched = defineAgent({ ...parts, search: ({ tags }) => [...tags, null] });
+  searched["~lists"]?.search satisfies true | undefined;
+  const both = defineAgent({
+    ...parts,
+    search: ({ tags }) => tags,
+    index: ({ at }) => ({ at }),
+    sortable: ["at"],
+  });
+  both["~lists"]?.search satisfies true | undefined;
+  const indexed = defineAgent({ ...parts, index: ({ at }) => ({ at }) });
+  indexed["~lists"]?.search satisfies false | undefined;
+  // @ts-expect-error: A number is no text.
+  defineAgent({ ...parts, search: ({ at }) => at });
+  // @ts-expect-error: The state has no such field.
+  defineAgent({ ...parts, search: ({ title }) => title });
+  assertEquals([searched, both].map((each) => each.index?.({ at: 1 })), [{}, { at: 1 }]);
+});
+
+Deno.test("search is a function, of an agent with keyedBy that is no workflow", () => {
+  const search = () => "";
+  assertThrows(() => define({ search: ["tags"] }), TypeError, "search is not a function");
+  assertThrows(() => define({ search, keyedBy: undefined }), TypeError, "search needs keyedBy");
+  assertThrows(() => define({ search, sortable: ["at"] }), TypeError, "sortable needs index");
+  assertThrows(
+    () =>
+      defineWorkflow({
+        type: "job",
+        input: z.null(),
+        output: z.null(),
+        // @ts-expect-error: A workflow has no such option.
+        search,
+        *run(flow) {
+          yield* flow.sleep(1);
+          return null;
+        },
+      }),
+    TypeError,
+    'unknown option "search"',
+  );
 });

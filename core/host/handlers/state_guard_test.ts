@@ -204,6 +204,19 @@ Deno.test("an index that changes the state fails the step", () => {
   assertMatch(step((_, ctx) => ctx.update({ a: [2, 1] })), /index has changed durable.a/);
 });
 
+Deno.test("a search that throws, returns no text or changes the state fails the step", () => {
+  const mistakes = [
+    [({ a }) => a.title.trim(), /reading 'trim'/],
+    [({ a }) => a, /result of search\(\): element 0 is a number/],
+    [({ a }) => a.sort().join(), /search has changed durable.a/],
+  ];
+  for (const [search, why] of mistakes) {
+    const { step, read } = hosted({ ...updated, keyedBy: "key", search });
+    assertMatch(step((_, ctx) => ctx.update({ a: [2, 1] })), why);
+    assertEquals(read(), {});
+  }
+});
+
 Deno.test("a change of a value after ctx.update fails, unless a later update stores it", () => {
   const { step, read } = hosted(updated);
   for (const change of [(given) => given.a[1].n++, (given) => given.a = 1]) {
