@@ -1,10 +1,10 @@
-// The parameters and the bodies of lists and counts, for the OpenAPI document.
+// The parameters and the bodies of lists, counts and sums, for the OpenAPI document.
 
 import type { AgentDefinition } from "../../core/contract/definition.ts";
-import { indexNamesOf } from "../../core/contract/index_fields.ts";
+import { indexLimits, indexNamesOf } from "../../core/contract/index_fields.ts";
 import { pageLimits } from "../../core/messages/inspection.ts";
 import { type Operators, queryLimits, rangeOperators } from "../../core/messages/list_query.ts";
-import { type ListOperation, listOperations } from "./lists.ts";
+import { isQueryOption, type ListOperation, listOperations } from "./lists.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -30,6 +30,18 @@ const offset = {
   description: 'How many entities to skip; not with "after"',
 };
 const field = { ...text, description: "The field of the index whose values are counted" };
+const summed = { ...text, description: "The field of the index whose numbers are added up" };
+const search = {
+  ...text,
+  maxLength: queryLimits.searchLength,
+  description: "Words that the text of an entity must all have. The last one is a prefix",
+};
+const fields = {
+  type: "array",
+  items: text,
+  maxItems: indexLimits.fields,
+  description: "The fields of the index that each entity of the page has; default: all",
+};
 const partial = {
   type: "boolean",
   default: false,
@@ -49,9 +61,14 @@ const objectOf = (required: Fields, optional: Fields = {}): Fields => (
   { type: "object", required: Object.keys(required), properties: { ...required, ...optional } }
 );
 
-const parameterOf = ([name, { description, ...schema }]: readonly [string, Fields]): Fields => (
-  { name, in: "query", description, ...name === "field" && { required: true }, schema }
-);
+const parameterOf = ([name, { description, ...schema }]: readonly [string, Fields]): Fields => ({
+  name,
+  in: "query",
+  description,
+  ...name === "field" && { required: true },
+  ...schema.type === "array" && { style: "form", explode: false },
+  schema,
+});
 
 function whereParameter(description: string, value: Fields): Fields {
   const schema = { type: "object", additionalProperties: value };
@@ -79,67 +96,99 @@ export function describeListOperations(
   asks: readonly AskSchemas[],
 ): Record<ListOperation, ListDescription & { readonly body: Fields }> {
   const { sortable = [] } = definition;
-  const direction = { ...text, enum: ["asc", "desc"] };
-  const inBody = {
-    limit,
-    after,
-    offset,
-    field,
-    partial,
-    orderBy: { oneOf: sortable.map((name) => ({ ...objectOf({ [name]: direction }), ...closed })) },
-    ask: {
-      description: "A query for each entity, without its key",
-      anyOf: asks.map(({ query }) => query),
-    },
-  };
-  const inQuery = {
-    ...inBody,
-    orderBy: { ...text, enum: sortable.flatMap((name) => [name, `${name}:asc`, `${name}:desc`]) },
-    ask: { ...text, description: "A query for each entity: its type, or its JSON without the key" },
+  const { inBody, inQuery } = optionSchemasOf(sortable, asks);
+  const lacks: Fields = {
+    search: definition.search === undefined,
+    orderBy: sortable.length === 0,
+    ask: asks.length === 0,
   };
   const where = whereSchemaOf(definition);
   const filter = whereParameter(
-    `FIELD=VALUE, or FIELD.in=VALUE for each of several values. A sortable field also has .${
-      rangeOperators.join(", .")
-    }`,
+    "FIELD=VALUE. Repeat FIELD.in=VALUE for any of several values, FIELD.not=VALUE for none of them, " +
+      `and FIELD.all=VALUE for all. A sortable field also has .${rangeOperators.join(", .")}`,
     { anyOf: [text, arrayOf(text)] },
   );
   const describe = (operation: ListOperation, description: string, result: Fields) => {
-    const names = listOperations[operation]
-      .filter((name) =>
-        (name !== "orderBy" || sortable.length > 0) && (name !== "ask" || asks.length > 0)
-      );
-    const own = operation === "countBy" && { limit: valuesMax };
+    const names = listOperations[operation].filter((name) => !lacks[name]);
+    const own =
+      { list: {}, count: {}, countBy: { limit: valuesMax }, sum: { field: summed } }[operation];
     const options = Object.fromEntries(names.map((name) => [name, { ...inBody, ...own }[name]]));
     return {
       description,
       parameters: [
         filter,
-        ...names.map((name) => parameterOf([name, { ...inQuery, ...own }[name]])),
+        ...names.filter((name) => isQueryOption(name, definition))
+          .map((name) => parameterOf([name, { ...inQuery, ...own }[name]])),
       ],
       body: {
-        ...objectOf(operation === "countBy" ? { field } : {}, { where, ...options }),
+        ...objectOf("field" in options ? { field } : {}, { where, ...options }),
         ...closed,
       },
       result,
     };
   };
   return {
-    list: describe("list", "A page of entities, by a sortable field or by key.", pageOf(asks)),
+    list: describe("list", "A page of entities, by sortable fields or by key.", pageOf(asks)),
     count: describe("count", "The number of entities that match.", objectOf({ count })),
     countBy: describe(
       "countBy",
       "The number of matching entities for each value of a field, the largest first.",
       objectOf({ counts: arrayOf(objectOf({ value: scalar, count })) }),
     ),
+    sum: describe(
+      "sum",
+      "The sum of a field's numbers over the entities that match.",
+      objectOf({ sum: { type: "number" } }),
+    ),
+  };
+}
+
+/** The schema of each option in the body of a POST, and in the query of a GET. */
+function optionSchemasOf(
+  sortable: readonly string[],
+  asks: readonly AskSchemas[],
+): Record<"inBody" | "inQuery", Record<(typeof listOperations)[ListOperation][number], Fields>> {
+  const common = { limit, after, offset, field, fields, search, partial };
+  const direction = { ...text, enum: ["asc", "desc"] };
+  const description = "The fields to sort by. Each decides the ties of those before it";
+  const orders = sortable.flatMap((name) => [name, `${name}:asc`, `${name}:desc`]);
+  const directions = Object.fromEntries(sortable.map((name) => [name, direction]));
+  return {
+    inBody: {
+      ...common,
+      orderBy: { type: "object", description, properties: directions, minProperties: 1, ...closed },
+      ask: {
+        description: "A query for each entity, without its key",
+        anyOf: asks.map(({ query }) => query),
+      },
+    },
+    inQuery: {
+      ...common,
+      orderBy: {
+        ...arrayOf({ ...text, enum: orders }),
+        description,
+        minItems: 1,
+        maxItems: sortable.length,
+      },
+      ask: {
+        ...text,
+        description: "A query for each entity: its type, or its JSON without the key",
+      },
+    },
   };
 }
 
 function whereSchemaOf(definition: AgentDefinition): Fields {
   const { sortable = [] } = definition;
   const bound = { type: ["string", "number"] };
+  const any = { ...arrayOf(scalar), maxItems: queryLimits.in };
+  const ofValues = {
+    in: any,
+    not: { anyOf: [scalar, { ...objectOf({ in: any }), ...closed }] },
+    all: { ...arrayOf(scalar), maxItems: queryLimits.all },
+  };
   const operands: Record<keyof Operators, Fields> = {
-    in: { ...arrayOf(scalar), maxItems: queryLimits.in },
+    ...ofValues,
     gt: bound,
     gte: bound,
     lt: bound,
@@ -147,7 +196,7 @@ function whereSchemaOf(definition: AgentDefinition): Fields {
     startsWith: text,
   };
   const conditionOf = (hasRanges: boolean) => {
-    const properties = hasRanges ? operands : { in: operands.in };
+    const properties = hasRanges ? operands : ofValues;
     return { anyOf: [scalar, { type: "object", properties, minProperties: 1, ...closed }] };
   };
   const names = [...indexNamesOf(definition) ?? [], ...sortable];

@@ -42,13 +42,14 @@ interface OpenCount {
   /** The options of `countBy`. */
   readonly field: string | undefined;
   readonly limit: number | undefined;
+  readonly isSum: boolean;
 }
 
 export type Listing = OpenList | OpenCount;
 
 export function beginListing(
   type: Listing["type"],
-  options: ListQuery & { readonly field?: string },
+  options: ListQuery & { readonly field?: string; readonly sum?: string },
   runs?: RecoveryPolicy,
 ): Listing {
   if (type === "ovid.list") return { type, runs, progress: beginList(options), length: 0 };
@@ -58,6 +59,7 @@ export function beginListing(
     progress: beginCount({ ...filter, ...field !== undefined && { by: field } }),
     field,
     limit,
+    isSum: options.sum !== undefined,
   };
 }
 
@@ -109,9 +111,10 @@ function pageAnswer(
   return { status: 200, body: JSON.stringify({ entities, failed, next }) };
 }
 
-function countAnswer({ progress, field, limit }: OpenCount): GatewayAnswer {
+function countAnswer({ progress, field, limit, isSum }: OpenCount): GatewayAnswer {
   const { count, problem } = progress;
   if (problem !== undefined) return errorAnswer(500, problem, true, { code: "tooLarge" });
+  if (isSum) return { status: 200, body: JSON.stringify({ sum: progress.sum }) };
   const result = field === undefined ? { count } : { counts: largestCounts(progress, limit) };
   const body = JSON.stringify(result);
   if (limit !== undefined || body.length <= pageLengthMax) return { status: 200, body };

@@ -1,4 +1,4 @@
-// Reads the requests for lists and counts of the agents that the attr `list` names.
+// Reads the requests for lists, counts and sums of the agents that the attr `list` names.
 //
 // At `/AGENT/entities`, every parameter but `limit` and `after` is a field of the index, and a field may have any name.
 // The further options therefore have paths of their own below it.
@@ -6,13 +6,16 @@
 import type { AnyMessage } from "../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../core/contract/definition.ts";
 import type { HttpRequest } from "../../core/contract/devices.ts";
+import { indexNamesOf, indexSourceOf } from "../../core/contract/index_fields.ts";
 import { copyJson } from "../../core/data/data.ts";
 import { lengths, validateSize } from "../../core/data/lengths.ts";
+import { literalFieldsOf } from "../../core/definitions/index_code.ts";
 import { messageOf } from "../../core/error.ts";
 import { type Exposed, exposedBy, findExposed } from "../../core/grid/gateway.ts";
 import { resultType, validateInspection } from "../../core/messages/inspection.ts";
 import {
   parseAsk,
+  parseList,
   parseOrdering,
   type TextCondition,
   textOperators,
@@ -34,12 +37,30 @@ export const listName = "entities";
 
 /** The paths below `/AGENT/entities`, each with its options besides `where`. */
 export const listOperations = {
-  list: ["orderBy", "limit", "after", "offset", "ask", "partial"],
-  count: [],
-  countBy: ["field", "limit"],
+  list: ["search", "orderBy", "fields", "limit", "after", "offset", "ask", "partial"],
+  count: ["search"],
+  countBy: ["field", "search", "limit"],
+  sum: ["field", "search"],
 } as const;
 
 export type ListOperation = keyof typeof listOperations;
+
+/**
+ * Whether a GET reads the name of an option as that option. `search` and `fields` are likely names
+ * for fields of an index, so that depends on the agent.
+ */
+export function isQueryOption(name: string, definition: AgentDefinition): boolean {
+  if (name === "search") return definition.search !== undefined;
+  return name !== "fields" || !mayHaveField(definition, name);
+}
+
+/** Whether the index has a field, or its source suggests that some entities have it. */
+function mayHaveField(definition: AgentDefinition, field: string): boolean {
+  if (indexNamesOf(definition)?.includes(field)) return true;
+  const source = indexSourceOf(definition);
+  return source.includes(field) &&
+    (literalFieldsOf(source) ?? source.split(/[^\w$]+/)).includes(field);
+}
 
 export const listPathOf = (agent: string, operation: string): string =>
   `${pathOf(agent, listName)}/${operation}`;
@@ -77,11 +98,11 @@ function plainListOf(
 ): GatewayQuestion | GatewayAnswer {
   if (method !== "GET" && method !== "HEAD") return wrongMethod(method, "GET");
   const question = questionOfQuery(query, target, "list", {
-    names: ["limit", "after"],
+    isOption: (name) => name === "limit" || name === "after",
     operators: [],
   });
   if ("status" in question) return question;
-  const hint = `; for orderBy, offset, ask and operators, use ${listPathOf(target.agent, "list")}`;
+  const hint = `; for other options and for operators, use ${listPathOf(target.agent, "list")}`;
   return { ...question, hint };
 }
 
@@ -104,7 +125,13 @@ export function operationQuestionOf(
   }
   const names: readonly string[] = listOperations[operation];
   if (method === "GET" || method === "HEAD") {
-    return questionOfQuery(query, target, operation, { names, operators: textOperators });
+    const isOption = (name: string) =>
+      names.includes(name) && isQueryOption(name, target.definition);
+    const syntax = { isOption, operators: textOperators };
+    const question = questionOfQuery(query, target, operation, syntax);
+    if ("status" in question || isOption("search")) return question;
+    const hint = `; "search" is read as a field, since the agent declares no search`;
+    return new URLSearchParams(query).has("search") ? { ...question, hint } : question;
   }
   if (method !== "POST") return wrongMethod(method, "GET, POST");
   if (query !== "") return invalid("query", "a POST takes all options in its body");
@@ -123,7 +150,7 @@ const isOperation = (name: string): name is ListOperation => Object.hasOwn(listO
  * any other parameter.
  */
 interface QuerySyntax {
-  readonly names: readonly string[];
+  isOption(name: string): boolean;
   readonly operators: readonly TextCondition[1][];
 }
 
@@ -135,7 +162,7 @@ function questionOfQuery(
 ): GatewayQuestion | GatewayAnswer {
   try {
     return refuseEncoding(query) ??
-      questionOfOptions(parseQuery(query, syntax), target, operation, "query");
+      questionOfOptions(parseQuery(query, syntax, target.definition), target, operation, "query");
   } catch (error) {
     if (error instanceof SyntaxError) return invalid("query", error.message);
     throw error;
@@ -146,6 +173,7 @@ const parsers: Readonly<Record<string, (text: string) => unknown>> = {
   limit: Number,
   offset: Number,
   orderBy: parseOrdering,
+  fields: parseList,
   ask: parseAsk,
   partial: (text) => text === "true" || (text === "false" ? false : text),
 };
@@ -154,18 +182,17 @@ const parsers: Readonly<Record<string, (text: string) => unknown>> = {
  * Parses a query string into options and conditions. A field that has the name of an option needs
  * the prefix `where.`.
  */
-function parseQuery(query: string, { names, operators }: QuerySyntax): Options {
+function parseQuery(query: string, syntax: QuerySyntax, definition: AgentDefinition): Options {
+  const { operators } = syntax;
   const options: Record<string, unknown> = {};
   const conditions: TextCondition[] = [];
   const seen = new Set<string>();
   for (const [name, value] of new URLSearchParams(query)) {
-    const isOption = names.includes(name);
+    const isOption = syntax.isOption(name);
     const path = name.replace(/^where\./, "");
-    const operator = operators.find((each) => path.endsWith(`.${each}`));
+    const operator = operators.find((each) => hasOperator(path, each, definition));
     if (isOption ? name in options : operator === undefined && seen.has(path)) {
-      const advice = isOption || operators.length === 0
-        ? ""
-        : `; repeat ${quote(`${name}.in`)} instead`;
+      const advice = operators.length === 0 ? "" : adviceOnRepeated(name, isOption);
       throw new SyntaxError(`it has ${quote(name)} twice, expected one value${advice}`);
     }
     if (isOption) options[name] = (parsers[name] ?? String)(value);
@@ -178,20 +205,37 @@ function parseQuery(query: string, { names, operators }: QuerySyntax): Options {
   return { ...options, where: whereOf(conditions), asText: true };
 }
 
+/** Whether a parameter's name ends in an operator. A field such as `notify.all` stays a field. */
+function hasOperator(
+  path: string,
+  operator: TextCondition[1],
+  definition: AgentDefinition,
+): boolean {
+  if (!path.endsWith(`.${operator}`)) return false;
+  return (operator !== "not" && operator !== "all") || !mayHaveField(definition, path);
+}
+
+function adviceOnRepeated(name: string, isOption: boolean): string {
+  if (!isOption) return `; repeat ${quote(`${name}.in`)} instead`;
+  return name === "orderBy" || name === "fields" ? "; separate its fields by commas" : "";
+}
+
 function questionOfOptions(
   options: Options,
   { agent, definition }: RouteTarget,
   operation: ListOperation,
   source: "query" | "body",
 ): GatewayQuestion | GatewayAnswer {
-  if (operation === "countBy" && typeof options.field !== "string") {
+  if ((operation === "countBy" || operation === "sum") && typeof options.field !== "string") {
     return invalid(source, "field: expected the name of a field of the index", "field");
   }
   const type = operation === "list" ? "ovid.list" : "ovid.count";
   const problem = validateInspection({ ...options, type }) ?? validateForm(options) ??
     validateAsk(options.ask as AnyMessage | undefined, definition);
   if (problem !== undefined) return invalid(source, problem.why, problem.field);
-  const listing = beginListing(type, options, runsOf(definition));
+  const { field, ...others } = options;
+  const query = operation === "sum" ? { ...others, sum: String(field) } : options;
+  const listing = beginListing(type, query, runsOf(definition));
   const exposed = { type, kind: "query", answer: resultType } as const;
   return { agent, exposed, fields: nextMessageOf(listing), listing };
 }

@@ -201,8 +201,10 @@ function listOf(summary: string, { description, parameters, result }: ListDescri
     parameters,
     responses: {
       200: { description: "The result", content: { "application/json": { schema: result } } },
-      ...!summary.startsWith("count") && failuresOf({ 500: "The page would lack an entity" }),
+      ...(summary === "list" || summary === listName) &&
+        failuresOf({ 500: "The page would lack an entity" }),
       ...summary === "countBy" && failuresOf({ 500: "The field has too many different values" }),
+      ...summary === "sum" && failuresOf({ 500: "The sum is too large for a number" }),
     },
   };
 }

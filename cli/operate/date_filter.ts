@@ -6,7 +6,7 @@ import type { AgentClient } from "../../client/agent_client.ts";
 import { fillPage } from "../../client/pages.ts";
 import { operatorsOf } from "../../core/host/inspect/conditions.ts";
 import type { EntitySummary, Page } from "../../core/messages/inspection.ts";
-import type { Filter, Operators } from "../../core/messages/list_query.ts";
+import type { Filter, Operators, RangeBounds } from "../../core/messages/list_query.ts";
 import { OperationError } from "../../core/messages/operation_error.ts";
 import { timeRange } from "../../core/text/index_time.ts";
 import { quote } from "../../core/text/wording.ts";
@@ -60,22 +60,29 @@ export async function resolveDates<T extends object>(question: T, hasTimes: HasT
   const resolved = { ...where };
   for (const [field, wanted] of Object.entries(where)) {
     const operators = operatorsOf(wanted ?? null);
-    if (Object.values(operators).flat().some(looksLikeDate) && await hasTimes(field)) {
-      resolved[field] = rangeOf(field, operators);
-    }
+    const { not, ...others } = operators;
+    const excluded = not === undefined ? [] : operatorsOf(not).in ?? [];
+    const hasDate = [...Object.values(others).flat(), ...excluded].some(looksLikeDate);
+    if (!hasDate || !await hasTimes(field)) continue;
+    if (not !== undefined) throw new UsageError(`Cannot exclude a date from ${quote(field)}`);
+    resolved[field] = rangeOf(field, others);
   }
   return { ...question, where: resolved };
 }
 
 const looksLikeDate = (value: unknown): boolean => /^\d{4}-\d/.test(String(value));
 
-function rangeOf(field: string, { in: values = [], ...bounds }: Operators): Operators {
+function rangeOf(
+  field: string,
+  { in: values = [], all = [], ...bounds }: Omit<Operators, "not">,
+): RangeBounds<string> {
   if (values.length > 1) {
     throw new UsageError(`Cannot compare ${quote(field)} with several dates; give one, or a range`);
   }
   let gte = -Infinity;
   let lt = Infinity;
-  for (const [operator, value] of Object.entries({ ...bounds, in: values[0] })) {
+  const equalities = [...values, ...all].map((value) => ["in", value] as const);
+  for (const [operator, value] of [...Object.entries(bounds), ...equalities]) {
     if (value === undefined) continue;
     const [start, end] = periodOf(field, String(value));
     if (operator !== "lt" && operator !== "lte") {

@@ -1,4 +1,4 @@
-// `ovid entities`: lists the entities of a running agent, a page at a time, or counts them.
+// `ovid entities`: lists the entities of a running agent, a page at a time, counts them, or adds up a field.
 
 import { countAll, fillPage } from "../../client/pages.ts";
 import { inColumns } from "../../core/text/wording.ts";
@@ -26,6 +26,9 @@ import { withDates } from "../../core/text/index_time.ts";
 import { errorCell } from "./work_text.ts";
 import { printable } from "../../core/text/escape.ts";
 
+/** The flags that ask for a count or a sum instead of a list. */
+const totalFlags = ["count", "count-by", "sum"];
+
 export const command: Command = {
   name: "entities",
   synopsis: "GRID AGENT",
@@ -34,27 +37,32 @@ export const command: Command = {
 A list needs the right to control.
 
 A condition is FIELD=VALUE; an array matches by any of its elements. Give a field several values to find any of them.
+FIELD!=VALUE finds all other entities, also those without the field. Repeat 'FIELD&=VALUE' for an array with all the values.
 A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Quote those for the shell, as in
 --where 'at>=100'. For the newest runs of a workflow, use --order-by startedAt:desc.
 A sortable field with times in milliseconds also takes a day in UTC, or a time with a zone, as in
 --where startedAt=2027-01-05 or --where 'startedAt>=2027-01-05T14:30Z'.`,
   operands: [2, 2],
   hasDefaultGrid: true,
-  repeatable: ["where"],
+  repeatable: ["where", "order-by", "fields"],
   alternatives: [
-    ...["failing", "order-by", "ask", "partial"].map((flag) => ["count", "count-by", flag]),
-    ["count", "count-by", "offset", "after"],
-    ["count", "limit"],
+    ...["failing", "order-by", "fields", "ask", "partial"].map((flag) => [...totalFlags, flag]),
+    [...totalFlags, "offset", "after"],
+    ["count", "sum", "limit"],
   ],
   flags: {
     "--where CONDITION": "Take only those whose index meets this condition; repeat it for more",
+    "--search TEXT": "Take only those whose text has all these words; the last one is a prefix",
     "--failing":
       "List only those whose state does not fit the code, or whose work fails or has given up lately",
-    "--order-by FIELD": "Sort by a sortable field, or in reverse with FIELD:desc; default: by key",
+    "--order-by FIELD":
+      "Sort by a sortable field, or in reverse with FIELD:desc; repeat it to break ties; default: by key",
+    "--fields FIELD,...": "Show only these fields of the index; default: all",
     "--ask QUERY":
       "Show each one's answer to a query, given as its type, or as JSON without the key",
     "--count": "Print only how many there are",
     "--count-by FIELD": "Count them for every value of a field, or for the --limit most common",
+    "--sum FIELD": "Print only the sum of a field's numbers",
     "--offset N": `Skip the first N, up to ${queryLimits.offset}`,
     ...pagingFlags,
     "--partial": "Succeed even if the page lacks entities, such as one whose query has failed",
@@ -73,7 +81,7 @@ A sortable field with times in milliseconds also takes a day in UTC, or a time w
   },
   async run(call) {
     const query = readEntityQuery(call);
-    const isCount = call.has("count") || call.value("count-by") !== undefined;
+    const isCount = givenFlags(call, totalFlags).length > 0;
     const verb = isCount ? "count" : "list";
     await using inspector = await openInspector(call, `${verb} the entities of`);
     const progress = new ProgressLine();
@@ -107,12 +115,15 @@ function warnOfStrayCharacters(call: ParsedArguments): void {
 async function countLines(
   { agent, ask }: OperatorClient,
   call: ParsedArguments,
-  { where, asText, limit }: ListQuery,
+  { where, search, asText, limit }: ListQuery,
   report: (count: number) => void,
 ): Promise<string[]> {
   const by = call.value("count-by");
-  const all = await countAll({ where, asText, by }, (step) => ask("ovid.count", step), report);
+  const sum = call.value("sum");
+  const question = { where, search, asText, by, sum };
+  const all = await countAll(question, (step) => ask("ovid.count", step), report);
   if (all.count === 0) warnOfStrayCharacters(call);
+  if (sum !== undefined) return [JSON.stringify(call.has("json") ? { sum: all.sum } : all.sum)];
   if (by === undefined) {
     return [JSON.stringify(call.has("json") ? { count: all.count } : all.count)];
   }
@@ -139,11 +150,20 @@ function listLines(
   if (call.has("json")) return [JSON.stringify({ entities: items, failed: page.failed, next })];
   const example = failed[0] ?? items.find(({ failing }) => failing) ?? items[0];
   if (example === undefined) {
-    const filters = givenFlags(call, ["where", "after", "offset", "failing"]);
+    const filters = givenFlags(call, ["where", "search", "after", "offset", "failing"]);
     if (filters.length === 0) return [`${agent} has no entities`];
     return [`${agent} has no such entities`, `To list all: ${lineOf("entities")}`];
   }
-  const kept = repeatFlags(call, ["where", "order-by", "ask", "failing", "limit", "partial"]);
+  const kept = repeatFlags(call, [
+    "where",
+    "search",
+    "order-by",
+    "fields",
+    "ask",
+    "failing",
+    "limit",
+    "partial",
+  ]);
   return [
     ...items.length > 0 ? [...tableOf(items), ""] : [],
     ...failed.length > 0 ? [...tableOfFailed(failed), ""] : [],

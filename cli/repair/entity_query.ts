@@ -6,6 +6,7 @@ import { type Operators, queryLimits, validateQuery } from "../../core/messages/
 import type { ListQuery } from "../../core/messages/list_steps.ts";
 import {
   parseAsk,
+  parseList,
   parseOrdering,
   type TextCondition,
   textOperators,
@@ -16,6 +17,8 @@ import { readPaging } from "./inspector.ts";
 
 const signs: Record<keyof Operators, string> = {
   in: "=",
+  not: "!=",
+  all: "&=",
   gt: ">",
   gte: ">=",
   lt: "<",
@@ -27,18 +30,23 @@ export function readEntityQuery(call: ParsedArguments): ListQuery {
   const order = call.value("order-by");
   const asked = call.value("ask");
   const conditions = call.values("where").map(parseCondition);
-  const orderBy = order === undefined ? undefined : parseOrdering(order);
+  const fields = call.value("fields");
+  const orderBy = order === undefined
+    ? undefined
+    : readFlag("order-by", () => parseOrdering(order));
   const query = {
     where: readFlag("where", () => whereOf(conditions)),
     asText: true,
+    search: call.value("search"),
     orderBy,
+    fields: fields === undefined ? undefined : parseList(fields),
     ask: asked === undefined ? undefined : readFlag("ask", () => parseAsk(asked)),
     offset: call.integer("offset", 0, queryLimits.offset),
     ...readPaging(call, orderBy),
   };
   const problem = validateQuery({ ...query, type: "ovid.list" });
-  if (problem !== undefined) throw new UsageError(`Cannot use --${problem.why}`);
-  return query;
+  if (problem === undefined) return query;
+  throw new UsageError(`Cannot use --${problem.why.replace(/^orderBy/, "order-by")}`);
 }
 
 /**
@@ -57,7 +65,7 @@ export function describeStrayCharacters(conditions: readonly string[]): string |
  * or `>`.
  */
 export function parseCondition(text: string): TextCondition {
-  const [, field = "", sign = "", value = ""] = /^([^=]+?)([<>^]?=)(.*)$/s.exec(text) ??
+  const [, field = "", sign = "", value = ""] = /^([^=]+?)([<>^!&]?=)(.*)$/s.exec(text) ??
     /^([^<>=]+)([<>])(.*)$/s.exec(text) ?? [];
   const operator = textOperators.find((each) => signs[each] === sign);
   if (operator !== undefined) return [field, operator, value];

@@ -1,7 +1,7 @@
 // Compares the `--where` of two commands by their conditions alone. Each function returns true only
 // if it is certain.
 
-import type { TextCondition } from "../../core/messages/list_text.ts";
+import { isValueOperator, type TextCondition } from "../../core/messages/list_text.ts";
 import { parseCondition } from "../repair/entity_query.ts";
 
 /** The values of `--where`, as they were given. */
@@ -10,16 +10,23 @@ export type WhereArguments = readonly string[];
 /** Whether `wide` matches every entity that `narrow` matches. */
 export function covers(wide: WhereArguments, narrow: WhereArguments): boolean {
   return wide.map(parseCondition).every((condition) => {
-    const [field, operator] = condition;
-    const values = valuesOf(narrow, field);
-    if (operator === "in") {
-      return values.length > 0 && values.every((each) => valuesOf(wide, field).includes(each));
+    const [field, operator, value] = condition;
+    if (operator === "in") return needsOneOf(narrow, field, valuesOf(wide, field));
+    if (operator === "all") return needsOneOf(narrow, field, [value]);
+    if (operator === "not") {
+      // As in `areApart`, a field that is compared with `=` is taken to have one value.
+      const values = valuesOf(narrow, field);
+      return valuesOf(narrow, field, "not").includes(value) ||
+        (values.length > 0 && !values.includes(value));
     }
     return narrow.map(parseCondition).some((each) => implies(each, condition));
   });
 }
 
-/** Whether two lists of conditions ask for different values of a field, or for disjoint ranges. */
+/**
+ * Whether two lists of conditions ask for different values of a field or for disjoint ranges, or
+ * one excludes what the other asks for.
+ */
 export function areApart(a: WhereArguments, b: WhereArguments): boolean {
   const isBelow = (low: WhereArguments, high: WhereArguments): boolean =>
     low.map(parseCondition).some(([field, operator, value]) =>
@@ -28,7 +35,12 @@ export function areApart(a: WhereArguments, b: WhereArguments): boolean {
         implies(each, [field, operator === "lt" ? "gte" : "gt", value])
       )
     );
-  return isBelow(a, b) || isBelow(b, a) || a.map(parseCondition).some(([field]) => {
+  const excludes = (one: WhereArguments, other: WhereArguments): boolean =>
+    one.map(parseCondition).some(([field]) =>
+      needsOneOf(other, field, valuesOf(one, field, "not"))
+    );
+  if (isBelow(a, b) || isBelow(b, a) || excludes(a, b) || excludes(b, a)) return true;
+  return a.map(parseCondition).some(([field]) => {
     const ours = valuesOf(a, field);
     const theirs = valuesOf(b, field);
     return ours.length > 0 && theirs.length > 0 && !ours.some((each) => theirs.includes(each));
@@ -39,14 +51,25 @@ export function areApart(a: WhereArguments, b: WhereArguments): boolean {
 export const areNested = (a: WhereArguments, b: WhereArguments): boolean =>
   a.every((each) => b.includes(each)) || b.every((each) => a.includes(each));
 
-const valuesOf = (where: WhereArguments, field: string): string[] =>
+const valuesOf = (
+  where: WhereArguments,
+  field: string,
+  wanted: TextCondition[1] = "in",
+): string[] =>
   where.map(parseCondition).flatMap(([name, operator, value]) =>
-    name === field && operator === "in" ? [value] : []
+    name === field && operator === wanted ? [value] : []
   );
+
+/** Whether every entity that `where` matches has one of `values` in a field. */
+function needsOneOf(where: WhereArguments, field: string, values: readonly string[]): boolean {
+  const any = valuesOf(where, field);
+  return (any.length > 0 && any.every((each) => values.includes(each))) ||
+    valuesOf(where, field, "all").some((each) => values.includes(each));
+}
 
 function implies([field, operator, value]: TextCondition, bound: TextCondition): boolean {
   const [boundField, boundOperator, limit] = bound;
-  if (field !== boundField || operator === "in") return false;
+  if (field !== boundField || isValueOperator(operator)) return false;
   if (operator === "startsWith") return boundOperator === operator && value.startsWith(limit);
   const isUpper = operator.startsWith("lt");
   if (!boundOperator.startsWith(isUpper ? "lt" : "gt")) return false;

@@ -96,7 +96,7 @@ export interface Inspections {
   "ovid.entities": Inspections["ovid.list"] & {
     readonly prefix?: string;
     readonly failing?: boolean;
-    /** Asks for the agent's `sortable` too, for a caller that has no definition. */
+    /** Asks for `sortable` and `hasSearch` too, for a caller that has no definition. */
     readonly withSortable?: boolean;
   };
   /** With `value`, the id of a preview, the result has only that value, as a whole. With `from`, its timeline begins at that entry. */
@@ -145,7 +145,11 @@ export interface Results {
     readonly resume?: CountPlace;
     readonly isRestarted?: true;
   };
-  "ovid.entities": Page<EntitySummary> & { readonly sortable?: readonly string[] };
+  "ovid.entities": Page<EntitySummary> & {
+    readonly sortable?: readonly string[];
+    /** Set if the agent declares `search`. */
+    readonly hasSearch?: true;
+  };
   /** `correction` answers `set`, if the entity exists. */
   "ovid.entity": EntityView & { readonly correction?: CorrectionPreview };
   /** `isStale`: the entity has changed since the preview, so nothing was written. */

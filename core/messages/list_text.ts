@@ -5,9 +5,15 @@ import type { AnyMessage } from "../contract/agent.ts";
 import { messageOf } from "../error.ts";
 import { type Operators, type Ordering, rangeOperators } from "./list_query.ts";
 
-export const textOperators = ["in", ...rangeOperators] as const;
+/** The operators that a field may have several times, each time with another value. */
+export const valueOperators = ["in", "not", "all"] as const;
 
-/** With `in`, the value is one of those that the field may have. */
+export const textOperators = [...valueOperators, ...rangeOperators] as const;
+
+export const isValueOperator = (operator: keyof Operators): boolean =>
+  valueOperators.some((each) => each === operator);
+
+/** The field must have one of the values of its `in`, none of its `not`, and each of its `all`. */
 export type TextCondition = readonly [field: string, operator: keyof Operators, value: string];
 
 /** @throws {SyntaxError} if a field has the same bound twice. */
@@ -18,7 +24,6 @@ export function whereOf(conditions: readonly TextCondition[]): Record<string, st
 }
 
 function operatorsOf(conditions: readonly TextCondition[]): string | Operators {
-  const values = new Set<string>();
   const bounds = new Map<string, string>();
   for (const [field, operator, value] of conditions) {
     if (operator === "in" && conditions.length === 1) return value;
@@ -26,15 +31,42 @@ function operatorsOf(conditions: readonly TextCondition[]): string | Operators {
       const name = JSON.stringify(field.slice(0, 100));
       throw new SyntaxError(`${name} has the same comparison twice, expected one bound`);
     }
-    if (operator === "in") values.add(value);
-    else bounds.set(operator, value);
+    if (!isValueOperator(operator)) bounds.set(operator, value);
   }
-  return { ...values.size > 0 && { in: [...values] }, ...Object.fromEntries(bounds) };
+  const valuesOf = (wanted: keyof Operators) => [
+    ...new Set(conditions.flatMap(([, operator, value]) => operator === wanted ? [value] : [])),
+  ];
+  const any = valuesOf("in");
+  const none = valuesOf("not");
+  const all = valuesOf("all");
+  return {
+    ...any.length > 0 && { in: any },
+    ...none.length > 0 && { not: { in: none } },
+    ...all.length > 0 && { all },
+    ...Object.fromEntries(bounds),
+  };
 }
 
+/** Reads a list with commas between its items. An empty text has none. */
+export const parseList = (text: string): string[] => text === "" ? [] : text.split(",");
+
 /** Reads `FIELD`, `FIELD:asc` or `FIELD:desc`. */
+export function parseOrder(text: string): readonly [field: string, direction: Ordering[string]] {
+  return [text.replace(/:(asc|desc)$/, ""), text.endsWith(":desc") ? "desc" : "asc"];
+}
+
+/**
+ * Reads a list of orders, such as `priority:desc,name`.
+ *
+ * @throws {SyntaxError} if it has a field twice.
+ */
 export function parseOrdering(text: string): Ordering {
-  return { [text.replace(/:(asc|desc)$/, "")]: text.endsWith(":desc") ? "desc" : "asc" };
+  const orders = parseList(text).map(parseOrder);
+  const names = orders.map(([field]) => field);
+  const twice = names.find((field, at) => names.indexOf(field) < at);
+  if (twice === undefined) return Object.fromEntries(orders);
+  const name = JSON.stringify(twice.slice(0, 100));
+  throw new SyntaxError(`the order has ${name} twice, expected each field once`);
 }
 
 /**

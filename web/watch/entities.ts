@@ -4,6 +4,7 @@ import { type ComponentChild, h } from "preact";
 import { useRef } from "preact/hooks";
 import { valuesOf } from "../../core/contract/index_fields.ts";
 import type { EntitySummary, FailedEntity } from "../../core/messages/inspection.ts";
+import { queryLimits } from "../../core/messages/list_query.ts";
 import type { ValueCount } from "../../core/messages/list_steps.ts";
 import { checkbox } from "../viewer/view.ts";
 import { useAnswer } from "./ask.ts";
@@ -28,20 +29,24 @@ import { withDates } from "../../core/text/index_time.ts";
 /** The most index fields that get a column. Each entity may have different ones. */
 const fieldsMax = 32;
 
+/** What the answers have shown of an agent's index. */
+interface KnownIndex {
+  readonly fields: readonly string[];
+  readonly sortable: readonly string[];
+  readonly hasSearch: boolean;
+}
+
 export function Entities(props: AgentProps): ComponentChild {
   const { agent, revision } = props;
   const place = { ...props.place, agent };
-  const { prefix = "", failing = false, after, orderBy, ask, count } = place;
+  const { prefix = "", failing = false, after, search, orderBy, ask, count } = place;
   const conditions = conditionsIn(place);
   // The offset applies only to the first page: a cursor already lies past the skipped entities.
   const offset = after === undefined ? place.offset : undefined;
-  const search = { prefix, conditions, failing, orderBy, offset, after, ask };
-  const found = useAnswer({ type: "entities", agent, ...search, limit: pageSize }, revision);
+  const query = { prefix, conditions, search, failing, orderBy, offset, after, ask };
+  const found = useAnswer({ type: "entities", agent, ...query, limit: pageSize }, revision);
   // Remember the fields of earlier answers, so that their filters stay when a search finds nothing.
-  const known = useRef<Record<"fields" | "sortable", readonly string[]>>({
-    fields: [],
-    sortable: [],
-  });
+  const known = useRef<KnownIndex>({ fields: [], sortable: [], hasSearch: false });
   const { items = [], failed = [], sortable = known.current.sortable } = found.answer ?? {};
   const named = [
     ...items.flatMap(({ index = {} }) => Object.keys(index)),
@@ -49,11 +54,12 @@ export function Entities(props: AgentProps): ComponentChild {
     ...sortable,
   ];
   const fields = [...new Set([...known.current.fields, ...named])].slice(0, fieldsMax);
-  known.current = { fields, sortable };
-  const isFiltered = prefix !== "" || failing || (after ?? offset) !== undefined ||
+  const hasSearch = found.answer ? found.answer.hasSearch === true : known.current.hasSearch;
+  known.current = { fields, sortable, hasSearch };
+  const isFiltered = prefix !== "" || failing || (after ?? offset ?? search) !== undefined ||
     conditions.length > 0;
   return [
-    filters(place, fields, items),
+    filters(place, known.current, items),
     h(ListOptions, { place, fields, sortable }),
     count !== undefined && h(Counts, { ...props, key: count }),
     answered(found, ({ next }) => [
@@ -103,10 +109,10 @@ function cellsOf(
 
 function filters(
   place: PageLocation,
-  fields: readonly string[],
+  { fields, hasSearch }: KnownIndex,
   items: readonly EntitySummary[],
 ): ComponentChild {
-  const { agent, prefix = "", where = {}, failing = false } = place;
+  const { agent, prefix = "", search = "", where = {}, failing = false } = place;
   const change = (changed: PageLocation) => changeSearch(place, changed);
   const filter = (field: string) => (value: string) => {
     const { [field]: _, ...others } = where;
@@ -134,6 +140,13 @@ function filters(
       placeholder: "Enter opens a whole key",
       onKeyDown,
     }),
+    // The URL may have a search that the agent refuses, and the user must be able to clear that.
+    (hasSearch || search !== "") &&
+      searchField("Text has the words", search, (text) => change({ search: text || undefined }), {
+        class: "words",
+        maxLength: queryLimits.searchLength,
+        placeholder: "any",
+      }),
     fields.map((field, at) => [
       searchField(field, valueIn(where, field) ?? "", filter(field), {
         list: `values${at}`,
@@ -145,39 +158,53 @@ function filters(
   );
 }
 
-/** The count above the table: of all entities that match, or for each value of a field. */
+/** The count above the table, alone, for each value of a field, or with the sum of a field. */
 function Counts({ agent, place, revision }: AgentProps): ComponentChild {
   const by = /^by:(.*)$/s.exec(place.count ?? "")?.[1];
+  const summed = /^sum:(.*)$/s.exec(place.count ?? "")?.[1];
   const found = useAnswer({
     type: "count",
     agent,
     conditions: conditionsIn(place),
+    search: place.search,
     by,
+    sum: summed,
     limit: pageSize,
   }, revision);
   return h(
     "section",
     { class: "counts" },
-    answered(found, ({ count, counts, distinct }) => [
+    answered(found, ({ count, counts, distinct, sum }) => [
       h(
         "p",
         null,
         h("strong", null, formatNumber(count)),
         count === 1 ? " entity matches." : " entities match.",
+        summed !== undefined && sum !== undefined &&
+          [" The sum of ", userText(summed), " is ", h("strong", null, formatSum(sum)), "."],
       ),
       by !== undefined &&
       h("ul", null, counts.map((each) => itemOf({ ...place, agent }, by, each))),
       distinct > counts.length &&
       quiet(`These are the ${counts.length} most frequent of ${formatNumber(distinct)} values.`),
       (place.prefix !== undefined || place.failing) &&
-      quiet("A count uses only the filters on fields, not those on keys or failures."),
+      quiet("A count ignores the filters on keys and failures."),
     ]),
   );
 }
 
+/** Keeps small fractions, which `formatNumber` rounds away, but not the error of adding them. */
+const formatSum = (sum: number): string =>
+  Number.isInteger(sum)
+    ? formatNumber(sum)
+    : sum.toLocaleString("en-US", { maximumSignificantDigits: 15 });
+
 /** One value with its count, as a link to the entities that have this value. */
 function itemOf(place: PageLocation, field: string, { value, count }: ValueCount): ComponentChild {
-  const others = (place.conditions ?? []).filter(([each]) => each !== field);
+  // The value replaces the field's other conditions, but `not` and `all` concern a whole array.
+  const others = (place.conditions ?? []).filter(([each, operator]) =>
+    each !== field || operator === "not" || operator === "all"
+  );
   const { [field]: _, ...where } = place.where ?? {};
   const narrowed: PageLocation = {
     ...place,

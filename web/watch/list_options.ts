@@ -1,10 +1,16 @@
-// The second row of the search form for entities: the sort order, a count, a query to send to each
-// entity, and further filters.
+// The second row of the search form for entities: the sort order, a count or a sum, a query to send
+// to each entity, and further filters.
 
 import { type ComponentChild, h } from "preact";
 import { useState } from "preact/hooks";
 import { type Operators, queryLimits } from "../../core/messages/list_query.ts";
-import { type TextCondition, textOperators } from "../../core/messages/list_text.ts";
+import {
+  isValueOperator,
+  parseList,
+  parseOrder,
+  type TextCondition,
+  textOperators,
+} from "../../core/messages/list_text.ts";
 import { printable } from "../../core/text/escape.ts";
 import { button, select, type SelectOption } from "../viewer/view.ts";
 import { replacePlace, searchField, userText } from "./elements.ts";
@@ -18,6 +24,8 @@ export interface ListOptionsProps {
 
 const operatorWords: Record<keyof Operators, string> = {
   in: "is one of",
+  not: "is none of",
+  all: "has all of",
   gt: "is above",
   gte: "is at least",
   lt: "is below",
@@ -30,26 +38,21 @@ export const changeSearch = (place: PageLocation, changed: PageLocation): void =
   replacePlace({ ...place, after: undefined, ...changed });
 
 export function ListOptions(props: ListOptionsProps): ComponentChild {
-  const { place, place: { orderBy = "", count = "", offset = "", ask = "" }, fields, sortable } =
-    props;
+  const { place, place: { count = "", offset = "", ask = "" }, fields } = props;
   const setter = (option: keyof PageLocation) => (text: string) =>
     changeSearch(place, { [option]: text || undefined });
-  const orders = sortable.flatMap((field): SelectOption[] => [
-    [`${field}:desc`, `${field}, descending`],
-    [`${field}:asc`, `${field}, ascending`],
-  ]);
   const counts = fields.map((field): SelectOption => [`by:${field}`, `by ${field}`]);
+  const sums = fields.map((field): SelectOption => [`sum:${field}`, `sum of ${field}`]);
   return [
     h(
       "div",
       { class: "options" },
-      (orders.length > 0 || orderBy !== "") &&
-        selectField("Order", orderBy, [["", "by key"], ...orders], setter("orderBy")),
+      orderFields(props),
       fields.length > 0 &&
         selectField(
           "Count",
           count,
-          [["", "off"], ["all", "all matches"], ...counts],
+          [["", "off"], ["all", "all matches"], ...counts, ...sums],
           setter("count"),
         ),
       searchField("Skip", offset, setter("offset"), {
@@ -65,16 +68,39 @@ export function ListOptions(props: ListOptionsProps): ComponentChild {
   ];
 }
 
+const orderLabels = ["Order", "Second order", "Third order", "Fourth order"];
+
+/** A select for each field of the order, and one more while a sortable field is left. */
+function orderFields({ place, sortable }: ListOptionsProps): ComponentChild {
+  const orders = parseList(place.orderBy ?? "");
+  const fieldOf = (order: string) => parseOrder(order)[0];
+  return orderLabels.slice(0, orders.length + 1).map((label, at) => {
+    const before = orders.slice(0, at);
+    const choices = sortable.filter((field) => !before.map(fieldOf).includes(field))
+      .flatMap((field): SelectOption[] => [
+        [`${field}:desc`, `${field}, descending`],
+        [`${field}:asc`, `${field}, ascending`],
+      ]);
+    const change = (order: string) => {
+      const later = orders.slice(at + 1).filter((each) => fieldOf(each) !== fieldOf(order));
+      const changed = order === "" ? before : [...before, order, ...later];
+      changeSearch(place, { orderBy: changed.join(",") || undefined });
+    };
+    return (choices.length > 0 || at < orders.length) &&
+      selectField(label, orders[at] ?? "", [["", "by key"], ...choices], change);
+  });
+}
+
 function ConditionForm({ place, fields, sortable }: ListOptionsProps): ComponentChild {
   const [draft, setDraft] = useState<{ field?: string; operator?: string; value?: string }>({});
   const { field = fields[0] ?? "", value = "" } = draft;
-  const offered = textOperators.filter((each) => each === "in" || sortable.includes(field));
+  const offered = textOperators.filter((each) => isValueOperator(each) || sortable.includes(field));
   const operator = offered.find((each) => each === draft.operator) ?? "in";
   const onSubmit = (event: Event) => {
     event.preventDefault();
-    // A new bound replaces the field's old one with that operator. Values for "in" accumulate.
+    // A new bound replaces the field's old one with that operator. Other values accumulate.
     const others = (place.conditions ?? []).filter((each) =>
-      each[0] !== field || each[1] !== operator || (operator === "in" && each[2] !== value)
+      each[0] !== field || each[1] !== operator || (isValueOperator(operator) && each[2] !== value)
     );
     changeSearch(place, { conditions: [...others, [field, operator, value]] });
     setDraft({ field, operator });
@@ -126,7 +152,7 @@ function selectField(
   const all: readonly SelectOption[] = choices.some(([each]) => each === value)
     ? choices
     : [...choices, [value, value]];
-  const id = `select${label}`;
+  const id = `select${label.replaceAll(" ", "")}`;
   const shown = all.map(([value, words]): SelectOption => [value, printable(words)]);
   const control = select(value, shown, change, { id });
   return h("div", { key: label }, h("label", { for: id }, label), control);

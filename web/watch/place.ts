@@ -9,6 +9,7 @@ const texts = [
   "agent",
   "key",
   "prefix",
+  "search",
   "name",
   "after",
   "orderBy",

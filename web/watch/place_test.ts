@@ -10,7 +10,8 @@ Deno.test("the address of a place keeps any key and any filter", () => {
       agent: "a",
       key,
       where: { key },
-      conditions: [["a.in", "in", key], ["a.in", "in", "b"], ["at", "gte", key]],
+      conditions: [["a.in", "in", key], ["a.in", "in", "b"], ["at", "gte", key], ["a", "not", key]],
+      search: key,
       failing: true,
     };
     assertEquals(parsePlace(new URL(formatPlace(place), "file:///").hash), place);

@@ -35,6 +35,8 @@ export interface WatchAnswers {
     readonly count: number;
     readonly counts: readonly ValueCount[];
     readonly distinct: number;
+    /** Set if the question has `sum`. */
+    readonly sum?: number | undefined;
   };
   readonly entity: Results["ovid.entity"];
   readonly preview: CorrectionPreview;
