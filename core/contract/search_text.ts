@@ -2,7 +2,11 @@
 
 import { pureCall, withinLimit } from "./time_limit.ts";
 
-/** What `search` returns for an entity. The strings of an array are searched together. */
+/**
+ * What `search` returns for an entity. The strings of an array are searched together.
+ *
+ * @internal
+ */
 export type SearchText = string | readonly (string | null | undefined)[];
 
 /** The name under which the index tracks the text like a field. */
