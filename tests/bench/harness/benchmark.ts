@@ -71,6 +71,8 @@ export interface TurnPlan extends Settings {
   readonly folder: string;
   /** The file to which the driver writes its {@linkcode TurnFigures}. */
   readonly figuresFile: string;
+  /** The figures of this side's rivals in this round, by name; empty until a rival's turn. */
+  readonly rivals: Readonly<Record<string, TurnFigures>>;
   readonly freePorts: readonly number[];
 }
 

@@ -8,6 +8,7 @@ import process from "node:process";
 import type { Benchmark, RowFigures, TurnPlan, TurnSite } from "./benchmark.ts";
 import { Servers } from "./servers.ts";
 import { buildPreload, SyncDelay, syncDelaySource } from "./sync_delay.ts";
+import { formatRow } from "./tables.ts";
 
 /** After this time a step counts as hung. Not every client has a deadline of its own. */
 const patienceMsOf = ({ ms = 0, size }: TurnPlan): number => 900_000 + 10 * ms + size;
@@ -43,6 +44,7 @@ export async function drive({ contenders, rows: allRows }: Benchmark): Promise<n
     for (const row of rows) {
       delay.set(row.syncMs ?? 0);
       figures[row.name] = await step(row.title, () => row.measure(subject, site));
+      console.error(`    ${formatRow(row, figures, plan.rivals)}`);
       writeFileSync(plan.figuresFile, JSON.stringify(figures));
     }
   } catch (error) {

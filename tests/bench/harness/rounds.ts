@@ -43,7 +43,9 @@ export async function runRounds(
     for (let round = 0; round < flags.rounds; round++) {
       for (const side of inTurn(sides, round)) {
         console.error(`Round ${round + 1} of ${flags.rounds}: ${side.name}`);
-        const plan = await planTurn(side, flags, programs);
+        const rivals = sides.filter(({ name }) => side.rivals.includes(name))
+          .map(({ name, rounds }) => [name, rounds[round] ?? {}]);
+        const plan = await planTurn(side, flags, programs, Object.fromEntries(rivals));
         const command = [...isolationOf(side.contender.needs), ...driver, JSON.stringify(plan)];
         if (!await runDriver(command, interruption.signal)) isFine = false;
         side.rounds.push(readFigures(plan));
@@ -94,6 +96,7 @@ async function planTurn(
   { contender, ovid }: BenchSide,
   flags: BenchFlags,
   programs: string,
+  rivals: TurnPlan["rivals"],
 ): Promise<TurnPlan> {
   const folder = await Deno.makeTempDir({ dir: programs, prefix: `${contender.name}-` });
   return {
@@ -105,6 +108,7 @@ async function planTurn(
     programs,
     folder,
     figuresFile: join(folder, "figures.json"),
+    rivals,
     freePorts: freePorts(portsPerTurn),
   };
 }

@@ -42,6 +42,22 @@ function linesOf(row: string, columns: string[], sides: readonly SideResult[]): 
   ];
 }
 
+/** One row of one turn as a line, with its ratios to the rivals that have measured that row. */
+export function formatRow(
+  { name }: RowName,
+  turn: TurnFigures,
+  rivals: Readonly<Record<string, TurnFigures>>,
+): string {
+  return Object.entries(turn[name] ?? {}).flatMap(([column, value]) => {
+    if (value === undefined) return [];
+    const ratios = Object.entries(rivals).map(([rival, figures]) => {
+      const ratio = formatRatio([value / (figures[name]?.[column] ?? NaN)]);
+      return ratio === "" ? "" : ` (${ratio} times ${rival})`;
+    });
+    return `${column}: ${formatMedian([value])}${ratios.join("")}`;
+  }).join("; ");
+}
+
 const formatNumber = (value: number, maximumSignificantDigits: number): string =>
   value.toLocaleString("en", { maximumSignificantDigits });
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { formatTables } from "./tables.ts";
+import { formatRow, formatTables } from "./tables.ts";
 
 Deno.test("formatTables() shows medians, and takes each ratio within a round", () => {
   const roundsOf = (...rates) => rates.map((rate) => ({ read: { rate } }));
@@ -30,4 +30,10 @@ Deno.test("formatTables() gives other columns a table of their own, and shows no
     "| crash | pg        |    |",
     "| crash | ovid : pg |    |",
   ]);
+});
+
+Deno.test("formatRow() shows a ratio only where a rival has the same figure", () => {
+  const turn = { read: { rate: 1234, MB: 7, elections: undefined } };
+  const line = formatRow({ name: "read" }, turn, { pg: { read: { rate: 617 } }, later: {} });
+  assertEquals(line, "rate: 1,230 (2 times pg); MB: 7");
 });
