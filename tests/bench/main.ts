@@ -7,13 +7,14 @@ import { benchmark as gobby } from "./gobby.ts";
 import type { Benchmark } from "./harness/benchmark.ts";
 import { helpOf, helpOfAll, parseFlags } from "./harness/flags.ts";
 import { runRounds } from "./harness/rounds.ts";
+import { benchmark as lists } from "./lists.ts";
 import { benchmark as orders } from "./orders.ts";
 import { benchmark as outages } from "./outages.ts";
 import { benchmark as workflows } from "./workflows.ts";
 
 /** By the names of their files. */
 const benchmarks = new Map<string, Benchmark>(
-  Object.entries({ orders, workflows, gobby, counter, outages }),
+  Object.entries({ orders, lists, workflows, gobby, counter, outages }),
 );
 
 await runTool(async () => {

@@ -14,7 +14,7 @@ const flagHelp = {
   "--ms N": "Measure each load for N ms, in place of its own duration",
   "--size N": "Create N entities first, in a benchmark that has any (default 100000)",
   "--entry JSON": `Add fields to the agent's entry in the grid, such as '{"cacheMb":8}'`,
-  "--seed N": "Draw faults from this seed (default 1)",
+  "--seed N": "Draw faults and entities from this seed (default 1)",
   "--packages DIR": "Find the peers' npm packages below this folder (default dist/peers)",
   "--data DIR": "Keep the servers' data on the disk of this folder (default /var/tmp)",
   "--keep": "Keep the data and the logs afterwards",

@@ -43,6 +43,18 @@ export async function closedLoop(
   }));
 }
 
+/** Runs `callers` loops, which make one call for each item. */
+export async function callForEach<Item>(
+  callers: number,
+  items: readonly Item[],
+  call: (item: Item) => Promise<unknown>,
+): Promise<void> {
+  const remaining = items.values();
+  await Promise.all(Array.from({ length: callers }, async () => {
+    for (const item of remaining) await call(item);
+  }));
+}
+
 /** Begins calls as a Poisson process. A call that fails is an unhandled rejection. */
 async function openLoop(
   { rate, endAt }: { readonly rate: number; readonly endAt: number },

@@ -3,7 +3,7 @@
 
 import { createHash, randomInt, randomUUID } from "node:crypto";
 
-interface Contents {
+export interface Contents {
   readonly customer: string;
   readonly address: string;
   readonly lines: readonly { sku: string; title: string; units: number; cents: number }[];
@@ -31,16 +31,16 @@ export interface Shop {
   countElections?(): Promise<number>;
 }
 
-const ordersPerCustomer = 25;
+export const ordersPerCustomer = 25;
 export const pageSize = 20;
-const statuses = ["paid", "packed", "sent", "received", "returned"];
+export const statuses = ["paid", "packed", "sent", "received", "returned"];
 
-const keyOf = (number: number): string => `order-${1e7 + number}`;
+export const keyOf = (number: number): string => `order-${1e7 + number}`;
 const customerOf = (number: number, count: number): string =>
   `customer-${number % (count / ordersPerCustomer)}`;
 
 /** One of `count` orders. Its texts are digests, which no product can compress much. */
-function contentsOf(number: number, count: number): Contents {
+export function contentsOf(number: number, count: number): Contents {
   const text = createHash("shake256", { outputLength: 150 }).update(`${number}`).digest(
     "base64url",
   );

@@ -1,0 +1,126 @@
+// The orders and the tickets in Ovid. Each agent gets a box and a data folder of its own, and only
+// one box runs at a time.
+
+import assert from "node:assert";
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type datedOrder from "../agents/dated_order.ts";
+import type ticket from "../agents/ticket.ts";
+import type { TurnSite } from "../harness/benchmark.ts";
+import { awaitFlush, BenchBoxes } from "../harness/boxes.ts";
+import { loadOvidClient } from "../harness/clients.ts";
+import { callForEach } from "../harness/load.ts";
+import { whenReady } from "../harness/servers.ts";
+import { costOf, sum } from "../harness/usage.ts";
+import { pageSize as limit } from "../orders/orders.ts";
+import type { DatedOrder, OrderLists } from "./orders.ts";
+import type { ListsProduct } from "./product.ts";
+import type { CountsByValue } from "./queries.ts";
+import type { DeskTicket, TicketLists } from "./tickets.ts";
+
+const creators = 256;
+
+export const ovidLists = (site: TurnSite): ListsProduct => ({
+  storeOrders: (orders) => storeOrders(site, orders),
+  storeTickets: (tickets) => storeTickets(site, tickets),
+});
+
+async function storeOrders(site: TurnSite, orders: readonly DatedOrder[]): Promise<OrderLists> {
+  const { AgentClient } = await loadOvidClient(site);
+  const { options, data } = await startBox(site, "orders", "./dated_order.ts");
+  const client = new AgentClient<typeof datedOrder>(options);
+  await whenReady(() => client.count());
+  await callForEach(
+    creators,
+    orders,
+    ({ key, ...order }) => client.ask({ type: "create", key, order }),
+  );
+  await settle(data, orders.length);
+  return {
+    count: (status) => client.count({ where: { status } }),
+    countByStatus: async () => byValue(await client.countBy("status")),
+    async page(customer, order) {
+      const { entities } = await client.list({
+        where: { customer },
+        ...order === "newestFirst" && { orderBy: { at: "desc" } },
+        limit,
+        ask: { type: "get" },
+      });
+      return entities.map(({ key, answer: { type: _, ...contents } }) => ({ key, ...contents }));
+    },
+  };
+}
+
+async function storeTickets(site: TurnSite, tickets: readonly DeskTicket[]): Promise<TicketLists> {
+  const { AgentClient } = await loadOvidClient(site);
+  const { options, data } = await startBox(site, "tickets", "./ticket.ts");
+  const client = new AgentClient<typeof ticket>(options);
+  await whenReady(() => client.count());
+  await callForEach(
+    creators,
+    tickets,
+    ({ key, ...ticket }) => client.ask({ type: "create", key, ticket }),
+  );
+  await settle(data, tickets.length);
+  return {
+    countByStatus: async (tenant) => byValue(await client.countBy("status", { where: { tenant } })),
+    sumReplyMs: (tenant) => client.sum("replyMs", { where: { tenant } }),
+    async search(tenant, word, prefix) {
+      const { entities } = await client.list({
+        where: { tenant },
+        search: `${word} ${prefix}`,
+        orderBy: { updatedAt: "desc" },
+        limit,
+      });
+      return entities.map(({ key, index }) => ({ key, ...index }));
+    },
+    async inbox(tenant) {
+      const { entities } = await client.list({
+        where: { tenant, status: { not: "solved" } },
+        orderBy: { priority: "desc", updatedAt: "desc" },
+        limit,
+      });
+      return entities.map(({ key, index }) => ({ key, ...index }));
+    },
+    diskBytes: () => Promise.resolve(bytesOf(data)),
+  };
+}
+
+interface StartedBox {
+  /** The options of a client of the box's agent. */
+  readonly options: { agent: string; boxes: readonly string[]; deadlineMs: number };
+  /** The path of the box's data folder. */
+  readonly data: string;
+}
+
+/** Ends the box that has run so far, since its processor time would count too. */
+async function startBox(site: TurnSite, agent: string, type: string): Promise<StartedBox> {
+  await site.servers.crash();
+  const [box] = site.takeAddresses(1);
+  assert(box !== undefined, "the box has an address");
+  const data = join(site.folder, agent);
+  new BenchBoxes(site, [box], { [agent]: { type, ...site.entry } }).start(box, [`--data=${data}`]);
+  return { options: { agent, boxes: [box], deadlineMs: 120_000 }, data };
+}
+
+/** Waits until a box is idle, its folder no longer changes in size, and SQLite's logs are empty. */
+async function settle(data: string, writes: number): Promise<void> {
+  for (let isSettled = false; !isSettled;) {
+    const bytesBefore = bytesOf(data);
+    const { elapsedMs, processorUs } = await costOf(() => awaitFlush(writes));
+    const isIdle = processorUs / 1000 < elapsedMs / 20;
+    isSettled = isIdle && bytesOf(data) === bytesBefore && bytesOf(data, "-wal") === 0;
+  }
+}
+
+/** The size of all files below a folder whose names end with `suffix`. */
+function bytesOf(folder: string, suffix = ""): number {
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => statSync(join(folder, name), { throwIfNoEntry: false }));
+  return sum(files.map((file) => file?.isFile() ? file.size : 0));
+}
+
+function byValue(counts: readonly { value: unknown; count: number }[]): CountsByValue {
+  return Object.fromEntries(counts.map(({ value, count }) => [value, count]));
+}
