@@ -1,4 +1,4 @@
-// The steps `list`, `count` and `countBy`, against an agent in a second rig.
+// The steps `list`, `count`, `countBy` and `sum`, against an agent in a second rig.
 
 import { assert, assertEquals, assertMatch, assertThrows } from "@std/assert";
 import { z } from "zod";
@@ -96,6 +96,47 @@ Deno.test("a count goes on after a crash, and a replay does not ask again", () =
   assertEquals(run.agent.sent.filter(({ to }) => to === "cards"), []);
 });
 
+Deno.test("a sum goes on after a crash, begins again with other shards, and may overflow", () => {
+  const resume = { shard: 0, shards: 1, from: "b" };
+  const cases = [
+    [[{ sum: 2 }, {}, { sum: 0.5 }], 2.5],
+    [[{ sum: 2 }, { sum: 3, isRestarted: true }, { sum: 4 }], 7],
+    [[{ sum: 1e308 }, { sum: 1e308 }], /tooLarge: .*the sum of cents is too large/],
+    [[{ sum: null }], /tooLarge/],
+  ] as const;
+  for (const [parts, expected] of cases) {
+    const run = started((flow) => caught(flow.sum("cards", "cents")));
+    for (const part of parts) {
+      run.agent.restart();
+      run.advance(0);
+      const question = run.agent.sent.findLast(({ message }) => message.sum === "cents");
+      const rest = part !== parts.at(-1) && { resume };
+      run.agent.answer(question, { type: "ovid.result", count: 1, counts: [], ...part, ...rest });
+    }
+    if (typeof expected === "number") assertEquals(run.status().output, expected);
+    else assertMatch(run.status().output, expected);
+  }
+});
+
+Deno.test("the fields of orderBy keep their order in a stored step, and a deploy cannot swap them", () => {
+  const listing = (orderBy) =>
+    function* (flow) {
+      yield* flow.list("cards", { orderBy });
+      yield* flow.signal("yes");
+    };
+  const run = started(listing({ size: "desc", color: "asc" }));
+  for (const rest of [{ next: "more" }, {}]) {
+    run.agent.take();
+    run.agent.restart();
+    run.advance(0);
+    const question = run.agent.sent.findLast(({ to }) => to === "cards");
+    assertEquals(Object.keys(question.message.orderBy), ["size", "color"]);
+    run.agent.answer(question, { type: "ovid.result", items: [], ...rest });
+  }
+  assertEquals(run.deploy(listing({ size: "desc", color: "asc" })), undefined);
+  assertMatch(String(run.deploy(listing({ color: "asc", size: "desc" }))), /list cards/);
+});
+
 Deno.test("a refused list fails its step, and leaves no question", () => {
   const unindexed = defineAgent({ type: "cards", protocol: {}, on: {} });
   const large = { ask: { type: "get", length: 1_000_000 } };
@@ -128,6 +169,7 @@ Deno.test("a wrong call of list makes the run stuck", () => {
     [(flow) => flow.list("card"), /flow.list: calls does not have "card"/],
     [(flow) => flow.count("cards", { wehre: {} }), /flow.count: .*wehre/],
     [(flow) => flow.list("cards", { where: { color: undefined } }), /color is undefined/],
+    [(flow) => flow.sum("cards"), /flow.sum: .*expected the name of a field/],
     [(flow) => flow.countBy("cards"), /expected the name of a field/],
   ] as const;
   for (const [call, expected] of calls) {
