@@ -13,7 +13,7 @@ import { agentOfGroup, describeGroup, groupOf, roleOf, wholeType } from "../core
 import { loadOffline, openStates, type StoredData, type StoredStates } from "./stored_states.ts";
 import { withParts } from "./replicated/definitions.ts";
 import { isLater, survivorOf } from "./stored_replica.ts";
-import { MapStore } from "../core/host/rows/map_store.ts";
+import { MapStore } from "../core/host/store/map_store.ts";
 import type { Stores } from "../core/store.ts";
 
 type Definitions = ReadonlyMap<string, AgentDefinition>;

@@ -24,7 +24,7 @@ import { isLocked, lockData } from "./journal/data_lock.ts";
 import { realFiles } from "./journal/files.ts";
 import { openHeld } from "./operator/backup/hold.ts";
 import { StoreFolder } from "./store/folder.ts";
-import { loadModules } from "./store/sqlite.ts";
+import { loadModules } from "./store/database.ts";
 import type { systemHas } from "./system.ts";
 import { z } from "zod";
 

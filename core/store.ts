@@ -3,6 +3,7 @@
 
 import { OvidError } from "./error.ts";
 import type { AgentId } from "./id.ts";
+import type { StoreIndex } from "./store_index.ts";
 import { unicodeEscape } from "./text/escape.ts";
 
 /** docs/reference/formats.md says what each table has. */
@@ -56,6 +57,8 @@ export interface Store extends StoreReader {
   readonly awaitsSalvage?: boolean;
   /** Makes all changes durable, or none. This blocks, so only a start uses it; later a driver writes. */
   commit(changes: readonly RowChange[]): void;
+  /** Calls `read` with the index of its entities. An error of a store that `read` throws counts as damage. */
+  readIndex<T>(read: (index: StoreIndex) => T): T;
 }
 
 /**

@@ -2,7 +2,7 @@
 // system deletes however the process ends.
 
 import { createHash } from "node:crypto";
-import { loadModules } from "../../box/store/sqlite.ts";
+import { loadModules } from "../../box/store/database.ts";
 
 /** A longer value is kept as its hash. */
 const plainLengthMax = 64;

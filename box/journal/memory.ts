@@ -14,7 +14,7 @@ import {
   type SnapshotParts,
 } from "../../core/host/journal/journal_format.ts";
 import { checkpointOf, storesOf, withStores } from "../../core/host/records/image.ts";
-import { MapStores } from "../../core/host/rows/map_store.ts";
+import { MapStores } from "../../core/host/store/map_store.ts";
 import type {
   Checkpoints,
   Journal,

@@ -16,7 +16,9 @@ import { lostChecksum } from "../../core/store_check.ts";
 import { exists } from "../if_there.ts";
 import { FileStore } from "./folder.ts";
 import { isLoss, parseLine } from "./row_lines.ts";
-import { loadModules, openToWrite } from "./sqlite.ts";
+import { loadModules } from "./database.ts";
+import { createListTables, hasListTables } from "./lists/tables.ts";
+import { openToWrite } from "./sqlite.ts";
 
 /** How many characters of rows share a transaction of a copy. */
 const batchLength = 8_000_000;
@@ -60,6 +62,8 @@ export class StoreCopy implements Disposable {
     if (this.#lost.size > 0 || this.#store.get("meta", metaKey)?.includes('"damage":"')) {
       settleLosses(this.#store, [...this.#lost.values()]);
     }
+    // The source may have been migrated during the copy, which then lacks some of the old rows.
+    while (this.#store.reader?.isMigrating) this.#store.commit([]);
     this.#store.close();
     // SQLite reports no failure of its last checkpoint, but leaves the log.
     if (exists(`${this.#store.path}-wal`)) {
@@ -126,6 +130,7 @@ function markInFile(path: string, lost: readonly LostRow[], emptied: readonly Ta
   database.exec("begin");
   for (const table of emptied) {
     database.exec(`delete from ${table}; delete from ${table}_checksums`);
+    if (table === "indexed" && hasListTables(database)) createListTables(database);
   }
   for (const [table, rows] of Map.groupBy(lost, ([table]) => table)) {
     for (const start of [`${table} set value = '',`, `${table}_checksums set`]) {

@@ -8,7 +8,7 @@ import { agentId } from "../../core/id.ts";
 import { tables } from "../../core/store.ts";
 import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { StoreFolder } from "./folder.ts";
-import { loadModules } from "./sqlite.ts";
+import { loadModules } from "./database.ts";
 
 /** A store with one entity and one session, on which `sql` has run. */
 function damagedBy(sql: string) {

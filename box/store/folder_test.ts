@@ -13,7 +13,7 @@ import { testStores } from "../../tests/rigs/store_contract.ts";
 import { StoreCopy } from "./copy.ts";
 import { lineOf } from "./row_lines.ts";
 import { StoreFolder, storeOfFile, viewStore } from "./folder.ts";
-import { commitTo, loadModules, openToWrite } from "./sqlite.ts";
+import { commitTo, loadCommitParts, openToWrite } from "./sqlite.ts";
 import { partSizes } from "./writer.ts";
 
 const agent = agentId("orders");
@@ -201,8 +201,8 @@ Deno.test("a start reads from a store's log, and leaves its copy to the writer's
   const stores = new StoreFolder(folder);
   const name = "store-a-1.sqlite";
   const path = join(folder, name);
-  const killed = openToWrite(loadModules(), path, tables);
-  commitTo(loadModules(), killed, [["entity", "a", "x".repeat(100_000)]]);
+  const killed = openToWrite(loadCommitParts(), path, tables);
+  commitTo(loadCommitParts(), killed, [["entity", "a", "x".repeat(100_000)]]);
   // A read-only connection that closes last leaves the log as a kill would.
   const view = viewStore(folder, name);
   killed.close();

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { digestOf } from "../../core/data/digest.ts";
-import { MapStore } from "../../core/host/rows/map_store.ts";
+import { MapStore } from "../../core/host/store/map_store.ts";
 import { storeError } from "../../core/store.ts";
 import { KeyFilters } from "./key_filters.ts";
 

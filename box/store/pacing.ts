@@ -26,7 +26,7 @@
 //
 // These functions are sent to the writer's thread as source code, so they must be self-contained.
 
-import type { Database, SqliteModules } from "./sqlite.ts";
+import type { Database, SqliteModules } from "./database.ts";
 
 export interface WritePace {
   /** About how long the transaction and its checkpoint may pause in total. */

@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { tables } from "../../core/store.ts";
 import { pacerOf, requireCopies, resetIndex, restIn, stopWriting, writeAhead } from "./pacing.ts";
-import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
+import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
-const modules = loadModules();
+const modules = loadCommitParts();
 const rows = Array.from({ length: 2000 }, (_, at) => ["entity", `k${at}`, "x".repeat(500)]);
 const paceOf = (hurried = 0) => ({ restMs: 100, number: 1, hurried: Int32Array.from([hurried]) });
 

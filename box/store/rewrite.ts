@@ -11,8 +11,10 @@ import { pause } from "../../transport/pause.ts";
 import { exists } from "../if_there.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
 import { isFileFault, readError } from "./errors.ts";
-import { scannerOf } from "./scrub.ts";
-import { type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+import { type ChecksummedRow, scannerOf } from "./scrub.ts";
+import { type Database, loadModules } from "./database.ts";
+import { listParts } from "./lists/update.ts";
+import { openToWrite, restartLog } from "./sqlite.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert } from "../../core/error.ts";
 import { systemHas } from "../system.ts";
@@ -61,7 +63,7 @@ const retries = { ms: 250, countMax: 40 };
 /** How much of the old file is freed at once. Freeing all of it would delay the journal's syncs. */
 const freedBytes = 16 * 1024 * 1024;
 
-const threadParts = { loadModules, openToWrite, restartLog, scannerOf, tables };
+const threadParts = { ...listParts, loadModules, openToWrite, restartLog, scannerOf, tables };
 
 /**
  * Sent to the thread as source code. The store must have its checksum tables, and the draft's file
@@ -76,19 +78,32 @@ function serve(
   let next = { table: 0, key: "" };
   let store: Database | undefined;
   let draft: Database | undefined;
+  /** Updates the draft's index for rows that are about to be copied. It leaves out damaged ones. */
+  function index(to: Database, table: Table, rows: readonly (ChecksummedRow | [string])[]): void {
+    if (table !== "meta" && table !== "indexed") return;
+    const changes = rows.map(([key, checksum, value]): RowChange => {
+      const isSound = typeof value === "string" && modules.checksumOf(key, value) === checksum;
+      return [table, key, isSound ? value : null];
+    });
+    parts.updateListTables({ ...parts, ...modules }, to, changes, () => {});
+  }
   /** Copies about a megabyte of rows. */
   function copySlice(from: Database, to: Database, table: Table): void {
     const insert = to.prepare(`insert into ${table} values (?, ?, ?)`);
     const first = next.key;
+    const rows: ChecksummedRow[] = [];
     let length = 0;
-    for (const [key, checksum, value] of parts.scannerOf(from, table)(first, 4096)) {
-      insert.run(key, checksum, value);
+    for (const row of parts.scannerOf(from, table)(first, 4096)) {
+      const [key, checksum, value] = row;
+      rows.push(row);
       if (modules.checksumOf(key, String(value)) !== checksum) progress.damaged++;
       progress.rows++;
       next.key = `${key}\x01`;
       length += key.length + String(value).length;
       if (length > 1e6) break;
     }
+    index(to, table, rows);
+    for (const row of rows) insert.run(...row);
     to.prepare(`insert into ${table}_checksums select key, checksum from ${table} where key >= ?`)
       .run(first);
     if (next.key === first) next = { table: next.table + 1, key: "" };
@@ -100,13 +115,17 @@ function serve(
     const insertChecksum = to.prepare(`insert into ${table}_checksums values (?, ?)`);
     const deletions = [table, `${table}_checksums`]
       .map((name) => to.prepare(`delete from ${name} where key = ?`));
-    for (const key of keys) {
-      if (table === tables[next.table] && key >= next.key) continue;
-      for (const deletion of deletions) deletion.run(key);
+    const copied = new Set(keys.filter((key) => table !== tables[next.table] || key < next.key));
+    const rows = Array.from(copied, (key): ChecksummedRow | [string] => {
       const [row] = scan(key, 1);
-      if (row?.[0] !== key) continue;
+      return row?.[0] === key ? row : [key];
+    });
+    index(to, table, rows);
+    for (const row of rows) {
+      for (const deletion of deletions) deletion.run(row[0]);
+      if (row.length === 1) continue;
       insertRow.run(...row);
-      insertChecksum.run(key, row[1]);
+      insertChecksum.run(row[0], row[1]);
     }
   }
   function answer(request: DraftRequest): DraftProgress {

@@ -1,11 +1,11 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { join } from "@std/path";
-import { MapStore } from "../../core/host/rows/map_store.ts";
+import { MapStore } from "../../core/host/store/map_store.ts";
 import { agentId } from "../../core/id.ts";
 import { seededRandom } from "../../core/random.ts";
 import { type RowChange, rowsIn, tables } from "../../core/store.ts";
 import { StoreFolder } from "./folder.ts";
-import { loadModules } from "./sqlite.ts";
+import { loadModules } from "./database.ts";
 import { slow } from "../../tests/rigs/slow.ts";
 
 /** A store of several slices, whose rows with "SECRET" are deleted. */

@@ -12,7 +12,9 @@ import { inTurns } from "../turns.ts";
 import { draftOf, installDraft, removeDraft, requireWholeDraft } from "./draft.ts";
 import { type Pages, pagesOf } from "./pages.ts";
 import { copySound, judgeRows, settleRest } from "./salvage_table.ts";
-import { commitTo, type Database, loadModules, openToWrite, SqliteReader } from "./sqlite.ts";
+import { type Database, loadModules } from "./database.ts";
+import { listParts } from "./lists/update.ts";
+import { commitTo, loadCommitParts, openToWrite, SqliteReader } from "./sqlite.ts";
 import { Thread, type ThreadHandlers } from "./thread.ts";
 import { assert, unlessThrown } from "../../core/error.ts";
 
@@ -42,6 +44,7 @@ interface Salvaged {
  * other only through their parameter `parts`.
  */
 const threadParts = {
+  ...listParts,
   loadModules,
   openToWrite,
   pagesOf,
@@ -52,7 +55,6 @@ const threadParts = {
   tables,
   lostChecksum,
   lostPrefix,
-  metaKey,
 };
 
 type Parts = typeof threadParts & SalvageRequest;
@@ -133,15 +135,22 @@ function serve(parts: typeof threadParts): ThreadHandlers<SalvageRequest, Salvag
     const file = Deno.openSync(request.path);
     let draft: Database | undefined;
     let count = 0;
+    const requireRunning = () => {
+      if (Atomics.load(request.stop, 0) === 1) throw new Error("the box has ended");
+    };
     try {
       const pages = parts.pagesOf(file, (bytes) => {
-        if (Atomics.load(request.stop, 0) === 1) throw new Error("the box has ended");
+        requireRunning();
         if (++count % 1024 === 0) report(count * bytes);
       });
       draft = parts.openToWrite(modules, request.draft, parts.tables);
       // A write-ahead log would take as much space as the draft.
       draft.exec("pragma journal_mode = delete; begin");
       const salvaged = parts.copyTables({ ...parts, ...request }, pages, draft);
+      const [meta] = parts.queryOf(draft, "select value from meta where key = ?")(parts.metaKey);
+      const all = { ...parts, ...modules };
+      parts.updateListTables(all, draft, [["meta", parts.metaKey, String(meta?.[0])]], () => {});
+      while (parts.buildListTables(all, draft)) requireRunning();
       draft.exec("commit; pragma journal_mode = wal");
       // The draft was just written, so the disk works now: retry the unreadable pages.
       if (!pages.confirmBadPages()) throw new Error("some reads have failed for a while");
@@ -203,9 +212,9 @@ export async function draftSalvaged(
       throw new Error(`it has lost ${found.entities - entities} entities whose keys are unknown`);
     }
     const changes = await inTurns(fitToLoss(reader, { ...found, entities }, emptied));
-    const modules = loadModules();
-    const database = open.adopt(openToWrite(modules, draft, tables), (each) => each.close());
-    commitTo(modules, database, changes);
+    const parts = loadCommitParts();
+    const database = open.adopt(openToWrite(parts, draft, tables), (each) => each.close());
+    commitTo(parts, database, changes);
     reader.refresh();
   }
   requireWholeDraft(path);

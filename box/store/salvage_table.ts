@@ -6,7 +6,7 @@
 
 import type { Table } from "../../core/store.ts";
 import type { RecoveredRow } from "./pages.ts";
-import type { Database } from "./sqlite.ts";
+import type { Database } from "./database.ts";
 
 /** What {@linkcode judgeRows} needs beside a comparison. */
 interface Evidence {

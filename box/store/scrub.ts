@@ -4,7 +4,8 @@
 //
 // These functions are sent to threads as source code, so they must be self-contained.
 
-import type { Database, SqliteModules } from "./sqlite.ts";
+import type { Database } from "./database.ts";
+import type { ListScrubParts } from "./lists/scrub.ts";
 
 /** Where a scrub resumes: the remaining tables, and the next key in the first of them. */
 export interface ScrubCursor {
@@ -48,7 +49,7 @@ export function scannerOf(database: Database, table: string, hasChecksumTable = 
  * last table checks SQLite's own structures, and returns null.
  */
 export function scrubSlice(
-  parts: SqliteModules & { readonly scannerOf: typeof scannerOf; readonly lostChecksum: number },
+  parts: ListScrubParts & { readonly scannerOf: typeof scannerOf; readonly lostChecksum: number },
   path: string,
   { tables, from }: ScrubCursor,
 ): ScrubCursor | null {
@@ -71,6 +72,11 @@ export function scrubSlice(
     // Flushes wait for the slice, and on a cold disk each row takes a read of its own.
     const endsAt = performance.now() + 100;
     for (const [index, table] of tables.entries()) {
+      if (table.startsWith("list_")) {
+        const next = parts.scrubListSlice(parts, database, table, index === 0 ? from : "");
+        if (next !== undefined) return { tables: tables.slice(index), from: next };
+        continue;
+      }
       const scan = parts.scannerOf(database, table, isChecked);
       let count = 0;
       for (const [key, checksum, value] of scan(index === 0 ? from : "", left.rows + 1)) {

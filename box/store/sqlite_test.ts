@@ -3,9 +3,9 @@ import { OvidError } from "../../core/error.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
 import { isStoreError, tables } from "../../core/store.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
-import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
+import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
-const modules = loadModules();
+const modules = loadCommitParts();
 const sumOf = (key, value) => modules.crc32(value, modules.crc32(key));
 
 function storeWith(changes) {

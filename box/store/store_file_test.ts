@@ -6,7 +6,7 @@ import { blankMeta, metaKey } from "../../core/host/store/meta.ts";
 import { Workspace } from "../../tests/e2e/shared/support.ts";
 import { exists, isLink, namesIn } from "../if_there.ts";
 import { FileStore, StoreFolder, viewStore } from "./folder.ts";
-import { commitTo, loadModules } from "./sqlite.ts";
+import { commitTo, loadCommitParts } from "./sqlite.ts";
 import { storeFileOf } from "./store_file.ts";
 
 const name = "store-a-1.sqlite";
@@ -57,7 +57,7 @@ Deno.test("a salvage replaces the target of a link, and keeps the old file besid
 
 Deno.test("a view of a linked store sees the rows in its log", async () => {
   await using rig = linked();
-  const modules = loadModules();
+  const modules = loadCommitParts();
   using database = new modules.DatabaseSync(rig.target);
   commitTo(modules, database, [["entity", "a", "2"]]);
   assert(exists(`${rig.target}-wal`));

@@ -23,6 +23,7 @@ import type { Clock } from "../../transport/clock.ts";
 import { pause } from "../../transport/pause.ts";
 import { inTurns } from "../turns.ts";
 import type { StoreFolder } from "./folder.ts";
+import { scrubbedListTables } from "./lists/scrub.ts";
 import type { ScrubCursor } from "./scrub.ts";
 
 /** The delay before the first scrub, and the minimum between two scrubs. */
@@ -153,7 +154,8 @@ export class StoreUpkeep {
       const isDue = () =>
         host.stored.has(data) && !this.#repairs.has(agent) && !(data.group && data.damage);
       try {
-        for (let at: ScrubCursor | null = { tables, from: "" }; at !== null && isDue();) {
+        let at: ScrubCursor | null = { tables: [...tables, ...scrubbedListTables], from: "" };
+        while (at !== null && isDue()) {
           const begunAt = clock.now();
           at = await this.#folder.scrub(data.store.name, at);
           // A slice may have waited for a long flush.

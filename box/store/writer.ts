@@ -2,7 +2,9 @@
 
 import { assert } from "../../core/error.ts";
 import { lengthOfValues, type RowChange, tables } from "../../core/store.ts";
-import { commitTo, type Database, loadModules, openToWrite, restartLog } from "./sqlite.ts";
+import { type Database, loadModules } from "./database.ts";
+import { listScrubParts } from "./lists/scrub.ts";
+import { commitParts, commitTo, openToWrite, restartLog } from "./sqlite.ts";
 import {
   type Pacer,
   pacerOf,
@@ -51,6 +53,8 @@ export const partSizes = { hurried: 1024, paced: 128 };
 const pacing = { msPerRow: 0.3, rowLength: 2048, msMin: 20, msMax: 12_000, hurriedMs: 4000 };
 
 const threadParts = {
+  ...commitParts,
+  ...listScrubParts,
   loadModules,
   openToWrite,
   commitTo,
@@ -117,7 +121,7 @@ function serve(
         database?.close();
       } else {
         open.set(path, database ??= parts.openToWrite(modules, path, parts.tables));
-        const transact = parts.commitTo.bind(null, modules, database, received.concat(changes));
+        const transact = parts.commitTo.bind(null, all, database, received.concat(changes));
         // Report progress twice a second, so that a pause is not mistaken for a stalled disk.
         const restIn = (pace: WritePace, ms: number): boolean => {
           if (performance.now() > reportedAt + 500) report(reportedAt = performance.now());

@@ -25,11 +25,11 @@ import {
   keysIn,
   rowKeyOf,
   storeError,
-  type StoreView,
   tables,
   textOfRowKey,
 } from "../../core/store.ts";
 import type { Tell } from "../../admin/progress.ts";
+import type { SqliteReader } from "../../box/store/sqlite.ts";
 import { viewStore } from "../../box/store/folder.ts";
 import type { AnswerCheck } from "./check_answers.ts";
 import type { EntityCheck } from "./check_entities.ts";
@@ -49,7 +49,7 @@ export function dataToCheck(
   open: DisposableStack,
 ): StoredData {
   const checkpoint = checkpointOf(image);
-  const views = new Map<string, StoreView>();
+  const views = new Map<string, SqliteReader>();
   const viewOf = (name: string) =>
     views.getOrInsertComputed(name, () => {
       const view = open.adopt(viewStore(journal, name), (view) => view.close());

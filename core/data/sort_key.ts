@@ -1,37 +1,61 @@
 // A value as printable ASCII that sorts as the value does: undefined, null, false, true, numbers, and then strings by their
 // UTF-16 code units. A sort key ends with its only space, so none is a prefix of another, and other text may follow it.
 
+type Sortable = string | number | boolean | null | undefined;
+
 /** The first character of the sort keys of each type that has ranges. */
 export const sortTags = { number: "4", string: "5" } as const;
 
-export function sortKeyOf(value: string | number | boolean | null | undefined): string {
-  if (typeof value === "string") return `${sortTags.string}${value.replace(/[^"-}]/g, escaped)} `;
-  if (typeof value === "number") return `${sortTags.number}${bitsOf(value)} `;
-  return value === undefined ? "0 " : value === null ? "1 " : value ? "3 " : "2 ";
+/** Makes {@linkcode sortKeyOf}. It is sent to threads as source code, so it must be self-contained. */
+export function makeSortKeyOf(): (value: Sortable) => string {
+  const digitOf = (bits: number): string => String.fromCharCode(48 + (bits & 63));
+  const escaped = (unit: string): string => {
+    const code = unit.charCodeAt(0);
+    if (unit < '"') return `!${digitOf(code)}`;
+    return `~${digitOf(code >> 12)}${digitOf(code >> 6)}${digitOf(code)}`;
+  };
+  // Allocating the scratch space for each number would take most of the time of its key.
+  const view = new DataView(new ArrayBuffer(8));
+  const hex = (bits: number): string => (bits >>> 0).toString(16).padStart(8, "0");
+  // A number's IEEE 754 bits sort as the number does once the sign bit is flipped, and for a
+  // negative number all other bits too.
+  const bitsOf = (number: number): string => {
+    // Adding 0 turns -0 into 0.
+    view.setFloat64(0, number + 0);
+    const mask = number < 0 ? -1 : 0;
+    return (hex(view.getInt32(0) ^ (mask | 1 << 31)) + hex(view.getInt32(4) ^ mask))
+      .replace(/0+$/, "");
+  };
+  return (value) => {
+    if (typeof value === "string") return `5${value.replace(/[^"-}]/g, escaped)} `;
+    if (typeof value === "number") return `4${bitsOf(value)} `;
+    return value === undefined ? "0 " : value === null ? "1 " : value ? "3 " : "2 ";
+  };
 }
 
-function escaped(unit: string): string {
-  const code = unit.charCodeAt(0);
-  if (unit < '"') return `!${digitOf(code)}`;
-  return `~${digitOf(code >> 12)}${digitOf(code >> 6)}${digitOf(code)}`;
+export const sortKeyOf: (value: Sortable) => string = makeSortKeyOf();
+
+/** The sort key of a field that an entity lacks. */
+export const missingSortKey: string = sortKeyOf(undefined);
+
+/** The reverse of {@linkcode sortKeyOf}. */
+export function valueOfSortKey(sortKey: string): Sortable {
+  const body = sortKey.slice(1, -1);
+  if (sortKey.startsWith(sortTags.string)) return body.replace(/!.|~.../g, unescaped);
+  if (sortKey.startsWith(sortTags.number)) return numberOf(body);
+  return [undefined, null, false, true][Number(sortKey[0])];
 }
 
-const digitOf = (bits: number): string => String.fromCharCode(48 + (bits & 63));
+function unescaped([, ...digits]: string): string {
+  return String.fromCharCode(digits.reduce((code, each) => 64 * code + each.charCodeAt(0) - 48, 0));
+}
 
-/** Scratch space for one number. Allocating it would take most of the time of a key. */
-const view = new DataView(new ArrayBuffer(8));
-
-/**
- * A number's IEEE 754 bits in a form that sorts as the number does: the sign bit is flipped, and
- * for a negative number all other bits too.
- */
-function bitsOf(number: number): string {
-  // Adding 0 turns -0 into 0.
-  view.setFloat64(0, number + 0);
-  const mask = number < 0 ? -1 : 0;
-  const hex = (bits: number) => (bits >>> 0).toString(16).padStart(8, "0");
-  return (hex(view.getInt32(0) ^ (mask | 1 << 31)) + hex(view.getInt32(4) ^ mask))
-    .replace(/0+$/, "");
+function numberOf(hex: string): number {
+  const bits = BigInt(`0x${hex.padEnd(16, "0")}`);
+  const sign = 1n << 63n;
+  const view = new DataView(new ArrayBuffer(8));
+  view.setBigUint64(0, bits & sign ? bits ^ sign : ~bits);
+  return view.getFloat64(0);
 }
 
 /**

@@ -5,7 +5,7 @@ import type { RunsByStatus } from "../contract/run_statuses.ts";
 import { anyField } from "../definitions/index_code.ts";
 import { keysIn, textOfRowKey, unlessDamaged } from "../store.ts";
 import { parseFields, unindexedPrefixOf } from "./index/index_rows.ts";
-import { presentFields } from "./index/recent_index.ts";
+import { presentFields } from "./index/present.ts";
 import type { Step } from "./step.ts";
 import type { KeyedData } from "./store/keyed_data.ts";
 import { baseOf } from "./store/overlay.ts";

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../core/definitions/define.ts";
-import { MapStores } from "../../core/host/rows/map_store.ts";
+import { MapStores } from "../../core/host/store/map_store.ts";
 import { type StoreLimits, storeLimits } from "../../core/host/store/rules.ts";
 import { Stepper } from "./stepper.ts";
 

@@ -6,7 +6,7 @@ import { vrClient } from "../../agents/group/client/client.ts";
 import { asNew } from "../../agents/new_group.ts";
 import { withParts } from "../../agents/replicated/definitions.ts";
 import { defineAgent } from "../../core/definitions/define.ts";
-import { MapStore } from "../../core/host/rows/map_store.ts";
+import { MapStore } from "../../core/host/store/map_store.ts";
 import { defineWorkflow } from "../../core/workflow/define.ts";
 import { World } from "../../sim/world/world.ts";
 import { a, b, c, written } from "../rigs/change.ts";

@@ -10,7 +10,7 @@ import { freePorts } from "../../../tests/ports.ts";
 import { assertCode, temporary } from "../../../tests/rigs/embedded.ts";
 import { tcp } from "../../../transport/tcp.ts";
 import { draftOf } from "../../../box/store/draft.ts";
-import { loadModules } from "../../../box/store/sqlite.ts";
+import { loadModules } from "../../../box/store/database.ts";
 import { backupGrid } from "../backup.ts";
 import { compactBoxes } from "../../compact.ts";
 import { dataFolder, gridFolder } from "../../folders.ts";

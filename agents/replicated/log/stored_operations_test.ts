@@ -9,7 +9,7 @@ import {
   formatArriving,
   formatEntityRow,
 } from "../../../core/host/records/row_records.ts";
-import { MapStores } from "../../../core/host/rows/map_store.ts";
+import { MapStores } from "../../../core/host/store/map_store.ts";
 import { ReplicaStore } from "../../../core/host/store/replica_store.ts";
 import { storeLimits, storeRules } from "../../../core/host/store/rules.ts";
 import { wholeOf } from "../../../core/host/store/view.ts";

@@ -5,7 +5,7 @@
 import { encodeData } from "../../../core/data/data.ts";
 import { assert } from "../../../core/error.ts";
 import { metaKey, readMeta } from "../../../core/host/store/meta.ts";
-import { MapStore } from "../../../core/host/rows/map_store.ts";
+import { MapStore } from "../../../core/host/store/map_store.ts";
 import { Rows } from "../../../core/host/rows/rows.ts";
 import type { RowChange, Store, Stores, StoreView } from "../../../core/store.ts";
 
@@ -32,7 +32,10 @@ export class DraftStores implements Stores, Disposable {
       this.#changes.getOrInsert(name, []).push(changes);
       for (const change of changes) rows.set(...change);
     };
-    return Object.assign(rows, { name, commit });
+    const readIndex = (): never => {
+      assert(false, "no list reads a draft");
+    };
+    return Object.assign(rows, { name, commit, readIndex });
   }
 
   view(name: string): Rows & StoreView {

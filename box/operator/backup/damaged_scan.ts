@@ -10,7 +10,8 @@ import type { FileStore } from "../../store/folder.ts";
 import { type Pages, pagesOf, type RecoveredRow } from "../../store/pages.ts";
 import { lostValue } from "../../store/row_lines.ts";
 import { type ChecksumComparison, judgeRows } from "../../store/salvage_table.ts";
-import { loadModules, type SqliteReader } from "../../store/sqlite.ts";
+import { loadModules } from "../../store/database.ts";
+import { type SqliteReader } from "../../store/sqlite.ts";
 import type { Cursor } from "./protocol.ts";
 import { type KeyPage, type Slice, sliceMax, sliceOf } from "./scan.ts";
 

@@ -12,7 +12,7 @@ import {
   valueUnlessLost,
 } from "../../../core/store.ts";
 import { lineOf, lostValue } from "../../store/row_lines.ts";
-import { loadModules } from "../../store/sqlite.ts";
+import { loadModules } from "../../store/database.ts";
 import type { Cursor, InputOf } from "./protocol.ts";
 
 /** A slice ends after so many characters, or rows. That takes about 10 ms. */

@@ -8,7 +8,7 @@ import { fileName as recordName, readGridRecord } from "../../journal/grid_recor
 import { fileName as manifestName, readWriters } from "../../journal/manifest_file.ts";
 import type { SyncedFile } from "../../journal/journal.ts";
 import type { FileStore } from "../../store/folder.ts";
-import { loadModules } from "../../store/sqlite.ts";
+import { loadModules } from "../../store/database.ts";
 import type { DamagedFiles } from "./damaged_files.ts";
 import { RowFinder, scanDamagedSlice } from "./damaged_scan.ts";
 import { fileIn, type JournalHold, type OpenFile, openHeld } from "./hold.ts";

@@ -7,9 +7,9 @@ import { eventually } from "../../../tests/eventually.ts";
 import { realFiles } from "../../journal/files.ts";
 import { secureStoreLog } from "../../journal/store_logs.ts";
 import { StoreFolder } from "../folder.ts";
-import { commitTo, loadModules, openToWrite, restartLog, SqliteReader } from "../sqlite.ts";
+import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "../sqlite.ts";
 
-const modules = loadModules();
+const modules = loadCommitParts();
 const rows = Array.from({ length: 500 }, (_, at) => ["entity", `k${at}`, "x".repeat(500)]);
 
 /** Reads the store in one transaction until the file `path.end` exists, and then stays connected. */

@@ -16,7 +16,7 @@ import { draftOf } from "../draft.ts";
 import { StoreFolder } from "../folder.ts";
 import { pagesOf } from "../pages.ts";
 import { scannerOf, type ScrubCursor, scrubSlice } from "../scrub.ts";
-import { loadModules } from "../sqlite.ts";
+import { loadModules } from "../database.ts";
 
 const keys = Array.from({ length: 2500 }, (_, at) => `k${at}`);
 const valueOf = (key: string) => `é ${key}`.repeat(key === "k1" ? 3000 : 2);

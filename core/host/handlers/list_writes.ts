@@ -9,22 +9,24 @@
 // 2. A write "moves" an entity if it creates or deletes it, or changes a field by which the list
 //    filters, sorts or counts. No other write can change the list's entities or their order.
 // 3. A move matters only if the entity matches the filter before or after it. For each condition
-//    with given values, it then has one of those values before or after.
+//    that asks for given values, it then has one of those values before or after.
 // 4. So each of 2 and 3 gives an upper bound for the last write that matters, and the answer waits
 //    for the lowest. Each write counts on its own, so moving an entity in and out again counts too.
 // 5. The bounds cover the whole list, and not only this page. So they also cover the entities that
 //    an `offset` has skipped, and the entity behind the page, which decides if there is a `next`.
 // 6. If `index` fails for an entity, it may belong in any list, and every list waits for its write.
 // 7. A scan that runs out of its budget ends at an entity that need not match, and its cursor names
-//    that entity. Such an answer waits for all writes, as do failures and refusals.
+//    that entity. Such an answer waits for all writes, as do failures and refusals. So does a
+//    search, since no step compares the words of its entity.
 // 8. Each shard waits for its own part of a list, so the merged page has waited for all of them.
 //
 // A step's records are lost or kept together, so only its first and last state of an entity count.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
+import { valueOfSortKey } from "../../data/sort_key.ts";
 import { differingFields } from "../index/index_rows.ts";
-import { presentFields } from "../index/recent_index.ts";
+import { presentFields } from "../index/present.ts";
 import type { ListReads } from "../step.ts";
 import type { AgentData } from "../store/overlay.ts";
 import { RecentWrites } from "./recent_writes.ts";
@@ -86,15 +88,17 @@ export class ListWrites {
   }
 
   /** How many writes must be durable before it may be shown which entities a list has. */
-  of({ conditions, fields, isOutOfBudget }: ListReads): number {
-    if (isOutOfBudget) return Infinity;
+  of({ filter: { conditions, terms }, fields, isOutOfBudget }: ListReads): number {
+    if (isOutOfBudget || terms.length > 0) return Infinity;
     const moves = this.#moves;
     let writes = moves.of(existenceKey);
     for (const field of fields) writes = Math.max(writes, moves.of(fieldKey(field)));
-    for (const { field, values } of conditions) {
-      if (values === undefined || values.size === 0) continue;
+    for (const { field, sortKeys, isNegated } of conditions) {
+      if (isNegated || sortKeys === undefined || sortKeys.size === 0) continue;
       let withValue = 0;
-      for (const value of values) withValue = Math.max(withValue, moves.of(valueKey(field, value)));
+      for (const sortKey of sortKeys) {
+        withValue = Math.max(withValue, moves.of(valueKey(field, valueOfSortKey(sortKey) ?? null)));
+      }
       writes = Math.min(writes, withValue);
     }
     return writes;

@@ -1,13 +1,18 @@
-// An in-memory index of the unwritten entities: entities that have changed since their rows were
-// written, or whose changes are not committed. It is created by the first list query, and updated
-// lazily: each list indexes only the entities that have changed since the previous list.
+// An index in memory of the recent entities: those whose changes the store may still lack, or whose
+// changes are not committed. A list takes them from here, and all others from the store, so it is
+// the same whether or not a flush in progress has reached the store.
+//
+// The first list creates this index. It is updated lazily: each list indexes only the entities that
+// have changed since the previous list.
 
 import type { AgentDefinition } from "../../contract/definition.ts";
-import { type IndexedFields, indexFieldsOf } from "../../contract/index_fields.ts";
-import { assert, messageOf } from "../../error.ts";
-import { isStoreError, rowKeyOf, type ScanBound } from "../../store.ts";
-import { changeRows, fieldsPrefix, formatFields, noFields, sectionOf } from "./index_rows.ts";
-import { SortedMap } from "../rows/sorted_map.ts";
+import { assert } from "../../error.ts";
+import { rowKeyOf, textOfRowKey } from "../../store.ts";
+import type { EntityIndex } from "./entity_index.ts";
+import { type IndexEntry, indexEntryOf } from "./index_entry.ts";
+import { noFields, parseFields } from "./index_rows.ts";
+import { MemoryIndex } from "./memory_index.ts";
+import { presentFields, presentWords, unsearchable } from "./present.ts";
 
 /** Access to the entities' current states, including changes that are not in rows yet. */
 interface Entities {
@@ -18,40 +23,76 @@ interface Entities {
   unindexedRowOf(key: string): string;
 }
 
+/** What one version of the store has for the recent entities. */
+interface StoredEntries {
+  readonly version: unknown;
+  readonly index: MemoryIndex;
+  /** The row keys that `index` has yet to get. */
+  readonly unread: Set<string>;
+  /** How many keys the last read has left in `unread`. */
+  backlog: number;
+}
+
+/** The characters of words after which a limited update ends early. */
+const wordsLengthMax = 500_000;
+
 export class RecentIndex {
+  /** The recent entities that exist, as they are now. */
+  readonly present: MemoryIndex = new MemoryIndex();
   readonly #entities: Entities;
-  /** The keys of the unwritten entities that have changed since {@linkcode update}. */
+  readonly #index: EntityIndex;
+  /** The row keys of the recent entities, also of the deleted ones. */
+  readonly #rowKeys = new Set<string>();
+  /** The keys of the recent entities that have changed since {@linkcode update}. */
   readonly #changed: Set<string>;
   /** How many keys the last `update` has left in `#changed`. */
   #backlog = 0;
-  /** The `fields` rows by the row keys of their entities; null for a deleted entity. */
-  readonly #texts = new Map<string, string | null>();
-  /**
-   * The keys of the index rows, as in index_rows.ts. Unlike in a store, an entity with no indexed
-   * fields has a `fields` row too. Each section has its own map, so a list sorts only the rows of
-   * the fields that it asks for.
-   */
-  readonly #rows = new Map<string, SortedMap<"">>();
-  #hasUnindexed = false;
+  /** The row keys of those in `present` that the code cannot index. */
+  readonly #unindexed = new Set<string>();
+  #hasWords = false;
+  /** Undefined until a count needs it. */
+  #stored: StoredEntries | undefined;
 
-  constructor(entities: Entities) {
+  constructor(entities: Entities, index: EntityIndex) {
     this.#entities = entities;
-    this.#changed = new Set(entities.unwrittenKeys);
+    this.#index = index;
+    this.#changed = new Set([...entities.unwrittenKeys, ...index.pendingKeys.map(textOfRowKey)]);
   }
 
-  /** Whether any update has met an entity that the code cannot index. */
-  get hasUnindexed(): boolean {
-    return this.#hasUnindexed;
+  /** The row keys of the recent entities that the code cannot index. */
+  get unindexed(): ReadonlySet<string> {
+    return this.#unindexed;
   }
 
-  /**
-   * Queues a changed entity for indexing, or drops an entity from this index once its row is
-   * written.
-   */
-  note(key: string, isUnwritten: boolean = this.#entities.isUnwritten(key)): void {
-    if (isUnwritten) return void this.#changed.add(key);
-    this.#changed.delete(key);
-    this.#replace(rowKeyOf(key), undefined);
+  /** Whether an entity is recent, so that the store's index may be out of date for it. */
+  has(rowKey: string): boolean {
+    assert(this.#backlog === 0, "update() has finished before a read");
+    return this.#rowKeys.size > 0 && this.#rowKeys.has(rowKey);
+  }
+
+  /** Call this when an entity or its index rows may have changed. */
+  noteChanged(key: string, isUnwritten = false): void {
+    if (isUnwritten || this.#isRecent(key)) this.#changed.add(key);
+    else this.#drop(key);
+  }
+
+  /** Call this when the rows of an entity have caught up with its state. */
+  noteWritten(key: string): void {
+    if (!this.#isRecent(key)) this.#drop(key);
+  }
+
+  /** Drops the entities for which the store is now up to date. */
+  noteFlushed(): void {
+    for (const key of this.#changed) this.noteWritten(key);
+    for (const rowKey of this.#rowKeys) this.noteWritten(textOfRowKey(rowKey));
+  }
+
+  /** Has later updates index the words too, which only a search needs. */
+  includeWords(): void {
+    if (this.#hasWords) return;
+    this.#hasWords = true;
+    this.#backlog = 0;
+    for (const rowKey of this.#rowKeys) this.#changed.add(textOfRowKey(rowKey));
   }
 
   /**
@@ -63,73 +104,87 @@ export class RecentIndex {
   update(definition: AgentDefinition, most = Infinity): boolean {
     const backlog = Math.min(this.#backlog || Infinity, this.#changed.size);
     this.#backlog = Math.max(0, backlog - most);
+    let length = 0;
     for (const key of this.#changed) {
+      const isLong = length > wordsLengthMax && most !== Infinity;
+      if (isLong && this.#changed.size < backlog) this.#backlog = this.#changed.size;
       if (this.#changed.size <= this.#backlog) return false;
-      const fields = presentFields(this.#entities, definition, key);
-      this.#hasUnindexed ||= fields instanceof Error;
-      const text = fields instanceof Error
-        ? this.#entities.unindexedRowOf(key)
-        : fields && formatFields(fields, definition.sortable);
-      this.#replace(rowKeyOf(key), text ?? null);
+      const rowKey = rowKeyOf(key);
+      const entry = this.#entities.isUnwritten(key)
+        ? this.#unwrittenEntryOf(definition, key)
+        : this.#index.entryOf(rowKey, this.#hasWords);
+      length += entry?.words.length ?? 0;
+      if (!this.#rowKeys.has(rowKey)) this.#stored?.unread.add(rowKey);
+      this.#rowKeys.add(rowKey);
+      this.#set(rowKey, entry);
       this.#changed.delete(key);
     }
     return true;
   }
 
   /**
-   * The `fields` row of an entity; null if the entity is deleted, and undefined if the store's
-   * index is up to date for it.
+   * The recent entities as the store's index has them, without their words, so that a count can
+   * take them out. Undefined if some are still to be read. `most` is as in {@linkcode update}.
    */
-  textOf(rowKey: string): string | null | undefined {
-    return this.#texts.size === 0 ? undefined : this.#texts.get(rowKey);
+  readStored(most = Infinity): MemoryIndex | undefined {
+    const version = this.#index.read(({ version }) => version);
+    if (this.#stored === undefined || this.#stored.version !== version) {
+      const unread = new Set(this.#rowKeys);
+      this.#stored = { version, index: new MemoryIndex(), unread, backlog: 0 };
+    }
+    const { index, unread, backlog } = this.#stored;
+    this.#stored.backlog = Math.max(0, Math.min(backlog || Infinity, unread.size) - most);
+    for (const rowKey of unread) {
+      if (unread.size <= this.#stored.backlog) return undefined;
+      const text = this.#index.storedTextOf(rowKey);
+      if (text !== noFields) index.set(rowKey, indexEntryOf(parseFields(text)));
+      unread.delete(rowKey);
+    }
+    return index;
   }
 
-  /** Lists the keys of the index rows in the section of `from`, as {@linkcode StoreReader.keys} does. */
-  keys(from: string, limit: number, range?: ScanBound): string[] {
-    assert(this.#backlog === 0, "update() has finished before a read");
-    return this.#rows.get(sectionOf(from))?.keys(from, limit, range) ?? [];
-  }
-
-  /** Asserts that no change is missing, which takes a pass over the unwritten entities. */
+  /** Asserts that no change is missing, which takes a pass over the recent entities. */
   check(): void {
-    const isKnown = (key: string) => this.#changed.has(key) || this.#texts.has(rowKeyOf(key));
+    const isKnown = (key: string) => this.#changed.has(key) || this.#rowKeys.has(rowKeyOf(key));
     assert(this.#entities.unwrittenKeys.every(isKnown), "the index knows each unwritten entity");
+    assert(
+      this.#index.pendingKeys.map(textOfRowKey).every(isKnown),
+      "the index knows each entity whose rows wait for a flush",
+    );
   }
 
-  #replace(rowKey: string, text: string | null | undefined): void {
-    const before = this.#texts.get(rowKey);
-    if (before === text) return;
-    const set = (key: string, value: "" | null) => {
-      const rows = this.#rows.getOrInsertComputed(sectionOf(key), () => new SortedMap());
-      if (value === null) rows.delete(key);
-      else rows.set(key, value);
-    };
-    changeRows(rowKey, [before ?? noFields, text ?? noFields], set);
-    set(fieldsPrefix + rowKey, text ? "" : null);
-    if (text === undefined) this.#texts.delete(rowKey);
-    else this.#texts.set(rowKey, text);
+  #isRecent(key: string): boolean {
+    return this.#entities.isUnwritten(key) || this.#index.isPending(rowKeyOf(key));
+  }
+
+  #unwrittenEntryOf(definition: AgentDefinition, key: string): IndexEntry | undefined {
+    const entities = this.#entities;
+    const fields = presentFields(entities, definition, key);
+    if (fields === undefined) return undefined;
+    if (fields instanceof Error) return indexEntryOf(parseFields(entities.unindexedRowOf(key)));
+    const row = { fields, sortable: definition.sortable ?? [] };
+    const words = this.#hasWords ? presentWords(entities, definition, key) : "";
+    if (words instanceof Error) return indexEntryOf({ ...row, unindexed: unsearchable });
+    return indexEntryOf(row, words);
+  }
+
+  #set(rowKey: string, entry: IndexEntry | undefined): void {
+    this.present.set(rowKey, entry);
+    if (entry?.row.unindexed) this.#unindexed.add(rowKey);
+    else if (this.#unindexed.size > 0) this.#unindexed.delete(rowKey);
+  }
+
+  #drop(key: string): void {
+    const rowKey = rowKeyOf(key);
+    this.#changed.delete(key);
+    if (!this.#rowKeys.delete(rowKey)) return;
+    this.#set(rowKey, undefined);
+    this.#stored?.index.set(rowKey, undefined);
+    this.#stored?.unread.delete(rowKey);
   }
 }
 
 /** The recent index of these entities, created on first use. */
-export function recentIndexOf(entities: Entities): RecentIndex {
-  return entities.observer.recentIndex ??= new RecentIndex(entities);
-}
-
-/**
- * Runs `index` on an entity's current state. Returns the fields, or the error if loading or
- * indexing fails, or undefined if the entity does not exist.
- */
-export function presentFields(
-  entities: Pick<Entities, "peek">,
-  definition: AgentDefinition,
-  key: string,
-): IndexedFields | Error | undefined {
-  try {
-    const durable = entities.peek(key);
-    return durable === undefined ? undefined : indexFieldsOf(definition, durable, key);
-  } catch (error) {
-    if (isStoreError(error)) throw error;
-    return new Error(messageOf(error), { cause: error });
-  }
+export function recentIndexOf(entities: Entities, index: EntityIndex): RecentIndex {
+  return entities.observer.recentIndex ??= new RecentIndex(entities, index);
 }

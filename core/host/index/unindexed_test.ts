@@ -156,7 +156,11 @@ Deno.test("the words that an older store has for an entity refuse all values, an
   const agent = new Accounts(codeOf(index));
   agent.act("a", "note:Ann", "note:red", "note:bad");
   agent.checkpoint();
-  const released = formatFields({}, [], { unknown: ["*"], words: ["ann", "red", "bad", ""] });
+  const released = formatFields({
+    sortable: [],
+    fields: {},
+    unindexed: { unknown: ["*"], words: ["ann", "red", "bad", ""] },
+  });
   agent.data.index.replace("a", agent.data.index.textOf("a"), released, false);
   agent.checkpoint();
   const words = () => [...keysIn(agent.data.rows, "indexed", 'unindexed ["word"')];

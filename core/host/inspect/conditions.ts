@@ -1,40 +1,69 @@
-// The filter of a list, as one condition for each field.
+// The filter and the order of a list, in the terms of a store's index (../../store_index.ts).
 
-import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/index_fields.ts";
+import type { IndexValue } from "../../contract/index_fields.ts";
+import { searchField } from "../../contract/search_text.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
-import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
-import { endOf } from "../index/index_rows.ts";
+import {
+  type Filter,
+  type Operators,
+  type Ordering,
+  queryLimits,
+  rangeOperators,
+} from "../../messages/list_query.ts";
+import {
+  endOf,
+  type FieldCondition,
+  type IndexFilter,
+  type Interval,
+  type SortOrder,
+} from "../../store_index.ts";
+import { termsOf } from "../../text/words.ts";
+import { InspectionRefusal } from "./refusal.ts";
 
-/** A half-open range of sort keys: `low` is included, and `high` is not. */
-export type Interval = readonly [low: string, high: string];
-
-export const allSortKeys: Interval = ["", "\x7f"];
-
-/**
- * A condition on one field: it must have one of `values`, or if that is undefined, a value in one
- * of `intervals`.
- */
-export interface FieldCondition {
-  readonly field: string;
-  readonly values: ReadonlySet<IndexValue> | undefined;
-  /** The allowed ranges, disjoint and ascending. Set if the filter has a range operator. */
-  readonly intervals: readonly Interval[] | undefined;
+/** @throws {Refusal} if its search has too many words. */
+export function filterOf({ where = {}, search = "", asText = false }: Filter): IndexFilter {
+  const terms = search === "" ? [] : termsOf(search);
+  if (terms.length > queryLimits.searchWords) {
+    const why = `search: it has ${terms.length} words, expected at most ${queryLimits.searchWords}`;
+    throw new InspectionRefusal({ why, field: "search" });
+  }
+  const conditions = Object.entries(where).flatMap(([field, wanted]) =>
+    wanted === undefined ? [] : conditionsOf(field, operatorsOf(wanted), asText)
+  );
+  return { conditions, terms };
 }
 
-export function conditionsOf({ where = {}, asText = false }: Filter): FieldCondition[] {
+/** The fields on which it depends whether an entity passes a filter. */
+export function fieldsIn({ conditions, terms }: IndexFilter): string[] {
+  return [
+    ...new Set(conditions.map(({ field }) => field)),
+    ...terms.length > 0 ? [searchField] : [],
+  ];
+}
+
+export function orderOf(orderBy: Ordering = {}): SortOrder {
+  return Object.entries(orderBy).map(([field, way]) => ({ field, isDescending: way === "desc" }));
+}
+
+/** A condition has `intervals` exactly if it has a range operator, also beside `sortKeys`. */
+function conditionsOf(field: string, operators: Operators, asText: boolean): FieldCondition[] {
+  const sortKeysOf = (values: readonly IndexValue[]): string[] =>
+    (asText ? values.flatMap((text) => meaningsOf(text, "in")) : values).map(sortKeyOf);
   const conditions: FieldCondition[] = [];
-  for (const [field, wanted] of Object.entries(where)) {
-    if (wanted === undefined) continue;
-    const operators = operatorsOf(wanted);
-    const intervals = rangeOperators.some((operator) => operator in operators)
-      ? (["number", "string"] as const).map((type) => intervalOf(operators, type, asText))
-        .filter(([low, high]) => low < high)
-      : undefined;
-    const values = (asText ? operators.in?.flatMap((text) => meaningsOf(text, "in")) : operators.in)
-      ?.filter((value) => intervals === undefined || isWithin(intervals, value));
-    conditions.push({ field, values: values && new Set(values), intervals });
+  const intervals = rangeOperators.some((operator) => operator in operators)
+    ? (["number", "string"] as const).map((type) => intervalOf(operators, type, asText))
+      .filter(([low, high]) => low < high)
+    : undefined;
+  const isWithin = (sortKey: string) =>
+    intervals?.some(([low, high]) => low <= sortKey && sortKey < high) ?? true;
+  const sortKeys = operators.in && new Set(sortKeysOf(operators.in).filter(isWithin));
+  if (sortKeys || intervals) conditions.push({ field, sortKeys, intervals });
+  for (const value of operators.all ?? []) {
+    conditions.push({ field, sortKeys: new Set(sortKeysOf([value])) });
   }
-  return conditions;
+  if (operators.not === undefined) return conditions;
+  const excluded = new Set(sortKeysOf(operatorsOf(operators.not).in ?? []));
+  return [...conditions, { field, sortKeys: excluded, isNegated: true }];
 }
 
 export const operatorsOf = (wanted: IndexValue | Operators): Operators =>
@@ -50,28 +79,11 @@ export function meaningsOf(value: IndexValue, operator: keyof Operators): IndexV
   return [...spelledLike(text), .../^(0\w|\d{16})/.test(text) ? [] : numbers];
 }
 
-export function satisfies(fields: IndexedFields, conditions: readonly FieldCondition[]): boolean {
-  return conditions.every(({ field, values, intervals = [] }) =>
-    valuesOf(fields, field).some((value) => values?.has(value) ?? isWithin(intervals, value))
-  );
-}
-
-/** The sort keys that a condition allows, ascending. */
-export function intervalsOf({ values, intervals = [] }: FieldCondition): readonly Interval[] {
-  if (values === undefined) return intervals;
-  return Array.from(values, sortKeyOf).sort().map((sortKey) => [sortKey, endOf(sortKey)]);
-}
-
-/** All values with the same text as this one, such as 7 and "7". They share their index rows. */
-export function spelledLike(value: IndexValue): IndexValue[] {
+/** All values with the same text as this one, such as 7 and "7". */
+function spelledLike(value: IndexValue): IndexValue[] {
   const text = String(value);
   const others = [true, false, null, ...Number.isFinite(Number(text)) ? [Number(text)] : []];
   return [text, ...others.filter((other) => String(other) === text)];
-}
-
-function isWithin(intervals: readonly Interval[], value: IndexValue): boolean {
-  const sortKey = sortKeyOf(value);
-  return intervals.some(([low, high]) => low <= sortKey && sortKey < high);
 }
 
 /**

@@ -9,9 +9,8 @@ import { type IndexedFields, type IndexValue, valuesOf } from "../../contract/in
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
 import type { FilterVerdict } from "../../messages/inspection.ts";
 import { type Filter, type Operators, rangeOperators } from "../../messages/list_query.ts";
-import { rowKeyOf, textOfRowKey } from "../../store.ts";
+import { endOf, type Interval } from "../../store_index.ts";
 import type { Step } from "../step.ts";
-import { fieldPrefix, orderPrefix, valuePrefix } from "../index/index_rows.ts";
 import { meaningsOf, operatorsOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { InspectionRefusal } from "./refusal.ts";
@@ -33,6 +32,8 @@ const checkedMax = 16;
  */
 const markedYear = /^[\s=<>~"']+(\d\d)\d\d/;
 const signedDate = /^[=<>]+\s*(\d\d)\d\d-\d\d-\d\d/;
+
+const booleans: Interval = [sortKeyOf(false), endOf(sortKeyOf(true))];
 
 const typeNames: Readonly<Record<string, string>> = {
   number: "a number such as 1000 or 9.5",
@@ -69,11 +70,13 @@ export function refuseFieldsAsOptions(step: Step, options: readonly string[]): v
 function operandsOf({ where = {}, asText = false }: Filter): Operand[] {
   const operands: Operand[] = [];
   for (const [field, wanted] of Object.entries(where)) {
-    const { in: values = [], ...bounds } = operatorsOf(wanted ?? null);
-    // A list of mixed types, such as `[7, "7"]`, is deliberate and is not checked.
-    const isMixed = values.some((value) => typeof value !== typeof values[0]);
-    for (const value of isMixed ? [] : values.slice(0, asText ? checkedMax : 1)) {
-      operands.push({ field, operator: "in", value, asText });
+    const { in: some = [], all = [], not, ...bounds } = operatorsOf(wanted ?? null);
+    for (const values of [some, all, not === undefined ? [] : operatorsOf(not).in ?? []]) {
+      // A list of mixed types, such as `[7, "7"]`, is deliberate and is not checked.
+      const isMixed = values.some((value) => typeof value !== typeof values[0]);
+      for (const value of isMixed ? [] : values.slice(0, asText ? checkedMax : 1)) {
+        operands.push({ field, operator: "in", value, asText });
+      }
     }
     for (const operator of rangeOperators) {
       const value = bounds[operator];
@@ -95,13 +98,13 @@ class FilterCheck {
   }
 
   hasField(field: string): boolean {
-    return Object.hasOwn(this.#initial, field) || this.#index.hasRow(fieldPrefix(field));
+    return Object.hasOwn(this.#initial, field) || this.#index.hasValue(field);
   }
 
   judge(operand: Operand): FilterVerdict {
     const { field, operator, value, asText } = operand;
     const meanings = asText ? meaningsOf(value, operator) : [value];
-    if (meanings.includes(null)) return true;
+    if (meanings.includes(null) || !this.#index.isComplete) return true;
     let found: string | undefined;
     for (const type of this.#typesOf(field)) {
       if (type === "string" && asText) return this.#judgeText(operand);
@@ -109,7 +112,7 @@ class FilterCheck {
       if (type in typeNames) found ??= type;
     }
     if (found === undefined) return null;
-    if (asText && this.#index.hasRow(valuePrefix(field, value))) return true;
+    if (asText && this.#hasPrefix(field, sortKeyOf(String(value)))) return true;
     // Accept a string literal from the source of `index`. The field may have a type that no entity
     // has at present, as in `isOpen ? dueAt : "never"`.
     const literals = String(this.#instance.definition.index).split(/["'`]/);
@@ -127,39 +130,30 @@ class FilterCheck {
     const { field, operator } = operand;
     const text = String(operand.value);
     if (text === "" && (operator === "lt" || operator === "lte")) {
-      return this.#index.hasRow(valuePrefix(field, text)) ||
+      return this.#hasPrefix(field, sortKeyOf(text)) ||
         problemWith(operand, "expected a bound");
     }
     const isBound = operator !== "in" && operator !== "startsWith";
     const century = (isBound ? markedYear : signedDate).exec(text)?.[1];
     if (century === undefined) return true;
     const hasPrefix = (prefix: string): boolean =>
-      this.#index.hasRow(orderPrefix(field) + sortKeyOf(prefix).slice(0, -1));
+      this.#hasPrefix(field, sortKeyOf(prefix).slice(0, -1));
     if (hasPrefix(text.charAt(0))) return true;
     return hasPrefix(century)
       ? problemWith(operand, "expected a date without a sign or quotes")
       : null;
   }
 
-  /**
-   * The types of a sample of the values of a field. Usually the first one is enough, and no row is
-   * read.
-   */
+  /** Whether some entity has a value whose sort key begins like this. */
+  #hasPrefix(field: string, prefix: string): boolean {
+    return this.#index.hasValue(field, [prefix, endOf(prefix)]);
+  }
+
+  /** The types of the values of a field. Usually the first one is enough, and no row is read. */
   *#typesOf(field: string): Generator<string, void> {
     yield* valuesOf(this.#initial, field).map(typeNameOf);
-    for (const [type, tag] of Object.entries(sortTags)) {
-      if (this.#index.hasRow(orderPrefix(field) + tag)) yield type;
-    }
-    const rowsFrom = this.#index.rowsWith(fieldPrefix(field));
-    // Rows are ordered by the text of their values. To meet every type, sample at the start, at the
-    // digits, and just after the digits, `false`, `null` and `true`.
-    for (const from of ["", "0", ":", "false#", "null#", "true#"]) {
-      for (const row of rowsFrom(`"${from}`, 4)) {
-        const key = textOfRowKey(row).replace(/^"(?:[^"\\]|\\.)*"\] /, "");
-        const fields = this.#index.fieldsOf(rowKeyOf(key)) ?? {};
-        yield* valuesOf(fields, field).map(typeNameOf);
-      }
-    }
+    for (const [type, tag] of Object.entries(sortTags)) if (this.#hasPrefix(field, tag)) yield type;
+    if (this.#index.hasValue(field, booleans)) yield "boolean";
   }
 
   /**

@@ -1,27 +1,37 @@
-// Reads the index within one step, merging the store's rows with in-memory rows for unflushed
-// changes. A changed entity still has stale rows in the store, so its current fields decide whether
-// a row is valid.
+// Reads the index within one step: the store's, and that of the recent entities, for which the
+// store's may be out of date.
 
 import { type IndexedFields, indexFieldsOf, indexSourceOf } from "../../contract/index_fields.ts";
+import { searchField } from "../../contract/search_text.ts";
 import { copyJson } from "../../data/data.ts";
-import { textOfRowKey } from "../../store.ts";
-import { dataOf, type Step } from "../step.ts";
+import { missingSortKey } from "../../data/sort_key.ts";
+import { assert } from "../../error.ts";
+import type { Filter } from "../../messages/list_query.ts";
+import { storeError, textOfRowKey } from "../../store.ts";
 import {
+  allSortKeys,
   endOf,
-  fieldPrefix,
-  fieldsPrefix,
-  type FieldsRow,
-  parseFields,
-} from "../index/index_rows.ts";
+  type IndexFilter,
+  type Interval,
+  type SortOrder,
+  type StoreIndex,
+} from "../../store_index.ts";
+import { dataOf, type Step } from "../step.ts";
+import { type IndexEntry, indexEntryOf, passes } from "../index/index_entry.ts";
+import { type FieldsRow, parseFields } from "../index/index_rows.ts";
+import type { MemoryIndex } from "../index/memory_index.ts";
+import { presentFields } from "../index/present.ts";
 import { compareEntity, prepareIndex, sampleIndex } from "../store/index_sweep.ts";
 import type { KeyedData } from "../store/keyed_data.ts";
 import { baseOf } from "../store/overlay.ts";
-import { presentFields, type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
+import { scannedAtOnce } from "../store/rules.ts";
+import { type RecentIndex, recentIndexOf } from "../index/recent_index.ts";
 import { isUnknownIn } from "../index/unindexed.ts";
 import { type KeySource, mergeKeys } from "../rows/rows.ts";
-import type { FieldCondition } from "./conditions.ts";
-import type { SortOrder } from "./order.ts";
 import { InspectionRefusal } from "./refusal.ts";
+
+/** The sort keys of all values. */
+const anyValue: Interval = [endOf(missingSortKey), allSortKeys[1]];
 
 export class IndexReader {
   readonly #step: Step;
@@ -35,7 +45,7 @@ export class IndexReader {
     // A claim has prepared the index before its handler changed the entity.
     if (step.scope?.isQuery) prepareIndex(this.#base);
     sampleIndex(this.#base);
-    this.#recent = recentIndexOf(data.entities);
+    this.#recent = recentIndexOf(data.entities, this.#base.index);
     this.#recent.update(step.instance.definition);
   }
 
@@ -44,26 +54,64 @@ export class IndexReader {
     return this.#base.rows.reads;
   }
 
+  /** How many entities exist. */
+  get size(): number {
+    return dataOf(this.#step).entities.size;
+  }
+
+  /** How many entities a step may look up in the index. */
+  get scannedMax(): number {
+    return this.#base.options.limits.scanned ?? scannedAtOnce;
+  }
+
+  /** False while the store's index is being migrated. */
+  get isComplete(): boolean {
+    return this.readStored(({ isComplete }) => isComplete);
+  }
+
+  /** The recent entities, as they are now. */
+  get present(): MemoryIndex {
+    return this.#recent.present;
+  }
+
+  /** The recent entities, as the store's index has them. */
+  get staleEntries(): MemoryIndex {
+    const entries = this.#recent.readStored();
+    assert(entries !== undefined, "a read without a limit is complete");
+    return entries;
+  }
+
+  /** The row keys of the recent entities that the code cannot index. */
+  get recentUnindexed(): Iterable<string> {
+    return this.#recent.unindexed;
+  }
+
+  readStored<T>(read: (index: StoreIndex) => T): T {
+    return this.#base.index.read(read);
+  }
+
   /** The row keys of all entities, and of some that were deleted recently. */
   get allKeys(): KeySource {
     const sources: KeySource[] = [
       (from, limit) => this.#base.entities.keys(from, limit),
-      within(fieldsPrefix, (from, limit, range) => this.#recent.keys(from, limit, range)),
+      (from, limit) => this.present.keys(from, limit),
     ];
     return (from, limit) => mergeKeys(sources, { from, limit });
   }
 
-  /** The keys of the index rows that begin with `prefix`, with the prefix removed. */
+  /** The keys of the rows of the table `indexed` that begin with `prefix`, with the prefix removed. */
   rowsWith(prefix: string): KeySource {
-    const sources: KeySource[] = [
-      (from, limit, range) => this.#base.rows.keys("indexed", from, limit, range),
-      (from, limit, range) => this.#recent.keys(from, limit, range),
-    ];
-    return within(prefix, (from, limit, range) => mergeKeys(sources, { from, limit, range }));
+    return (from, limit, range) =>
+      this.#base.rows.keys("indexed", prefix + from, limit, {
+        below: range === undefined ? endOf(prefix) : prefix + range.below,
+        isDescending: range?.isDescending ?? false,
+      }).map((key) => key.slice(prefix.length));
   }
 
-  hasRow(prefix: string): boolean {
-    return this.rowsWith(prefix)("", 1).length > 0;
+  /** Whether some entity has a value of a field in an interval, or has had one until recently. */
+  hasValue(field: string, interval: Interval = anyValue): boolean {
+    const hasIn = (index: StoreIndex) => index.tallies(field, interval, 1).length > 0;
+    return this.readStored(hasIn) || hasIn(this.present);
   }
 
   /**
@@ -80,69 +128,102 @@ export class IndexReader {
     }
   }
 
-  /** Whether an entity has changed recently, so that its index rows in the store may be stale. */
+  /** Whether the store's index may be out of date for an entity. */
   isRecent(rowKey: string): boolean {
-    return this.#recent.textOf(rowKey) !== undefined;
+    return this.#recent.has(rowKey);
+  }
+
+  /** The values of an entity, but not its words; undefined if it was deleted recently. */
+  entryOf(rowKey: string): IndexEntry | undefined {
+    if (this.isRecent(rowKey)) return this.present.get(rowKey);
+    const row = this.rowOf(rowKey);
+    return row && indexEntryOf(row);
   }
 
   /**
-   * A copy of the fields of an entity; undefined if it was deleted recently.
+   * A copy of the fields of an entity, and which of them are unknown; undefined if it was deleted
+   * recently.
    *
    * @param durable Its state, if the caller has that. Calling `index` is then faster than reading a
    * row.
    */
-  fieldsOf(rowKey: string, durable?: unknown): IndexedFields | undefined {
-    return this.rowOf(rowKey, durable)?.fields;
-  }
-
-  /** Like {@linkcode fieldsOf}, and also says which of the fields are unknown. */
-  rowOf(rowKey: string, durable?: unknown): Pick<FieldsRow, "fields" | "unindexed"> | undefined {
+  rowOf(rowKey: string, durable?: unknown): FieldsRow | undefined {
     const { index, entities } = this.#base;
-    const text = this.#recent.textOf(rowKey);
-    if (text !== undefined) return text === null ? undefined : parseFields(text);
+    const { definition, definition: { sortable = [] } } = this.#step.instance;
+    if (this.isRecent(rowKey)) {
+      const row = this.present.get(rowKey)?.row;
+      return row && { ...row, fields: copyJson(row.fields) };
+    }
     const isCompared = index.from === undefined || rowKey < index.from;
     if (durable === undefined && (isCompared || !index.isBuilding)) {
       return parseFields(index.textOf(rowKey));
     }
     const fields = isCompared
-      ? presentFields({ peek: () => durable }, this.#step.instance.definition, textOfRowKey(rowKey))
+      ? presentFields({ peek: () => durable }, definition, textOfRowKey(rowKey))
       : compareEntity(this.#base, rowKey, durable);
     if (fields instanceof Error) return parseFields(entities.unindexedRowOf(textOfRowKey(rowKey)));
-    return fields && { fields: copyJson(fields) };
+    return fields && { sortable, fields: copyJson(fields) };
+  }
+
+  /**
+   * Checks an entity that the store's index has found. That index has no checksums, but the
+   * `fields` row has.
+   *
+   * @throws {OvidError} `store.corrupt` unless the entity meets the conditions.
+   */
+  confirmMatch({ conditions }: IndexFilter, rowKey: string, row: FieldsRow): void {
+    if (conditions.length === 0 || this.isRecent(rowKey)) return;
+    const filter = { conditions, terms: [] };
+    const fields = Object.fromEntries(conditions.map(({ field }) => [field, row.fields[field]]));
+    if (passes(indexEntryOf({ sortable: [], fields }), filter)) return;
+    const { index, store } = this.#base;
+    index.read(({ isComplete }) => {
+      if (!isComplete || passes(indexEntryOf(parseFields(index.textOf(rowKey))), filter)) return;
+      const key = JSON.stringify(rowKey.slice(0, 1000));
+      throw storeError(store.name, `its index disagrees with the fields of the entity ${key}`);
+    });
   }
 
   /** Whether there may be an entity that the code could not load or index. */
   get hasUnindexed(): boolean {
-    return this.#base.index.firstUnindexed.length > 0 || this.#recent.hasUnindexed;
+    return this.#base.index.firstUnindexed.length > 0 || this.#recent.unindexed.size > 0;
   }
 
   /** Whether the code cannot index an entity, and its value of one of these fields is unknown. */
   isUnknown(rowKey: string, fields: readonly string[]): boolean {
     if (!this.hasUnindexed) return false;
-    const text = this.#recent.textOf(rowKey);
-    if (text === null) return false;
-    const { unindexed } = parseFields(text ?? this.#base.index.textOf(rowKey));
+    const { unindexed } = this.isRecent(rowKey)
+      ? this.present.get(rowKey)?.row ?? {}
+      : parseFields(this.#base.index.textOf(rowKey));
     return unindexed !== undefined && fields.some((field) => isUnknownIn(unindexed, field));
   }
 
-  /** @throws {Refusal} unless the index can serve these conditions in this order. */
-  require(conditions: readonly FieldCondition[], order: SortOrder): void {
-    if (this.#step.instance.definition.index === undefined) {
-      throw new InspectionRefusal("the agent declares no index");
+  /** @throws {Refusal} unless the index can serve a question, which has this filter and order. */
+  require({ search }: Filter, { conditions, terms }: IndexFilter, order: SortOrder): void {
+    const { definition } = this.#step.instance;
+    if (search !== undefined && definition.search === undefined) {
+      const why = "search: the agent declares no text to search; give it the option search";
+      throw new InspectionRefusal({ why, field: "search" });
     }
-    if (order !== undefined) this.#requireSortable("orderBy", order.field);
+    if (definition.index === undefined) throw new InspectionRefusal("the agent declares no index");
     for (const { field, intervals } of conditions) {
       if (intervals !== undefined) this.#requireSortable("where", field);
       else this.requireReady(field);
     }
+    for (const { field } of order) this.#requireSortable("orderBy", field);
+    if (terms.length > 0) this.requireReady(searchField);
+    if (order.length <= 1 || this.isComplete) return;
+    const why = "its index is being migrated, and cannot sort by several fields yet";
+    throw new InspectionRefusal(`${why}; ask again later`, "indexing");
   }
 
   /** @throws {Refusal} while the index for this field is being built. */
   requireReady(field: string, needsOrder = false): void {
     const { index, entities } = this.#base;
     if (index.isReady(field, needsOrder)) return;
+    const what = field === searchField ? "search" : `the field ${JSON.stringify(field)}`;
     throw new InspectionRefusal(
-      `its index is being built for the field ${JSON.stringify(field)}, and has had ` +
+      `its index is being built for ${what}, and has had ` +
         `${index.count} of ${entities.size} entities; ask again later`,
       "indexing",
     );
@@ -156,7 +237,7 @@ export class IndexReader {
     const { definition } = this.#step.instance;
     const known = Object.keys(this.initialFields());
     const isKnown = known.length === 0 || known.includes(field) ||
-      this.hasRow(fieldPrefix(field)) ||
+      this.hasValue(field) || !this.isComplete ||
       // Only some states may have the field, so look for its name in the source of `index` too.
       indexSourceOf(definition).split(/[^\w$]+/).includes(field);
     if (isKnown) return;
@@ -173,12 +254,4 @@ export class IndexReader {
       `${option}: ${JSON.stringify(field)} is not sortable; ${advice}`;
     throw new InspectionRefusal({ why, field: option });
   }
-}
-
-function within(prefix: string, source: KeySource): KeySource {
-  return (from, limit, range) =>
-    source(prefix + from, limit, {
-      below: range === undefined ? endOf(prefix) : prefix + range.below,
-      isDescending: range?.isDescending ?? false,
-    }).map((key) => key.slice(prefix.length));
 }

@@ -1,5 +1,7 @@
 // Lists the entities of an agent or a shard.
 
+import type { AgentDefinition } from "../../contract/definition.ts";
+import type { IndexedFields } from "../../contract/index_fields.ts";
 import { isWithinBytes, lengths, validateValueBytes, wrapperBytesMax } from "../../data/lengths.ts";
 import { parseCursor } from "../../messages/cursor.ts";
 import {
@@ -11,9 +13,9 @@ import {
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { ListReads, Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
-import { conditionsOf } from "./conditions.ts";
+import { fieldsIn, filterOf, orderOf } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
-import { orderOf } from "./order.ts";
+import { type IndexQuery, scanOf } from "./matches.ts";
 import {
   findItems,
   type Found,
@@ -24,13 +26,15 @@ import {
   placeLength,
   type Scan,
 } from "./pages.ts";
-import { type IndexQuery, planScan, rangeOrdersOf, seekInNarrowRange } from "./plan.ts";
 import { type Seek, seekAmong, seekIn, unionOf } from "./seeks.ts";
 import { findUnfit, problemOf } from "./unfit.ts";
 import { findUnplaced } from "./unplaced.ts";
 import { failingEntities, failingOf } from "./views.ts";
 
 type Question = Inspections["ovid.entities"] & { readonly type: "ovid.list" | "ovid.entities" };
+
+/** What the result of a list tells of its agent. */
+export type ListedAgent = Pick<AgentDefinition, "sortable" | "search">;
 
 /** The bytes reserved in a message for sort positions, the cursor and tags. */
 const marginBytes = 32_768;
@@ -51,18 +55,22 @@ export function listEntities(
   const showsWork = question.type === "ovid.entities";
   const failing = showsWork && question.failing === true;
   const index = new IndexReader(step);
-  const conditions = conditionsOf(question);
+  const filter = filterOf(question);
   const order = orderOf(question.orderBy);
-  const needsIndex = !showsWork || conditions.length > 0 || order !== undefined;
-  if (needsIndex) index.require(conditions, order);
+  const query = { ...filter, index, order };
+  const fields = [...fieldsIn(filter), ...order.map(({ field }) => field)];
+  const needsIndex = !showsWork || fields.length > 0 || question.search !== undefined;
+  if (needsIndex) index.require(question, filter, order);
   const ask = question.ask && askerOf(step, question.ask);
-  const own = (failing ? findFailing : findEntities)({ index, conditions, order }, question, step);
-  const problems = own.items.length > 0
-    ? []
-    : conditions.flatMap(({ field }) => index.validateField("where", field) ?? []);
+  const own = (failing ? findFailing : findEntities)(query, question, step);
+  const problems = [
+    // A match shows that its fields exist, except for those that it must not have.
+    ...filter.conditions.filter(({ isNegated }) => isNegated || own.items.length === 0)
+      .map(({ field }) => index.validateField("where", field)),
+    ...question.fields?.map((field) => index.validateField("fields", field)) ?? [],
+  ].filter((problem) => problem !== undefined);
   const hasIndex = step.instance.definition.index !== undefined;
   const workOf = showsWork ? failingOf(step) : undefined;
-  const fields = [...conditions, ...order ? [order] : []].map(({ field }) => field);
   const summaryOf = (rowKey: string): EntitySummary => {
     const key = textOfRowKey(rowKey);
     if (question.onlyKeys) {
@@ -80,7 +88,8 @@ export function listEntities(
     if (!showsWork && row?.unindexed?.unknown.length) {
       return { key, error: asked?.error ?? unindexed };
     }
-    if (hasIndex) summary.index = row?.fields ?? {};
+    if (row !== undefined && !failing) index.confirmMatch(filter, rowKey, row);
+    if (hasIndex) summary.index = selected(row?.fields ?? {}, question.fields);
     if (asked?.answer !== undefined) summary.answer = asked.answer;
     if (asked?.error !== undefined) summary.error = asked.error;
     if (work !== undefined) summary.failing = work;
@@ -90,13 +99,13 @@ export function listEntities(
   const shorten = (item: EntitySummary) => withinMessage(withinPage(item), question);
   const { found, texts } = mergeFound(earlier, { ...own, problems }, question, summaryOf, shorten);
   // Check again: reading an entity may have revealed that a field's index must be rebuilt.
-  if (needsIndex) index.require(conditions, order);
+  if (needsIndex) index.require(question, filter, order);
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
   if (unplaced.length > 0) return { found: { ...found, unplaced }, texts };
   const hasFailed = problems.length > 0 || found.items.some(([, { error }]) => error !== undefined);
   if (showsWork || hasFailed) return { found, texts };
   const shown = question.onlyKeys ? [] : found.items.map(([, { key }]) => key);
-  return { found, texts, reads: { conditions, fields, shown, isOutOfBudget: isOutOfBudget(own) } };
+  return { found, texts, reads: { filter, fields, shown, isOutOfBudget: isOutOfBudget(own) } };
 }
 
 /**
@@ -107,7 +116,7 @@ export function listEntities(
 export function listResultOf(
   { found, texts }: Merged<EntitySummary>,
   question: Inspections["ovid.entities"] & { readonly type: string },
-  sortable: readonly string[] = [],
+  { sortable = [], search }: ListedAgent,
 ): Results["ovid.entities"] {
   const packed = question.mayPack ? `[${texts.join()}]` : undefined;
   // Packed items travel as one JSON string, in which escaping can double their length.
@@ -120,29 +129,27 @@ export function listResultOf(
     ...lost.length > 0 && { lost },
   };
   if (question.type !== "ovid.entities" || !question.withSortable) return page;
-  return { ...page, sortable: [...sortable] };
+  return { ...page, sortable: [...sortable], ...search && { hasSearch: true } };
 }
 
-function findEntities(search: IndexQuery, question: Question): Found<string> {
+function selected(all: IndexedFields, fields: readonly string[] | undefined): IndexedFields {
+  if (fields === undefined) return all;
+  return Object.fromEntries(Object.entries(all).filter(([field]) => fields.includes(field)));
+}
+
+function findEntities(query: IndexQuery, question: Question): Found<string> {
   const limits = limitsOf(question);
-  const plan = () => withPrefix(planScan(search, limits.limit), question);
-  if (rangeOrdersOf(search).length === 0) return findItems(plan(), limits);
-  // The filter has a range on a field that the list is not ordered by. Try a short scan in list
-  // order, which fills the page if the range is wide. A narrow range is cheaper to read and sort.
-  const tried = findItems(plan(), { ...limits, budget: 256 + 4 * limits.limit });
-  if (tried.rest === undefined || tried.items.length === limits.limit) return tried;
-  const narrow = seekInNarrowRange(search);
-  return findItems({ ...plan(), ...narrow && { seeks: [narrow] } }, limits);
+  return findItems(withPrefix(scanOf(query, limits.limit), question), limits);
 }
 
 /**
  * Finds the entities that have failing work, even if they have no stored state, and the entities
  * that the code cannot load or index.
  */
-function findFailing(search: IndexQuery, question: Question, step: Step): Found<string> {
+function findFailing(query: IndexQuery, question: Question, step: Step): Found<string> {
   const limits = limitsOf(question);
-  const planned = planScan(search, limits.limit);
-  const isFiltered = search.conditions.length > 0 || search.order !== undefined;
+  const planned = scanOf(query, limits.limit);
+  const isFiltered = fieldsIn(query).length + query.order.length > 0;
   const workOf = failingOf(step);
   const itemAt = (place: string) => {
     const rowKey = isFiltered ? planned.itemAt(place) : place;
@@ -151,7 +158,9 @@ function findFailing(search: IndexQuery, question: Question, step: Step): Found<
     const fails = workOf(key, 1).length > 0 || problemOf(step, key) !== undefined;
     return fails ? rowKey : undefined;
   };
-  if (search.order) return findItems(withPrefix({ ...planned, itemAt }, question), limits);
+  if (query.order.length > 0) {
+    return findItems(withPrefix({ ...planned, itemAt }, question), limits);
+  }
   const unfit = findUnfit(step, limits.from);
   const rest = unfit.rest?.startsWith(rowKeyOf(question.prefix ?? "")) ? unfit.rest : undefined;
   const any = unionOf([seekIn(failingEntities(step), limits.limit + 1), seekAmong(unfit.keys)]);
@@ -178,7 +187,7 @@ function withPrefix(scan: Scan<string>, { prefix = "" }: Question): Scan<string>
   const prefixed: Seek = (from) => from < first ? first : from.startsWith(first) ? from : undefined;
   return {
     ...scan,
-    seeks: scan.order === undefined ? [...scan.seeks, prefixed] : scan.seeks,
+    seeks: scan.order?.length ? scan.seeks : [prefixed, ...scan.seeks],
     itemAt(place) {
       const rowKey = scan.itemAt(place);
       return rowKey?.startsWith(first) ? rowKey : undefined;

@@ -1,5 +1,5 @@
-// Pagination. Items are ordered by their "places": strings that sort in list order (order.ts). A
-// cursor is a place, so it means the same with any number of shards.
+// Pagination. Items are ordered by their "places": strings that sort in list order
+// (../../store_index.ts). A cursor is a place, so it means the same with any number of shards.
 
 import { digestOf } from "../../data/digest.ts";
 import { lengths } from "../../data/lengths.ts";
@@ -7,7 +7,7 @@ import { formatCursor } from "../../messages/cursor.ts";
 import { type FailedEntity, type Page, pageLimits } from "../../messages/inspection.ts";
 import type { Ordering } from "../../messages/list_query.ts";
 import { keyAfter, sortable } from "../../store.ts";
-import { keyStartIn, type SortOrder } from "./order.ts";
+import { keyStartIn, type SortOrder } from "../../store_index.ts";
 import { InspectionRefusal } from "./refusal.ts";
 import { intersect, type Seek } from "./seeks.ts";
 
@@ -31,6 +31,8 @@ export interface Scan<Item> {
   readonly order?: SortOrder;
   /** Counts the reads that the scan causes. */
   readonly store?: { readonly reads: number };
+  /** Set if a seek may give up before its end. It then tells the place from which it has read nothing. */
+  readonly end?: { readonly stoppedAt: string | undefined };
   /** The item at a position; undefined if it does not match after all, as for a stale index row. */
   itemAt(place: string): Item | undefined;
 }
@@ -64,10 +66,7 @@ export function findItems<Item>(
   scan: Scan<Item>,
   { from, limit = pageLimits.usual, budget = stepBudget }: ScanLimits,
 ): Found<Item> {
-  const headOf = (place: string) =>
-    place.length <= placeLength
-      ? place
-      : place.slice(0, keyStartIn(scan.order, place) + placeLength);
+  const headOf = (place: string) => headOfPlace(scan.order ?? [], place);
   const items: [place: string, item: Item][] = [];
   let places = 0;
   let hasLong = false;
@@ -90,7 +89,14 @@ export function findItems<Item>(
     if (item !== undefined && items.push([short, item]) > limit && short === place) break;
   }
   if (hasLong) items.sort(byPlace);
-  return items.length > limit ? cutAfter(items.slice(0, limit)) : { items, rest };
+  if (items.length > limit) return cutAfter(items.slice(0, limit));
+  return { items, rest: rest ?? scan.end?.stoppedAt };
+}
+
+/** A place with at most {@linkcode placeLength} characters of its key. */
+export function headOfPlace(order: SortOrder, place: string): string {
+  if (place.length <= placeLength) return place;
+  return place.slice(0, keyStartIn(order, place) + placeLength);
 }
 
 /** Whether a scan has run out of its budget, so that `rest` need not be the place of a match. */

@@ -13,7 +13,7 @@ import { baseOf } from "../store/overlay.ts";
 import type { IndexReader } from "./index_reader.ts";
 import { findItems, placeLength } from "./pages.ts";
 import { InspectionRefusal } from "./refusal.ts";
-import { seekIn, unionOf } from "./seeks.ts";
+import { seekAmong, seekIn, unionOf } from "./seeks.ts";
 
 /** How many entities with unknown fields a page reports, and the total length of their keys. */
 const most = { named: 100, keysLength: 10 * placeLength };
@@ -67,6 +67,7 @@ export function findUnknown(
   const seeks = [anyField, ...fields].map((field) =>
     seekIn(index.rowsWith(unindexedPrefixOf("unknown", field)), limit)
   );
+  seeks.push(seekAmong(index.recentUnindexed));
   const itemAt = (rowKey: string) => index.isUnknown(rowKey, fields) ? rowKey : undefined;
   // The rows of repaired entities stay until their flush, and must not end the search early.
   const limits = { from: "", limit, budget: Infinity };

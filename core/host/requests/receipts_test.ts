@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "../store/map_store.ts";
 
 const keyed = z.object({ key: z.int() });
 

@@ -4,7 +4,7 @@ import { fc } from "../../../tests/rigs/fast_check.ts";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
 import { requestLimits } from "./retention.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "../store/map_store.ts";
 
 const day = requestLimits.keepMs;
 const year = 365 * day;

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { MapStore } from "./map_store.ts";
+import { MapStore } from "../store/map_store.ts";
 import { RowCounts } from "./row_counts.ts";
 
 Deno.test("RowCounts is exact though rows come and go on both sides of its scan", () => {

@@ -83,14 +83,19 @@ export class Rows implements StoreReader {
     }
   }
 
-  #storedKeys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
-    this.reads++;
+  /** Runs any other read of the store, and reports its failure as that of a row. */
+  reading<T>(read: () => T): T {
     try {
-      return this.#store.keys(table, from, limit, range);
+      return read();
     } catch (error) {
       this.#onError?.(error);
       throw error;
     }
+  }
+
+  #storedKeys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
+    this.reads++;
+    return this.reading(() => this.#store.keys(table, from, limit, range));
   }
 
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
@@ -101,6 +106,17 @@ export class Rows implements StoreReader {
       (from, limit, range) => this.#next.get(table)?.keys(from, limit, range) ?? [],
     ];
     return mergeKeys(sources, { from, limit, range }, (key) => this.#changed(table, key) !== null);
+  }
+
+  /** Whether a row has a change that the store may still lack. */
+  isChanged(table: Table, key: string): boolean {
+    return this.#changed(table, key) !== undefined;
+  }
+
+  /** The keys of all such rows of a table, in no order, and some of them twice. */
+  changedKeys(table: Table): string[] {
+    return [this.#flushing, this.#next]
+      .flatMap((changes) => Array.from(changes?.get(table)?.entries() ?? [], ([key]) => key));
   }
 
   /** Buffers a row for the next flush. A null value deletes the row. */

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { testSeed } from "../../../tests/rigs/seed.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
-import { MapStore } from "./map_store.ts";
+import { MapStore } from "../store/map_store.ts";
 import { finish } from "../../data/capture.ts";
 import { Rows } from "./rows.ts";
 

@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "../store/map_store.ts";
 import { savepointLengthMax } from "./durable_state.ts";
 
 /** An agent without `keyedBy` that has served 5,000 requests. */

@@ -3,17 +3,22 @@
 // should keep the value, so they are reported, and go on working.
 
 import { valuesOf } from "../../contract/index_fields.ts";
-import { textOfRowKey } from "../../store.ts";
-import { endOf, fieldPrefix, valueOfRow, valuePrefix } from "../index/index_rows.ts";
-import { presentFields } from "../index/recent_index.ts";
+import { sortKeyOf } from "../../data/sort_key.ts";
+import { rowKeyOf, textOfRowKey } from "../../store.ts";
+import { allSortKeys, endOf, type StoreIndex } from "../../store_index.ts";
+import { MemoryIndex } from "../index/memory_index.ts";
+import { presentFields } from "../index/present.ts";
 import type { KeyedData, SweepFindings } from "./keyed_data.ts";
 import { sweptAtOnce } from "./rules.ts";
 
 /** The value itself may be private, and is not reported. */
 type Duplicate = NonNullable<SweepFindings["duplicate"]>;
 
-/** How many index rows one batch reads. It reads only their keys. */
-const rowsAtOnce = 512;
+/** How many tallies one batch reads. */
+const talliesAtOnce = 512;
+
+/** The lowest sort key of a value that can be claimed. */
+const firstClaimed = endOf(sortKeyOf(null));
 
 /** How many entities with one value are loaded to confirm it. */
 const holdersMax = 8;
@@ -21,67 +26,92 @@ const holdersMax = 8;
 /** The search pauses at this many shared values, until some are mended. */
 const sharedMax = 100;
 
+/** A value that several entities may share, and those of them that the store's index may lack. */
+interface SharedValue {
+  readonly field: string;
+  readonly sortKey: string;
+  readonly recent: readonly string[];
+}
+
 /** The search of one store, whose index must be complete. */
 export class Duplicates {
   readonly #data: KeyedData;
-  /** The fields that are left to search, and the row at which the search of the first resumes. */
-  readonly #fields: string[];
-  #from = "";
-  /** The entities that had no current index rows when the search began. */
-  #unwritten: string[] | undefined;
-  readonly #shared: (readonly [field: string, value: string])[] = [];
+  /** What is left to search: each field among the recent entities, and then in the store. */
+  readonly #searches: (readonly [field: string, among: "recent" | "stored"])[];
+  /** The sort key at which the first of those searches resumes. */
+  #from = firstClaimed;
+  /** The entities whose changes the store lacked when the search began, and their keys until then. */
+  #recent = new MemoryIndex();
+  #unread: string[] | undefined;
+  readonly #shared: SharedValue[] = [];
 
   constructor(data: KeyedData) {
+    const fields = data.entities.size < 2 ? [] : data.entities.code.definition.unique ?? [];
     this.#data = data;
-    this.#fields = data.entities.size < 2 ? [] : [...data.entities.code.definition.unique ?? []];
+    this.#searches = fields.flatMap((field) => [[field, "recent"], [field, "stored"]] as const);
   }
 
   get hasMore(): boolean {
-    return this.#fields.length > 0 && this.#shared.length < sharedMax &&
+    return this.#searches.length > 0 && this.#shared.length < sharedMax &&
       this.#data.fault === undefined;
   }
 
   /** The first duplicate that has not been mended since it was found. */
   findFirst(): Duplicate | undefined {
     for (let first; (first = this.#shared[0]) !== undefined; this.#shared.shift()) {
-      const keys = this.#holdersOf(...first);
-      if (keys.length > 1) return { field: first[0], keys };
+      const keys = this.#holdersOf(first);
+      if (keys.length > 1) return { field: first.field, keys };
     }
   }
 
   /** Searches one batch. Returns a duplicate if it is the only one that is known. */
   advance(): Duplicate | undefined {
-    const { entities } = this.#data;
-    // Writing an entity's row also indexes it.
-    this.#unwritten ??= entities.unwrittenKeys;
-    for (const key of this.#unwritten.splice(-sweptAtOnce.rows)) entities.rowOf(key);
-    if (this.#unwritten.length > 0) return undefined;
-    const [field = ""] = this.#fields;
-    const prefix = fieldPrefix(field);
-    const range = { below: endOf(prefix) };
-    const rows = this.#data.rows.keys("indexed", this.#from || prefix, rowsAtOnce, range);
-    const values = rows.map(valueOfRow);
-    const value = values.find((each, at) => each === values[at + 1]);
-    if (value === undefined) {
-      // The last row may share its value with the next one.
-      this.#from = rows[rowsAtOnce - 1] ?? "";
-      if (this.#from === "") this.#fields.shift();
-      return undefined;
+    const { entities, index } = this.#data;
+    this.#unread ??= [...entities.unwrittenKeys, ...index.pendingKeys.map(textOfRowKey)];
+    for (const key of this.#unread.splice(-sweptAtOnce.rows)) {
+      // Writing an entity's row also indexes it.
+      entities.rowOf(key);
+      this.#recent.set(rowKeyOf(key), index.entryOf(rowKeyOf(key), false));
     }
-    this.#from = endOf(valuePrefix(field, value));
-    return this.#shared.push([field, value]) === 1 ? this.findFirst() : undefined;
+    if (this.#unread.length > 0) return undefined;
+    const shared = index.read((stored) => stored.isComplete ? this.#search(stored) : undefined);
+    if (this.#searches.length === 0) this.#recent = new MemoryIndex();
+    return shared && this.#shared.push(shared) === 1 ? this.findFirst() : undefined;
   }
 
-  /** The keys of the first two entities that have a value now. Rows may lag behind, and null is no value. */
-  #holdersOf(field: string, value: string): string[] {
-    const { rows, entities } = this.#data;
-    const prefix = valuePrefix(field, value);
+  #search(stored: StoreIndex): SharedValue | undefined {
+    const [field = "", among] = this.#searches[0] ?? [];
+    const tallies = (among === "recent" ? this.#recent : stored)
+      .tallies(field, [this.#from, allSortKeys[1]], talliesAtOnce);
+    const isShared = ([sortKey, count]: [string, number]) => {
+      if (among === "stored" && count === 1) return false;
+      const recent = rowKeysWith(this.#recent, field, sortKey);
+      if (among === "stored") return recent.length === 0;
+      return new Set([...recent, ...rowKeysWith(stored, field, sortKey)]).size > 1;
+    };
+    const [sortKey] = tallies.find(isShared) ?? [];
+    const last = sortKey ?? tallies[talliesAtOnce - 1]?.[0];
+    this.#from = last === undefined ? firstClaimed : endOf(last);
+    if (last === undefined) this.#searches.shift();
+    if (sortKey === undefined) return undefined;
+    return { field, sortKey, recent: rowKeysWith(this.#recent, field, sortKey) };
+  }
+
+  /** The keys of the first two entities that have a value now. */
+  #holdersOf({ field, sortKey, recent }: SharedValue): string[] {
+    const { index, entities } = this.#data;
     const holds = (key: string): boolean => {
       const fields = presentFields(entities, entities.code.definition, key);
       if (fields === undefined || fields instanceof Error) return false;
-      return valuesOf(fields, field).some((each) => each !== null && String(each) === value);
+      return valuesOf(fields, field).some((each) => sortKeyOf(each) === sortKey);
     };
-    return rows.keys("indexed", prefix, holdersMax, { below: endOf(prefix) }).values()
-      .map((row) => textOfRowKey(row.slice(prefix.length))).filter(holds).take(2).toArray();
+    const stored = index.read((stored) => rowKeysWith(stored, field, sortKey));
+    return [...new Set([...recent, ...stored])].sort().values()
+      .map(textOfRowKey).filter(holds).take(2).toArray();
   }
+}
+
+function rowKeysWith(index: StoreIndex, field: string, sortKey: string): string[] {
+  const candidates = { kind: "keys", value: { field, sortKey }, from: "" } as const;
+  return index.places({ candidates, conditions: [], terms: [], order: [], from: "" }, holdersMax);
 }

@@ -6,6 +6,7 @@
 // CLOCK (second chance), and runs between handlers. An evicted dirty entry stays in `#changed` or
 // `#flushing` until its row is written, so eviction never writes.
 
+import { searchField } from "../../contract/search_text.ts";
 import type { Entities } from "../../definitions/entities.ts";
 import { assert, messageOf } from "../../error.ts";
 import { isStoreError, keysIn, rowKeyOf, storeError, textOfRowKey } from "../../store.ts";
@@ -29,14 +30,8 @@ import { SortedMap } from "../rows/sorted_map.ts";
 import { type CacheEntry, newEntry, overhead } from "./cache_entry.ts";
 import type { CacheObserver } from "./cache_observer.ts";
 import type { EntityIndex } from "../index/entity_index.ts";
-import {
-  differingFields,
-  formatFields,
-  formatProjectedFields,
-  noFields,
-  parseFields,
-} from "../index/index_rows.ts";
-import { presentFields } from "../index/recent_index.ts";
+import { differingFields, formatFields, noFields, parseFields } from "../index/index_rows.ts";
+import { presentFields, presentWords, unsearchable } from "../index/present.ts";
 import { formatUnindexed } from "../index/unindexed.ts";
 
 export interface CacheOptions {
@@ -325,7 +320,7 @@ export class EntityCache {
       entry.exists = exists;
       entry.state = undefined;
       this.#observer.changed?.(key);
-      this.#observer.recentIndex?.note(key);
+      this.#observer.recentIndex?.noteChanged(key);
     };
   }
 
@@ -364,11 +359,16 @@ export class EntityCache {
     const entry = this.#existing(key);
     this.#encodeRow(entry);
     const before = entry.indexed ??= index.textOf(entry.rowKey);
-    this.#index(entry, false, isChanged);
-    if (before === entry.indexed) return [];
+    const hasNewWords = this.#index(entry, false, isChanged);
+    if (before === entry.indexed && !hasNewWords) return [];
+    this.#observer.recentIndex?.noteChanged(key);
     const previous = parseFields(before);
     const next = parseFields(entry.indexed);
-    return previous.unindexed ? [] : differingFields(previous.fields, next.fields);
+    if (previous.unindexed) return [];
+    const differing = differingFields(previous.fields, next.fields);
+    return hasNewWords || previous.hasWords !== next.hasWords
+      ? [...differing, searchField]
+      : differing;
   }
 
   /** The `fields` row that the index has for an entity. An entity in memory keeps it. */
@@ -403,7 +403,7 @@ export class EntityCache {
     this.#changed.set(entry.rowKey, entry);
     this.#imported++;
     this.#size++;
-    this.#observer.recentIndex?.note(key);
+    this.#observer.recentIndex?.noteChanged(key);
   }
 
   /** Switches to another definition of the agent, or to other attrs, and empties the cache. */
@@ -589,7 +589,7 @@ export class EntityCache {
     this.#size += Number(exists) - Number(entry.exists);
     entry.exists = exists;
     this.#observer.changed?.(entry.key);
-    this.#observer.recentIndex?.note(entry.key, true);
+    this.#observer.recentIndex?.noteChanged(entry.key, true);
   }
 
   #resize(entry: CacheEntry, length: number): void {
@@ -621,29 +621,45 @@ export class EntityCache {
     const { digest } = entry;
     this.#noteRow(entry, row);
     this.#digests?.add(entry.digest - digest, entry, isFlushing);
-    // Have the index of unflushed changes recheck the entity, rather than drop it: the leader's
-    // overlay may hold a later, uncommitted change.
-    this.#observer.recentIndex?.note(entry.key);
+    this.#observer.recentIndex?.noteWritten(entry.key);
     return entry.length;
   }
 
-  #index(entry: CacheEntry, isFlushing: boolean, isChanged = false): void {
+  /** Updates the index rows of an entity. Returns whether it has written a `words` row. */
+  #index(entry: CacheEntry, isFlushing: boolean, isChanged = false): boolean {
     const { index } = this.#options;
-    const { definition } = this.#code;
-    if (this.isOutdated && entry.exists) return index.skip(entry.rowKey, isFlushing);
-    const before = entry.indexed ?? index.textOf(entry.rowKey);
-    const fields = entry.exists && definition.index &&
-      presentFields({ peek: () => this.#loaded(entry) }, definition, entry.key);
+    const { definition, definition: { version, sortable = [] } } = this.#code;
+    const { key, rowKey } = entry;
+    if (this.isOutdated && entry.exists) {
+      index.skip(rowKey, isFlushing);
+      return false;
+    }
+    const before = entry.indexed ?? index.textOf(rowKey);
+    const loaded = { peek: () => this.#loaded(entry) };
+    const fields = entry.exists && definition.index && presentFields(loaded, definition, key);
+    let hasNewWords = false;
     if (fields instanceof Error) {
-      this.#observer.unindexed?.(entry.key, fields.message);
-      entry.indexed = this.unindexedRowOf(entry.key, isChanged, before);
+      this.#observer.unindexed?.(key, fields.message);
+      entry.indexed = this.unindexedRowOf(key, isChanged, before);
     } else if (fields) {
-      const { version, sortable } = definition;
+      const words = presentWords(loaded, definition, key);
+      if (words instanceof Error) this.#observer.unindexed?.(key, words.message);
+      const hasWords = typeof words === "string" && words !== "";
+      hasNewWords = hasWords && (before === noFields || words !== index.wordsOf(rowKey));
+      if (hasWords && hasNewWords) index.setWords(rowKey, words, isFlushing);
       const state = definition.derived?.projection?.(entry.state);
-      entry.indexed = (state ? formatProjectedFields : formatFields)(fields, sortable);
-      if (state) index.setProjection(entry.rowKey, formatRow({ version, state }), isFlushing);
+      if (state) index.setProjection(rowKey, formatRow({ version, state }), isFlushing);
+      const unindexed = words instanceof Error ? unsearchable : undefined;
+      entry.indexed = formatFields({
+        sortable,
+        fields,
+        unindexed,
+        hasProjection: !!state,
+        hasWords,
+      });
     } else entry.indexed = noFields;
-    index.replace(entry.rowKey, before, entry.indexed, isFlushing);
+    index.replace(rowKey, before, entry.indexed, isFlushing);
+    return hasNewWords;
   }
 
   #noteRow(entry: CacheEntry, row: string | null): void {

@@ -3,11 +3,13 @@
 // entities in the background. A small store is checked in full before that query.
 
 import type { IndexedFields } from "../../contract/index_fields.ts";
+import { searchField } from "../../contract/search_text.ts";
 import { usesOuterNames } from "../../definitions/index_code.ts";
 import { isLostRow, rowKeyOf, textOfRowKey } from "../../store.ts";
-import { differingFields, endOf, parseFields } from "../index/index_rows.ts";
+import { allSortKeys, type StoreIndex } from "../../store_index.ts";
+import { differingFields, parseFields } from "../index/index_rows.ts";
 import type { KeyedData } from "./keyed_data.ts";
-import { presentFields } from "../index/recent_index.ts";
+import { presentFields, presentWords } from "../index/present.ts";
 import { builtAtOnce, sweptAtOnce } from "./rules.ts";
 
 /**
@@ -102,7 +104,7 @@ export function sampleIndex(data: KeyedData): void {
   const { index, entities } = data;
   if (index.isSampled || index.findSkipped(1).length > 0) return;
   const end = entities.readLength + sampleMax.length;
-  for (const rowKey of sampledKeys(data).take(sampleMax.entities)) {
+  for (const rowKey of sampledKeys(data)) {
     if (entities.readLength >= end) break;
     if (entities.isUnwritten(textOfRowKey(rowKey))) continue;
     data.reading(() => compareEntity(data, rowKey));
@@ -125,10 +127,16 @@ export function compareEntity(
   const key = textOfRowKey(rowKey);
   const { fields: indexed, unindexed } = parseFields(entities.fieldsRowOf(key));
   try {
-    const source = durable === undefined ? entities : { peek: () => durable };
-    const fields = presentFields(source, entities.code.definition, key);
-    if (fields instanceof Error) return fields;
-    if (!unindexed) index.markStale(differingFields(indexed, fields ?? {}));
+    const { definition } = entities.code;
+    let state = durable;
+    const source = { peek: () => state ??= entities.peek(key) };
+    const fields = presentFields(source, definition, key);
+    if (fields instanceof Error || unindexed) return fields;
+    index.markStale(differingFields(indexed, fields ?? {}));
+    const words = definition.search && presentWords(source, definition, key);
+    if (typeof words === "string" && words !== index.wordsOf(rowKey)) {
+      index.markStale([searchField]);
+    }
     return fields;
   } catch (error) {
     if (!isLostRow(error)) throw error;
@@ -136,18 +144,18 @@ export function compareEntity(
   }
 }
 
-function* sampledKeys({ rows }: KeyedData): Generator<string, void> {
-  const range = { below: endOf("value ") };
-  let field = "";
-  let values = 0;
-  for (let from = "value ";;) {
-    const [row = ""] = rows.keys("indexed", from, 1, range);
-    const [head, ofField] = /^(value \["(?:\\.|[^"\\])*",)"(?:\\.|[^"\\])*"\] /
-      .exec(textOfRowKey(row))?.map(rowKeyOf) ?? [];
-    if (head === undefined || ofField === undefined) return;
-    yield row.slice(head.length);
-    values = ofField === field ? values + 1 : 1;
-    field = ofField;
-    from = endOf(values < sampleMax.values ? head : ofField);
+function sampledKeys({ index, entities }: KeyedData): string[] {
+  const byValue = index.read((stored) => keysByValue(stored).take(sampleMax.entities).toArray());
+  // An agent may have only a text, and an index that is being migrated lacks values.
+  const isPartial = byValue.length === 0 || !index.read(({ isComplete }) => isComplete);
+  return isPartial ? entities.keys("", sampleMax.values).concat(byValue) : byValue;
+}
+
+function* keysByValue(stored: StoreIndex): Generator<string, void> {
+  for (const field of stored.fields(sampleMax.entities)) {
+    for (const [sortKey] of stored.tallies(field, allSortKeys, sampleMax.values)) {
+      const rowKey = stored.keyAt({ kind: "keys", value: { field, sortKey }, from: "" }, 0);
+      if (rowKey !== undefined) yield rowKey;
+    }
   }
 }

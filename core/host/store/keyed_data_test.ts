@@ -439,10 +439,12 @@ Deno.test("handlers that throw do not let the cache grow", () => {
 Deno.test("the check of a cache notices an entity whose change the index has missed", () => {
   const agent = new Accounts();
   const { entities } = agent.data;
-  const index = recentIndexOf(entities);
+  const index = recentIndexOf(entities, agent.data.index);
   agent.act("a", "note:1");
   entities.check();
-  index.note("a", false);
+  delete entities.observer.recentIndex;
+  agent.act("b", "note:1");
+  entities.observer.recentIndex = index;
   assertThrows(() => entities.check(), Error, "the index knows each unwritten entity");
 });
 
@@ -450,9 +452,9 @@ Deno.test("the index keeps an uncommitted change when the entity's committed row
   const agent = new Accounts();
   agent.act("a", "note:1");
   const overlay = new Overlay(agent.data, 1);
-  const index = recentIndexOf(overlay.entities);
+  const index = recentIndexOf(overlay.entities, agent.data.index);
   overlay.apply(["a"], '["a"]');
   agent.data.entities.rowOf("a");
   index.update(agent.definition);
-  assertEquals(index.textOf("a"), null);
+  assertEquals([index.has("a"), index.present.get("a")], [true, undefined]);
 });

@@ -119,7 +119,6 @@ export function* dropLost(
     owners.add(textOfRowKey(key));
     const fields = store.get("indexed", fieldsPrefix + key) ?? noFields;
     changeRows(key, [fields, noFields], (row, value) => changes.push(["indexed", row, value]));
-    changes.push(["indexed", fieldsPrefix + key, null]);
   }
   const queues = yield* rebuildQueues(store, changes, owners);
   const entities = meta.entities - owners.size;

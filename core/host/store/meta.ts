@@ -15,6 +15,12 @@ export const storeVersion = 1;
  */
 export const ledgerStoreVersion = 2;
 
+/**
+ * The format version of a store with an index, from format 8 on. Its transactions maintain the
+ * tables of that index, which an earlier release would neither read nor update.
+ */
+export const indexedStoreVersion = 3;
+
 /** The metadata of a store. */
 export interface Meta extends LedgerSummary {
   readonly format: number;
@@ -83,8 +89,8 @@ export function readMeta(store: StoreReader, name: string): Meta {
   const text = store.get("meta", metaKey);
   if (text === undefined) throw storeError(name, "it is empty");
   const meta = decodeData(text) as unknown as Meta;
-  if (meta.format > ledgerStoreVersion) {
-    const why = `its format has version ${meta.format}, expected at most ${ledgerStoreVersion}`;
+  if (meta.format > indexedStoreVersion) {
+    const why = `its format has version ${meta.format}, expected at most ${indexedStoreVersion}`;
     throw storeError(name, `${why}. A newer version of Ovid wrote it; use that version`);
   }
   if (meta.name !== name) throw storeError(name, `it is a copy of "${meta.name}"`);

@@ -2,7 +2,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "./map_store.ts";
 
 const definition = defineAgent({
   type: "meter",

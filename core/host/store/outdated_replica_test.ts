@@ -5,7 +5,7 @@ import { z } from "zod";
 import { accountOf } from "../../../tests/rigs/stored.ts";
 import { formatAttrsRecord } from "../records/recorded_attrs.ts";
 import { formatRowRecord } from "../records/row_records.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "./map_store.ts";
 import { ReplicaStore } from "./replica_store.ts";
 import { replicaOptionsOf } from "./storage.ts";
 import { backlogLengthMax } from "./keyed_data.ts";

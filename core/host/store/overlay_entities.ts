@@ -132,7 +132,7 @@ export class OverlayEntities {
       else this.#changed.set(key, { state: undefined, exists, records: records.slice(0, length) });
       this.#cache.unload(key);
       this.observer.changed?.(key);
-      this.observer.recentIndex?.note(key);
+      this.observer.recentIndex?.noteChanged(key);
     };
   }
 
@@ -172,7 +172,7 @@ export class OverlayEntities {
     if (!isLast) return;
     this.#changed.delete(key);
     this.#cache.reload(key, changed.state);
-    this.observer.recentIndex?.note(key);
+    this.observer.recentIndex?.noteChanged(key);
     assert(
       this.#changed.size > 0 || this.#size === this.#cache.size,
       "the overlay and the cache count the same entities",
@@ -191,7 +191,7 @@ export class OverlayEntities {
       changed.records.push(text);
     }
     this.observer.changed?.(key);
-    this.observer.recentIndex?.note(key);
+    this.observer.recentIndex?.noteChanged(key);
   }
 
   #load(key: string, { exists, records }: Changed): unknown {

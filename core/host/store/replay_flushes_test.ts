@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { accountOf } from "../../../tests/rigs/stored.ts";
 import { finish } from "../../data/capture.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "./map_store.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { openData, type OpenOptions } from "./open.ts";
 import { formatEntityRow } from "../records/row_records.ts";

@@ -14,6 +14,9 @@ export const sweptAtOnce = { rows: 64, length: 100_000 } as const;
 /** In a store with up to this many entities, a call that needs the index finishes its build. */
 export const builtAtOnce = 4096;
 
+/** How many entities one step of a list looks up in the index, which takes some milliseconds. */
+export const scannedAtOnce = 16_384;
+
 /**
  * The limits of a store's cache, and the thresholds at which a flush is due. If twice a threshold
  * builds up during a flush, the agent handles no messages until that flush ends (backpressure).
@@ -37,6 +40,8 @@ export interface StoreLimits {
   readonly logEntries?: number;
   /** Overrides {@linkcode builtAtOnce}. */
   readonly builtAtOnce?: number;
+  /** Overrides {@linkcode scannedAtOnce}. */
+  readonly scanned?: number;
 }
 
 export const storeLimits: StoreLimits = {

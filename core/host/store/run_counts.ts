@@ -2,9 +2,10 @@
 // runs. Each replica keeps its own counts, so a new leader has them at once.
 
 import { runStatuses, waitAlarms } from "../../contract/run_statuses.ts";
+import { sortKeyOf } from "../../data/sort_key.ts";
 import { rowKeyOf, type StoreReader } from "../../store.ts";
 import type { EntityIndex } from "../index/entity_index.ts";
-import { valuePrefix } from "../index/index_rows.ts";
+import { parseFields } from "../index/index_rows.ts";
 import { RowCounts } from "../rows/row_counts.ts";
 import type { StoredLedger } from "../rows/stored_ledger.ts";
 
@@ -15,24 +16,26 @@ const scannedAtOnce = 1024;
 export const waitAlarmPrefixes: readonly string[] = waitAlarms.map((name) => `alarm ${name} `);
 
 export class RunCounts {
-  readonly #statuses: RowCounts;
+  readonly #index: EntityIndex;
+  /** How many `fields` rows have each status; undefined until the store's tallies are read. */
+  #statuses: Map<string, number> | undefined;
   readonly #alarms: RowCounts;
 
   constructor(index: EntityIndex, ledger: StoredLedger, mayHaveRuns: boolean) {
-    const statuses = runStatuses.map((status) => valuePrefix("status", status));
     const alarms = waitAlarmPrefixes.map(rowKeyOf);
-    this.#statuses = index.rowCounts = new RowCounts("indexed", statuses, !mayHaveRuns);
+    this.#index = index;
+    if (!mayHaveRuns) this.#statuses = new Map(runStatuses.map((status) => [status, 0]));
+    index.onReplaced = (before, after) => this.#statuses && move(this.#statuses, before, after);
     this.#alarms = ledger.rowCounts = new RowCounts("work", alarms, ledger.queues.size === 0);
   }
 
   get isComplete(): boolean {
-    return this.#alarms.isComplete && this.#statuses.isComplete;
+    return this.#alarms.isComplete && this.#statuses !== undefined;
   }
 
   /** How many runs have each status in the index, which lacks the changes of unwritten runs. */
   get indexed(): Map<string, number> {
-    const { counts } = this.#statuses;
-    return new Map(runStatuses.map((status, at) => [status, counts[at] ?? 0]));
+    return new Map(this.#statuses);
   }
 
   /** How many alarms the open runs wait for. */
@@ -43,6 +46,30 @@ export class RunCounts {
   /** Counts the next batch of the rows that the store had when it was opened. */
   scan(rows: StoreReader): void {
     this.#alarms.scan(rows, scannedAtOnce);
-    if (this.#alarms.isComplete) this.#statuses.scan(rows, scannedAtOnce);
+    this.#statuses ??= this.#readStatuses();
+  }
+
+  #readStatuses(): Map<string, number> | undefined {
+    const index = this.#index;
+    return index.read((stored) => {
+      if (!stored.isComplete) return undefined;
+      const statuses = new Map<string, number>(runStatuses.map((status) => {
+        const value = { field: "status", sortKey: sortKeyOf(status) };
+        return [status, stored.count({ kind: "keys", value, from: "" }, Infinity)];
+      }));
+      for (const key of index.pendingKeys) {
+        move(statuses, index.storedTextOf(key), index.textOf(key));
+      }
+      return statuses;
+    });
+  }
+}
+
+/** Counts the change of a run's `fields` row. */
+function move(statuses: Map<string, number>, before: string, after: string): void {
+  for (const [row, change] of [[before, -1], [after, 1]] as const) {
+    const status = String(parseFields(row).fields.status);
+    const count = statuses.get(status);
+    if (count !== undefined) statuses.set(status, count + change);
   }
 }

@@ -20,7 +20,7 @@ import {
   type StoreRules,
   storeRules,
 } from "./rules.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "./map_store.ts";
 
 /**
  * Where a host keeps the data of its agents with `keyedBy`.

@@ -4,7 +4,7 @@ import { assert, assertEquals, assertObjectMatch, assertThrows } from "@std/asse
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
-import { MapStores } from "../rows/map_store.ts";
+import { MapStores } from "../store/map_store.ts";
 
 const hourMs = 3_600_000;
 

@@ -14,7 +14,7 @@ import {
   type Snapshot,
   writeSnapshot,
 } from "../../../core/host/journal/journal_format.ts";
-import { MapStores } from "../../../core/host/rows/map_store.ts";
+import { MapStores } from "../../../core/host/store/map_store.ts";
 import type { StoreRules } from "../../../core/host/store/rules.ts";
 import type { RowChange, Store } from "../../../core/store.ts";
 import { type Random, randomInteger } from "../../../core/random.ts";

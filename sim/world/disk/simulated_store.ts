@@ -3,7 +3,7 @@
 // service, and not about one bad disk.
 
 import { digestOf } from "../../../core/data/digest.ts";
-import { MapStore } from "../../../core/host/rows/map_store.ts";
+import { MapStore } from "../../../core/host/store/map_store.ts";
 import { mergeKeys } from "../../../core/host/rows/rows.ts";
 import { SortedMap } from "../../../core/host/rows/sorted_map.ts";
 import {
@@ -14,6 +14,7 @@ import {
   type Table,
 } from "../../../core/store.ts";
 import { checkedKeys, checkedValue, type FoundRow } from "../../../core/store_check.ts";
+import type { StoreIndex } from "../../../core/store_index.ts";
 
 export const damageKinds = ["lose", "garble", "revert"] as const;
 
@@ -76,6 +77,10 @@ export class SimulatedStore implements Store {
     const scan = (field: "value" | "expected") =>
       mergeKeys(sources, { from, limit, range }, (key) => damaged.get(key)?.[field] !== null);
     return checkedKeys(this.name, table, { keys: scan("value"), expected: scan("expected") });
+  }
+
+  readIndex<T>(read: (index: StoreIndex) => T): T {
+    return this.#rows.readIndex(read);
   }
 
   commit(changes: readonly RowChange[]): void {

@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
-import { loadModules, SqliteReader } from "../../../box/store/sqlite.ts";
+import { loadModules } from "../../../box/store/database.ts";
+import { SqliteReader } from "../../../box/store/sqlite.ts";
 import { tables } from "../../../core/store.ts";
 import { Bank, names } from "./damaged_bank.ts";
 

@@ -3,7 +3,7 @@
 import { assertEquals, assertNotMatch } from "@std/assert";
 import { exists, ifThere } from "../../../box/if_there.ts";
 import { draftOf } from "../../../box/store/draft.ts";
-import { loadModules } from "../../../box/store/sqlite.ts";
+import { loadModules } from "../../../box/store/database.ts";
 import { Bank, names, soundRows } from "./damaged_bank.ts";
 
 const forAll = (act: (name: string) => Promise<void>) => Promise.all(names.map(act));

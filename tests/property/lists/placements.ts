@@ -4,7 +4,7 @@ import { builtIns } from "../../../agents/registry.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { isFinished } from "../../../core/grid/change.ts";
-import { MapStores } from "../../../core/host/rows/map_store.ts";
+import { MapStores } from "../../../core/host/store/map_store.ts";
 import { storeLimits } from "../../../core/host/store/rules.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import type { Stores } from "../../../core/store.ts";

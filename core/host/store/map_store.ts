@@ -11,11 +11,18 @@ import {
   type StoreView,
   type Table,
 } from "../../store.ts";
-import { SortedMap } from "./sorted_map.ts";
+import type { StoreIndex } from "../../store_index.ts";
+import { indexEntryOf } from "../index/index_entry.ts";
+import { fieldsPrefix, parseFields, wordsPrefix } from "../index/index_rows.ts";
+import { MemoryIndex } from "../index/memory_index.ts";
+import { SortedMap } from "../rows/sorted_map.ts";
 
 export class MapStore implements Store {
   readonly name: string;
   readonly #tables = new Map<Table, SortedMap<string>>();
+  readonly #index = new MemoryIndex();
+  /** The row keys of the entities whose rows have changed since the index was last read. */
+  readonly #changed = new Set<string>();
 
   constructor(name: string) {
     this.name = name;
@@ -34,7 +41,26 @@ export class MapStore implements Store {
       const rows = this.#tables.getOrInsertComputed(table, () => new SortedMap());
       if (value === null) rows.delete(key);
       else rows.set(key, value);
+      if (table === "indexed" && (key.startsWith(fieldsPrefix) || key.startsWith(wordsPrefix))) {
+        this.#noteChanged(key.slice(key.indexOf(" ") + 1));
+      }
     }
+  }
+
+  #noteChanged(rowKey: string): void {
+    const isGone = this.get("indexed", fieldsPrefix + rowKey) === undefined;
+    if (isGone && this.#index.get(rowKey) === undefined) this.#changed.delete(rowKey);
+    else this.#changed.add(rowKey);
+  }
+
+  readIndex<T>(read: (index: StoreIndex) => T): T {
+    for (const rowKey of this.#changed) {
+      const fields = this.get("indexed", fieldsPrefix + rowKey);
+      const words = this.get("indexed", wordsPrefix + rowKey);
+      this.#index.set(rowKey, fields ? indexEntryOf(parseFields(fields), words) : undefined);
+    }
+    this.#changed.clear();
+    return read(this.#index);
   }
 }
 

@@ -1,0 +1,27 @@
+// Migrates the index of a store of format 7 or older, a slice in each empty transaction. First the
+// tables of ../lists/ get all entities. Until then lists also read the old rows
+// (core/host/inspect/legacy/format7_rows.ts), so those are deleted last.
+
+import type { Database } from "../database.ts";
+import type { ListParts } from "../lists/update.ts";
+
+/** Finds a row unless the migration has ended. The store must have the new tables. */
+export const selectUnmigrated = `select 1 from list_build
+  union all select 1 from indexed where key >= 'order [' and key < 'order!'
+  union all select 1 from indexed where key >= 'value [' and key < 'value!' limit 1`;
+
+/** Sent to the writer's thread as source code, so it must be self-contained. */
+export function migrateIndexSlice(parts: ListParts, database: Database): void {
+  if (!parts.hasListTables(database) || parts.buildListTables(parts, database)) return;
+  for (const kind of ["order", "value"]) {
+    const all = `key >= '${kind} [' and key < '${kind}!'`;
+    const sql =
+      `select max(key) from (select key from indexed where ${all} order by key limit 16384)`;
+    const [last] = parts.queryOf(database, sql)()[0] ?? [];
+    if (last === null) continue;
+    for (const table of ["indexed", "indexed_checksums"]) {
+      database.prepare(`delete from ${table} where key >= '${kind} [' and key <= ?`).run(last);
+    }
+    return;
+  }
+}

@@ -1,0 +1,198 @@
+// Reads the tables of tables.ts. A scan compares no checksums, which would take most of its time. But
+// each tally is checked as it is read, and so is each value against its tally if all of its rows are.
+// scrub.ts checks the rest.
+
+import { storeError } from "../../../core/store.ts";
+import {
+  type Aggregation,
+  type Candidates,
+  endOf,
+  type IndexScan,
+  type IndexTotals,
+  type Interval,
+  type KeyRange,
+  placeOf,
+  type SortOrder,
+  splitPlace,
+  type StoreIndex,
+} from "../../../core/store_index.ts";
+import type { SearchTerm } from "../../../core/text/words.ts";
+import { type ListSchema, ScanSql } from "./scan_sql.ts";
+import { type ListField, listLayout, selectField } from "./tables.ts";
+import { type TokenQuery, tokenQueryOf } from "./token_query.ts";
+
+/** Runs a statement, and returns its rows as arrays. */
+export type Query = (sql: string, ...values: unknown[]) => unknown[][];
+
+/** The most field names that are remembered. Callers can ask for any number of them. */
+const namesMax = 1024;
+
+const unfiltered = { conditions: [], terms: [], order: [], from: "" } as const;
+
+/** The index of one version of a store that has the tables. */
+export class SqliteIndex implements StoreIndex, ListSchema {
+  readonly version: unknown = this;
+  readonly isComplete: boolean;
+  readonly #path: string;
+  readonly #query: Query;
+  readonly #fields = new Map<string, ListField | undefined>();
+  readonly #tokenQueries = new WeakMap<readonly SearchTerm[], TokenQuery>();
+
+  constructor(path: string, query: Query) {
+    this.#path = path;
+    this.#query = query;
+    this.isComplete = query("select 1 from list_build").length === 0;
+  }
+
+  fieldOf(name: string): ListField | undefined {
+    if (this.#fields.size > namesMax) this.#fields.clear();
+    return this.#fields.getOrInsertComputed(name, () => {
+      const [row] = this.#query(selectField, JSON.stringify(name));
+      return row && { id: Number(row[0]), hasColumn: !!row[1], hasArrays: !!row[2] };
+    });
+  }
+
+  tokenQueryOf(terms: readonly SearchTerm[]): TokenQuery {
+    return this.#tokenQueries.getOrInsertComputed(terms, () => tokenQueryOf(this.#query, terms));
+  }
+
+  fields(limit: number): string[] {
+    return this.#query("select name from list_field order by name limit ? + 0", limit)
+      .map(([name]) => JSON.parse(String(name)));
+  }
+
+  tallies(field: string, [low, high]: Interval, limit: number): [string, number][] {
+    const id = this.fieldOf(field)?.id;
+    return id === undefined ? [] : this.#talliesOf(id, [low, high], limit);
+  }
+
+  #talliesOf(id: number, [low, high]: Interval, limit: number): [string, number][] {
+    const sql = `select value, count, checksum from list_tally
+      where field = ? and value >= ? and value < ? order by value limit ? + 0`;
+    return this.#query(sql, id, low, high, limit).map(([value, count, checksum]) => {
+      const isSound = typeof value === "string" && Number(count) > 0 && count === -Number(checksum);
+      if (!isSound) throw storeError(this.#path, "a tally of its index has a wrong checksum");
+      return [value, Number(count)];
+    });
+  }
+
+  #tallyOf(value: KeyRange["value"]): number {
+    const tallies = value === undefined
+      ? this.#talliesOf(listLayout.totalField, ["", " "], 1)
+      : this.tallies(value.field, [value.sortKey, endOf(value.sortKey)], 1);
+    return tallies[0]?.[1] ?? 0;
+  }
+
+  count(candidates: Candidates, most: number): number {
+    if (candidates.kind === "keys") {
+      const count = this.#tallyOf(candidates.value);
+      if (count > 0 || this.keyAt({ ...candidates, from: "" }, 0) === undefined) return count;
+      throw storeError(this.#path, "its index lacks a tally");
+    }
+    if (candidates.kind === "words") {
+      const { expression, countMax } = this.tokenQueryOf(candidates.terms);
+      if (countMax <= most || expression === undefined) return countMax;
+      const sql = "select count(*) from (select 1 from list_token(?) limit ? + 0)";
+      return Number(this.#query(sql, expression, most + 1)[0]?.[0]);
+    }
+    const id = this.fieldOf(candidates.field)?.id ?? null;
+    if (candidates.sortKeys !== undefined) {
+      const sql = `select total(count) from list_tally
+        where field = ? and value in (select value from json_each(?))`;
+      return Number(this.#query(sql, id, JSON.stringify([...candidates.sortKeys]))[0]?.[0]);
+    }
+    const sql = `select count(*) from
+      (select 1 from list_value where field = ? and value >= ? and value < ? limit ? + 0)`;
+    return (candidates.intervals ?? []).reduce(
+      (sum, [low, high]) => sum + Number(this.#query(sql, id, low, high, most + 1)[0]?.[0]),
+      0,
+    );
+  }
+
+  keyAt(range: KeyRange, offset: number): string | undefined {
+    const sql = new ScanSql(this, { ...unfiltered, candidates: range });
+    const text = `select v.key ${sql.clauses} order by v.key limit 1 offset ${
+      sql.bind(offset)
+    } + 0`;
+    return this.#query(text, ...sql.values)[0]?.[0] as string | undefined;
+  }
+
+  valueAt(
+    { field, isDescending }: SortOrder[number],
+    [low, high]: Interval,
+    offset: number,
+  ): string | undefined {
+    const sql = `select value from list_value where field = ? and value >= ? and value < ?
+      order by value ${isDescending ? "desc" : ""} limit 1 offset ? + 0`;
+    const id = this.fieldOf(field)?.id ?? null;
+    return this.#query(sql, id, low, high, offset)[0]?.[0] as string | undefined;
+  }
+
+  places(scan: IndexScan, limit: number): string[] {
+    const { order } = scan;
+    const sql = new ScanSql(this, scan);
+    const columns = [...sql.sortKeys, "v.key"];
+    const ordering = columns.map((column, at) =>
+      order[at]?.isDescending ? `${column} desc` : column
+    );
+    // No place has a line feed, and one string arrives much faster than many rows.
+    const text = `select group_concat(place, char(10)) from (select ${columns.join(" || ")} as place
+      ${sql.clauses} order by ${ordering} limit ${sql.bind(limit)} + 0)`;
+    const [joined] = this.#query(text, ...sql.values)[0] as [string | null];
+    const rows = joined?.split("\n") ?? [];
+    if (rows.length < limit) this.#confirmCount(scan, rows.length);
+    if (!order.some(({ isDescending }) => isDescending)) return rows;
+    const ascending = order.map(({ field }) => ({ field, isDescending: false }));
+    return rows.map((row) => {
+      const { sortKeys, rowKey } = splitPlace(ascending, row);
+      return placeOf(order, sortKeys, rowKey);
+    });
+  }
+
+  /** Compares what a scan has found with the tally of its value, if it must have found all. */
+  #confirmCount({ candidates, conditions, terms, from }: IndexScan, count: number): void {
+    const isWhole = candidates.kind === "keys" && candidates.from + from === "" &&
+      candidates.through === undefined && conditions.length + terms.length === 0;
+    if (!isWhole || this.#tallyOf(candidates.value) === count) return;
+    throw storeError(this.#path, "its index disagrees with a tally");
+  }
+
+  totals(
+    scan: IndexScan,
+    { by, sum }: Aggregation,
+    except: readonly string[],
+  ): IndexTotals | undefined {
+    const field = by ?? sum;
+    const id = field === undefined ? 0 : this.fieldOf(field)?.id ?? 0;
+    if (id > listLayout.columnsMax) return undefined;
+    const sql = new ScanSql(this, scan, except);
+    const result = field === undefined
+      ? "null"
+      : by === undefined
+      ? `total(${sql.columnOf(field, "n")})`
+      : `group_concat(${sql.columnOf(field)}, '')`;
+    const [count, found] =
+      this.#query(`select count(*), ${result} ${sql.clauses}`, ...sql.values)[0] ??
+        [];
+    if (except.length === 0) this.#confirmCount(scan, Number(count));
+    return {
+      count: Number(count),
+      // SQLite has null in place of NaN, which infinite parts of both signs give.
+      sum: sum === undefined ? 0 : Number(found ?? NaN),
+      counts: countSortKeys(typeof found === "string" ? found : ""),
+    };
+  }
+}
+
+/** Counts sort keys that follow one another. That takes less time than SQLite's `group by`, which sorts. */
+function countSortKeys(text: string): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (let at = 0, end; (end = text.indexOf(" ", at) + 1) > 0;) {
+    const sortKey = text.slice(at, end);
+    let count = 1;
+    // Neighbours often have the same value, and a comparison is cheaper than a lookup.
+    for (at = end; text.startsWith(sortKey, at); at += sortKey.length) count++;
+    counts.set(sortKey, (counts.get(sortKey) ?? 0) + count);
+  }
+  return counts;
+}

@@ -1,0 +1,366 @@
+// Brings the tables of tables.ts up to date, within the transaction that changes the rows from which
+// they follow.
+//
+// These functions are sent to threads as source code, so they call each other only through `parts`.
+
+import { makeReadJson, stringEnd } from "../../../core/data/json.ts";
+import { makeSortKeyOf } from "../../../core/data/sort_key.ts";
+import { sortKeysOf, summandOf } from "../../../core/host/index/index_entry.ts";
+import { fieldsPrefix, fieldsRowOf, wordsPrefix } from "../../../core/host/index/index_rows.ts";
+import { indexedStoreVersion, metaKey } from "../../../core/host/store/meta.ts";
+import type { RowChange } from "../../../core/store.ts";
+import { type Database, queryOf, runInBatches, type SqliteModules } from "../database.ts";
+import {
+  createListTables,
+  hasListTables,
+  type ListField,
+  listLayout,
+  selectField,
+  tokensOf,
+} from "./tables.ts";
+
+/** All that these functions need besides the modules. */
+export const listParts = {
+  createListTables,
+  fieldsPrefix,
+  fieldsRowOf,
+  hasListTables,
+  indexedStoreVersion,
+  listLayout,
+  makeReadJson,
+  makeSortKeyOf,
+  metaKey,
+  queryOf,
+  runInBatches,
+  selectField,
+  sortKeysOf,
+  stringEnd,
+  summandOf,
+  tokensOf,
+  wordsPrefix,
+  buildListTables,
+  entityReaderOf,
+  fieldRegistryOf,
+  formerRowsOf,
+  updateEntities,
+  updateListTables,
+  updateTallies,
+  updateTokens,
+};
+
+export type ListParts = typeof listParts & SqliteModules;
+
+/** The new text of some rows by the key of their entity; null for a deleted one. */
+type Texts = ReadonlyMap<string, string | null>;
+
+/** The changes of the count and the checksum for each value of one field. */
+type TallyChanges = Map<string, [count: number, checksum: number]>;
+
+/**
+ * Call this before `changes` are written, since it reads the rows that they replace. The first
+ * transaction that gives a store the format of an index creates the tables.
+ */
+export function updateListTables(
+  parts: ListParts,
+  database: Database,
+  changes: readonly RowChange[],
+  rest: () => void,
+): void {
+  if (!parts.hasListTables(database)) {
+    const isIndexed = ([table, key, value]: RowChange) =>
+      table === "meta" && key === parts.metaKey && value?.startsWith("{") &&
+      JSON.parse(value).format === parts.indexedStoreVersion;
+    if (!changes.some(isIndexed)) return;
+    parts.createListTables(database);
+  }
+  const textsOf = (prefix: string): Texts => {
+    const texts = new Map<string, string | null>();
+    for (const [table, key, value] of changes) {
+      if (table !== "indexed" || !key.startsWith(prefix)) continue;
+      // A copy marks a row that it could not read by a text of its own.
+      texts.set(key.slice(prefix.length), value?.startsWith("!") ? null : value);
+    }
+    return texts;
+  };
+  parts.updateEntities(parts, database, textsOf(parts.fieldsPrefix), rest);
+  parts.updateTokens(parts, database, textsOf(parts.wordsPrefix), rest);
+}
+
+/** Adds the next entities that the tables lack, if they are incomplete. Returns whether they were. */
+export function buildListTables(parts: ListParts, database: Database): boolean {
+  const query = (sql: string) => parts.queryOf(database, sql);
+  if (!parts.hasListTables(database)) return false;
+  const [from] = query("select next from list_build")()[0] ?? [];
+  if (from === undefined) return false;
+  const limit = 2048;
+  const rowsOf = query(`select key, checksum, value from indexed
+    where key >= ?1 || ?2 and key < rtrim(?1) || '!' order by key limit ${limit}`);
+  const textsOf = (prefix: string, through?: string): Texts => {
+    const texts = new Map<string, string>();
+    for (const [key, checksum, value] of rowsOf(prefix, from) as [string, number, string][]) {
+      if (through !== undefined && key > prefix + through) break;
+      if (parts.checksumOf(key, String(value)) !== checksum) {
+        throw new Error(`the row ${JSON.stringify(key.slice(0, 1000))} is malformed`);
+      }
+      texts.set(key.slice(prefix.length), value);
+    }
+    return texts;
+  };
+  const fields = textsOf(parts.fieldsPrefix);
+  const last = [...fields.keys()][limit - 1];
+  parts.updateEntities(parts, database, fields, () => {});
+  parts.updateTokens(parts, database, textsOf(parts.wordsPrefix, last), () => {});
+  if (last === undefined) database.exec("delete from list_build");
+  else query("update list_build set next = ?")(`${last}\x01`);
+  return true;
+}
+
+/** Returns a function that reads a `fields` row. */
+export function entityReaderOf(parts: ListParts) {
+  const readJson = parts.makeReadJson(parts.stringEnd);
+  const sortKeyOf = parts.makeSortKeyOf();
+  return (text: string) => {
+    const row = parts.fieldsRowOf(readJson(text));
+    return { ...row, sortKeys: parts.sortKeysOf(row, sortKeyOf) };
+  };
+}
+
+/** Returns a function that finds a field, and registers it or what is new about it. */
+function fieldRegistryOf(
+  parts: ListParts,
+  database: Database,
+): (name: string, isSortable: boolean, hasArray: boolean) => ListField {
+  const find = parts.queryOf(database, parts.selectField);
+  const fields = new Map<string, ListField>();
+  const register = (name: string): unknown[] =>
+    parts.queryOf(database, "insert into list_field values (null, ?, 0, 0) returning id")(
+      name,
+    )[0] ??
+      [];
+  return (name, isSortable, hasArray) => {
+    let field = fields.get(name);
+    if (field === undefined) {
+      const json = JSON.stringify(name);
+      const [id, hasColumn, hasArrays] = find(json)[0] ?? register(json);
+      fields.set(name, field = { id: Number(id), hasColumn: !!hasColumn, hasArrays: !!hasArrays });
+    }
+    const { id } = field;
+    if (!field.hasColumn && (isSortable || id <= parts.listLayout.columnsMax)) {
+      field.hasColumn = true;
+      database.exec(`alter table list_entity add column c${id} text;
+        alter table list_entity add column n${id} real;
+        update list_field set has_column = 1 where id = ${id}`);
+    }
+    if (hasArray && !field.hasArrays) {
+      field.hasArrays = true;
+      database.exec(`update list_field set has_arrays = 1 where id = ${id}`);
+    }
+    return field;
+  };
+}
+
+/**
+ * The present rows with this prefix, for those of the keys that `table` has, each with a column of
+ * that table.
+ */
+function formerRowsOf(
+  parts: ListParts,
+  database: Database,
+  [table, column, prefix]: readonly [table: string, column: string, prefix: string],
+  keys: readonly string[],
+): Map<string, [text: string, column: unknown]> {
+  const find = parts.queryOf(
+    database,
+    `select own.key, row.checksum, row.value, own.${column} from json_each(?2) wanted
+      cross join ${table} own on own.key = wanted.value left join indexed row on row.key = ?1 || own.key`,
+  );
+  const rows = new Map<string, [string, unknown]>();
+  for (let at = 0; at < keys.length; at += 256) {
+    for (const found of find(prefix, JSON.stringify(keys.slice(at, at + 256)))) {
+      const [key, checksum, text, own] = found as [string, unknown, unknown, unknown];
+      if (typeof text !== "string" || parts.checksumOf(prefix + key, text) !== checksum) {
+        throw new Error(`the row ${JSON.stringify(prefix + key.slice(0, 1000))} is malformed`);
+      }
+      rows.set(key, [text, own]);
+    }
+  }
+  return rows;
+}
+
+function updateEntities(
+  parts: ListParts,
+  database: Database,
+  texts: Texts,
+  rest: () => void,
+): void {
+  if (texts.size === 0) return;
+  // In key order, each page is read and written once.
+  const keys = [...texts.keys()].sort();
+  const former = parts.formerRowsOf(
+    parts,
+    database,
+    ["list_entity", "key", parts.fieldsPrefix],
+    keys,
+  );
+  const entityOf = parts.entityReaderOf(parts);
+  const fieldOf = parts.fieldRegistryOf(parts, database);
+  /** For each field: the rows of `list_value` to delete and to insert, as sort key and key. */
+  const values = new Map<number, { removed: string[]; added: string[] }>();
+  const rows: [key: string, columns: Map<string, string | number>][] = [];
+  const columns = new Set<string>();
+  const deleted: string[] = [];
+  let growth = 0;
+  for (const [count, key] of keys.entries()) {
+    const text = texts.get(key) ?? null;
+    const [formerText = null] = former.get(key) ?? [];
+    if (text === formerText) continue;
+    const before = formerText === null ? undefined : entityOf(formerText);
+    const after = text === null ? undefined : entityOf(text);
+    for (
+      const [own, other, list] of [[before, after, "removed"], [after, before, "added"]] as const
+    ) {
+      for (const [name, sortKeys] of own?.sortKeys ?? []) {
+        const others = other?.sortKeys.get(name);
+        if (sortKeys.length === 1 && sortKeys[0] === others?.[0]) continue;
+        const kept = new Set(others);
+        const { id } = fieldOf(name, false, false);
+        const changes = values.get(id) ?? { removed: [], added: [] };
+        values.set(id, changes);
+        for (const sortKey of sortKeys) if (!kept.has(sortKey)) changes[list].push(sortKey + key);
+      }
+    }
+    growth += Number(after !== undefined) - Number(before !== undefined);
+    if (count % 64 === 0) rest();
+    if (after === undefined) {
+      deleted.push(key);
+      continue;
+    }
+    const row = new Map<string, string | number>();
+    for (const [name, sortKeys] of after.sortKeys) {
+      const { id, hasColumn } = fieldOf(name, after.sortable.includes(name), sortKeys.length > 1);
+      if (!hasColumn) continue;
+      const summand = parts.summandOf(after.fields, name);
+      row.set(`c${id}`, sortKeys.join(""));
+      if (summand !== undefined) row.set(`n${id}`, summand);
+    }
+    for (const column of row.keys()) columns.add(column);
+    rows.push([key, row]);
+  }
+  const run = parts.runInBatches.bind(null, database, rest);
+  const names = [...columns];
+  run(deleted, 1, (keys) => `delete from list_entity where key in (${keys})`);
+  run(
+    rows.flatMap(([key, row]) => [key, ...names.map((name) => row.get(name) ?? null)]),
+    1 + names.length,
+    (rows) => `insert or replace into list_entity (${["key", ...names]}) values ${rows}`,
+  );
+  const tallies = new Map<number, TallyChanges>();
+  tallies.set(parts.listLayout.totalField, new Map([["", [growth, -growth]]]));
+  const parameters = { removed: [] as unknown[], added: [] as unknown[] };
+  for (const [id, changes] of values) {
+    const ofField: TallyChanges = new Map();
+    for (const [list, change] of [["removed", -1], ["added", 1]] as const) {
+      for (const row of changes[list].sort()) {
+        const sortKey = row.slice(0, row.indexOf(" ") + 1);
+        const count = (ofField.get(sortKey)?.[0] ?? 0) + change;
+        parameters[list].push(id, sortKey, row.slice(sortKey.length));
+        ofField.set(sortKey, [count, -count]);
+      }
+    }
+    tallies.set(id, ofField);
+  }
+  const { removed, added } = parameters;
+  run(
+    removed,
+    3,
+    (rows) =>
+      `delete from list_value where (field, value, key) in (select * from (values ${rows}))`,
+  );
+  run(added, 3, (rows) => `insert or fail into list_value values ${rows}`);
+  parts.updateTallies(parts, database, tallies, rest);
+}
+
+function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: () => void): void {
+  if (texts.size === 0) return;
+  database.exec(`create virtual table if not exists list_token using fts5
+    (tokens, content = '', contentless_delete = 1, detail = none, tokenize = ascii)`);
+  const { tokenField, tokenLength } = parts.listLayout;
+  const former = parts.formerRowsOf(
+    parts,
+    database,
+    ["list_text", "id", parts.wordsPrefix],
+    [
+      ...texts.keys(),
+    ].sort(),
+  );
+  const tallies: TallyChanges = new Map();
+  const tally = (words: string, id: number, change: 1 | -1): string => {
+    const tokens = [...parts.tokensOf(words, tokenLength)];
+    for (const token of tokens) {
+      const known = tallies.get(token);
+      if (known === undefined) tallies.set(token, [change, change * id]);
+      else [known[0], known[1]] = [known[0] + change, known[1] + change * id];
+    }
+    return tokens.join(" ");
+  };
+  // FTS5 writes a segment whenever an id is lower than the one before, so each text gets a new id.
+  let [[lastId = 0] = []] = parts.queryOf(
+    database,
+    "select ifnull(max(id), 0) from list_text",
+  )() as number[][];
+  const removed: number[] = [];
+  const added: [id: number, key: string, tokens: string][] = [];
+  for (const [key, words] of texts) {
+    const [formerWords = null, id] = former.get(key) ?? [];
+    if (words === formerWords) continue;
+    if (formerWords !== null) tally(formerWords, removed[removed.push(Number(id)) - 1] ?? 0, -1);
+    if (words !== null) added.push([++lastId, key, tally(words, lastId, 1)]);
+    rest();
+  }
+  const run = parts.runInBatches.bind(null, database, rest);
+  run(removed.sort((a, b) => a - b), 1, (ids) => `delete from list_text where id in (${ids})`);
+  run(
+    added.flatMap(([id, key]) => [id, key]),
+    2,
+    (rows) => `insert or fail into list_text values ${rows}`,
+  );
+  parts.updateTallies(parts, database, new Map([[tokenField, tallies]]), rest);
+  const remove = database.prepare("delete from list_token where rowid = ?");
+  const insert = database.prepare("insert into list_token (rowid, tokens) values (?, ?)");
+  for (const id of removed) remove.run(BigInt(id));
+  for (const [id, , tokens] of added) {
+    insert.run(BigInt(id), tokens);
+    rest();
+  }
+}
+
+function updateTallies(
+  parts: ListParts,
+  database: Database,
+  tallies: ReadonlyMap<number, TallyChanges>,
+  rest: () => void,
+): void {
+  const changed: unknown[] = [];
+  const lowered: unknown[] = [];
+  for (const [field, changes] of tallies) {
+    for (const value of [...changes.keys()].sort()) {
+      const [count = 0, checksum = 0] = changes.get(value) ?? [];
+      if (count !== 0 || checksum !== 0) changed.push(field, value, count, checksum);
+      if (count < 0) lowered.push(field, value);
+    }
+  }
+  const run = parts.runInBatches.bind(null, database, rest);
+  run(
+    changed,
+    4,
+    (rows) =>
+      `insert or fail into list_tally values ${rows} on conflict (field, value)
+      do update set count = count + excluded.count, checksum = checksum + excluded.checksum`,
+  );
+  run(
+    lowered,
+    2,
+    (rows) =>
+      `delete from list_tally where (field, value) in (select * from (values ${rows})) and count = 0`,
+  );
+}

@@ -1,0 +1,159 @@
+// Finds the entities of a list in its order: the recent ones in memory, and all others in the store.
+
+import { keyAfter } from "../../store.ts";
+import {
+  type IndexFilter,
+  type IndexScan,
+  keyStartIn,
+  type SortOrder,
+  type StoreIndex,
+} from "../../store_index.ts";
+import { passes, placeOfEntry } from "../index/index_entry.ts";
+import type { IndexReader } from "./index_reader.ts";
+import { oldSourcesOf } from "./legacy/format7_rows.ts";
+import { headOfPlace, type Scan } from "./pages.ts";
+import { type Seek, seekIn, unionOf } from "./seeks.ts";
+import { stretchOf } from "./stretches.ts";
+
+/** A query on the index. */
+export interface IndexQuery extends IndexFilter {
+  readonly index: IndexReader;
+  readonly order: SortOrder;
+}
+
+/** Whether a filter also finds the entities without any indexed field, which a store's index lacks. */
+export function findsBlank({ conditions, terms }: IndexFilter): boolean {
+  return terms.length === 0 && conditions.every(({ isNegated }) => isNegated);
+}
+
+/**
+ * A scan for the row keys of a list. About `wanted` of them will be read.
+ *
+ * @param budget About how many entities it may look at, before it ends early.
+ */
+export function scanOf(
+  query: IndexQuery,
+  wanted: number,
+  budget: number = query.index.scannedMax,
+): Scan<string> {
+  const { index, conditions, terms, order } = query;
+  const rowKeyOf = (place: string) => place.slice(keyStartIn(order, place));
+  const checked = (place: string) => {
+    const rowKey = rowKeyOf(place);
+    if (conditions.length + order.length === 0 && !index.isRecent(rowKey)) return rowKey;
+    const entry = index.entryOf(rowKey);
+    const isMatch = entry !== undefined && passes(entry, { conditions, terms: [] }) &&
+      placeOfEntry(order, rowKey, entry) === place;
+    return isMatch ? rowKey : undefined;
+  };
+  // One extra entity is read, to tell whether there is another page.
+  const size = wanted + 1;
+  if (order.length === 0 && findsBlank(query)) {
+    return { seeks: [seekIn(index.allKeys, size)], store: index, itemAt: checked };
+  }
+  if (index.isComplete || terms.length > 0) {
+    const matches = new Matches(query, size, budget);
+    return { seeks: [matches.seek], order, store: index, itemAt: rowKeyOf, end: matches };
+  }
+  const old = oldSourcesOf(query);
+  const seeks = old.map((source) => seekIn(source, Math.ceil(size / old.length)));
+  const any = unionOf([new Matches(query, size, Infinity).seek, ...seeks]);
+  return { seeks: [any], order, store: index, itemAt: checked };
+}
+
+/** The matches of one index that have been read, and not yet returned. */
+interface Cursor {
+  read<T>(read: (index: StoreIndex) => T): T;
+  /** Whether the index may be out of date for an entity. */
+  isStale(rowKey: string): boolean;
+  /** Descending, so that the next one is last. */
+  places: string[];
+  /** Where the next read begins; undefined at the end. */
+  rest: string | undefined;
+  /** The latest place that it was told to skip ahead to. */
+  skippedTo?: string;
+  /** The size of its next stretch, and how many places that gives at most. */
+  size: number;
+  limit: number;
+  /** How many more entities its stretches may look up. */
+  budget: number;
+}
+
+/** The most places of one read. */
+const limitMax = 2048;
+
+class Matches {
+  /** The place at which {@linkcode seek} has given up, since its budget was spent. */
+  stoppedAt: string | undefined;
+  readonly #query: IndexQuery;
+  readonly #cursors: Cursor[];
+
+  constructor(query: IndexQuery, limit: number, budget: number) {
+    const { index, index: { present } } = query;
+    const start = { rest: "", size: limit, limit, budget };
+    this.#query = query;
+    this.#cursors = [{
+      ...start,
+      places: [],
+      read: (read) => index.readStored(read),
+      isStale: (rowKey) => index.isRecent(rowKey),
+    }];
+    if (present.size === 0) return;
+    this.#cursors.push({
+      ...start,
+      places: [],
+      read: (read) => read(present),
+      isStale: () => false,
+    });
+  }
+
+  readonly seek: Seek = (from) => {
+    for (;;) {
+      let first: Cursor | undefined;
+      let next: string | undefined;
+      for (const cursor of this.#cursors) {
+        while ((cursor.places.at(-1) ?? from) < from) cursor.places.pop();
+        const place = cursor.places.at(-1) ?? cursor.rest;
+        // At the same place, the cursor with a match goes first. No other can have that entity.
+        const isFirst = place !== undefined &&
+          (next === undefined || place < next || (place === next && cursor.places.length > 0));
+        if (isFirst) [first, next] = [cursor, place];
+      }
+      if (first === undefined || next === undefined || first.places.length > 0) return next;
+      const head = headOfPlace(this.#query.order, next);
+      if (first.budget <= 0 && head > from) return void (this.stoppedAt = head);
+      // A forged cursor is no place, so a stretch from there may begin and end before it.
+      this.#fill(first, next > from || first.skippedTo === from ? next : first.skippedTo = from);
+    }
+  };
+
+  #fill(cursor: Cursor, from: string): void {
+    const { conditions, terms, order, index } = this.#query;
+    const { limit } = cursor;
+    const size = Math.min(cursor.size, Math.ceil(index.scannedMax / 4));
+    const { places, rest } = cursor.read((stored) => {
+      const value = valueScanOf(this.#query, from);
+      const { scan, rest } = value === undefined
+        ? stretchOf(stored, { conditions, terms, order, from, size })
+        : { scan: value, rest: undefined };
+      return { places: stored.places(scan, limit), rest };
+    });
+    const last = places[limit - 1];
+    cursor.rest = last === undefined ? rest : keyAfter(last);
+    cursor.places = places.filter((place) => !cursor.isStale(place.slice(keyStartIn(order, place))))
+      .reverse();
+    cursor.budget -= size;
+    cursor.size = 4 * size;
+    cursor.limit = Math.min(2 * limit, limitMax);
+  }
+}
+
+/** The scan for one value in the order of the keys. All of its candidates match, so it needs no end. */
+function valueScanOf(query: IndexQuery, from: string): IndexScan | undefined {
+  const { conditions, conditions: [only], terms, order } = query;
+  if (conditions.length > 1 || terms.length + order.length > 0 || only?.isNegated) return undefined;
+  const [sortKey] = only?.sortKeys?.size === 1 ? only.sortKeys : [];
+  if (only === undefined || sortKey === undefined) return undefined;
+  const candidates = { kind: "keys", value: { field: only.field, sortKey }, from } as const;
+  return { candidates, conditions: [], terms, order, from };
+}
