@@ -56,6 +56,14 @@ Deno.test("client.list() refuses fields and values that the definition does not 
     () => client.list({ author: "ann" }),
     // @ts-expect-error: The field is a number.
     () => client.count({ where: { at: { startsWith: "1" } } }),
+    // @ts-expect-error: There is no such field.
+    () => client.sum("ta"),
+    // @ts-expect-error: There is no such field.
+    () => client.list({ fields: ["auhtor"] }),
+    // @ts-expect-error: A range has no negation.
+    () => client.list({ where: { at: { not: { gt: 1 } } } }),
+    // @ts-expect-error: A sum has no pages.
+    () => client.sum("at", { limit: 1 }),
     () => client.countBy("tags", { limit: 0 }),
     () => client.list({ offset: 10_001 }),
   ];
@@ -78,13 +86,14 @@ Deno.test("neither undefined nor NaN widens a filter", async () => {
   await using stack = new AsyncDisposableStack();
   const client = await open(stack);
   for (const bad of [undefined, NaN]) {
-    for (
-      const at of [bad, { in: bad }, { in: [bad] }, { gt: 0, lt: bad }, { startsWith: bad }, {}]
-    ) {
+    const sets = [{ in: bad }, { in: [bad] }, { all: bad }, { all: [bad] }];
+    const negations = [{ not: bad }, { not: { in: bad } }, { not: { in: [bad] } }, { not: {} }];
+    for (const at of [bad, ...sets, ...negations, { gt: 0, lt: bad }, { startsWith: bad }, {}]) {
       const options = { where: { at: at as never } };
       await assertRejects(() => client.list(options), OperationError, "where");
       await assertRejects(() => client.count(options), OperationError, "where");
       await assertRejects(() => client.countBy("tags", options), OperationError, "where");
+      await assertRejects(() => client.sum("at", options), OperationError, "where");
     }
   }
 });
@@ -125,4 +134,40 @@ Deno.test("client.list() gives each entity's typed answer, and lacks one only wi
     await byProtocol.list({ ask: { type: "get", viewer: "ann" }, partial: true }),
   ];
   for (const { entities } of others) assertEquals(entities[0]?.answer.isOwn, true);
+});
+
+Deno.test("client.list() takes not, all, search and several orders, and sum agrees with it", async () => {
+  await using stack = new AsyncDisposableStack();
+  const client = await open(stack);
+  const where = { author: { not: "cat" }, tags: { all: ["deno"], not: { in: ["web"] } } };
+  assertEquals(keysOf(await client.list({ where })), "b");
+  assertEquals(keysOf(await client.list({ search: "DENO a" })), "a");
+  assertEquals(keysOf(await client.list({ orderBy: { title: "asc", at: "desc" } })), "adbc");
+  assertEquals([await client.sum("at"), await client.sum("at", { where })], [28, 9]);
+  const totals = (search: string | undefined) =>
+    Promise.all([client.count({ search }), client.sum("at", { search })]);
+  assertEquals([await totals("ann"), await totals("zebra")], [[2, 20], [0, 0]]);
+  assertEquals(await totals(undefined), [4, 28]);
+  assertEquals(await client.countBy("author", { search: "web" }), [{ value: "ann", count: 1 }]);
+  // @ts-expect-error: The field has no numbers.
+  assertEquals(await client.sum("author"), 0);
+});
+
+Deno.test("fields narrows the index of a page, and its type", async () => {
+  await using stack = new AsyncDisposableStack();
+  const client = await open(stack);
+  const ask = { type: "get", viewer: "ann" } as const;
+  const [first] = (await client.list({ fields: ["at"], limit: 1, ask })).entities;
+  const index: { at: number } | undefined = first?.index;
+  assertEquals([index, first?.answer.isOwn], [{ at: 10 }, true]);
+  // @ts-expect-error: The page lacks this field.
+  assertEquals(first?.index.author, undefined);
+  // @ts-expect-error: The page has no fields.
+  assertEquals((await client.list({ fields: [] })).entities[0]?.index.at, undefined);
+  const all: { at: number; author: string } | undefined = (await client.list()).entities[0]?.index;
+  assertEquals(all?.author, "ann");
+  const untyped = await open<Protocol>(stack);
+  const page = await untyped.list({ where: { tags: { all: ["web"] } }, fields: ["at"] });
+  assertEquals(page.entities, [{ key: "a", index: { at: 10 } }]);
+  assertEquals(await untyped.sum("at", { search: "bob" }), 9);
 });

@@ -64,6 +64,20 @@ function* mistakes(flow: FlowOf<{ calls: typeof calls }>) {
   yield* flow.list("tickets", { orderBy: { status: "asc" } });
   // @ts-expect-error: no such field
   yield* flow.countBy("tickets", "state");
+  // @ts-expect-error: not a number
+  yield* flow.sum("tickets", "status");
+  // @ts-expect-error: no such value
+  yield* flow.count("tickets", { where: { status: { not: "shut" } } });
+  // @ts-expect-error: no such value
+  yield* flow.count("tickets", { where: { status: { in: ["open"], not: { in: ["shut"] } } } });
+  // @ts-expect-error: not an array
+  yield* flow.count("tickets", { where: { status: { all: ["open"] } } });
+  // @ts-expect-error: it declares no search
+  yield* flow.count("tickets", { search: "printer" });
+  // @ts-expect-error: it declares no search
+  yield* flow.count("mails", { search: "printer" });
+  // @ts-expect-error: the page lacks that field
+  (yield* flow.list("tickets", { fields: ["cents"] })).entities.map(({ index }) => index.status);
   // @ts-expect-error: no such field
   yield* flow.list("mails", { where: { usr: "ann" } });
 }
@@ -81,7 +95,8 @@ Deno.test("the definitions in calls type a workflow's lists", () => {
       const status: "open" | "sold" | undefined = counts[0]?.value;
       const runs = yield* flow.list("mails", { where: { user: "ann", status: "done" } });
       const count = yield* flow.count("part", { where: { any: 1 } });
-      return [page.entities[0]?.answer.cents, status, runs.entities[0]?.index.user, count];
+      const sum = yield* flow.sum("tickets", "cents", { where: { status: { not: "open" } } });
+      return [page.entities[0]?.answer.cents, status, runs.entities[0]?.index.user, count, sum];
     },
   });
   assertEquals(type, "report");

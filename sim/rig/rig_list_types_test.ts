@@ -22,6 +22,10 @@ Deno.test("a rig lists and counts as a client does", () => {
   assertEquals([shown, failed?.[0]?.key], [[[9, true]], "c"]);
   assertEquals(agent.count({ where: { at: { lt: 10 } } }), 2);
   assertEquals(agent.countBy("author", { limit: 1 }), [{ value: "ann", count: 2 }]);
+  assertEquals(agent.sum("at", { search: "deno" }), 18);
+  const [first] = agent.list({ fields: ["author"] }).entities;
+  const index: { author: string } | undefined = first?.index;
+  assertEquals(index, { author: "ann" });
   // @ts-expect-error: The field is not sortable.
   assertThrows(() => agent.list({ orderBy: { author: "asc" } }), TypeError, "not sortable");
   // @ts-expect-error: There is no such field.

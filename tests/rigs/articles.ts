@@ -24,6 +24,7 @@ export const article = defineAgent({
   index: ({ author, tags, at, title }) => ({ author, tags, at, title }),
   sortable: ["at", "title"],
   unique: ["title"],
+  search: ({ author, tags }) => [author, ...tags],
   on: {
     put(_state, { author, tags, at }, ctx) {
       ctx.update({ author, tags, at });
