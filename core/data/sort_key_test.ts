@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { fc } from "../../tests/rigs/fast_check.ts";
-import { inverted, sortKeyOf } from "./sort_key.ts";
+import { inverted, sortKeyOf, valueOfSortKey } from "./sort_key.ts";
 
 const compare = (a, b) => a < b ? -1 : Number(a > b);
 
@@ -16,6 +16,7 @@ Deno.test("sort keys sort as their values do, in both directions, whatever follo
       fc.property(kind, kind, (a, b) => {
         const [ofA, ofB] = [sortKeyOf(a), sortKeyOf(b)];
         assertMatch(ofA, /^[!-~]+ $/);
+        assert(valueOfSortKey(ofA) === a);
         assertEquals(compare(`${ofA}\uffff`, ofB), compare(a, b) || 1);
         assertEquals(compare(`${inverted(ofA)}\uffff`, inverted(ofB)), compare(b, a) || 1);
       }),
@@ -25,6 +26,8 @@ Deno.test("sort keys sort as their values do, in both directions, whatever follo
 });
 
 Deno.test("values of different types sort by their types", () => {
-  const keys = [undefined, null, false, true, -1e300, 1e300, "", "0"].map(sortKeyOf);
+  const values = [undefined, null, false, true, -1e300, 1e300, "", "0"];
+  const keys = values.map(sortKeyOf);
+  assertEquals(keys.map(valueOfSortKey), values);
   assert(keys.every((key, at) => at === 0 || keys[at - 1] < key));
 });

@@ -3,6 +3,8 @@ import { z } from "zod";
 import { mail, makeHost } from "../../../tests/rigs/hosts.ts";
 import { requestField } from "../../contract/tags.ts";
 import { defineAgent } from "../../definitions/define.ts";
+import { MapStores } from "../store/map_store.ts";
+import { storeLimits } from "../store/rules.ts";
 
 const key = z.string();
 const fields = z.object({
@@ -46,9 +48,9 @@ const cardWith = (unindexable?: string) =>
   });
 
 /** Starts with a red card `a` and a green card `b`, as the writes 1 and 2. */
-function start() {
+function start(options = {}) {
   const isClient = (id: string) => id === "client";
-  const host = makeHost({ card: { type: "card" } }, [cardWith()], { isClient });
+  const host = makeHost({ card: { type: "card" } }, [cardWith()], { isClient, ...options });
   host.boot(0);
   let number = 0;
   const setAll = (keys: string[], ...changes) =>
@@ -149,8 +151,9 @@ Deno.test("a page waits for all writes if it has a failure, is refused, or its q
 });
 
 Deno.test("a page waits for all writes if its cursor may name an entity that does not match", () => {
-  const { set, setAll, waits } = start();
-  const keys = Array.from({ length: 10_000 }, (_, at) => `${at}`.padStart(5, "0"));
+  const storage = { stores: new MapStores(), limits: { ...storeLimits, scanned: 100 } };
+  const { set, setAll, waits } = start({ storage });
+  const keys = Array.from({ length: 1000 }, (_, at) => `${at}`.padStart(5, "0"));
   setAll(keys.filter((_, at) => at % 2 === 0), { color: "red" });
   setAll(keys.filter((_, at) => at % 2 === 1), { tags: ["odd"] });
   const none = { where: { color: "red", tags: "odd" } };

@@ -264,6 +264,7 @@ slow.test("a page reads few rows, and a step ends though two filters hardly meet
   const agent = filled(
     10_000,
     ({ notes }) => ({ first: notes[0], last: notes.at(-1), count: notes.length }),
+    { scanned: 1000 },
   );
   agent.act("109998", "note:1");
   agent.flush();
@@ -309,13 +310,13 @@ Deno.test("a key that fills a whole message is named in failed, and the list goe
   assertEquals([keysOf(items), keysOf(failed)], [keys.slice(1), [`${"a".repeat(1000)}…`]]);
 });
 
-Deno.test("a step of a count reads a bounded length of keys", () => {
+Deno.test("a step reads a bounded length of keys, and a count of one value reads none", () => {
   const agent = filled(0, indexes[0]);
   for (let key = 0; key < 400; key++) agent.act(`${key}`.padEnd(15_000, "k"), "note:x");
   const where = { last: "x" };
-  const { count, resume } = agent.inspect("count", { where });
-  assert(resume !== undefined);
-  assertEquals(count + agent.inspect("count", { where, resume }).count, 400);
+  const { items, next } = agent.inspect("list", { where, limit: 1000, onlyKeys: true });
+  assert(next !== undefined && items.length < 400);
+  assertEquals(agent.inspect("count", { where }).count, 400);
 });
 
 Deno.test("an asked entity never contradicts the filter, though a function that index calls has changed", () => {

@@ -79,8 +79,8 @@ interface Cursor {
   budget: number;
 }
 
-/** The most places of one read. */
-const limitMax = 2048;
+/** The most places of a first read and of a later one, and roughly the characters of a later one. */
+const readMax = { first: 256, later: 2048, length: 4_000_000 };
 
 class Matches {
   /** The place at which {@linkcode seek} has given up, since its budget was spent. */
@@ -90,7 +90,7 @@ class Matches {
 
   constructor(query: IndexQuery, limit: number, budget: number) {
     const { index, index: { present } } = query;
-    const start = { rest: "", size: limit, limit, budget };
+    const start = { rest: "", size: limit, limit: Math.min(limit, readMax.first), budget };
     this.#query = query;
     this.#cursors = [{
       ...start,
@@ -142,9 +142,15 @@ class Matches {
     cursor.rest = last === undefined ? rest : keyAfter(last);
     cursor.places = places.filter((place) => !cursor.isStale(place.slice(keyStartIn(order, place))))
       .reverse();
-    cursor.budget -= size;
+    // A stretch whose read was cut short has had many matches, which the caller counts itself.
+    if (last === undefined) cursor.budget -= size;
     cursor.size = 4 * size;
-    cursor.limit = Math.min(2 * limit, limitMax);
+    if (last === undefined) return;
+    cursor.limit = Math.min(
+      4 * limit,
+      readMax.later,
+      Math.ceil(readMax.length / (last.length + 1)),
+    );
   }
 }
 
