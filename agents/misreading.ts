@@ -30,7 +30,11 @@ export function confirmedInImage(
     open.adopt(image.stores?.view(name) ?? refuse(), (view) => view.close());
   const storage = readOnlyStorage({
     open: (name) =>
-      Object.assign(views.getOrInsertComputed(name, viewOf), { name, commit: refuse, readIndex: refuse }),
+      Object.assign(views.getOrInsertComputed(name, viewOf), {
+        name,
+        commit: refuse,
+        readIndex: refuse,
+      }),
     view: refuse,
   });
   return confirmed(suspicions, entry, reader, { image, storage });

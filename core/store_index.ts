@@ -51,6 +51,12 @@ export function intervalsOf({ sortKeys, intervals = [] }: FieldValues): readonly
  */
 export type FieldCondition = FieldValues & { readonly isNegated?: boolean };
 
+/** The value that a condition requires; undefined unless it requires exactly one. */
+export function onlyValueOf({ field, sortKeys, isNegated }: FieldCondition): KeyRange["value"] {
+  const [sortKey] = sortKeys?.size === 1 && !isNegated ? sortKeys : [];
+  return sortKey === undefined ? undefined : { field, sortKey };
+}
+
 /**
  * An entity must meet all conditions, and have all terms.
  *

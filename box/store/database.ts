@@ -14,6 +14,9 @@ export interface Statement {
   setReturnArrays(isOn: boolean): void;
 }
 
+/** Runs a statement, and returns its rows as arrays. */
+export type RunQuery = (sql: string, ...values: unknown[]) => unknown[][];
+
 /** The modules that a store needs. They are loaded lazily, since most boxes have no store. */
 export interface SqliteModules {
   /** The checksum of a row. */

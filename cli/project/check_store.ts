@@ -21,13 +21,7 @@ import { compareEntity } from "../../core/host/store/index_sweep.ts";
 import { listLost, lossesIn } from "../../core/host/store/lost_rows.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { findNaN, nanError } from "../../core/host/records/stored_state.ts";
-import {
-  keysIn,
-  rowKeyOf,
-  storeError,
-  tables,
-  textOfRowKey,
-} from "../../core/store.ts";
+import { keysIn, rowKeyOf, storeError, tables, textOfRowKey } from "../../core/store.ts";
 import type { Tell } from "../../admin/progress.ts";
 import type { SqliteReader } from "../../box/store/sqlite.ts";
 import { viewStore } from "../../box/store/folder.ts";

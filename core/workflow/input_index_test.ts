@@ -5,7 +5,7 @@ import { z } from "zod";
 import { flowRig } from "../../tests/rigs/flows.ts";
 import { Stepper } from "../../tests/rigs/stepper.ts";
 import { changedFields, indexCodeOf, usesOuterNames } from "../definitions/index_code.ts";
-import { MapStores } from "../host/rows/map_store.ts";
+import { MapStores } from "../host/store/map_store.ts";
 import { storeLimits } from "../host/store/rules.ts";
 import { defineWorkflow } from "./define.ts";
 

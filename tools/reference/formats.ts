@@ -12,7 +12,11 @@ import {
   encodeSnapshot,
   encodeSynced,
 } from "../../core/host/journal/journal_format.ts";
-import { ledgerStoreVersion, storeVersion } from "../../core/host/store/meta.ts";
+import {
+  indexedStoreVersion,
+  ledgerStoreVersion,
+  storeVersion,
+} from "../../core/host/store/meta.ts";
 import { keepShared } from "../../core/data/sharing.ts";
 import { traceVersion } from "../../web/viewer/trace.ts";
 import { wireVersion } from "../../transport/wire_version.ts";
@@ -36,6 +40,7 @@ export function formatBlocks(): Record<string, string> {
       ["snapshot", versionIn(snapshot), "its first line"],
       ["store", `${storeVersion}`, "the field `format` in its table `meta`"],
       ["store with only a ledger", `${ledgerStoreVersion}`, "the same field"],
+      ["store with an index", `${indexedStoreVersion}`, "the same field"],
       ["`agents.json`", `${formatVersions.agents}`, "its key `$version`"],
       ["`progress`", `${formatVersions.progress}`, "its first line, `ovid progress N`"],
       ["`heard`", `${formatVersions.heard}`, "its first line, `ovid heard N`"],

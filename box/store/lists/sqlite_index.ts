@@ -11,18 +11,17 @@ import {
   type IndexTotals,
   type Interval,
   type KeyRange,
+  onlyValueOf,
   placeOf,
   type SortOrder,
   splitPlace,
   type StoreIndex,
 } from "../../../core/store_index.ts";
 import type { SearchTerm } from "../../../core/text/words.ts";
+import type { RunQuery } from "../database.ts";
 import { type ListSchema, ScanSql } from "./scan_sql.ts";
 import { type ListField, listLayout, selectField } from "./tables.ts";
 import { type TokenQuery, tokenQueryOf } from "./token_query.ts";
-
-/** Runs a statement, and returns its rows as arrays. */
-export type Query = (sql: string, ...values: unknown[]) => unknown[][];
 
 /** The most field names that are remembered. Callers can ask for any number of them. */
 const namesMax = 1024;
@@ -34,11 +33,11 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   readonly version: unknown = this;
   readonly isComplete: boolean;
   readonly #path: string;
-  readonly #query: Query;
+  readonly #query: RunQuery;
   readonly #fields = new Map<string, ListField | undefined>();
   readonly #tokenQueries = new WeakMap<readonly SearchTerm[], TokenQuery>();
 
-  constructor(path: string, query: Query) {
+  constructor(path: string, query: RunQuery) {
     this.#path = path;
     this.#query = query;
     this.isComplete = query("select 1 from list_build").length === 0;
@@ -149,11 +148,13 @@ export class SqliteIndex implements StoreIndex, ListSchema {
     });
   }
 
-  /** Compares what a scan has found with the tally of its value, if it must have found all. */
+  /** Compares what a scan has found with a tally, if it must have found all entities of one value. */
   #confirmCount({ candidates, conditions, terms, from }: IndexScan, count: number): void {
-    const isWhole = candidates.kind === "keys" && candidates.from + from === "" &&
-      candidates.through === undefined && conditions.length + terms.length === 0;
-    if (!isWhole || this.#tallyOf(candidates.value) === count) return;
+    if (candidates.kind !== "keys" || candidates.through !== undefined) return;
+    if (candidates.from + from !== "" || terms.length > 0) return;
+    const values = [candidates.value, ...conditions.map((each) => onlyValueOf(each) ?? null)]
+      .filter((value) => value !== undefined);
+    if (values.length > 1 || values[0] === null || this.#tallyOf(values[0]) === count) return;
     throw storeError(this.#path, "its index disagrees with a tally");
   }
 

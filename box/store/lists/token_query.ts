@@ -5,6 +5,7 @@
 // one common word. So the tallies expand a prefix, and FTS5 can skip through those lists.
 
 import type { SearchTerm } from "../../../core/text/words.ts";
+import type { RunQuery } from "../database.ts";
 import { listLayout, tokensOf } from "./tables.ts";
 
 export interface TokenQuery {
@@ -15,8 +16,6 @@ export interface TokenQuery {
   /** No more entities match than this. */
   readonly countMax: number;
 }
-
-type Query = (sql: string, ...values: unknown[]) => unknown[][];
 
 const limits = {
   /** The tokens to which a prefix is expanded, and those that are looked up for one term. */
@@ -32,7 +31,7 @@ const withPrefix = `select value, count from list_tally
 /** A part of the expression, and how many entities it finds at most; undefined for too many. */
 type Operand = readonly [expression: string, countMax: number] | undefined;
 
-export function tokenQueryOf(query: Query, terms: readonly SearchTerm[]): TokenQuery {
+export function tokenQueryOf(query: RunQuery, terms: readonly SearchTerm[]): TokenQuery {
   const operands: NonNullable<Operand>[] = [];
   const unchecked: SearchTerm[] = [];
   for (const term of terms) {
@@ -54,12 +53,12 @@ export function tokenQueryOf(query: Query, terms: readonly SearchTerm[]): TokenQ
   return { expression: countMax === 0 ? null : expression, unchecked, countMax };
 }
 
-function tokenOperandOf(query: Query, token: string): Operand {
+function tokenOperandOf(query: RunQuery, token: string): Operand {
   const sql = `select count from list_tally where field = ${listLayout.tokenField} and value = ?`;
   return [`"${token}"`, Number(query(sql, token)[0]?.[0] ?? 0)];
 }
 
-function prefixOperandOf(query: Query, prefix: string): Operand {
+function prefixOperandOf(query: RunQuery, prefix: string): Operand {
   const tallies = query(`${withPrefix} limit ${limits.tokens + 1}`, prefix);
   if (tallies.length <= limits.tokens) {
     const count = tallies.reduce((sum, [, count]) => sum + Number(count), 0);

@@ -5,6 +5,7 @@ import {
   type IndexFilter,
   type IndexScan,
   keyStartIn,
+  onlyValueOf,
   type SortOrder,
   type StoreIndex,
 } from "../../store_index.ts";
@@ -157,9 +158,7 @@ class Matches {
 /** The scan for one value in the order of the keys. All of its candidates match, so it needs no end. */
 function valueScanOf(query: IndexQuery, from: string): IndexScan | undefined {
   const { conditions, conditions: [only], terms, order } = query;
-  if (conditions.length > 1 || terms.length + order.length > 0 || only?.isNegated) return undefined;
-  const [sortKey] = only?.sortKeys?.size === 1 ? only.sortKeys : [];
-  if (only === undefined || sortKey === undefined) return undefined;
-  const candidates = { kind: "keys", value: { field: only.field, sortKey }, from } as const;
-  return { candidates, conditions: [], terms, order, from };
+  const value = only && onlyValueOf(only);
+  if (value === undefined || conditions.length + terms.length + order.length > 1) return undefined;
+  return { candidates: { kind: "keys", value, from }, conditions: [], terms, order, from };
 }

@@ -16,6 +16,7 @@ import {
   type Interval,
   intervalsOf,
   type KeyRange,
+  onlyValueOf,
   type SortOrder,
   splitPlace,
   type StoreIndex,
@@ -112,10 +113,9 @@ function sourcesOf({ conditions, terms }: IndexFilter, from: string): Source[] {
     const { field, sortKeys, intervals, isNegated } = condition;
     if (isNegated) continue;
     const left = { conditions: conditions.filter((each) => each !== condition), terms };
-    const [sortKey] = sortKeys?.size === 1 ? sortKeys : [];
-    if (sortKey === undefined) {
-      others.push({ ...left, candidates: { kind: "values", field, sortKeys, intervals } });
-    } else ranges.push({ ...left, candidates: { kind: "keys", value: { field, sortKey }, from } });
+    const value = onlyValueOf(condition);
+    if (value !== undefined) ranges.push({ ...left, candidates: { kind: "keys", value, from } });
+    else others.push({ ...left, candidates: { kind: "values", field, sortKeys, intervals } });
   }
   ranges.push({ conditions, terms, candidates: { kind: "keys", from } });
   if (terms.length === 0) return [...ranges, ...others];

@@ -11,6 +11,7 @@ import {
   type Aggregation,
   allSortKeys,
   type IndexTotals,
+  onlyValueOf,
   type StoreIndex,
 } from "../../store_index.ts";
 import { addEntry, addTo, type MemoryIndex } from "../index/memory_index.ts";
@@ -76,9 +77,9 @@ function talliedTotals(
     return { ...totals, count: index.size };
   }
   const [only] = conditions.length === 1 ? conditions : [];
-  const [sortKey] = only?.sortKeys?.size === 1 ? only.sortKeys : [];
-  if (only === undefined || sortKey === undefined) return undefined;
-  const candidates = { kind: "keys", value: { field: only.field, sortKey }, from } as const;
+  const value = only && onlyValueOf({ ...only, isNegated: false });
+  if (only === undefined || value === undefined) return undefined;
+  const candidates = { kind: "keys", value, from } as const;
   for (const [part, sign] of parts) totals.count += sign * part.count(candidates, Infinity);
   return only.isNegated ? { ...totals, count: index.size - totals.count } : totals;
 }

@@ -8,7 +8,7 @@ import { z } from "zod";
 import { z as z3 } from "zod/v3";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { copyData, copyJson, dateAt } from "../../data/data.ts";
-import { MapStores } from "../../host/rows/map_store.ts";
+import { MapStores } from "../../host/store/map_store.ts";
 import { storeLimits } from "../../host/store/rules.ts";
 import { validate } from "../schema.ts";
 import { inputSource, parseOnce, readStored } from "../../workflow/values.ts";

@@ -2,7 +2,7 @@ import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { z } from "zod";
 import { Stepper } from "../../../tests/rigs/stepper.ts";
 import { defineAgent } from "../../definitions/define.ts";
-import { MapStores } from "../../host/rows/map_store.ts";
+import { MapStores } from "../../host/store/map_store.ts";
 import { storeLimits } from "../../host/store/rules.ts";
 
 const prices = { tea: 300 };
