@@ -32,7 +32,7 @@ export function endOf(prefix: string): string {
  *
  * @internal
  */
-export interface FieldValues {
+export interface IndexedValues {
   readonly field: string;
   readonly sortKeys?: ReadonlySet<string> | undefined;
   /** Disjoint and ascending. */
@@ -40,7 +40,7 @@ export interface FieldValues {
 }
 
 /** The values as disjoint, ascending intervals. */
-export function intervalsOf({ sortKeys, intervals = [] }: FieldValues): readonly Interval[] {
+export function intervalsOf({ sortKeys, intervals = [] }: IndexedValues): readonly Interval[] {
   return sortKeys ? [...sortKeys].sort().map((sortKey) => [sortKey, endOf(sortKey)]) : intervals;
 }
 
@@ -49,10 +49,12 @@ export function intervalsOf({ sortKeys, intervals = [] }: FieldValues): readonly
  *
  * @internal
  */
-export type FieldCondition = FieldValues & { readonly isNegated?: boolean };
+export type FieldCondition = IndexedValues & { readonly isNegated?: boolean };
 
 /** The value that a condition requires; undefined unless it requires exactly one. */
-export function onlyValueOf({ field, sortKeys, isNegated }: FieldCondition): KeyRange["value"] {
+export function onlyValueOf(
+  { field, sortKeys, isNegated }: FieldCondition,
+): KeyCandidates["value"] {
   const [sortKey] = sortKeys?.size === 1 && !isNegated ? sortKeys : [];
   return sortKey === undefined ? undefined : { field, sortKey };
 }
@@ -79,7 +81,7 @@ export type SortOrder = readonly { readonly field: string; readonly isDescending
  *
  * @internal
  */
-export interface KeyRange {
+export interface KeyCandidates {
   readonly kind: "keys";
   readonly value?: { readonly field: string; readonly sortKey: string } | undefined;
   readonly from: string;
@@ -93,8 +95,8 @@ export interface KeyRange {
  * @internal
  */
 export type Candidates =
-  | KeyRange
-  | FieldValues & { readonly kind: "values" }
+  | KeyCandidates
+  | IndexedValues & { readonly kind: "values" }
   | { readonly kind: "words"; readonly terms: readonly SearchTerm[] };
 
 /**
@@ -143,11 +145,11 @@ export interface StoreIndex {
   tallies(field: string, interval: Interval, limit: number): [sortKey: string, count: number][];
   /**
    * An upper bound for the number of candidates, or any number above `most` if there are more. The
-   * count of a `KeyRange` is exact, and ignores its bounds.
+   * count of a `KeyCandidates` is exact, and ignores its bounds.
    */
   count(candidates: Candidates, most: number): number;
   /** The key of the entity that has `offset` others before it in a range. */
-  keyAt(range: KeyRange, offset: number): string | undefined;
+  keyAt(range: KeyCandidates, offset: number): string | undefined;
   /** The sort key of the entity that has `offset` others before it in an interval of a field. */
   valueAt(order: SortOrder[number], interval: Interval, offset: number): string | undefined;
   /** The first places that a scan finds, ascending. */

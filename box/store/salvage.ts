@@ -3,7 +3,7 @@
 
 import { dirname } from "@std/path";
 import { fitToLoss, isDerived, lostPrefix } from "../../core/host/store/lost_rows.ts";
-import { metaKey, readMeta } from "../../core/host/store/meta.ts";
+import { readMeta } from "../../core/host/store/meta.ts";
 import { type Table, tables } from "../../core/store.ts";
 import { lostChecksum } from "../../core/store_check.ts";
 import { exists, ifThere } from "../if_there.ts";

@@ -6,7 +6,7 @@ import { wordsPrefix } from "../../../core/host/index/index_rows.ts";
 import {
   type Candidates,
   type FieldCondition,
-  type FieldValues,
+  type IndexedValues,
   type IndexScan,
   intervalsOf,
   splitPlace,
@@ -102,7 +102,7 @@ export class ScanSql {
     return "list_value v";
   }
 
-  #tableOfValues(values: FieldValues): string {
+  #tableOfValues(values: IndexedValues): string {
     const { field } = values;
     const intervals = intervalsOf(values);
     const [low, high] = intervals.length === 1
@@ -125,7 +125,7 @@ export class ScanSql {
     return condition.isNegated ? `${sql} is not true` : sql;
   }
 
-  #hasValue({ field: name, sortKeys, intervals = [] }: FieldValues): string {
+  #hasValue({ field: name, sortKeys, intervals = [] }: IndexedValues): string {
     const field = this.#schema.fieldOf(name);
     if (field === undefined) return "false";
     if (sortKeys === undefined) {
@@ -157,7 +157,8 @@ export class ScanSql {
     const { sortKeys, rowKey } = splitPlace(order, from);
     return sortKeys.reduceRight(
       (later, sortKey, at) => {
-        const [own, start] = [this.sortKeys[at], this.bind(sortKey)];
+        const own = this.sortKeys[at];
+        const start = this.bind(sortKey);
         const isAfter = `${own} ${order[at]?.isDescending ? "<" : ">"} ${start}`;
         return `(${isAfter} or ${own} = ${start} and ${later})`;
       },

@@ -10,7 +10,7 @@ import {
   type IndexScan,
   type IndexTotals,
   type Interval,
-  type KeyRange,
+  type KeyCandidates,
   onlyValueOf,
   placeOf,
   type SortOrder,
@@ -75,7 +75,7 @@ export class SqliteIndex implements StoreIndex, ListSchema {
     });
   }
 
-  #tallyOf(value: KeyRange["value"]): number {
+  #tallyOf(value: KeyCandidates["value"]): number {
     const tallies = value === undefined
       ? this.#talliesOf(listLayout.totalField, ["", " "], 1)
       : this.tallies(value.field, [value.sortKey, endOf(value.sortKey)], 1);
@@ -108,7 +108,7 @@ export class SqliteIndex implements StoreIndex, ListSchema {
     );
   }
 
-  keyAt(range: KeyRange, offset: number): string | undefined {
+  keyAt(range: KeyCandidates, offset: number): string | undefined {
     const sql = new ScanSql(this, { ...unfiltered, candidates: range });
     const text = `select v.key ${sql.clauses} order by v.key limit 1 offset ${
       sql.bind(offset)

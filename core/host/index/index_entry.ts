@@ -3,7 +3,12 @@
 
 import type { IndexedFields, IndexValue } from "../../contract/index_fields.ts";
 import { missingSortKey, sortKeyOf } from "../../data/sort_key.ts";
-import { type FieldValues, type IndexFilter, placeOf, type SortOrder } from "../../store_index.ts";
+import {
+  type IndexedValues,
+  type IndexFilter,
+  placeOf,
+  type SortOrder,
+} from "../../store_index.ts";
 import { patternOf } from "../../text/words.ts";
 import type { FieldsRow } from "./index_rows.ts";
 
@@ -55,7 +60,7 @@ export function passes(entry: IndexEntry, { conditions, terms }: IndexFilter): b
   return terms.every((term) => entry.words.includes(patternOf(term)));
 }
 
-function hasValue(entry: IndexEntry, { field, sortKeys, intervals = [] }: FieldValues): boolean {
+function hasValue(entry: IndexEntry, { field, sortKeys, intervals = [] }: IndexedValues): boolean {
   return entry.sortKeys.get(field)?.some((own) =>
     sortKeys?.has(own) ?? intervals.some(([low, high]) => low <= own && own < high)
   ) ?? false;

@@ -10,7 +10,7 @@ import {
   type IndexTotals,
   type Interval,
   intervalsOf,
-  type KeyRange,
+  type KeyCandidates,
   type SortOrder,
   type StoreIndex,
 } from "../../store_index.ts";
@@ -118,7 +118,7 @@ export class MemoryIndex implements StoreIndex {
     return count;
   }
 
-  keyAt(range: KeyRange, offset: number): string | undefined {
+  keyAt(range: KeyCandidates, offset: number): string | undefined {
     return this.#keysIn(range, range.from, offset + 1)[offset];
   }
 
@@ -184,7 +184,7 @@ export class MemoryIndex implements StoreIndex {
     }
   }
 
-  #keysIn({ value, through }: KeyRange, from: string, limit: number): string[] {
+  #keysIn({ value, through }: KeyCandidates, from: string, limit: number): string[] {
     const below = through === undefined ? undefined : keyAfter(through);
     if (value === undefined) {
       return this.#entries.keys(from, limit, below === undefined ? undefined : { below });

@@ -15,7 +15,7 @@ import {
   type IndexScan,
   type Interval,
   intervalsOf,
-  type KeyRange,
+  type KeyCandidates,
   onlyValueOf,
   type SortOrder,
   splitPlace,
@@ -63,7 +63,9 @@ function stretchWithin(index: StoreIndex, request: StretchRequest, head: string)
   if (whole !== undefined) return { scan: { ...whole, order, from }, rest: undefined };
   if (depth < order.length) return stretchOfValues(index, request, head, start.sortKeys[depth]);
   const ranges = sources.filter(({ candidates }) => candidates.kind === "keys");
-  const source = cheapestOf(index, request, ranges, Infinity) as Source & { candidates: KeyRange };
+  const source = cheapestOf(index, request, ranges, Infinity) as Source & {
+    candidates: KeyCandidates;
+  };
   const through = index.keyAt(source.candidates, Math.ceil(size / shareOf(request, source)) - 1);
   return {
     scan: { ...source, candidates: { ...source.candidates, through }, order, from },
@@ -84,7 +86,8 @@ function stretchOfValues(
   const startOf = (sortKey: string) => head + (isDescending ? inverted(sortKey) : sortKey);
   const ofField = conditions.find((each) => each.field === field && !each.isNegated);
   const allowed = ofField === undefined ? [allSortKeys] : intervalsOf(ofField);
-  let [low, high] = [allowed[0]?.[0] ?? "", allowed.at(-1)?.[1] ?? ""];
+  let low = allowed[0]?.[0] ?? "";
+  let high = allowed.at(-1)?.[1] ?? "";
   if (start !== undefined && isDescending && endOf(start) < high) high = endOf(start);
   if (start !== undefined && !isDescending && start > low) low = start;
   const left = allowed.length === 1 ? conditions.filter((each) => each !== ofField) : conditions;
