@@ -1,4 +1,4 @@
-// A note that feeds a search index. Each change is committed together with the activity that reports it.
+// A note that its owner can find by its words.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
@@ -9,22 +9,21 @@ const contents = z.object({ owner: z.string(), text: z.string().max(10_000) }).n
 export default defineAgent({
   type: "note",
   keyedBy: "note",
-  protocol: { save: z.object({ note, contents }) },
-  requests: { save: null },
-  activities: {
-    reindex: {
-      input: z.object({ contents, revision: z.int() }),
-      output: z.null(),
-      queue: { by: (_input, key) => key },
-    },
+  protocol: {
+    save: z.object({ note, contents }),
+    get: z.object({ note }),
+    saved: z.object({ contents }),
   },
-  // A note without contents is removed. It keeps its revision, so that the index accepts its next text.
-  durable: z.object({ contents: contents.default(null), revision: z.int().default(0) }),
+  requests: { save: null },
+  queries: { get: "saved" },
+  durable: z.object({ contents: contents.default(null) }),
   index: ({ contents }) => ({ owner: contents?.owner }),
+  search: ({ contents }) => contents?.text ?? "",
   on: {
-    save({ durable }, { contents }, ctx) {
-      ctx.update({ contents, revision: durable.revision + 1 });
-      ctx.run("reindex", { contents, revision: durable.revision });
+    save(_state, { contents }, ctx) {
+      if (contents === null) ctx.delete();
+      else ctx.update({ contents });
     },
+    get: ({ durable }) => durable,
   },
 });

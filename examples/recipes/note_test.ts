@@ -2,16 +2,22 @@ import { assertEquals } from "@std/assert";
 import { rig } from "ovid/sim";
 import note from "./note.ts";
 
-Deno.test("the changes of a note reach the index in order, through an outage and a crash", () => {
+Deno.test("a user finds their own notes by the words that those have now", () => {
   const notes = rig(note);
-  const contents = { owner: "ann", text: "tea" };
-  notes.request("web", { type: "save", note: "n1", contents });
-  notes.request("web", { type: "save", note: "n1", contents: null });
-  notes.fail("reindex", "the index is down");
-  notes.restart();
-  for (const input of [{ contents, revision: 1 }, { contents: null, revision: 2 }]) {
-    notes.advance(1000);
-    assertEquals(notes.activities.map((attempt) => attempt.input), [input]);
-    notes.finish("reindex", null);
+  const save = (note: string, contents: { owner: string; text: string } | null) =>
+    notes.request("web", { type: "save", note, contents });
+  function find(owner: string, typed: string) {
+    const { entities } = notes.list({ where: { owner }, search: typed, ask: "get" });
+    return entities.map(({ answer }) => answer?.contents?.text);
   }
+  save("n1", { owner: "ann", text: "Green tea at the café" });
+  save("n2", { owner: "ann", text: "Tea for the team" });
+  save("n3", { owner: "bob", text: "Green tea" });
+  assertEquals(find("ann", "cafe gre"), ["Green tea at the café"]);
+
+  save("n1", { owner: "ann", text: "Coffee" });
+  notes.restart();
+  assertEquals(find("ann", "tea"), ["Tea for the team"]);
+  save("n2", null);
+  assertEquals(find("ann", "tea"), []);
 });

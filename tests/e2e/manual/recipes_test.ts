@@ -1,4 +1,4 @@
-// The recipes that need a real box: logins, the search index and erasing. The others have their tests beside them.
+// The recipes that need a real box: logins and erasing. The others have their tests beside them.
 
 import { assertEquals } from "@std/assert";
 import { AgentClient } from "ovid/client";
@@ -6,28 +6,14 @@ import { createApp } from "../../../examples/recipes/logins.ts";
 import { eventually } from "../../eventually.ts";
 import { ovid, Running, Workspace } from "../shared/support.ts";
 
-/** A search server with external versions. It loses the answer to each change, so every attempt is repeated. */
-function serveSearch(texts) {
-  const versions = new Map();
-  return Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
-    const { pathname, searchParams } = new URL(request.url);
-    const [version, body] = [Number(searchParams.get("version")), await request.text()];
-    if (version <= versions.get(pathname)) return new Response("", { status: 409 });
-    versions.set(pathname, version);
-    if (request.method === "DELETE") texts.delete(pathname);
-    else texts.set(pathname, JSON.parse(body).text);
-    return new Response("", { status: 502 });
-  });
-}
+/** One word each, so that it is also found where the index keeps the words. */
+const diaries = { ann: "xylophones", bob: "zeppelins" };
 
-Deno.test("examples/recipes: a user logs in, writes notes, and is erased from the disk and the index", async () => {
+Deno.test("examples/recipes: a user logs in, writes notes, and is erased from the disk", async () => {
   using workspace = new Workspace().copy("examples", "recipes");
   const grid = workspace.file("grid.json");
-  const texts = new Map();
-  await using search = serveSearch(texts);
-  const env = { SEARCH_URL: `http://127.0.0.1:${search.addr.port}` };
   const { box } = JSON.parse(Deno.readTextFileSync(grid)).agents.users;
-  await using _box = new Running(["box", grid, box], { env });
+  await using _box = new Running(["box", grid, box]);
   await using users = new AgentClient({ agent: "users", boxes: [box], deadlineMs: 120_000 });
   await using notes = new AgentClient({ agent: "notes", boxes: [box], deadlineMs: 120_000 });
   await using drafts = new AgentClient({ agent: "drafts", boxes: [box], deadlineMs: 120_000 });
@@ -53,14 +39,17 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
   await users.ask({ type: "register", user: "bob", password: { salt: "", hash: "" } });
   await Promise.all(
     ["bob", ...Array(120).fill("ann")].map((owner, at) =>
-      notes.ask({ type: "save", note: `n${at}`, contents: { owner, text: `diary of ${owner}` } })
+      notes.ask({ type: "save", note: `n${at}`, contents: { owner, text: diaries[owner] } })
     ),
   );
   for (const [key, owner, at] of [["d1", "ann", 0], ["d2", "ann", 1e15], ["d3", "bob", 1e15]]) {
-    await drafts.ask({ type: "start", key, input: { owner, text: `diary of ${owner}`, at } });
+    await drafts.ask({ type: "start", key, input: { owner, text: diaries[owner], at } });
   }
-  await eventually("all notes are in the index", () => texts.size === 122);
-  assertEquals(["diary of ann", "open sesame"].map(isOnDisk), [true, false]);
+  await eventually(
+    "the due draft is a note",
+    async () => await notes.count({ search: "xylo" }) === 121,
+  );
+  assertEquals([diaries.ann, "open sesame"].map(isOnDisk), [true, false]);
 
   assertEquals([await post("/login"), await post("/me/close")], [200, 200]);
   assertEquals([await name(), await post("/login"), await post("/register")], [
@@ -71,7 +60,7 @@ Deno.test("examples/recipes: a user logs in, writes notes, and is erased from th
   const input = { closedBefore: Date.now() + 1000 };
   assertEquals((await erasures.ask({ type: "start", key: "e", input, wait: true })).status, "done");
   assertEquals((await drafts.list()).entities.map(({ key }) => key), ["d3"]);
-  await eventually("the index has only the other user's note", () => texts.size === 1);
+  assertEquals([await notes.count({ search: "xylo" }), await notes.count()], [0, 1]);
   assertEquals([(await ovid(["compact", grid])).code, await users.count()], [0, 1]);
-  assertEquals(["diary of ann", "diary of bob"].map(isOnDisk), [false, true]);
+  assertEquals([diaries.ann, diaries.bob].map(isOnDisk), [false, true]);
 });

@@ -191,6 +191,12 @@ Deno.test("an operator finds and repairs orders on three boxes and two shards", 
     await shop.type("ovid check g.json --data .ovid/g", 3),
     /index\(\) fails for entity "z"/,
   );
+  const search = 'search: ({ customer }) => customer === "bo" ? JSON.parse("") : customer';
+  shop.writeFile("order.ts", code.replace("index:", `${search}, index:`));
+  assertMatch(
+    await shop.type("ovid check g.json --data .ovid/g", 3),
+    /search\(\) fails for entity "z"/,
+  );
 });
 
 const note = `import { defineAgent } from "ovid"; import { z } from "zod";
@@ -204,11 +210,12 @@ export default defineAgent({
   durable: () => ({ rings: 0 }),
   apply: (durable, more) => void (durable.rings += more),
   index: ({ rings }) => ({ rings }),
+  search: ({ rings }) => rings > 0 ? "Has rung" : "",
   on: { set: (_, __, ctx) => (ctx.setAlarm("ring", ctx.wallNow), ctx.answer({ type: "done" })) },
   onTimer: { ring: (_, ctx) => ctx.append(1) },
 });`;
 
-Deno.test("a sandboxed agent has its index, and its alarms ring", async () => {
+Deno.test("a sandboxed agent has its index and its text, and its alarms ring", async () => {
   await using shop = new Shop();
   shop.writeFile("note.js", note);
   shop.writeFile(
@@ -222,7 +229,15 @@ Deno.test("a sandboxed agent has its index, and its alarms ring", async () => {
       async () => (await shop.type("ovid entities g.json notes --where rings=1")).includes("n1"),
       60_000,
     );
+    await using notes = new AgentClient({ agent: "notes", boxes: shop.addresses.slice(0, 1) });
+    assertEquals([await notes.count({ search: "rung" }), await notes.count({ search: "x" })], [
+      1,
+      0,
+    ]);
   });
-  assertMatch(await shop.type("ovid agents note --grid g.json --sandbox"), /Index:\n {2}rings/);
+  assertMatch(
+    await shop.type("ovid agents note --grid g.json --sandbox"),
+    /Index:\n {2}rings\s+Search:/,
+  );
   assertMatch(await shop.type("ovid check g.json --data .ovid/g"), /not checked.*sandbox.*notes/);
 });
