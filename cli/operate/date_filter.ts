@@ -64,8 +64,10 @@ export async function resolveDates<T extends object>(question: T, hasTimes: HasT
     const excluded = not === undefined ? [] : operatorsOf(not).in ?? [];
     const hasDate = [...Object.values(others).flat(), ...excluded].some(looksLikeDate);
     if (!hasDate || !await hasTimes(field)) continue;
-    if (not !== undefined) throw new UsageError(`Cannot exclude a date from ${quote(field)}`);
-    resolved[field] = rangeOf(field, others);
+    resolved[field] = {
+      ...rangeOf(field, others),
+      ...excluded.length > 0 && { not: rangeOf(field, { in: excluded }) },
+    };
   }
   return { ...question, where: resolved };
 }

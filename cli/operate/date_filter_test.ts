@@ -14,6 +14,9 @@ Deno.test("resolveDates() reads a date as its whole day, minute or second", asyn
       [{ gt: "2027-01-05", lte: "2027-01-07" }, { gte: january(6), lt: january(8) }],
       [{ gte: "2027-01-05 14:30+02:00" }, { gte: january(5, 12, 30) }],
       [{ gt: "0", lt: "2027-01-05" }, { gte: "1", lt: january(5) }],
+      [{ not: { in: ["2027-01-05"] } }, { not: { gte: january(5), lt: january(6) } }],
+      [{ not: { in: ["0"] }, lt: "2027-01-05" }, { not: { gte: "0", lt: "1" }, lt: january(5) }],
+      [{ all: ["2027-01-05"] }, { gte: january(5), lt: january(6) }],
     ]
   ) assertEquals(await resolved(typed), range);
 });
@@ -27,4 +30,5 @@ Deno.test("resolveDates() refuses a wrong day, a time without a zone, and severa
   await assertRejects(() => resolved("2027-02-30"), Error, "expected a day");
   await assertRejects(() => resolved("2027-01-05T14:30"), Error, "with a zone");
   await assertRejects(() => resolved({ in: ["2027-01-05", "2027-01-07"] }), Error, "several");
+  await assertRejects(() => resolved({ not: { in: ["2027-01-05", "0"] } }), Error, "several");
 });

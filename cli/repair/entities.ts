@@ -41,7 +41,7 @@ FIELD!=VALUE finds all other entities, also those without the field. Repeat 'FIE
 A sortable field can also be compared with >, >=, <, <= and ^= (begins with). Quote those for the shell, as in
 --where 'at>=100'. For the newest runs of a workflow, use --order-by startedAt:desc.
 A sortable field with times in milliseconds also takes a day in UTC, or a time with a zone, as in
---where startedAt=2027-01-05 or --where 'startedAt>=2027-01-05T14:30Z'.`,
+--where startedAt=2027-01-05, --where 'startedAt!=2027-01-05' or --where 'startedAt>=2027-01-05T14:30Z'.`,
   operands: [2, 2],
   hasDefaultGrid: true,
   repeatable: ["where", "order-by", "fields"],

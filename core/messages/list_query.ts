@@ -30,8 +30,11 @@ export type RangeBounds<Bound> = { readonly [Operator in "gt" | "gte" | "lt" | "
 /** All operators of a field must hold. A bound finds only values of its own type. */
 export type Operators = RangeBounds<string | number> & {
   readonly in?: readonly IndexValue[];
-  /** Finds exactly the entities that its operand does not find. */
-  readonly not?: IndexValue | { readonly in: readonly IndexValue[] };
+  /**
+   * Finds exactly the entities that its operand does not find. With `asText`, that may also be
+   * `{ gte, lt }`, since a date that an operator has typed stands for a period.
+   */
+  readonly not?: IndexValue | { readonly in: readonly IndexValue[] } | RangeBounds<string>;
   /** Finds the entities that have each of these values. */
   readonly all?: readonly IndexValue[];
   readonly startsWith?: string;
@@ -62,7 +65,9 @@ export function validateQuery(question: AnyMessage): Invalid | undefined {
   const { offset = 0, after, ask, partial = false } = question;
   const unknownOptions = question.unknownOptions ?? [];
   for (const [option, validate] of validators) {
-    const problem = question[option] === undefined ? undefined : validate(question[option]);
+    const problem = question[option] === undefined
+      ? undefined
+      : validate(question[option], question.asText === true);
     if (problem !== undefined) return invalidAt(option, problem);
   }
   if (!Number.isInteger(offset) || Number(offset) < 0 || Number(offset) > queryLimits.offset) {
@@ -111,7 +116,7 @@ function validateFields(fields: unknown): string | undefined {
   return `it has ${fields.length} names, expected at most ${indexLimits.fields}`;
 }
 
-function validateWhere(where: unknown): string | undefined {
+function validateWhere(where: unknown, asText: boolean): string | undefined {
   if (!isFields(where)) return "found no object, expected one such as { status }";
   const conditions = Object.entries(where);
   if (conditions.length > indexLimits.fields) {
@@ -122,13 +127,17 @@ function validateWhere(where: unknown): string | undefined {
       return `${field.slice(0, 100)} is an array, expected one value or { in: [...] }`;
     }
     const problem = isFields(wanted)
-      ? validateOperators(field, wanted)
+      ? validateOperators(field, wanted, asText)
       : validateIndexValue(field, wanted ?? null);
     if (problem !== undefined) return problem;
   }
 }
 
-function validateOperators(field: string, operators: Record<string, unknown>): string | undefined {
+function validateOperators(
+  field: string,
+  operators: Record<string, unknown>,
+  asText: boolean,
+): string | undefined {
   const name = field.slice(0, 100);
   const expected = `expected one of ${allOperators.join(", ")}`;
   if (Object.keys(operators).length === 0) return `${name} has no operator, ${expected}`;
@@ -136,13 +145,14 @@ function validateOperators(field: string, operators: Record<string, unknown>): s
     if (!allOperators.some((each) => each === operator)) {
       return `${name} has the operator ${quote(operator)}, ${expected}`;
     }
-    const problem = validateOperand(`${name}.${operator}`, operator, operand);
+    const problem = operator === "not"
+      ? validateNegated(`${name}.not`, operand, asText)
+      : validateOperand(`${name}.${operator}`, operator, operand);
     if (problem !== undefined) return problem;
   }
 }
 
 function validateOperand(path: string, operator: string, operand: unknown): string | undefined {
-  if (operator === "not") return validateNegated(path, operand);
   if (operator === "in" || operator === "all") {
     if (!Array.isArray(operand)) return `${path} is not an array`;
     if (operand.length > queryLimits[operator]) {
@@ -158,10 +168,14 @@ function validateOperand(path: string, operator: string, operand: unknown): stri
   return `${path} is ${found}, expected a string${isPrefix ? "" : " or a number"}`;
 }
 
-function validateNegated(path: string, operand: unknown): string | undefined {
+function validateNegated(path: string, operand: unknown, asText: boolean): string | undefined {
   if (typeof operand !== "object" || operand === null) return validateIndexValue(path, operand);
   if (isFields(operand) && Object.keys(operand).join() === "in") {
     return validateOperand(`${path}.in`, "in", operand.in);
+  }
+  if (asText && isFields(operand) && Object.keys(operand).sort().join() === "gte,lt") {
+    return validateOperand(`${path}.gte`, "gte", operand.gte) ??
+      validateOperand(`${path}.lt`, "lt", operand.lt);
   }
   const found = Array.isArray(operand) ? "an array" : "another object";
   return `${path} is ${found}, expected one value or { in: [...] }`;

@@ -6,7 +6,7 @@ import { messageOf } from "../error.ts";
 import { type Operators, type Ordering, rangeOperators } from "./list_query.ts";
 
 /** The operators that a field may have several times, each time with another value. */
-export const valueOperators = ["in", "not", "all"] as const;
+const valueOperators = ["in", "not", "all"] as const;
 
 export const textOperators = [...valueOperators, ...rangeOperators] as const;
 

@@ -3,6 +3,7 @@
 import type { IndexValue } from "../../contract/index_fields.ts";
 import { searchField } from "../../contract/search_text.ts";
 import { sortKeyOf, sortTags } from "../../data/sort_key.ts";
+import { assert } from "../../error.ts";
 import {
   type Filter,
   type Operators,
@@ -62,8 +63,9 @@ function conditionsOf(field: string, operators: Operators, asText: boolean): Fie
     conditions.push({ field, sortKeys: new Set(sortKeysOf([value])) });
   }
   if (operators.not === undefined) return conditions;
-  const excluded = new Set(sortKeysOf(operatorsOf(operators.not).in ?? []));
-  return [...conditions, { field, sortKeys: excluded, isNegated: true }];
+  const [excluded, ...more] = conditionsOf(field, operatorsOf(operators.not), asText);
+  assert(excluded !== undefined && more.length === 0, "the operand of not is one condition");
+  return [...conditions, { ...excluded, isNegated: true }];
 }
 
 export const operatorsOf = (wanted: IndexValue | Operators): Operators =>
