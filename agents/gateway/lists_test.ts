@@ -27,7 +27,8 @@ const article = defineAgent({
   fromClients: ["put", "get"],
   durable: z.object({ at: z.number().default(0), tags: z.array(z.string()).default([]) }),
   index: ({ at, tags }) => ({ at, tags, offset: at % 2, "at.in": at % 3 }),
-  sortable: ["at"],
+  sortable: ["at", "offset"],
+  search: ({ at, tags }) => [at % 2 === 0 ? "Printer jam" : "Café printer", ...tags],
   on: {
     put(_, { at, tags }, ctx) {
       ctx.update({ at, tags });
@@ -106,6 +107,24 @@ for (const [where, home] of Object.entries(homes)) {
     }]);
   });
 
+  Deno.test(`gateway negates, searches, sorts by two fields and adds up on ${where}`, () => {
+    const { call, keys } = site(home);
+    assertEquals(keys("list?tags.not=a&tags.not=c&at.not=12"), "bd");
+    assertEquals(keys("list?tags.all=all&tags.all=b"), "b");
+    assertEquals(keys("list?at.all=9"), "b");
+    assertEquals(keys("list", { where: { at: { not: 8 }, tags: { all: ["all"] } } }), "bcde");
+    assertEquals([keys("list?search=printer+ja"), keys("list", { search: "CAFE" })], ["ace", "bd"]);
+    assertEquals(keys("list", { orderBy: { offset: "desc", at: "asc" } }), "bdace");
+    const { next } = call("list?orderBy=offset,at:desc&limit=2");
+    assertEquals(keys(`list?orderBy=offset,at:desc&after=${next}`), "adb");
+    assertEquals(call("list?fields=at,offset&limit=1").entities[0].index, { at: 8, offset: 0 });
+    assertEquals(call("list?fields=&limit=1").entities, [{ key: "a", index: {} }]);
+    assertEquals(call("count?search=jam").count, 3);
+    assertEquals(call("countBy?field=offset&search=jam").counts, [{ value: 0, count: 3 }]);
+    assertEquals(call("sum?field=at&search=jam&tags.not=a"), { status: 200, sum: 22 });
+    assertEquals(call("sum", { field: "at", where: { at: { gt: 99 } } }), { status: 200, sum: 0 });
+  });
+
   Deno.test(`gateway asks each entity of a list on ${where}`, () => {
     const { call, keys } = site(home);
     const { entities, failed } = call('list?offset=3&partial=true&ask={"type":"get","pad":3}');
@@ -145,6 +164,31 @@ Deno.test("the short form of a list takes any name for a field", () => {
   assertMatch(keys("../entities?orderBy=at"), /use \/articles\/entities\/list$/);
 });
 
+Deno.test("a GET reads search, fields, sum and a.all as the fields of an index that has them", () => {
+  const indexes = [
+    ({ at }) => ({ search: at, fields: at, sum: at, "a.all": at }),
+    ({ at }) => ({ "a.all": at, ...at > 0 && { search: at, fields: at, sum: at } }),
+  ];
+  for (const index of indexes) {
+    const definition = { ...article, index, sortable: [], search: undefined };
+    const { call, keys } = site(undefined, undefined, definition);
+    for (const name of ["search", "fields", "sum", "a.all"]) {
+      assertEquals([keys(`list?${name}=9`), call(`count?${name}=9`).count], ["b", 1], name);
+    }
+    assertEquals(call("list", { fields: ["sum"], limit: 1 }).entities[0].index, { sum: 8 });
+    const { parameters } = call("/openapi.json").paths["/articles/entities/list"].get;
+    assertEquals(parameters.filter(({ name }) => name === "search" || name === "fields"), []);
+  }
+});
+
+Deno.test("gateway refuses a search of an agent that declares none", () => {
+  const { call } = site(undefined, undefined, { ...article, search: undefined });
+  for (const { status, error } of [call("list?search=a"), call("count", { search: "a" })]) {
+    assertEquals(status, 400);
+    assertMatch(error, /declares no (text to )?search/);
+  }
+});
+
 Deno.test("gateway refuses wrong lists, and queries that it does not serve", () => {
   const { call } = site();
   const wrong: [RegExp, string, object?][] = [
@@ -165,6 +209,16 @@ Deno.test("gateway refuses wrong lists, and queries that it does not serve", () 
     [/limit: expected/, "list?limit=x"],
     [/field: expected/, "countBy"],
     [/no field "tgas"/, "countBy?field=tgas"],
+    [/field: expected/, "sum"],
+    [/no field "ta"/, "sum?field=ta"],
+    [/no field "ta"/, "list?fields=at,ta"],
+    [/no field "ta"/, "list?ta.not=1"],
+    [/unknown option "sum"/, "count", { sum: "at" }],
+    [/"at" twice/, "list?orderBy=at,at:desc"],
+    [/by commas/, "list?orderBy=at&orderBy=offset"],
+    [/orderBy: expected/, "list?orderBy="],
+    [/search: expected/, "list", { search: 1 }],
+    [/at.not is another object/, "list", { where: { at: { not: { gte: 1, lt: 2 } } } }],
   ];
   for (const [expected, address, body] of wrong) {
     const { status, error } = call(address, body);
@@ -176,7 +230,15 @@ Deno.test("gateway refuses wrong lists, and queries that it does not serve", () 
 
 Deno.test("a list of an agent that the attr list lacks is not found, and the error says why", () => {
   const { call } = site(homes["one box"], []);
-  for (const { status, error } of [call("count"), call("list", {}), call("../entities")]) {
+  for (
+    const { status, error } of [
+      call("count"),
+      call("list", {}),
+      call("../entities"),
+      call("sum?field=at"),
+      call("list?search=jam"),
+    ]
+  ) {
     assertEquals(status, 404);
     assertMatch(error, /"articles": the gateway's attr "list" does not name it/);
   }
@@ -197,8 +259,10 @@ Deno.test("the OpenAPI document describes the options of a list by its agent", (
   const accepts = (body: object) => z.fromJSONSchema(schema).safeParse(body).success;
   assert(
     accepts({
-      where: { at: { gt: 1 }, tags: { in: ["a"] } },
-      orderBy: { at: "desc" },
+      where: { at: { gt: 1, not: 3 }, tags: { in: ["a"], not: { in: ["b"] }, all: ["c"] } },
+      search: "jam",
+      fields: ["at"],
+      orderBy: { offset: "asc", at: "desc" },
       ask: { type: "get" },
     }),
   );
@@ -206,6 +270,9 @@ Deno.test("the OpenAPI document describes the options of a list by its agent", (
     ask: { type: "secret" },
   }];
   assertEquals(wrong.filter(accepts), []);
+  const { parameters, responses } = paths["/articles/entities/sum"].get;
+  assertEquals(parameters.map(({ name }) => name), ["where", "field", "search"]);
+  assertEquals(responses[200].content["application/json"].schema.required, ["sum"]);
 });
 
 Deno.test("gateway answers 409 with the field for a unique value that is taken", () => {

@@ -1,7 +1,8 @@
-// Orders, ranges, asks and counts as an operator uses them: in `ovid entities`, and on the page of `ovid watch`.
+// Filters, searches, orders, asks, counts and sums as an operator uses them: in `ovid entities`, and on the page of `ovid watch`.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { AgentClient } from "ovid/client";
+import type { Page } from "playwright-core";
 import { eventually } from "../../eventually.ts";
 import { browserTest, withPage } from "../shared/browser.ts";
 import { freePorts, Running, Workspace } from "../shared/support.ts";
@@ -29,16 +30,24 @@ export default defineAgent({
   },
 });`;
 
+/** An article also has a rank, a time on one of four days from 2027-01-01, and a text. */
+const searchable = article.replace(
+  /index:.*\n.*\n/,
+  `index: ({ at, tags }) => ({ at, tags, rank: at % 2, postedAt: Date.UTC(2027, 0, 1 + at % 4, 0, at) }),
+  sortable: ["at", "rank", "postedAt"],
+  search: ({ at }) => at < 10 ? "Printer jam" : "Café printer",`,
+);
+
 const markup = "<img src=x>";
 
 /** Runs a grid with the articles a0 to a119 in two shards. */
-async function withArticles(use: (grid: string) => Promise<void>): Promise<void> {
+async function withArticles(use: (grid: string) => Promise<void>, code = article): Promise<void> {
   using workspace = new Workspace();
   const boxes = [`127.0.0.1:${freePorts(1)[0]}`];
   const grid = workspace.file("grid.json");
   const articles = { type: "./article.ts", boxes, shard: { by: "slug", into: 2 } };
   Deno.writeTextFileSync(grid, JSON.stringify({ articles }));
-  Deno.writeTextFileSync(workspace.file("article.ts"), article);
+  Deno.writeTextFileSync(workspace.file("article.ts"), code);
   await using _running = new Running(["box", grid, "--new"]);
   await using client = new AgentClient({ agent: "articles", boxes, deadlineMs: 60_000 });
   await Promise.all(
@@ -48,6 +57,19 @@ async function withArticles(use: (grid: string) => Promise<void>): Promise<void>
     ),
   );
   await use(grid);
+}
+
+function controlsOf(page: Page) {
+  const see = (where: string, hasText: string | RegExp) =>
+    page.locator(where, { hasText }).first().waitFor();
+  const field = (label: string) => page.getByLabel(label, { exact: true });
+  const add = async (name: string, operator: string, value: string) => {
+    await field("Field").selectOption(name);
+    await field("Comparison").selectOption(operator);
+    await field("Value").fill(value);
+    await field("Value").press("Enter");
+  };
+  return { see, field, add };
 }
 
 Deno.test("ovid entities filters, orders, asks and counts", () =>
@@ -80,24 +102,82 @@ Deno.test("ovid entities filters, orders, asks and counts", () =>
     assertMatch(await run("--count --failing", 2), /Cannot use --count with --failing/);
   }));
 
+Deno.test("ovid entities negates, searches, sorts by two fields and adds up", () =>
+  withArticles(async (grid) => {
+    const ovid = async (words: string[], code = 0) => {
+      await using running = new Running(words);
+      assertEquals((await running.end()).code, code, running.stderr);
+      return running.stdout + running.stderr;
+    };
+    const run = (flags: string, code = 0) =>
+      ovid(["entities", grid, "articles", ...flags.split(" ")], code);
+    const first = await run(
+      "--search ja --where tags!=t0 --order-by rank:desc --order-by at --fields at --limit 2",
+    );
+    assertMatch(first, /^KEY +at\na1 +1\na5 +5\n/);
+    const more = /To list more: .* articles (.*)/.exec(first)?.[1]?.replaceAll("'", "");
+    assertMatch(await run(`${more}`), /^KEY +at\na7 +7\na2 +2\n/);
+    assertEquals(await run("--search jam --where tags&=t1 --sum at --json"), '{"sum":12}\n');
+    assertEquals(await run("--where postedAt!=2027-01-02 --count"), "90\n");
+    assertEquals(
+      await run("--where postedAt!=2027-01-02 --where postedAt<2027-01-04 --search jam --sum at"),
+      "20\n",
+    );
+    assertMatch(await run("--sum at --limit 1", 2), /Cannot use --sum with --limit/);
+    const put = '{"type":"put","at":0,"tags":[]}';
+    const where = ["--where", "tags!=t0", "--where", "at<6", "--key", "k"];
+    assertMatch(
+      await ovid(["send", grid, "articles", put, ...where]),
+      /^4 entities of articles match/,
+    );
+    assertEquals(await run("--where at=0 --count"), "5\n");
+  }, searchable));
+
+browserTest(
+  "ovid watch negates, searches, sorts by two fields and adds up",
+  () =>
+    withArticles(async (grid) => {
+      await using watch = new Running(["watch", grid]);
+      const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
+      await withPage(`${url}#view=entities&agent=articles`, async (page) => {
+        const { see, field, add } = controlsOf(page);
+        await field("Text has the words").fill("printer ja");
+        await field("Order").selectOption("rank, descending");
+        await field("Second order").selectOption("at, descending");
+        await field("Count").selectOption("sum of at");
+        await see(".counts", "10 entities match. The sum of at is 45.");
+        await add("tags", "is none of", "t0");
+        await add("tags", "has all of", markup);
+        await add("postedAt", "is none of", "2027-01-02");
+        await page.reload();
+        await see(".counts", "4 entities match. The sum of at is 21.");
+        await see("tbody", /^a7.*a8.*a4.*a2/);
+        await add("tags", "has all of", "t1");
+        await see(".conditions", `tags has all of ${markup}, t1`);
+        await see(".counts", "2 entities match. The sum of at is 11.");
+        await field("Order").selectOption("at, ascending");
+        await see("tbody", /^a4.*a7/);
+        assertEquals(await field("Second order").inputValue(), "");
+        await page.setViewportSize({ width: 360, height: 800 });
+        assertEquals(await page.evaluate("document.documentElement.scrollWidth"), 360);
+      });
+    }, searchable),
+);
+
 browserTest("ovid watch filters, orders, asks and counts", () =>
   withArticles(async (grid) => {
     await using watch = new Running(["watch", grid]);
     const url = await eventually("an address", () => /^http\S+/.exec(watch.stdout)?.[0]);
     await withPage(`${url}#view=entities&agent=articles`, async (page) => {
-      const see = (where: string, hasText: string | RegExp) =>
-        page.locator(where, { hasText }).first().waitFor();
-      const field = (label: string) => page.getByLabel(label, { exact: true });
-      const add = async (name: string, operator: string, value: string) => {
-        await field("Field").selectOption(name);
-        await field("Comparison").selectOption(operator);
-        await field("Value").fill(value);
-        await field("Value").press("Enter");
-      };
+      const { see, field, add } = controlsOf(page);
       const first = "tbody tr:first-child th";
       await field("Order").selectOption("at, descending");
       await field("Skip").fill("1");
       await see(first, "a118");
+      assertEquals(
+        [await field("Text has the words").count(), await field("Second order").count()],
+        [0, 0],
+      );
       await page.getByRole("button", { name: "Next page" }).click();
       await see(first, "a68");
       await add("at", "is below", "11");
