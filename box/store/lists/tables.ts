@@ -61,7 +61,7 @@ export function createListTables(database: Database): void {
  * The distinct tokens of a `words` row. A run without spaces gives each pair of neighbouring
  * characters, and its last one, so each of its characters begins a token.
  */
-export function tokensOf(words: string, lengthMax: number): Iterable<string> {
+export function tokensOf(words: string, lengthMax: number): string[] {
   const all = words === "" ? [] : words.slice(1, -1).split(" ");
   if (!words.includes("~") && all.every((word) => word.length <= lengthMax)) return all;
   const tokens = new Set<string>();
@@ -71,5 +71,5 @@ export function tokensOf(words: string, lengthMax: number): Iterable<string> {
       characters.forEach((character, at) => tokens.add(character + (characters[at + 1] ?? "")));
     } else tokens.add([...word.slice(0, 2 * lengthMax)].slice(0, lengthMax).join(""));
   }
-  return tokens;
+  return [...tokens];
 }

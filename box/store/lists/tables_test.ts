@@ -13,6 +13,7 @@ import { keysIn, type RowChange, rowsIn, type Store, tables } from "../../../cor
 import { allSortKeys } from "../../../core/store_index.ts";
 import { formatWords, termsOf } from "../../../core/text/words.ts";
 import { Workspace } from "../../../tests/e2e/shared/support.ts";
+import { slow } from "../../../tests/rigs/slow.ts";
 import { StoreCopy } from "../copy.ts";
 import { loadModules } from "../database.ts";
 import { StoreFolder } from "../folder.ts";
@@ -101,7 +102,7 @@ function contentsOf(store: Store) {
   }));
 }
 
-Deno.test("the tables follow the rows through transactions, a rewrite and a copy", async () => {
+slow.test("the tables follow the rows through transactions, a rewrite and a copy", async () => {
   await using rig = rigOf();
   const { stores, store, model } = rig;
   for (let round = 0; round < 6; round++) await rig.change(200, 400);
@@ -145,7 +146,7 @@ const damages = [
   "delete from list_token where rowid = (select max(id) from list_text)",
 ];
 
-Deno.test("a scrub finds damage to each table, and a salvage makes them anew", async () => {
+slow.test("a scrub finds damage to each table, and a salvage makes them anew", async () => {
   await using rig = rigOf();
   await rig.change(60, 60);
   for (const sql of damages) {
@@ -177,7 +178,7 @@ Deno.test("a lookup of one value notices a lost row, and a wrong or a lost tally
   }
 });
 
-Deno.test("an old store gets its tables with its first flush, while it is written", async () => {
+slow.test("an old store gets its tables with its first flush, while it is written", async () => {
   await using rig = rigOf(1);
   const { store, model } = rig;
   await rig.change(9000, 6000);

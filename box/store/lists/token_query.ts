@@ -37,9 +37,7 @@ export function tokenQueryOf(query: RunQuery, terms: readonly SearchTerm[]): Tok
   for (const term of terms) {
     const { word, match } = term;
     const { length } = [...word];
-    const tokens = [
-      ...tokensOf(match === "part" ? ` ~${word} ` : ` ${word} `, listLayout.tokenLength),
-    ];
+    const tokens = tokensOf(match === "part" ? ` ~${word} ` : ` ${word} `, listLayout.tokenLength);
     const own = match === "prefix" || (match === "part" && length === 1)
       ? [prefixOperandOf(query, tokens[0] ?? "")]
       : tokens.filter((token) => match === "whole" || [...token].length > 1)

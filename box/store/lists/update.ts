@@ -6,7 +6,12 @@
 import { makeReadJson, stringEnd } from "../../../core/data/json.ts";
 import { makeSortKeyOf } from "../../../core/data/sort_key.ts";
 import { sortKeysOf, summandOf } from "../../../core/host/index/index_entry.ts";
-import { fieldsPrefix, fieldsRowOf, wordsPrefix } from "../../../core/host/index/index_rows.ts";
+import {
+  fieldsPrefix,
+  type FieldsRow,
+  fieldsRowOf,
+  wordsPrefix,
+} from "../../../core/host/index/index_rows.ts";
 import { indexedStoreVersion, metaKey } from "../../../core/host/store/meta.ts";
 import type { RowChange } from "../../../core/store.ts";
 import { type Database, queryOf, runInBatches, type SqliteModules } from "../database.ts";
@@ -46,6 +51,8 @@ export const listParts = {
   updateListTables,
   updateTallies,
   updateTokens,
+  writeEntityRows,
+  writeValueRows,
 };
 
 export type ListParts = typeof listParts & SqliteModules;
@@ -56,11 +63,30 @@ type Texts = ReadonlyMap<string, string | null>;
 /** The changes of the count and the checksum for each value of one field. */
 type TallyChanges = Map<string, [count: number, checksum: number]>;
 
+type ReadEntity = FieldsRow & { readonly sortKeys: ReadonlyMap<string, readonly string[]> };
+
+/** An entity as the tables have it, and as they must have it; undefined for none. */
+interface EntityChange {
+  readonly key: string;
+  readonly before: ReadEntity | undefined;
+  readonly after: ReadEntity | undefined;
+}
+
+/** Finds a field, and registers it or what is new about it. */
+type FieldRegistry = (name: string, isSortable: boolean, hasArray: boolean) => ListField;
+
+interface Writing {
+  readonly database: Database;
+  readonly fieldOf: FieldRegistry;
+  /** Called between statements, so that the caller can pause. */
+  readonly rest: () => void;
+}
+
 /**
  * Call this before `changes` are written, since it reads the rows that they replace. The first
  * transaction that gives a store the format of an index creates the tables.
  */
-export function updateListTables(
+function updateListTables(
   parts: ListParts,
   database: Database,
   changes: readonly RowChange[],
@@ -87,7 +113,7 @@ export function updateListTables(
 }
 
 /** Adds the next entities that the tables lack, if they are incomplete. Returns whether they were. */
-export function buildListTables(parts: ListParts, database: Database): boolean {
+function buildListTables(parts: ListParts, database: Database): boolean {
   const query = (sql: string) => parts.queryOf(database, sql);
   if (!parts.hasListTables(database)) return false;
   const [from] = query("select next from list_build")()[0] ?? [];
@@ -116,20 +142,16 @@ export function buildListTables(parts: ListParts, database: Database): boolean {
 }
 
 /** Returns a function that reads a `fields` row. */
-export function entityReaderOf(parts: ListParts) {
+function entityReaderOf(parts: ListParts): (text: string) => ReadEntity {
   const readJson = parts.makeReadJson(parts.stringEnd);
   const sortKeyOf = parts.makeSortKeyOf();
-  return (text: string) => {
+  return (text) => {
     const row = parts.fieldsRowOf(readJson(text));
     return { ...row, sortKeys: parts.sortKeysOf(row, sortKeyOf) };
   };
 }
 
-/** Returns a function that finds a field, and registers it or what is new about it. */
-function fieldRegistryOf(
-  parts: ListParts,
-  database: Database,
-): (name: string, isSortable: boolean, hasArray: boolean) => ListField {
+function fieldRegistryOf(parts: ListParts, database: Database): FieldRegistry {
   const find = parts.queryOf(database, parts.selectField);
   const fields = new Map<string, ListField>();
   const register = (name: string): unknown[] =>
@@ -159,29 +181,28 @@ function fieldRegistryOf(
   };
 }
 
-/**
- * The present rows with this prefix, for those of the keys that `table` has, each with a column of
- * that table.
- */
+/** For those of the keys that a table has: the row from which it has them, and a text's id. */
 function formerRowsOf(
   parts: ListParts,
   database: Database,
-  [table, column, prefix]: readonly [table: string, column: string, prefix: string],
+  table: "list_entity" | "list_text",
   keys: readonly string[],
-): Map<string, [text: string, column: unknown]> {
+): Map<string, { readonly text: string; readonly id: number }> {
+  const prefix = table === "list_text" ? parts.wordsPrefix : parts.fieldsPrefix;
   const find = parts.queryOf(
     database,
-    `select own.key, row.checksum, row.value, own.${column} from json_each(?2) wanted
-      cross join ${table} own on own.key = wanted.value left join indexed row on row.key = ?1 || own.key`,
+    `select own.key, row.checksum, row.value, ${table === "list_text" ? "own.id" : 0}
+      from json_each(?2) wanted cross join ${table} own on own.key = wanted.value
+      left join indexed row on row.key = ?1 || own.key`,
   );
-  const rows = new Map<string, [string, unknown]>();
+  const rows = new Map<string, { text: string; id: number }>();
   for (let at = 0; at < keys.length; at += 256) {
     for (const found of find(prefix, JSON.stringify(keys.slice(at, at + 256)))) {
-      const [key, checksum, text, own] = found as [string, unknown, unknown, unknown];
+      const [key, checksum, text, id] = found as [string, unknown, unknown, number];
       if (typeof text !== "string" || parts.checksumOf(prefix + key, text) !== checksum) {
         throw new Error(`the row ${JSON.stringify(prefix + key.slice(0, 1000))} is malformed`);
       }
-      rows.set(key, [text, own]);
+      rows.set(key, { text, id });
     }
   }
   return rows;
@@ -196,46 +217,35 @@ function updateEntities(
   if (texts.size === 0) return;
   // In key order, each page is read and written once.
   const keys = [...texts.keys()].sort();
-  const former = parts.formerRowsOf(
-    parts,
-    database,
-    ["list_entity", "key", parts.fieldsPrefix],
-    keys,
-  );
+  const former = parts.formerRowsOf(parts, database, "list_entity", keys);
   const entityOf = parts.entityReaderOf(parts);
-  const fieldOf = parts.fieldRegistryOf(parts, database);
-  /** For each field: the rows of `list_value` to delete and to insert, as sort key and key. */
-  const values = new Map<number, { removed: string[]; added: string[] }>();
-  const rows: [key: string, columns: Map<string, string | number>][] = [];
-  const columns = new Set<string>();
-  const deleted: string[] = [];
-  let growth = 0;
-  for (const [count, key] of keys.entries()) {
-    const text = texts.get(key) ?? null;
-    const [formerText = null] = former.get(key) ?? [];
+  const changes: EntityChange[] = [];
+  for (const key of keys) {
+    const text = texts.get(key) ?? undefined;
+    const formerText = former.get(key)?.text;
     if (text === formerText) continue;
-    const before = formerText === null ? undefined : entityOf(formerText);
-    const after = text === null ? undefined : entityOf(text);
-    for (
-      const [own, other, list] of [[before, after, "removed"], [after, before, "added"]] as const
-    ) {
-      for (const [name, sortKeys] of own?.sortKeys ?? []) {
-        const others = other?.sortKeys.get(name);
-        if (sortKeys.length === 1 && sortKeys[0] === others?.[0]) continue;
-        const kept = new Set(others);
-        const { id } = fieldOf(name, false, false);
-        const changes = values.get(id) ?? { removed: [], added: [] };
-        values.set(id, changes);
-        for (const sortKey of sortKeys) if (!kept.has(sortKey)) changes[list].push(sortKey + key);
-      }
-    }
-    growth += Number(after !== undefined) - Number(before !== undefined);
-    if (count % 64 === 0) rest();
+    const [before, after] = [formerText, text].map((each) => each ? entityOf(each) : undefined);
+    if (changes.push({ key, before, after }) % 64 === 0) rest();
+  }
+  const fieldOf = parts.fieldRegistryOf(parts, database);
+  parts.writeEntityRows(parts, { database, fieldOf, rest }, changes);
+  parts.writeValueRows(parts, { database, fieldOf, rest }, changes);
+}
+
+function writeEntityRows(
+  parts: ListParts,
+  { database, fieldOf, rest }: Writing,
+  changes: readonly EntityChange[],
+): void {
+  const rows: Map<string, string | number>[] = [];
+  const columns = new Set(["key"]);
+  const deleted: string[] = [];
+  for (const { key, after } of changes) {
     if (after === undefined) {
       deleted.push(key);
       continue;
     }
-    const row = new Map<string, string | number>();
+    const row = new Map<string, string | number>([["key", key]]);
     for (const [name, sortKeys] of after.sortKeys) {
       const { id, hasColumn } = fieldOf(name, after.sortable.includes(name), sortKeys.length > 1);
       if (!hasColumn) continue;
@@ -244,39 +254,57 @@ function updateEntities(
       if (summand !== undefined) row.set(`n${id}`, summand);
     }
     for (const column of row.keys()) columns.add(column);
-    rows.push([key, row]);
+    rows.push(row);
   }
   const run = parts.runInBatches.bind(null, database, rest);
   const names = [...columns];
+  const values = rows.flatMap((row) => names.map((name) => row.get(name) ?? null));
   run(deleted, 1, (keys) => `delete from list_entity where key in (${keys})`);
-  run(
-    rows.flatMap(([key, row]) => [key, ...names.map((name) => row.get(name) ?? null)]),
-    1 + names.length,
-    (rows) => `insert or replace into list_entity (${["key", ...names]}) values ${rows}`,
-  );
+  run(values, names.length, (rows) => `replace into list_entity (${names}) values ${rows}`);
+}
+
+function writeValueRows(
+  parts: ListParts,
+  { database, fieldOf, rest }: Writing,
+  changes: readonly EntityChange[],
+): void {
   const tallies = new Map<number, TallyChanges>();
-  tallies.set(parts.listLayout.totalField, new Map([["", [growth, -growth]]]));
-  const parameters = { removed: [] as unknown[], added: [] as unknown[] };
-  for (const [id, changes] of values) {
-    const ofField: TallyChanges = new Map();
-    for (const [list, change] of [["removed", -1], ["added", 1]] as const) {
-      for (const row of changes[list].sort()) {
+  /** The parameters of the rows that one side of the changes has, and the other lacks. */
+  const rowsOnlyIn = (own: "before" | "after", other: "before" | "after", change: 1 | -1) => {
+    const byField = new Map<string, string[]>();
+    for (const each of changes) {
+      for (const [name, sortKeys] of each[own]?.sortKeys ?? []) {
+        const others = each[other]?.sortKeys.get(name);
+        if (sortKeys.length === 1 && sortKeys[0] === others?.[0]) continue;
+        const kept = others && new Set(others);
+        const rows = byField.getOrInsertComputed(name, () => []);
+        for (const sortKey of sortKeys) if (!kept?.has(sortKey)) rows.push(sortKey + each.key);
+      }
+    }
+    const parameters: unknown[] = [];
+    for (const [name, rows] of byField) {
+      const { id } = fieldOf(name, false, false);
+      const ofField = tallies.getOrInsertComputed(id, () => new Map());
+      for (const row of rows.sort()) {
         const sortKey = row.slice(0, row.indexOf(" ") + 1);
         const count = (ofField.get(sortKey)?.[0] ?? 0) + change;
-        parameters[list].push(id, sortKey, row.slice(sortKey.length));
+        parameters.push(id, sortKey, row.slice(sortKey.length));
         ofField.set(sortKey, [count, -count]);
       }
     }
-    tallies.set(id, ofField);
-  }
-  const { removed, added } = parameters;
+    return parameters;
+  };
+  const run = parts.runInBatches.bind(null, database, rest);
+  const deletion = (rows: string) =>
+    `delete from list_value where (field, value, key) in (select * from (values ${rows}))`;
+  run(rowsOnlyIn("before", "after", -1), 3, deletion);
   run(
-    removed,
+    rowsOnlyIn("after", "before", 1),
     3,
-    (rows) =>
-      `delete from list_value where (field, value, key) in (select * from (values ${rows}))`,
+    (rows) => `insert or fail into list_value values ${rows}`,
   );
-  run(added, 3, (rows) => `insert or fail into list_value values ${rows}`);
+  const growth = changes.reduce((sum, each) => sum + Number(!each.before) - Number(!each.after), 0);
+  tallies.set(parts.listLayout.totalField, new Map([["", [growth, -growth]]]));
   parts.updateTallies(parts, database, tallies, rest);
 }
 
@@ -285,45 +313,38 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
   database.exec(`create virtual table if not exists list_token using fts5
     (tokens, content = '', contentless_delete = 1, detail = none, tokenize = ascii)`);
   const { tokenField, tokenLength } = parts.listLayout;
-  const former = parts.formerRowsOf(
-    parts,
-    database,
-    ["list_text", "id", parts.wordsPrefix],
-    [
-      ...texts.keys(),
-    ].sort(),
-  );
+  const keys = [...texts.keys()].sort();
+  const former = parts.formerRowsOf(parts, database, "list_text", keys);
   const tallies: TallyChanges = new Map();
-  const tally = (words: string, id: number, change: 1 | -1): string => {
-    const tokens = [...parts.tokensOf(words, tokenLength)];
+  /** Counts the tokens of a text in or out, and returns them. */
+  const tally = (words: string, id: number, change: 1 | -1): string[] => {
+    const tokens = parts.tokensOf(words, tokenLength);
     for (const token of tokens) {
-      const known = tallies.get(token);
-      if (known === undefined) tallies.set(token, [change, change * id]);
-      else [known[0], known[1]] = [known[0] + change, known[1] + change * id];
+      const known = tallies.getOrInsertComputed(token, () => [0, 0]);
+      known[0] += change;
+      known[1] += change * id;
     }
-    return tokens.join(" ");
+    return tokens;
   };
   // FTS5 writes a segment whenever an id is lower than the one before, so each text gets a new id.
-  let [[lastId = 0] = []] = parts.queryOf(
-    database,
-    "select ifnull(max(id), 0) from list_text",
-  )() as number[][];
+  let lastId = Number(parts.queryOf(database, "select max(id) from list_text")()[0]?.[0]);
   const removed: number[] = [];
   const added: [id: number, key: string, tokens: string][] = [];
-  for (const [key, words] of texts) {
-    const [formerWords = null, id] = former.get(key) ?? [];
-    if (words === formerWords) continue;
-    if (formerWords !== null) tally(formerWords, removed[removed.push(Number(id)) - 1] ?? 0, -1);
-    if (words !== null) added.push([++lastId, key, tally(words, lastId, 1)]);
+  for (const key of keys) {
+    const words = texts.get(key) ?? undefined;
+    const before = former.get(key);
+    if (words === before?.text) continue;
+    if (before !== undefined) {
+      removed.push(before.id);
+      tally(before.text, before.id, -1);
+    }
+    if (words !== undefined) added.push([++lastId, key, tally(words, lastId, 1).join(" ")]);
     rest();
   }
   const run = parts.runInBatches.bind(null, database, rest);
+  const ids = added.flatMap(([id, key]) => [id, key]);
   run(removed.sort((a, b) => a - b), 1, (ids) => `delete from list_text where id in (${ids})`);
-  run(
-    added.flatMap(([id, key]) => [id, key]),
-    2,
-    (rows) => `insert or fail into list_text values ${rows}`,
-  );
+  run(ids, 2, (rows) => `insert or fail into list_text values ${rows}`);
   parts.updateTallies(parts, database, new Map([[tokenField, tallies]]), rest);
   const remove = database.prepare("delete from list_token where rowid = ?");
   const insert = database.prepare("insert into list_token (rowid, tokens) values (?, ?)");
