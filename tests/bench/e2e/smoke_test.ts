@@ -4,6 +4,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { ovidCommand, programCommand, projectPath, Workspace } from "../../e2e/shared/support.ts";
 import { findProgram } from "../../rigs/programs.ts";
 import { installSteps } from "../harness/needs.ts";
+import { benchmark as lists } from "../lists.ts";
 import { benchmark as outages } from "../outages.ts";
 
 const ignore = Deno.build.os !== "linux" || ["node", "cc"].some((name) => !findProgram(name));
@@ -43,6 +44,11 @@ Deno.test("bench orders measures each kind of row, and says how to get a peer", 
   assertMeasured(result, ["latency-slow-syncs", "page", "crash"], ["ovid1", "ovid3"]);
   assertMatch(result.stdout, /\| elections +\|/);
   assertMatch(result.stderr, /pg1 is left out[^]*npm install .* pg@/);
+});
+
+Deno.test("bench lists measures all its rows", { ignore }, async () => {
+  const rows = lists.rows.map(({ name }) => name);
+  assertMeasured(await bench("lists", "--ovid=new"), rows, ["ovid1"]);
 });
 
 Deno.test("bench workflows compares two builds", { ignore }, async () => {
