@@ -167,16 +167,16 @@ Deno.test("arrays, ranges, orders and counts are right under faults during a cha
   assert((await passChange({ grids, types: typesOf(byDigits, sorted) }, 2))("counts checked") > 0);
 });
 
-/** Stores that lose some changes of their index. */
-const losing = (isLost) => ({
+/** Stores that get another text for each `fields` row, or none if `change` returns undefined. */
+const miswriting = (change) => ({
   storeRules: {
-    transactionsOf: (
-      changes,
-    ) => [changes.filter(([table, key, value]) => table !== "indexed" || !isLost(key, value))],
+    transactionsOf: (changes) => [changes.flatMap(([table, key, value]) => {
+      if (table !== "indexed" || !key.startsWith("fields ")) return [[table, key, value]];
+      const text = value && change(value, key);
+      return text === undefined ? [] : [[table, key, text]];
+    })],
   },
 });
-
-const lacking = (prefix: string) => losing((key) => key.startsWith(prefix));
 
 /** Changes the fields of each message that the operator sends, or gets. */
 const distorting = ({ question = (_) => ({}), answer = (_) => ({}) }) => ({
@@ -192,16 +192,24 @@ const ordered = () => scenarioWith({ box: a }, byDigits, sorted);
 const wrongEntity = /the list of counter where .* has .* for "key\d", expected/;
 
 const canaries = {
-  "a list that lacks an entity": [sharded, lacking("value"), wrongEntity],
-  "a list that has wrong fields": [sharded, lacking("fields"), wrongEntity],
+  "a list that lacks an entity": [
+    sharded,
+    miswriting(() => undefined),
+    /has nothing for "key\d", expected/,
+  ],
+  "a list that has wrong fields": [
+    sharded,
+    miswriting((row) => row.replace("}", ',"more":1}')),
+    wrongEntity,
+  ],
   "a list that misses an element of an array": [
     ordered,
-    lacking('order ["rank","digits"'),
+    miswriting((row) => row.replace(/("digits":\[)"\d",?/, "$1")),
     /where .*"digits".* expected/,
   ],
-  "an order that keeps former values": [
+  "an order that has wrong values": [
     ordered,
-    losing((key, value) => key.startsWith("order") && value === null),
+    miswriting((row) => row.replace(/"rank":[^,]+/, '"rank":-2.5')),
     /"rank".* (out of order|expected)/,
   ],
   "a page in the wrong order": [

@@ -92,11 +92,11 @@ const clauses = [
     what: "a write that moves the cursor of a scan that is out of its budget",
     play() {
       const { set, pagesAround } = start();
-      for (let at = 10_000; at < 20_000; at++) {
+      for (let at = 10_000; at < 14_000; at++) {
         set(`${at}`, at % 2 === 0 ? { color: "red" } : { size: "large" }, 0);
       }
       set("last", {}, 20_000);
-      const justBeforeCursor = ({ next }) => `${Number(parseCursor(next)) - 1}a`;
+      const justBeforeCursor = ({ next }) => `${parseInt(parseCursor(next)) - 1}a`;
       return pagesAround({ color: "red", size: "large" }, "red", justBeforeCursor);
     },
     breakage: {

@@ -102,7 +102,8 @@ const stageRetryUs = 500;
 const renewalUs = 1000;
 
 /**
- * Draws tiny limits: caches of one to four entities, flushes after a few changes, and short logs.
+ * Draws tiny limits: caches of one to four entities, flushes after a few changes, short logs, and
+ * short steps of lists.
  */
 function drawStoreLimits(seed: bigint): StoreLimits {
   const random = seededRandom(deriveSeed(seed, "stores"));
@@ -112,6 +113,7 @@ function drawStoreLimits(seed: bigint): StoreLimits {
     entities,
     rows,
     recordsLength: 250 * rows,
+    scanned: 32 * rows,
     logEntries: 4 ** randomInteger(random, 1, 4),
   };
 }
