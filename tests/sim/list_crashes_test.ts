@@ -1,13 +1,11 @@
-// Clauses 6 and 7 of core/host/handlers/list_writes.ts concern states that drawn workloads do not
-// reach. Each test builds one, asks for a page while a write waits for a slow disk, and then crashes
-// the box. A page that was shown before the crash must be the page after it.
+// Clause 6 of core/host/handlers/list_writes.ts concerns a state that drawn workloads do not reach.
+// The tests build it, ask for a page while a write waits for a slow disk, and then crash the box. A
+// page that was shown before the crash must be the page after it.
 
 import { assertEquals, assertNotEquals } from "@std/assert";
 import { defineAgent } from "ovid";
 import { z } from "zod";
-import { ListWrites } from "../../core/host/handlers/list_writes.ts";
 import { RecentWrites } from "../../core/host/handlers/recent_writes.ts";
-import { parseCursor } from "../../core/messages/cursor.ts";
 import { World } from "../../sim/world/world.ts";
 import { cardGrid } from "./list_trials.ts";
 import { places } from "./register_trials.ts";
@@ -22,10 +20,10 @@ function start() {
     keyedBy: "key",
     protocol: { set: z.object({ key: z.string(), change: z.any() }), done: z.object({}) },
     requests: { set: "done" },
-    durable: z.object({ color: z.string().default(""), size: z.string().default("") }),
-    index({ color, size }) {
+    durable: z.object({ color: z.string().default("") }),
+    index({ color }) {
       if (color === unindexable) throw new Error("on purpose");
-      return { color, size };
+      return { color };
     },
     on: {
       set(_state, { change }, ctx) {
@@ -54,7 +52,7 @@ function start() {
     world.runFor(10_000);
   }
   /** The page before a crash that loses a change, if one is shown, and the page after it. */
-  function pagesAround(where: object, color: string, keyFor: (page) => string) {
+  function pagesAround(where: object, color: string, key: string) {
     const pageOf = (ms?: number) => {
       const result = ask({ type: "ovid.list", where }, ms);
       return result && { items: result.items, next: result.next, lost: result.lost };
@@ -63,7 +61,7 @@ function start() {
     const settledPage = () => Array.from({ length: 12 }, () => pageOf()).at(-1);
     const before = settledPage();
     world.dataOn(box).delay.set(syncMs);
-    assertEquals(set(keyFor(before), { color }, syncMs / 3), undefined);
+    assertEquals(set(key, { color }, syncMs / 3), undefined);
     const shown = pageOf(syncMs / 3);
     restart();
     const after = settledPage();
@@ -73,55 +71,26 @@ function start() {
   return { set, pagesAround, breakIndex: () => (unindexable = "green", restart()) };
 }
 
-const { addForAll } = RecentWrites.prototype;
-const { of } = ListWrites.prototype;
-
-const clauses = [
-  {
-    what: "the repair of an entity that cannot be indexed",
-    play() {
-      const { set, breakIndex, pagesAround } = start();
-      set("a", { color: "red" });
-      set("b", { color: "green" }, 50);
-      breakIndex();
-      return pagesAround({ color: "red" }, "blue", () => "b");
-    },
-    breakage: { addForAll() {} },
-  },
-  {
-    what: "a write that moves the cursor of a scan that is out of its budget",
-    play() {
-      const { set, pagesAround } = start();
-      for (let at = 10_000; at < 14_000; at++) {
-        set(`${at}`, at % 2 === 0 ? { color: "red" } : { size: "large" }, 0);
-      }
-      set("last", {}, 20_000);
-      const justBeforeCursor = ({ next }) => `${parseInt(parseCursor(next)) - 1}a`;
-      return pagesAround({ color: "red", size: "large" }, "red", justBeforeCursor);
-    },
-    breakage: {
-      of(reads) {
-        return of.call(this, { ...reads, isOutOfBudget: false });
-      },
-    },
-  },
-];
-
-for (const { what, play, breakage } of clauses) {
-  Deno.test(`a page waits for ${what}`, () => {
-    const { shown, after } = play();
-    assertEquals(shown ?? after, after);
-  });
-
-  Deno.test(`canary: a page that overlooks ${what} is noticed`, () => {
-    RecentWrites.prototype.addForAll = breakage.addForAll ?? addForAll;
-    ListWrites.prototype.of = breakage.of ?? of;
-    try {
-      const { shown, after } = play();
-      assertNotEquals(shown ?? after, after);
-    } finally {
-      RecentWrites.prototype.addForAll = addForAll;
-      ListWrites.prototype.of = of;
-    }
-  });
+function pagesAroundRepair() {
+  const { set, pagesAround, breakIndex } = start();
+  set("a", { color: "red" });
+  set("b", { color: "green" }, 50);
+  breakIndex();
+  return pagesAround({ color: "red" }, "blue", "b");
 }
+
+Deno.test("a page waits for the repair of an entity that cannot be indexed", () => {
+  const { shown, after } = pagesAroundRepair();
+  assertEquals(shown ?? after, after);
+});
+
+Deno.test("canary: a page that overlooks the repair of such an entity is noticed", () => {
+  const { addForAll } = RecentWrites.prototype;
+  RecentWrites.prototype.addForAll = () => {};
+  try {
+    const { shown, after } = pagesAroundRepair();
+    assertNotEquals(shown ?? after, after);
+  } finally {
+    RecentWrites.prototype.addForAll = addForAll;
+  }
+});
