@@ -1,0 +1,72 @@
+import { assertEquals } from "@std/assert";
+import type { AnyMessage } from "ovid";
+import { rig } from "ovid/sim";
+import ticket, { ESCALATE_MS, MAILS_MAX } from "./ticket.ts";
+
+const t1 = { tenant: "acme", ticket: "t1" };
+const mail = (number: number, fields = {}) => ({
+  type: "receive",
+  ...t1,
+  messageId: `m${number}`,
+  sentAt: number,
+  from: "Ann@example.com",
+  subject: `Subject ${number}`,
+  text: "The printer is jammed",
+  ...fields,
+});
+
+function setUp() {
+  const tickets = rig(ticket, { wallNow: Date.UTC(2030, 0, 1) });
+  const send = (message: AnyMessage) => tickets.request("web", message).answer;
+  return { tickets, send, index: () => tickets.list().entities[0]?.index };
+}
+
+Deno.test("mails that come twice or shuffled make one thread, and start one suggestion", () => {
+  const { tickets, send, index } = setUp();
+  for (const number of [2, 1, 2, 3, 1]) send(mail(number));
+  assertEquals([index()?.subject, index()?.senders.length], ["Subject 1", 3]);
+  assertEquals(tickets.sent.filter(({ message }) => message.type === "start").length, 1);
+});
+
+Deno.test("a new mail reopens a solved ticket, and a second delivery does not", () => {
+  const { send, index } = setUp();
+  send(mail(1));
+  send({ type: "change", ...t1, status: "solved" });
+  send(mail(1));
+  assertEquals(index()?.status, "solved");
+  send(mail(2));
+  assertEquals(index()?.status, "open");
+});
+
+Deno.test("a ticket's priority rises while it waits for a reply, also after a crash", () => {
+  const { tickets, send, index } = setUp();
+  send(mail(1));
+  tickets.advance(ESCALATE_MS - 1);
+  send(mail(2));
+  tickets.restart();
+  assertEquals(index()?.priority, 1);
+  tickets.advance(1);
+  assertEquals(index()?.priority, 2);
+  send({ type: "reply", ...t1, text: "Open tray 2" });
+  tickets.advance(10 * ESCALATE_MS);
+  assertEquals([index()?.priority, index()?.replyMs], [2, ESCALATE_MS]);
+});
+
+Deno.test("a full thread is found by its last word, and refuses more", () => {
+  const { tickets, send } = setUp();
+  for (let number = 1; number < MAILS_MAX; number++) send(mail(number));
+  send(mail(MAILS_MAX, { text: "It smells of crème brûlée" }));
+  assertEquals(tickets.count({ search: "PRINTER brul" }), 1);
+  assertEquals(send(mail(MAILS_MAX + 1))?.refusal, "full");
+  assertEquals(send({ type: "reply", ...t1, text: "Oh" })?.refusal, "full");
+});
+
+Deno.test("an erased mail cannot be found, even after a second delivery", () => {
+  const { tickets, send, index } = setUp();
+  send(mail(1));
+  send(mail(2, { from: "bob@example.com", text: "Mine too" }));
+  tickets.request("erasures", { type: "forget", ...t1, person: "ann@example.com" });
+  send(mail(1));
+  assertEquals(["ann", "printer", "mine"].map((search) => tickets.count({ search })), [0, 0, 1]);
+  assertEquals(index()?.subject, "Subject 2");
+});
