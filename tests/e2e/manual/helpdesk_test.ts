@@ -28,7 +28,7 @@ async function mail(address: string, subject: string, text: string, from = "bob@
 }
 
 /** Waits until the tabs have these counts, and returns the subjects of the page. */
-async function subjects(page: Page, counts: string): Promise<string[]> {
+async function subjects(page: Page, counts: string) {
   const shown = async () => (await page.locator("#tabs b").allTextContents()).join(" ");
   await eventually(`the tabs count ${counts}`, async () => await shown() === counts);
   return (await page.locator("#tickets button").allInnerTexts()).map((row) => row.split("\n")[0]);
