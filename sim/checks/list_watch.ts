@@ -1,4 +1,4 @@
-// Lists and counts the entities of an agent with `index`, in small pages, during the faults and
+// Lists, searches, counts and sums the entities of an agent with `index`, in small pages, during the faults and
 // after them. It draws its filters from the values that the entities have. list_checks.ts judges
 // the answers.
 
@@ -18,7 +18,7 @@ import {
   validateList,
   validateUnique,
 } from "./list_checks.ts";
-import type { Listed } from "./plain_list.ts";
+import { asciiWordsOf, type Listed } from "./plain_list.ts";
 import { StateChanges } from "./state_changes.ts";
 import type { LocatedAgent } from "./work_checks.ts";
 import { brokenPromise } from "../world/failure.ts";
@@ -36,27 +36,58 @@ function uncommittedKeysOf({ host, isCommitted }: LocatedAgent): string[] {
   ) => [...host.instanceOf(id)?.data?.entities.changedStates.keys() ?? []]);
 }
 
-/** Draws a query: a filter by some fields of one entity, and often an order. */
-function drawQuery(
+/** Draws a condition on a field from the values of one entity, and of another. */
+function drawCondition(
   random: Random,
-  all: readonly IndexedFields[],
-  sortable: readonly string[],
-): OpenListQuery["query"] {
+  own: readonly IndexValue[],
+  others: readonly IndexValue[],
+  isSortable: boolean,
+): IndexValue | Operators {
+  const value = pick(random, own) ?? null;
+  const among = { in: [value, ...others.slice(0, 3)] };
+  const chance = random();
+  if (chance < 0.3) return value;
+  if (chance < 0.45) return { not: random() < 0.5 ? value : among };
+  if (chance < 0.55) return { all: own.slice(0, 3) };
+  if (!isSortable || value === null || typeof value === "boolean") return among;
+  const ranges = boundOperators.map((operator): Operators => ({ [operator]: value }));
+  if (typeof value === "string") ranges.push({ startsWith: value.slice(0, -1) });
+  return pick(random, ranges) ?? value;
+}
+
+/** Draws one or two words of an entity's text, the last of them cut short; undefined without any. */
+function drawSearch(random: Random, samples: readonly IndexSample[]): string | undefined {
+  const text = pick(random, samples.flatMap(({ texts }) => [...texts.values()])) ?? "";
+  const words = asciiWordsOf(text).filter(({ length }) => length <= 100);
+  const last = pick(random, words);
+  if (last === undefined) return undefined;
+  const prefix = last.slice(0, randomInteger(random, 1, last.length));
+  return random() < 0.5 ? prefix : `${pick(random, words)} ${prefix}`;
+}
+
+/** Draws a query: a filter by some fields of one entity, and often words, orders or `fields`. */
+function drawQuery(random: Random, samples: readonly IndexSample[]): OpenListQuery["query"] {
+  const all = fieldsIn(samples);
+  const { sortable = [] } = samples[0]?.runner.definition ?? {};
+  const own = pick(random, all) ?? {};
+  const names = Object.keys(own).filter((field) => own[field] !== undefined);
   const where: Record<string, IndexValue | Operators> = {};
-  for (const [field, own] of Object.entries(pick(random, all) ?? {})) {
-    if (own === undefined || random() >= 0.5) continue;
-    const value = typeof own === "object" && own !== null ? pick(random, own) ?? null : own;
-    if (sortable.length === 0 || random() < 0.3) where[field] = value;
-    else if (sortable.includes(field) && value !== null && typeof value !== "boolean") {
-      const ranges = boundOperators.map((operator): Operators => ({ [operator]: value }));
-      if (typeof value === "string") ranges.push({ startsWith: value.slice(0, -1) });
-      where[field] = pick(random, ranges) ?? value;
-    } else where[field] = { in: [value, ...valuesOf(pick(random, all) ?? {}, field).slice(0, 3)] };
+  for (const field of names.filter(() => random() < 0.5)) {
+    const others = valuesOf(pick(random, all) ?? {}, field);
+    where[field] = drawCondition(random, valuesOf(own, field), others, sortable.includes(field));
   }
-  const field = sortable.length > 0 && random() < 0.7 ? pick(random, sortable) : undefined;
+  const orderBy: Record<string, "asc" | "desc"> = {};
+  while (random() < 0.6) {
+    const field = pick(random, sortable);
+    if (field !== undefined) orderBy[field] = random() < 0.5 ? "asc" : "desc";
+  }
+  const search = random() < 0.4 ? drawSearch(random, samples) : undefined;
+  const fields = Object.keys({ ...where, ...orderBy });
   return {
     where,
-    ...field !== undefined && { orderBy: { [field]: random() < 0.5 ? "asc" : "desc" } },
+    ...search !== undefined && { search },
+    ...Object.keys(orderBy).length > 0 && { orderBy },
+    ...random() < 0.25 && { fields },
   };
 }
 
@@ -139,8 +170,7 @@ export class ListWatch {
     const samples = this.#sample();
     const all = fieldsIn(samples);
     const isLast = this.#phase === "healed";
-    const { sortable = [] } = samples[0]?.runner.definition ?? {};
-    const query = drawQuery(this.#random, all, sortable);
+    const query = drawQuery(this.#random, samples);
     const limit = randomInteger(this.#random, 1, 3) + Math.min(all.length >> 3, 100);
     const reading = this.#reading = { query, samples, records: [] };
     const entities: Listed[] = [];
@@ -148,16 +178,23 @@ export class ListWatch {
       entities.push(...items);
       if (next !== undefined) return this.#ask("list", { ...query, limit, after: next }, takePage);
       this.#judge("list", validateList(reading, entities));
-      this.#count(query.where, isLast);
+      this.#count(query, isLast);
     };
     this.#ask("list", { ...query, limit }, takePage);
   }
 
-  #count(where: OpenListQuery["query"]["where"], isLast: boolean): void {
+  #count({ where, search }: OpenListQuery["query"], isLast: boolean): void {
     const random = this.#random;
     const samples = this.#sample();
-    const by = pick(random, [undefined, ...Object.keys(pick(random, fieldsIn(samples)) ?? {})]);
-    const query = { where, ...by !== undefined && { by } };
+    const own = pick(random, fieldsIn(samples)) ?? {};
+    const field = pick(random, [undefined, ...Object.keys(own)]);
+    const isSum = field !== undefined && typeof valuesOf(own, field)[0] === "number" &&
+      random() < 0.5;
+    const query = {
+      where,
+      ...search !== undefined && { search },
+      ...field !== undefined && (isSum ? { sum: field } : { by: field }),
+    };
     const reading = this.#reading = { query, samples, records: [] };
     const progress = beginCount(query);
     const takeStep = (result: Results["ovid.count"]) => {
@@ -166,7 +203,7 @@ export class ListWatch {
       if (progress.problem === undefined) this.#judge("count", validateCount(reading, progress));
       this.#end(isLast);
     };
-    this.#ask("count", query, takeStep);
+    this.#ask("count", progress.question ?? query, takeStep);
   }
 
   /** Samples all shards, and checks their unique fields. */

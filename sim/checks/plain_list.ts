@@ -1,5 +1,5 @@
-// A reference implementation of a list's filter and order, by plain comparisons. Checkers compare a
-// host's answers with it, so it uses none of the host's sort keys.
+// A reference implementation of a list's filter, order and sum, by plain comparisons. Checkers
+// compare a host's answers with it, so it uses none of the host's conditions, sort keys or words.
 
 import { type IndexedFields, type IndexValue, valuesOf } from "../../core/contract/index_fields.ts";
 import type { Filter, Operators, Ordering } from "../../core/messages/list_query.ts";
@@ -13,12 +13,22 @@ export interface Listed {
 export function matches(fields: IndexedFields, { where = {}, asText = false }: Filter): boolean {
   return Object.entries(where).every(([field, wanted]) => {
     if (wanted === undefined) return true;
-    const operators = typeof wanted === "object" && wanted !== null ? wanted : { in: [wanted] };
-    return valuesOf(fields, field).some((value) => satisfies(value, operators, asText));
+    const values = valuesOf(fields, field);
+    const has = (each: IndexValue | ValueOperators): boolean => {
+      const operators = typeof each === "object" && each !== null ? each : { in: [each] };
+      return values.some((value) => satisfies(value, operators, asText));
+    };
+    if (typeof wanted !== "object" || wanted === null) return has(wanted);
+    const { not, all = [], ...others } = wanted;
+    return (not === undefined || !has(not)) && all.every(has) &&
+      (Object.keys(others).length === 0 || has(others));
   });
 }
 
-function satisfies(value: IndexValue, operators: Operators, asText: boolean): boolean {
+/** The operators that one value must satisfy together. */
+type ValueOperators = Omit<Operators, "not" | "all">;
+
+function satisfies(value: IndexValue, operators: ValueOperators, asText: boolean): boolean {
   const { in: among, gt, gte, lt, lte, startsWith } = operators;
   const isOnSide = (given: string | number | undefined, ...sides: number[]) => {
     if (given === undefined) return true;
@@ -28,7 +38,7 @@ function satisfies(value: IndexValue, operators: Operators, asText: boolean): bo
   };
   const isMeantBy = (text: string) =>
     text === String(value) || (Number(text) === value && !/^(\s*$|0\w|\d{16})/.test(text));
-  const holds: Record<keyof Operators, boolean> = {
+  const holds: Record<keyof ValueOperators, boolean> = {
     in: among?.some((each) => asText ? isMeantBy(String(each)) : each === value) ?? true,
     gt: isOnSide(gt, 1),
     gte: isOnSide(gte, 0, 1),
@@ -38,6 +48,45 @@ function satisfies(value: IndexValue, operators: Operators, asText: boolean): bo
       (typeof value === "string" && value.startsWith(startsWith)),
   };
   return Object.values(holds).every(Boolean);
+}
+
+/**
+ * Whether a text has all words of an ASCII query, the last one as a prefix. Undefined unless the
+ * text is ASCII too, since only then are its words plain to see.
+ */
+export function hasWords(text: string, search: string): boolean | undefined {
+  if (/\P{ASCII}/u.test(text)) return undefined;
+  const own = asciiWordsOf(text);
+  return asciiWordsOf(search).every((word, at, { length }) =>
+    own.some((each) => at === length - 1 ? each.startsWith(word) : each === word)
+  );
+}
+
+export const asciiWordsOf = (text: string): string[] =>
+  text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+
+/** The fields that a page shows for its option `fields`. */
+export function projected(index: IndexedFields, fields?: readonly string[]): IndexedFields {
+  return Object.fromEntries(
+    Object.entries(index).filter(([field]) => fields?.includes(field) ?? true),
+  );
+}
+
+/** The sum of a field's numbers, and how far another order of additions may differ from it. */
+export function sumOf(
+  all: readonly IndexedFields[],
+  field: string,
+): { sum: number; tolerance: number } {
+  let sum = 0;
+  let magnitude = 0;
+  let isWhole = true;
+  for (const value of all.flatMap((fields) => valuesOf(fields, field))) {
+    if (typeof value !== "number") continue;
+    sum += value;
+    magnitude += Math.abs(value);
+    isWhole &&= Number.isInteger(value);
+  }
+  return { sum, tolerance: isWhole && Number.isSafeInteger(magnitude) ? 0 : 1e-11 * magnitude };
 }
 
 const typesInOrder = ["undefined", "object", "boolean", "number", "string"];
