@@ -3,30 +3,77 @@
 import { z } from "zod";
 import { type AgentDefinition, defineAgent } from "../../../core/definitions/define.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
+import { drawPhrase, type Phrase } from "./texts.ts";
 
 /** What a deploy can change. */
 export interface Code {
   readonly index: number;
   readonly sortable: readonly string[];
+  readonly search: number;
   readonly version: number;
+  /** Whether the index also has the fields of `more`, under names that its source does not show. */
+  readonly isWide?: boolean;
+  /** Whether `claim` is unique. */
+  readonly isUnique?: boolean;
 }
 
-export const firstCode: Code = { index: 0, sortable: ["at", "name"], version: 1 };
+export const firstCode: Code = {
+  index: 0,
+  sortable: ["at", "name", "kind"],
+  search: 2,
+  version: 1,
+};
 
 /** They differ only in `extra`. JSON has no -0, so the index makes it. */
 const indexes = [
-  ({ at, name, tags, kind }) => ({ at: at === "-0" ? -0 : at, name, tags, kind, extra: undefined }),
-  ({ at, name, tags, kind }) => ({
-    at: at === "-0" ? -0 : at,
-    name,
-    tags,
-    kind,
-    extra: tags?.length,
-  }),
-  ({ at, name, tags, kind }) => ({ at: at === "-0" ? -0 : at, name, tags, kind, extra: tags?.[0] }),
+  ({ at, name, tags, kind, amount, claim }) => (
+    { at: at === "-0" ? -0 : at, name, tags, kind, amount, claim, extra: undefined }
+  ),
+  ({ at, name, tags, kind, amount, claim }) => (
+    { at: at === "-0" ? -0 : at, name, tags, kind, amount, claim, extra: tags?.length }
+  ),
+  ({ at, name, tags, kind, amount, claim }) => (
+    { at: at === "-0" ? -0 : at, name, tags, kind, amount, claim, extra: tags?.[0] }
+  ),
 ];
 
-export const fields = ["at", "name", "tags", "kind", "extra"];
+const wideIndexes = [
+  ({ at, name, tags, kind, amount, claim, more }) => (
+    { ...more, at, name, tags, kind, amount, claim, extra: undefined }
+  ),
+  ({ at, name, tags, kind, amount, claim, more }) => (
+    { ...more, at, name, tags, kind, amount, claim, extra: tags?.length }
+  ),
+  ({ at, name, tags, kind, amount, claim }) => (
+    { at, name, tags, kind, amount, claim, extra: tags?.[0] }
+  ),
+];
+
+const indexFunctionOf = ({ isWide, index }: Code) => (isWide ? wideIndexes : indexes)[index];
+
+export const fields = ["at", "name", "tags", "kind", "amount", "claim", "extra"];
+
+/** The names in `more`. They exceed a store's columns, and some are special in SQL or JSON paths. */
+export const moreFields = [
+  ...["key", "rowid", "KIND", "a b", 'a"b', "a'b", "a.b", "$[0]", "a\\", "a\0b", "é", "😀", "0"],
+  ...Array.from({ length: 70 }, (_, at) => `f${at}`),
+];
+
+/** Each `search`, with the phrases that it returns. */
+const searches = [
+  { phrasesOf: () => [] },
+  { search: ({ title }) => title?.text ?? "", phrasesOf: ({ title }) => [title] },
+  {
+    search: ({ title, thread = [] }) => [title?.text, ...thread.map((each) => each && each.text)],
+    phrasesOf: ({ title, thread = [] }) => [title, ...thread],
+  },
+];
+
+export const hasSearch = (code: Code): boolean => "search" in searches[code.search];
+
+/** The terms by which a search must find a state. */
+export const termsOf = (code: Code, state): Phrase["terms"] =>
+  searches[code.search].phrasesOf(state).flatMap((phrase) => phrase?.terms ?? []);
 
 /** From this version on, the kind "old" is called "new". */
 const renamingVersion = 3;
@@ -38,7 +85,7 @@ const upgradeOf = ({ version }: Code) =>
 
 /** The fields that a list must show for a state that was put. */
 export const indexOf = (code: Code, state) =>
-  JSON.parse(JSON.stringify(indexes[code.index](upgradeOf(code)(state))));
+  JSON.parse(JSON.stringify(indexFunctionOf(code)(upgradeOf(code)(state))));
 
 export function itemsOf(code: Code): AgentDefinition {
   const upgrade = upgradeOf(code);
@@ -58,11 +105,13 @@ export function itemsOf(code: Code): AgentDefinition {
     record: z.any(),
     durable: () => ({ kind: null }),
     apply(durable, state) {
-      for (const field of fields) delete durable[field];
+      for (const field of Object.keys(durable)) delete durable[field];
       Object.assign(durable, upgrade(state));
     },
-    index: indexes[code.index],
+    index: indexFunctionOf(code),
     sortable: code.sortable,
+    ...hasSearch(code) && { search: searches[code.search].search },
+    ...code.isUnique && { unique: ["claim"] },
     on: {
       put(_, { state, throws }, ctx) {
         if (state === null) ctx.delete();
@@ -78,9 +127,12 @@ export function itemsOf(code: Code): AgentDefinition {
   });
 }
 
-/** The next code, and what lists may have to wait for: a field, or "order" and a field. */
+/** The next code, and what lists may have to wait for: a field, "order" and a field, or "search". */
 export function drawDeploy(random: Random, code: Code): [Code, touched: string[]] {
-  const change = pick(random, ["index", "sortable", "version"]);
+  const change = pick(random, ["index", "sortable", "search", "version"]);
+  if (change === "search") {
+    return [{ ...code, search: (code.search + randomInteger(random, 1, 2)) % 3 }, ["search"]];
+  }
   if (change === "index") {
     return [{ ...code, index: (code.index + randomInteger(random, 1, 2)) % 3 }, ["extra"]];
   }
@@ -121,37 +173,73 @@ export function drawLongKey(random: Random): string {
     "z".repeat(pick(random, [0, 50]));
 }
 
-export function drawState(random: Random, serial: number) {
+/** Mostly small numbers, so that a sum's tolerance is small too. */
+function drawAmount(random: Random) {
+  if (random() < 0.003) return pick(random, [1e20, -1e20, 2 ** 53, 2 ** 63]);
+  return pick(random, [randomInteger(random, -5, 1000), 7, 0.1, -2.5, 1e-7, random(), "7", true]);
+}
+
+export function drawState(random: Random, serial: number, { isWide }: Code = firstCode) {
+  const state = { serial, isShy: random() < 0.05 };
   const tag = () => random() < 0.7 ? pick(random, ["a", 7, "7", null]) : drawValue(random);
+  const oneOrMore = (draw, share) => random() < share ? several(random, 3, draw) : draw();
+  const texts = {
+    ...random() < 0.9 && { title: drawPhrase(random) },
+    thread: several(random, 2, () => random() < 0.2 ? null : drawPhrase(random)),
+  };
+  // This entity has no field in the index.
+  if (random() < 0.05) return { ...state, ...texts };
+  const more = () => [pick(random, moreFields), oneOrMore(tag, 0.2)];
+  const claim = () => pick(random, [null, String, Number])?.(randomInteger(random, 0, 12)) ?? null;
   return {
-    serial,
-    isShy: random() < 0.05,
+    ...state,
+    ...texts,
     kind: pick(random, ["old", "new", true, null]),
     ...random() < 0.9 && { at: drawValue(random) },
     ...random() < 0.9 && { name: drawText(random) },
-    ...random() < 0.9 && { tags: several(random, 3, tag) },
+    ...random() < 0.9 && { tags: oneOrMore(tag, 0.8) },
+    ...random() < 0.9 && { amount: oneOrMore(() => drawAmount(random), 0.1) },
+    ...random() < 0.5 && { claim: oneOrMore(claim, 0.2) },
+    ...isWide && { more: Object.fromEntries(several(random, 8, more)) },
   };
 }
 
+/** A field of the index. In a wide one, it is often a further field of one of `all`. */
+export function drawField(random: Random, { isWide }: Code, all: readonly object[]): string {
+  const own = isWide && random() < 0.6 ? Object.keys(pick(random, all) ?? {}) : [];
+  return pick(random, own) ?? pick(random, fields);
+}
+
+export function drawOrder(random: Random, { sortable }: Code) {
+  const names = [0, ...several(random, 4, () => 0)].map(() => pick(random, sortable));
+  return Object.fromEntries(names.map((field) => [field, pick(random, ["asc", "desc"])]));
+}
+
 /** A filter, mostly by values that some of `all` have. */
-export function drawFilter(random: Random, { sortable }: Code, all: readonly object[]) {
+export function drawFilter(random: Random, code: Code, all: readonly object[]) {
   const asText = random() < 0.15;
   const where = {};
-  for (const field of several(random, 2, () => pick(random, fields))) {
-    const value = () => {
-      const own = pick(random, [pick(random, all)?.[field]].flat());
+  for (const field of several(random, 2, () => drawField(random, code, all))) {
+    const holders = all.filter((index) => field in index);
+    const value = (holder = pick(random, holders)) => {
+      const own = pick(random, [holder?.[field]].flat());
       const drawn = own === undefined || random() < 0.1 ? drawValue(random) : own;
       return asText ? String(drawn) : drawn;
     };
     const operand = (operator: string) => {
       if (operator === "in") return several(random, 8, value);
+      if (operator === "not") return random() < 0.5 ? value() : { in: several(random, 4, value) };
+      if (operator === "all") {
+        const holder = pick(random, holders);
+        return several(random, 3, () => value(holder));
+      }
       const bound = value();
       if (operator === "startsWith") return String(bound).slice(0, randomInteger(random, 0, 2));
       return typeof bound === "number" ? bound : String(bound);
     };
     const known = [
-      "in",
-      ...sortable.includes(field) ? ["gt", "gte", "lt", "lte", "startsWith"] : [],
+      ...["in", "not", "not", "all"],
+      ...code.sortable.includes(field) ? ["gt", "gte", "lt", "lte", "startsWith"] : [],
     ];
     const operators = several(random, 2, () => pick(random, known));
     where[field] = operators.length === 0

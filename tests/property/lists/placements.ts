@@ -2,10 +2,12 @@
 
 import { builtIns } from "../../../agents/registry.ts";
 import type { AnyMessage } from "../../../core/contract/agent.ts";
+import { finish } from "../../../core/data/capture.ts";
 import type { AgentDefinition } from "../../../core/definitions/define.ts";
 import { isFinished } from "../../../core/grid/change.ts";
 import { MapStores } from "../../../core/host/store/map_store.ts";
-import { storeLimits } from "../../../core/host/store/rules.ts";
+import type { KeyedData } from "../../../core/host/store/keyed_data.ts";
+import { scannedAtOnce, storeLimits } from "../../../core/host/store/rules.ts";
 import { pick, type Random, randomInteger } from "../../../core/random.ts";
 import type { Stores } from "../../../core/store.ts";
 import { Applier } from "../../../sim/rehearsal/change/applier.ts";
@@ -22,26 +24,51 @@ export interface Placement {
   wait(ms: number): void;
   /** Causes a flush, a crash or a failover. */
   disturb(): void;
+  /** Brings all changes into the store, if the test decides when that happens. */
+  flush?(): void;
+  /** How far the open flush is, if the test decides that. */
+  phase?(): string | undefined;
   deploy(definition: AgentDefinition): void;
   /** Applies the next grid, and returns whether there was one. */
   change(): boolean;
 }
 
+export interface HostOptions {
+  readonly stores?: Stores;
+  readonly scanned?: number;
+}
+
 export type Place = (definition: AgentDefinition, random: Random) => Placement;
 
-/** A flush stays open until the next disturbance, so lists also meet rows that are being written. */
+/** A flush, which pauses wherever a box may run other steps. */
+function* flushOf(data: KeyedData): Generator<string, void> {
+  const pieces = data.beginFlush();
+  yield "a flush that has begun";
+  const changes = finish(pieces);
+  yield "a flush that is encoded";
+  data.store.commit(changes);
+  yield "a flush that has committed";
+  data.endFlush();
+}
+
+/** Each disturbance takes a flush one phase further, so lists and crashes meet all of its phases. */
 export const onHost = (
   definition: AgentDefinition,
   random: Random,
-  stores: Stores = new MapStores(),
+  { stores = new MapStores(), scanned = pick(random, [2, 7, 50, scannedAtOnce]) }: HostOptions = {},
 ): Placement => {
   const entities = pick(random, [1, 8, Infinity]);
-  const limits = { ...storeLimits, entities, rows: 1e6, builtAtOnce: 64 };
+  const limits = { ...storeLimits, entities, rows: 1e6, builtAtOnce: 64, scanned };
   const agent = new Stepper(definition, {}, { stores, limits });
   let number = 0;
-  let endFlush: (() => void) | undefined;
+  let flush: Generator<string, void> | undefined;
+  let phase: string | undefined;
+  const advanceFlush = () => {
+    phase = (flush ??= flushOf(agent.data)).next().value;
+    if (phase === undefined) flush = undefined;
+  };
   const restart = (next?: AgentDefinition) => {
-    endFlush = undefined;
+    flush = phase = undefined;
     agent.restart(next);
   };
   return {
@@ -49,11 +76,15 @@ export const onHost = (
       messages.map((message) => agent.request("ann", ++number, message, { acked: number - 1 })[0]),
     wait: (ms) => void agent.advance(ms),
     disturb() {
-      if (random() < 0.2) restart();
-      else if (endFlush !== undefined) endFlush = void endFlush();
-      else if (random() < 0.5) agent.checkpoint();
-      else endFlush = agent.beginFlush();
+      if (random() < 0.15) restart();
+      else if (flush === undefined && random() < 0.4) agent.checkpoint();
+      else advanceFlush();
     },
+    flush() {
+      while (flush !== undefined) advanceFlush();
+      agent.checkpoint();
+    },
+    phase: () => phase,
     deploy: restart,
     change: () => false,
   };

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { withoutTags } from "../../../core/contract/tags.ts";
+import { scannedAtOnce } from "../../../core/host/store/rules.ts";
 import {
   advanceCount,
   advanceList,
@@ -14,14 +15,24 @@ import { a, b, c } from "../../rigs/change.ts";
 import { searchSize } from "../../rigs/search_size.ts";
 import { testSeed } from "../../rigs/seed.ts";
 import { slow, verySlow } from "../../rigs/slow.ts";
-import { drawFilter, drawState, drawText, fields, firstCode, indexOf, itemsOf } from "./items.ts";
+import {
+  drawFilter,
+  drawOrder,
+  drawState,
+  drawText,
+  fields,
+  firstCode,
+  indexOf,
+  itemsOf,
+} from "./items.ts";
 import { onHost, SimulatedPlacement } from "./placements.ts";
+import { drawSearch } from "./texts.ts";
 
 /** The same entities on one host, and in a grid that goes through these numbers of shards. */
 function twins(name, counts, size) {
   const random = seededRandom(deriveSeed(BigInt(testSeed), name));
   const places = counts.map((into) => ({ boxes: [a, b, c], shard: { by: "key", into } }));
-  const whole = onHost(itemsOf(firstCode), random);
+  const whole = onHost(itemsOf(firstCode), random, { scanned: scannedAtOnce });
   const sharded = new SimulatedPlacement(places, itemsOf(firstCode), random);
   const puts = Array.from({ length: size }, (_, at) => (
     { type: "put", key: drawText(random) + at, state: drawState(random, at), throws: false }
@@ -43,9 +54,10 @@ function outcomeOf(placement, query) {
 }
 
 function drawQuery(random, indexes) {
-  const filter = random() < 0.1
-    ? { where: { nothing: 1 } }
-    : drawFilter(random, firstCode, indexes);
+  const filter = random() < 0.1 ? { where: { nothing: 1 } } : {
+    ...drawFilter(random, firstCode, indexes),
+    ...random() < 0.3 && { search: drawSearch(random, []).text },
+  };
   if (random() < 0.3) {
     return { type: "ovid.count", ...filter, ...random() < 0.6 && { by: pick(random, fields) } };
   }
@@ -53,8 +65,8 @@ function drawQuery(random, indexes) {
     type: pick(random, ["ovid.list", "ovid.list", "ovid.entities"]),
     ...filter,
     limit: randomInteger(random, 1, indexes.length / 2),
-    ...random() < 0.6 &&
-      { orderBy: { [pick(random, firstCode.sortable)]: pick(random, ["asc", "desc"]) } },
+    ...random() < 0.6 && { orderBy: drawOrder(random, firstCode) },
+    ...random() < 0.3 && { fields: fields.filter(() => random() < 0.3) },
     ...random() < 0.2 && { offset: randomInteger(random, 0, 10) },
     ...random() < 0.3 && { ask: { type: pick(random, ["get", "get", "get", "put"]), plus: 1 } },
   };

@@ -2,7 +2,6 @@
 // count with a plain filter and sort of that Map.
 
 import { assert, assertEquals } from "@std/assert";
-import { operatorsOf } from "../../../core/host/inspect/conditions.ts";
 import { validateMessageBytes } from "../../../core/data/lengths.ts";
 import {
   advanceCount,
@@ -12,20 +11,34 @@ import {
   largestCounts,
 } from "../../../core/messages/list_steps.ts";
 import { pick, type Random } from "../../../core/random.ts";
-import { compareListed, compareValues, headOf, matches } from "../../../sim/checks/plain_list.ts";
 import {
+  compareListed,
+  compareValues,
+  headOf,
+  matches,
+  projected,
+  sumOf,
+} from "../../../sim/checks/plain_list.ts";
+import {
+  type Code,
   drawDeploy,
+  drawField,
   drawFilter,
   drawLongKey,
+  drawOrder,
   drawState,
   drawText,
   fields,
   firstCode,
+  hasSearch,
   indexOf,
   itemsOf,
+  moreFields,
   several,
+  termsOf,
 } from "./items.ts";
 import type { Place, Placement } from "./placements.ts";
+import { drawSearch, hasTerms, longPhrase, type Phrase } from "./texts.ts";
 
 export interface TrialOptions {
   readonly place: Place;
@@ -33,7 +46,12 @@ export interface TrialOptions {
   readonly longKeys?: number;
   /** Whether entities have so many long tags that a few of them fill a step. */
   readonly isBulky?: boolean;
+  /** How the first code differs from the usual one. */
+  readonly code?: Partial<Code>;
 }
+
+/** The operators of a condition. */
+const operatorsOf = (wanted) => typeof wanted === "object" && wanted ? wanted : { in: [wanted] };
 
 /** Ends a list or a count whose drawn filter has a mistake. */
 class RightRefusal extends Error {}
@@ -52,48 +70,92 @@ export class Trial {
   readonly #indexes = new Map<object, object>();
   /** What any deploy has touched. A replica that leads later may still be building it. */
   readonly #touched = new Set<string>();
-  #code = firstCode;
+  /** The terms of each query that was drawn. */
+  readonly #searches = new Map<string, Phrase["terms"]>();
+  #code: Code;
   #serial = 0;
 
-  constructor(random: Random, { place, keys, longKeys = 0, isBulky = false }: TrialOptions) {
+  constructor(random: Random, { place, keys, longKeys = 0, isBulky = false, code }: TrialOptions) {
     [this.#random, this.#isBulky] = [random, isBulky];
-    this.#placement = place(itemsOf(firstCode), random);
+    this.#code = { ...firstCode, ...code };
+    this.#placement = place(itemsOf(this.#code), random);
     this.#keys = [
       ...Array.from({ length: keys }, (_, at) => drawText(random) + (at < 30 ? "" : at)),
       ...Array.from({ length: longKeys }, () => drawLongKey(random)),
     ];
+    if (this.#code.isWide && random() < 0.5) this.#useAllNames();
     for (let at = 0; at < this.#keys.length; at += 20) this.#write(this.#keys.slice(at, at + 20));
+    if (random() < 0.7) this.#placement.flush?.();
+  }
+
+  /** Stores all further fields first, so that the usual ones get no columns. */
+  #useAllNames(): void {
+    for (let at = 0; at < moreFields.length; at += 8) {
+      const more = Object.fromEntries(moreFields.slice(at, at + 8).map((field) => [field, 7]));
+      this.#put([{ key: this.#keys[at / 8], state: { serial: 0, more } }]);
+    }
+    this.#placement.flush?.();
   }
 
   move(): void {
     const chance = this.#random();
-    if (chance < 0.2) this.#write();
-    else if (chance < 0.32) this.#placement.disturb();
-    else if (chance < 0.38) this.#deploy();
-    else this.#read(chance < 0.8);
+    if (chance < 0.22) this.#write();
+    else if (chance < 0.42) this.#placement.disturb();
+    else if (chance < 0.46) this.#deploy();
+    else this.#read(chance < 0.75);
   }
 
   #read(isList: boolean): void {
     try {
       if (isList) return this.checkList(this.#drawList());
-      const by = this.#random() < 0.6 && { by: pick(this.#random, fields) };
-      this.checkCount({ ...this.#drawFilter(), ...by });
+      const random = this.#random;
+      const field = drawField(random, this.#code, this.#all());
+      const sum = random() < 0.6 ? "amount" : field;
+      // Stores have a short way for counts without a filter.
+      const filter = random() < 0.25 ? {} : this.#drawFilter();
+      this.checkCount({ ...filter, ...pick(random, [{}, { by: field }, { by: field }, { sum }]) });
     } catch (error) {
       if (!(error instanceof RightRefusal)) throw error;
     }
   }
 
-  /** Whether an error names a text of the filter that finds nothing by itself, or a bound with a stray first character. */
-  #isRightRefusal({ where = {}, asText }, why: string): boolean {
+  /** Stores an entity with a huge number and a long thread, and then changes and deletes it. */
+  checkOutlier(): void {
+    const key = "outlier";
+    const search = "omega";
+    this.#searches.set(search, [{ word: search }]);
+    const outlier = { serial: 0, kind: "new", amount: 1e20, title: longPhrase(search) };
+    for (const state of [outlier, { serial: 0, kind: "old", amount: 0.1 }, null]) {
+      this.#put([{ key, state }]);
+      for (const isFlushed of [false, true]) {
+        if (isFlushed) this.#placement.flush?.();
+        this.checkCount({ sum: "amount" });
+        this.checkCount({ by: "kind" });
+        if (hasSearch(this.#code)) this.checkList({ search, limit: 5 });
+      }
+    }
+  }
+
+  /**
+   * Whether an error names a search that the code lacks, a field without values, a text of the
+   * filter that finds nothing by itself, or a bound with a stray first character.
+   */
+  #isRightRefusal({ where = {}, asText, search }, why: string): boolean {
+    if (search !== undefined && !hasSearch(this.#code) && why.includes("search")) return true;
+    const isAbsent = (field) =>
+      !this.#all().some((index) => field in index && [index[field]].flat().length > 0);
+    const named = moreFields.find((field) => why.includes(`no field ${JSON.stringify(field)}`));
+    if (named !== undefined) return isAbsent(named);
     return Object.entries(where).some(([field, wanted]) =>
       Object.entries(operatorsOf(wanted)).some(([operator, operand]) =>
-        [operand].flat().some((value) => {
+        [operand?.in ?? operand].flat().some((value) => {
+          const isValue = ["in", "not", "all"].includes(operator);
           if (typeof value !== "string") return false;
           if (!why.includes(field) || !why.includes(JSON.stringify(value.slice(0, 100)))) {
             return false;
           }
-          if (asText && operator !== "in" && /^[\s"'=<>~]/.test(value)) return true;
-          const alone = operator === "in" ? value : { [operator]: value };
+          if (asText && !isValue && /^[\s"'=<>~]/.test(value)) return true;
+          const alone = isValue ? value : { [operator]: value };
           return this.#matching({ where: { [field]: alone }, asText }).length === 0;
         })
       )
@@ -109,11 +171,15 @@ export class Trial {
     const expected = this.#matching(query).sort((a, b) => compareListed(a, b, query.orderBy)).slice(
       offset,
     );
+    if (expected.length > 0) {
+      if (this.#searches.get(query.search)?.length > 0) this.reached.add("a search that finds");
+      if (Object.keys(query.orderBy ?? {}).length > 1) this.reached.add("several orders");
+    }
     const [found, exempt] = [[], new Set<string>()];
     for (let after, pages = 0; pages === 0 || after !== undefined; pages++) {
       assert(pages <= 2 * this.#keys.length, "the list ends");
       if (pages === 1) afterFirstPage();
-      if (pages > 0 && this.#random() < 0.03) this.#placement.disturb();
+      if (pages > 0 && this.#random() < 0.1) this.#placement.disturb();
       if (pages > 0 && offset === 0 && this.#random() < 0.15) {
         for (const key of this.#write()) exempt.add(key);
       }
@@ -143,6 +209,14 @@ export class Trial {
       advanceCount(progress, this.#ask(progress.question));
     }
     const matching = this.#matching(query);
+    if (query.sum !== undefined) {
+      const { sum, tolerance } = sumOf(matching.map(({ index }) => index), query.sum);
+      // Whether such a sum overflows depends on the order of its additions.
+      if (tolerance === Infinity) return;
+      assertEquals(progress.problem, undefined);
+      const isRight = Math.abs(progress.sum - sum) <= tolerance;
+      return assert(isRight, `the sum is ${progress.sum}, expected ${sum}`);
+    }
     if (query.by === undefined) return assertEquals(progress.count, matching.length);
     const values = matching.flatMap(({ index }) =>
       query.by in index ? [...new Set([index[query.by]].flat())] : []
@@ -161,7 +235,8 @@ export class Trial {
     const progress = beginList({ type: "ovid.list", ...query });
     const keys: string[] = [];
     for (let steps = 0; progress.question !== undefined; steps++) {
-      assert(steps <= 2 * this.#keys.length, "the page ends");
+      // Each large group of ties may take a pass over all values of the next field.
+      assert(steps <= 100 * this.#keys.length, "the page ends");
       if (steps > 0 && !query.offset) this.reached.add("a page of several steps");
       const result = this.#ask(progress.question);
       const found = result.packed === undefined ? result.items : JSON.parse(result.packed);
@@ -175,7 +250,7 @@ export class Trial {
     );
     assert((next ?? "").length < 8000, "a cursor fits into a URL");
     assertEquals(
-      keys.filter((key) => !this.#states.has(key) || !matches(this.#indexOf(key), query)),
+      keys.filter((key) => !this.#states.has(key) || !this.#isFound(key, query)),
       [],
     );
     const fails = (key: string) => query.ask !== undefined && this.#states.get(key).isShy;
@@ -184,7 +259,7 @@ export class Trial {
       items,
       keys.filter((key) => !fails(key)).map((key) => ({
         key,
-        index: this.#indexOf(key),
+        index: projected(this.#indexOf(key), query.fields),
         ...query.ask &&
           { answer: { type: "serial", serial: this.#states.get(key).serial + query.ask.plus } },
       })),
@@ -194,14 +269,18 @@ export class Trial {
 
   /** Waits for the index only if the question needs something that a deploy has touched. */
   #ask(question) {
-    const { where = {}, orderBy = {}, by } = this.question = question;
+    const { where = {}, orderBy = {}, by, sum, search, fields = [] } = this.question = question;
+    const phase = this.#placement.phase?.();
+    if (phase !== undefined) this.reached.add(`a query in ${phase}`);
     const ranged = Object.keys(where).filter((field) =>
-      typeof where[field] === "object" &&
-      Object.keys(where[field] ?? {}).some((each) => each !== "in")
+      Object.keys(operatorsOf(where[field])).some((each) => !["in", "not", "all"].includes(each))
     );
     const ordered = [...Object.keys(orderBy), ...ranged];
     const needs = [
       by,
+      sum,
+      search !== undefined && "search",
+      ...fields,
       ...Object.keys(where),
       ...ordered,
       ...ordered.map((field) => `order ${field}`),
@@ -209,7 +288,10 @@ export class Trial {
     for (let waitMs = 15;; waitMs *= 2) {
       const [answer] = this.#placement.send([question]);
       assertEquals(validateMessageBytes(answer), undefined);
-      if (answer.type === "ovid.result") return answer;
+      if (answer.type === "ovid.result") {
+        assert(search === undefined || hasSearch(this.#code), "a search needs `search`");
+        return answer;
+      }
       if (answer.code === "invalid" && this.#isRightRefusal(question, answer.why)) {
         throw new RightRefusal(answer.why);
       }
@@ -227,25 +309,52 @@ export class Trial {
   #write(keys = several(this.#random, 6, () => pick(this.#random, this.#keys))): string[] {
     const random = this.#random;
     const puts = Array.from(new Set(keys), (key) => {
-      const state = drawState(random, ++this.#serial);
-      if (this.#isBulky) {
-        state.tags?.push(...several(random, 30, () => `${random()}`.padEnd(1000, "t")));
+      const state = drawState(random, ++this.#serial, this.#code);
+      if (this.#isBulky && Array.isArray(state.tags)) {
+        state.tags.push(...several(random, 30, () => `${random()}`.padEnd(1000, "t")));
       }
-      return { type: "put", key, state: random() < 0.15 ? null : state, throws: random() < 0.1 };
+      // A very long key leaves room for three elements of arrays.
+      if (key.length > 100_000) Object.assign(state, { amount: 1, claim: null });
+      // Some writes change one part, such as only the text, or only one field.
+      const before = random() < 0.4 ? this.#states.get(key) : undefined;
+      const part = pick(random, Object.keys(state));
+      const next = before === undefined ? state : { ...before, [part]: state[part] };
+      return { key, state: random() < 0.15 ? null : next, throws: random() < 0.1 };
     });
-    for (const [at, answer] of this.#placement.send(puts).entries()) {
-      const { key, state, throws } = puts[at];
-      assertEquals(answer.type !== "done", throws, answer.why);
-      if (throws) continue;
+    // The order of the writes decides which of them gets a unique value.
+    for (const batch of this.#code.isUnique ? puts.map((put) => [put]) : [puts]) this.#put(batch);
+    return keys;
+  }
+
+  #put(puts): void {
+    const messages = puts.map((put) => ({ type: "put", throws: false, ...put }));
+    for (const [at, answer] of this.#placement.send(messages).entries()) {
+      const { key, state, throws } = messages[at];
+      const isTaken = !throws && this.#isTaken(key, state);
+      assertEquals(answer.type !== "done", throws || isTaken, answer.why ?? `a put of ${key}`);
+      if (isTaken) {
+        assertEquals(answer.code, "taken", answer.why);
+        this.reached.add("a value that is taken");
+      }
+      if (throws || isTaken) continue;
       if (state === null) this.#states.delete(key);
       else this.#states.set(key, state);
     }
-    return keys;
+  }
+
+  #isTaken(key: string, state): boolean {
+    if (!this.#code.isUnique) return false;
+    const claims = [state?.claim ?? []].flat().filter((value) => value !== null);
+    return this.#states.entries().some(([other, { claim }]) =>
+      other !== key && [claim].flat().some((value) => claims.includes(value))
+    );
   }
 
   #deploy(): void {
     const [code, touched] = drawDeploy(this.#random, this.#code);
     for (const each of touched) this.#touched.add(each);
+    // Ovid cannot tell the fields of a wide index apart.
+    if (code.isWide) { for (const each of [...fields, ...moreFields]) this.#touched.add(each); }
     this.#indexes.clear();
     this.#placement.deploy(itemsOf(this.#code = code));
   }
@@ -255,15 +364,36 @@ export class Trial {
     return {
       ...this.#drawFilter(),
       limit: Math.min(1000, 1 + Math.floor(size * (0.04 + random() ** 2))),
-      ...random() < 0.7 &&
-        { orderBy: { [pick(random, this.#code.sortable)]: pick(random, ["asc", "desc"]) } },
+      ...random() < 0.7 && { orderBy: drawOrder(random, this.#code) },
+      ...random() < 0.3 &&
+        {
+          fields: [
+            ...new Set(several(random, 3, () => drawField(random, this.#code, this.#all()))),
+          ],
+        },
       ...random() < 0.2 && { offset: Math.floor(size * random() ** 3) },
       ...random() < 0.25 && { ask: { type: "get", plus: random() } },
     };
   }
 
   #drawFilter() {
-    return drawFilter(this.#random, this.#code, this.#matching({}).map(({ index }) => index));
+    const [random, code] = [this.#random, this.#code];
+    const filter = drawFilter(random, code, this.#all());
+    if (random() >= (hasSearch(code) ? 0.4 : 0.05)) return filter;
+    const own = termsOf(code, pick(random, [...this.#states.values()]) ?? {});
+    const { text, terms } = drawSearch(random, own);
+    if (terms.length === 0 && !hasSearch(code)) return filter;
+    this.#searches.set(text, terms);
+    return { ...random() < 0.6 && filter, search: text };
+  }
+
+  #all(): object[] {
+    return Array.from(this.#states.keys(), (key) => this.#indexOf(key));
+  }
+
+  #isFound(key: string, filter): boolean {
+    return matches(this.#indexOf(key), filter) && (filter.search === undefined ||
+      hasTerms(termsOf(this.#code, this.#states.get(key)), this.#searches.get(filter.search)));
   }
 
   #indexOf(key: string) {
@@ -274,8 +404,7 @@ export class Trial {
   }
 
   #matching(filter) {
-    return Array.from(this.#states.keys(), (key) => ({ key, index: this.#indexOf(key) })).filter((
-      { index },
-    ) => matches(index, filter));
+    return [...this.#states.keys()].filter((key) => this.#isFound(key, filter))
+      .map((key) => ({ key, index: this.#indexOf(key) }));
   }
 }
