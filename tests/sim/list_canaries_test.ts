@@ -26,6 +26,9 @@ const misread = (change) => ({
   },
 });
 
+const misreadFilter = (change) =>
+  misread(({ filter }) => ({ filter: { ...filter, ...change(filter) } }));
+
 /** The first of these seeds that fails, with its failure. */
 function firstCaught(place: object, breakage, seeds: Iterable<bigint>) {
   const scenario = cardScenario(place);
@@ -46,7 +49,7 @@ const canaries = [
   {
     what: "the writes of its own entities",
     breakage: without(/^[a-z]$/),
-    seeds: { "one box": 3, vr: 11, shards: 12 },
+    seeds: { "one box": 3, vr: 15, shards: 15 },
   },
   {
     what: "creations and deletions",
@@ -60,23 +63,35 @@ const canaries = [
   },
   {
     what: "the field of its order or its count",
-    breakage: misread(({ conditions }) => ({ fields: conditions.map(({ field }) => field) })),
-    seeds: { "one box": 2, vr: 15 },
+    breakage: misread(({ filter }) => ({ fields: filter.conditions.map(({ field }) => field) })),
+    seeds: { "one box": 3, vr: 15 },
   },
   {
     what: "the elements of an array",
     breakage: without(/^value tags /),
-    seeds: { "one box": 2 },
+    seeds: { "one box": 3 },
   },
   {
     what: "all values of a condition but the first",
-    breakage: misread(({ conditions }) => ({
-      conditions: conditions.map(({ field, values }) => ({
-        field,
-        values: values && new Set(values.values().take(1)),
+    breakage: misreadFilter(({ conditions }) => ({
+      conditions: conditions.map(({ sortKeys, ...condition }) => ({
+        ...condition,
+        sortKeys: sortKeys && new Set(sortKeys.values().take(1)),
       })),
     })),
-    seeds: { "one box": 8 },
+    seeds: { "one box": 9 },
+  },
+  {
+    what: "a change of the text that it searches",
+    breakage: misreadFilter(() => ({ terms: [] })),
+    seeds: { "one box": 25 },
+  },
+  {
+    what: "that a condition is negated",
+    breakage: misreadFilter(({ conditions }) => ({
+      conditions: conditions.map((condition) => ({ ...condition, isNegated: false })),
+    })),
+    seeds: { "one box": 3 },
   },
   {
     what: "the entities behind it",

@@ -13,10 +13,10 @@ import { parseGrid } from "../../core/config/parse.ts";
 import { simulationSchema } from "../../core/config/simulation.ts";
 import { parseCursor } from "../../core/messages/cursor.ts";
 import { resultType } from "../../core/messages/inspection.ts";
-import { advanceList, beginList } from "../../core/messages/list_steps.ts";
+import { advanceList, beginCount, beginList } from "../../core/messages/list_steps.ts";
 import { pick, type Random, randomInteger } from "../../core/random.ts";
 import { keyAfter } from "../../core/store.ts";
-import { compareListed, matches } from "../../sim/checks/plain_list.ts";
+import { compareListed, hasWords, matches, projected, sumOf } from "../../sim/checks/plain_list.ts";
 import { gridScenario } from "../../sim/grid/scenario.ts";
 import type { Play, Scenario, Stage } from "../../sim/search/scenario.ts";
 import { SyncedValues } from "./synced_values.ts";
@@ -27,7 +27,14 @@ const card = defineAgent({
   type: "card",
   keyedBy: "key",
   protocol: {
-    put: z.object({ key, value, color: z.string(), rank: z.int(), tags: z.array(z.string()) }),
+    put: z.object({
+      key,
+      value,
+      color: z.string(),
+      rank: z.int(),
+      tags: z.array(z.string()),
+      text: value,
+    }),
     delete: z.object({ key, value }),
     get: z.object({ key }),
     done: z.object({ value }),
@@ -40,12 +47,14 @@ const card = defineAgent({
     color: z.string().default(""),
     rank: z.int().default(0),
     tags: z.array(z.string()).default([]),
+    text: value.default(""),
   }),
   index: ({ color, rank, tags }) => ({ color, rank, tags }),
-  sortable: ["rank"],
+  sortable: ["rank", "color"],
+  search: ({ text }) => text,
   on: {
-    put(_state, { value, color, rank, tags }, ctx) {
-      ctx.update({ value, color, rank, tags });
+    put(_state, { value, color, rank, tags, text }, ctx) {
+      ctx.update({ value, color, rank, tags, text });
       ctx.answer({ type: "done", value });
     },
     // The answer is stored with the deletion, which shows when a disk has it.
@@ -59,6 +68,7 @@ const card = defineAgent({
 
 const keys = ["a", "b", "c", "d"];
 const colors = ["red", "green", "blue"];
+const texts = ["paper jam", "jam", "paper tray"];
 const readers = 3;
 
 interface Version {
@@ -66,19 +76,21 @@ interface Version {
   readonly value: string;
   /** Undefined if the entity does not exist. */
   readonly index?: { color: string; rank: number; tags: string[] };
+  readonly text?: string;
 }
 
-/** Most writes change one field or none, so that each rule is the only one that some reader needs. */
-function drawIndex(random: Random, before: Version["index"]): Version["index"] {
+/** Most writes change one field, the text, or nothing, so that each rule is the only one that some reader needs. */
+function drawContents(random: Random, { index, text }: Version): Partial<Version> {
   const drawn = {
     color: pick(random, colors),
     rank: randomInteger(random, 1, 4),
     tags: colors.filter(() => random() < 0.5),
   };
-  if (before === undefined) return drawn;
-  const change = pick(random, ["color", "rank", "tags", "nothing", "delete"]);
-  if (change === "delete") return undefined;
-  return change === "nothing" ? before : { ...before, [change]: drawn[change] };
+  if (index === undefined) return { index: drawn, text: pick(random, texts) };
+  const change = pick(random, ["color", "rank", "tags", "text", "nothing", "delete"]);
+  if (change === "delete") return {};
+  if (change === "text") return { index, text: pick(random, texts) };
+  return { index: change === "nothing" ? index : { ...index, [change]: drawn[change] }, text };
 }
 
 function drawQuestion(random: Random) {
@@ -90,24 +102,37 @@ function drawQuestion(random: Random) {
     { tags: color },
     { color, tags: pick(random, colors) },
     { rank: { gte: randomInteger(random, 2, 4) } },
+    { color: { not: color } },
+    { tags: { not: { in: [color, pick(random, colors)] } } },
+    { tags: { all: [color, pick(random, colors)] } },
   ]);
+  const filter = { where, ...random() < 0.25 && { search: pick(random, ["jam", "paper t"]) } };
   if (random() < 0.25) {
-    return { type: "ovid.count", where, ...pick(random, [{}, { by: "color" }, { by: "tags" }]) };
+    const result = pick(random, [{}, { by: "color" }, { by: "tags" }, { sum: "rank" }]);
+    return { type: "ovid.count", ...filter, ...result };
   }
+  const orderBy = pick(random, [undefined, { rank: "asc" }, { rank: "desc" }, {
+    rank: "desc",
+    color: "asc",
+  }]);
   return {
     type: "ovid.list",
-    where,
+    ...filter,
     limit: randomInteger(random, 1, 3),
-    ...pick(random, [{}, { orderBy: { rank: "asc" } }, { orderBy: { rank: "desc" } }]),
-    ...pick(random, [{}, { ask: { type: "get" } }, { onlyKeys: true }]),
+    ...orderBy && { orderBy },
+    ...pick(random, [{}, { ask: { type: "get" } }, { onlyKeys: true }, { fields: ["tags"] }]),
   };
 }
+
+const isFound = ({ index, text }: Version, question): boolean =>
+  index !== undefined && matches(index, question) && hasWords(text, question.search ?? "");
 
 /** The answer that these versions give, by plain comparisons. `last` has ended the page before. */
 function expectedOf(question, last: Version | undefined, versions: readonly Version[]) {
   const { orderBy } = question;
-  const all = versions.filter(({ index }) => index && matches(index, question))
+  const all = versions.filter((each) => isFound(each, question))
     .filter((each) => last === undefined || compareListed(last, each, orderBy) < 0);
+  if (question.sum !== undefined) return sumOf(all.map(({ index }) => index), question.sum).sum;
   if (question.type === "ovid.count") {
     const values = all.flatMap(({ index }) => index[question.by] ?? []);
     const counts = Map.groupBy(values, String).entries().map(([by, { length }]) => [by, length]);
@@ -115,12 +140,13 @@ function expectedOf(question, last: Version | undefined, versions: readonly Vers
   }
   const items = all.sort((a, b) => compareListed(a, b, orderBy)).slice(0, question.limit)
     .map(({ key, index, value }) =>
-      question.onlyKeys ? [key] : [key, index, question.ask && value]
+      question.onlyKeys ? [key] : [key, projected(index, question.fields), question.ask && value]
     );
   return { items, hasNext: all.length > question.limit };
 }
 
 function shownOf(question, result) {
+  if (question.sum !== undefined) return result.sum;
   if (question.type === "ovid.count") return { count: result.count, counts: result.counts.sort() };
   const items = result.items.map(({ key, index, answer }) =>
     question.onlyKeys ? [key] : [key, index, answer?.value]
@@ -155,8 +181,8 @@ function isExplained(question, shown, allowed: Version[][], isOneStep: boolean):
  */
 function endsOf(question, cursor: string, allowed: Version[][]): Version[] {
   const place = parseCursor(cursor, question.orderBy);
-  return allowed.flat().filter(({ key, index }) =>
-    index && matches(index, question) && place?.endsWith(keyAfter(key))
+  return allowed.flat().filter((each) =>
+    isFound(each, question) && place?.endsWith(keyAfter(each.key))
   );
 }
 
@@ -180,10 +206,11 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
 
   for (const entity of entities) {
     repeat((next) => {
-      const { key, index: before } = entity.versions.at(-1);
-      const [value, index] = [`value${++written}`, drawIndex(random, before)];
-      entity.versions.push({ key, value, index });
-      const write = { type: index ? "put" : "delete", key, value, ...index };
+      const before = entity.versions.at(-1);
+      const [{ key }, value] = [before, `value${++written}`];
+      const { index, text } = drawContents(random, before);
+      entity.versions.push({ key, value, index, text });
+      const write = { type: index ? "put" : "delete", key, value, ...index && { ...index, text } };
       world.operator.ask("card", write, (answer) => {
         if (answer.type !== "done") violated(`A write has failed: ${answer.why}`);
         entity.acked++;
@@ -199,7 +226,7 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
       const oldest = entities.map(({ acked }) => acked - 1);
       const isList = question.type === "ovid.list";
       const { ends: _, ...query } = question;
-      const asked = isList ? beginList(query).question : query;
+      const asked = (isList ? beginList : beginCount)(query).question;
       world.operator.ask("card", asked, (result) => {
         if (result.type !== resultType) violated(`A list has failed: ${result.why}`);
         const allowed = entities.map(({ versions, acked }, at) =>
@@ -217,7 +244,7 @@ function play({ world, random, safetyMs, violated }: Stage<string>, place: objec
         }
         const { items, next: after } = progress.page;
         // Half of the next pages have only keys, as those by which a client skips an `offset`.
-        nextPage = after !== undefined && items.at(-1)?.index !== undefined
+        nextPage = after !== undefined && items.at(-1)?.index?.rank !== undefined
           ? {
             ...query,
             after,

@@ -26,7 +26,7 @@ for (const [name, place] of Object.entries(places)) {
       return answers;
     }
     const put = (key: string, color: string) => (
-      { type: "put", key, value: "", color, rank: 1, tags: [] }
+      { type: "put", key, value: "", color, rank: 1, tags: [], text: "" }
     );
     const reads = (color: string) =>
       ["ovid.list", "ovid.count"].map((type) => ({ type, where: { color } }));
