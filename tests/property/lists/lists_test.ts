@@ -78,7 +78,7 @@ const onStores: Record<string, Omit<Search, "place">> = {
   "in all phases of a flush": {
     keys: 80,
     moves: 90,
-    runs: 3,
+    runs: 6,
     hasOutlier: true,
     reaches: [...steps, ...phases, "a search that finds", "several orders"],
   },
@@ -86,6 +86,7 @@ const onStores: Record<string, Omit<Search, "place">> = {
   "with a unique field": {
     keys: 40,
     moves: 90,
+    runs: 3,
     code: { isUnique: true },
     reaches: ["a value that is taken"],
   },
