@@ -64,7 +64,7 @@ const canaries = [
   {
     what: "the field of its order or its count",
     breakage: misread(({ filter }) => ({ fields: filter.conditions.map(({ field }) => field) })),
-    seeds: { "one box": 3, vr: 15 },
+    seeds: { "one box": 3, vr: 12 },
   },
   {
     what: "the elements of an array",
