@@ -39,9 +39,17 @@ export interface IndexedValues {
   readonly intervals?: readonly Interval[] | undefined;
 }
 
-/** The values as disjoint, ascending intervals. */
-export function intervalsOf({ sortKeys, intervals = [] }: IndexedValues): readonly Interval[] {
-  return sortKeys ? [...sortKeys].sort().map((sortKey) => [sortKey, endOf(sortKey)]) : intervals;
+/** The values that meet a condition, as disjoint, ascending intervals. */
+export function intervalsOf(condition: FieldCondition): readonly Interval[] {
+  const { sortKeys, intervals = [], isNegated } = condition;
+  const own = sortKeys
+    ? [...sortKeys].sort().map((each): Interval => [each, endOf(each)])
+    : intervals;
+  if (!isNegated) return own;
+  return [...own, undefined].map((next, at) => [
+    own[at - 1]?.[1] ?? allSortKeys[0],
+    next?.[0] ?? allSortKeys[1],
+  ]);
 }
 
 /**
@@ -96,7 +104,7 @@ export interface KeyCandidates {
  */
 export type Candidates =
   | KeyCandidates
-  | IndexedValues & { readonly kind: "values" }
+  | FieldCondition & { readonly kind: "values" }
   | { readonly kind: "words"; readonly terms: readonly SearchTerm[] };
 
 /**
@@ -144,8 +152,8 @@ export interface StoreIndex {
   /** The first values of a field within an interval, each with the number of its entities. */
   tallies(field: string, interval: Interval, limit: number): [sortKey: string, count: number][];
   /**
-   * An upper bound for the number of candidates, or any number above `most` if there are more. The
-   * count of a `KeyCandidates` is exact, and ignores its bounds.
+   * About how many candidates there are, or any number above `most` if there are more, or if this
+   * index cannot look them up. The count of `KeyCandidates` is exact, and ignores their bounds.
    */
   count(candidates: Candidates, most: number): number;
   /** The key of the entity that has `offset` others before it in a range. */

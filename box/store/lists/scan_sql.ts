@@ -102,7 +102,7 @@ export class ScanSql {
     return "list_value v";
   }
 
-  #tableOfValues(values: IndexedValues): string {
+  #tableOfValues(values: FieldCondition): string {
     const { field } = values;
     const intervals = intervalsOf(values);
     const [low, high] = intervals.length === 1

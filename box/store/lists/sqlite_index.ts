@@ -7,9 +7,11 @@ import {
   type Aggregation,
   type Candidates,
   endOf,
+  type IndexedValues,
   type IndexScan,
   type IndexTotals,
   type Interval,
+  intervalsOf,
   type KeyCandidates,
   onlyValueOf,
   placeOf,
@@ -26,6 +28,9 @@ import { type TokenQuery, tokenQueryOf } from "./token_query.ts";
 /** The most field names that are remembered. Callers can ask for any number of them. */
 const namesMax = 1024;
 
+/** The scans whose size may be guessed, and how many times larger one may then be. */
+const guessed = { entitiesMax: 1024, errorMax: 8 };
+
 const unfiltered = { conditions: [], terms: [], order: [], from: "" } as const;
 
 /** The index of one version of a store that has the tables. */
@@ -36,6 +41,7 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   readonly #query: RunQuery;
   readonly #fields = new Map<string, ListField | undefined>();
   readonly #tokenQueries = new WeakMap<readonly SearchTerm[], TokenQuery>();
+  #total: number | undefined;
 
   constructor(path: string, query: RunQuery) {
     this.#path = path;
@@ -76,10 +82,10 @@ export class SqliteIndex implements StoreIndex, ListSchema {
   }
 
   #tallyOf(value: KeyCandidates["value"]): number {
-    const tallies = value === undefined
-      ? this.#talliesOf(listLayout.totalField, ["", " "], 1)
-      : this.tallies(value.field, [value.sortKey, endOf(value.sortKey)], 1);
-    return tallies[0]?.[1] ?? 0;
+    if (value === undefined) {
+      return this.#total ??= this.#talliesOf(listLayout.totalField, ["", " "], 1)[0]?.[1] ?? 0;
+    }
+    return this.tallies(value.field, [value.sortKey, endOf(value.sortKey)], 1)[0]?.[1] ?? 0;
   }
 
   count(candidates: Candidates, most: number): number {
@@ -88,24 +94,47 @@ export class SqliteIndex implements StoreIndex, ListSchema {
       if (count > 0 || this.keyAt({ ...candidates, from: "" }, 0) === undefined) return count;
       throw storeError(this.#path, "its index lacks a tally");
     }
-    if (candidates.kind === "words") {
-      const { expression, countMax } = this.tokenQueryOf(candidates.terms);
-      if (countMax <= most || expression === undefined) return countMax;
-      const sql = "select count(*) from (select 1 from list_token(?) limit ? + 0)";
-      return Number(this.#query(sql, expression, most + 1)[0]?.[0]);
-    }
-    const id = this.fieldOf(candidates.field)?.id ?? null;
-    if (candidates.sortKeys !== undefined) {
+    if (candidates.kind === "words") return this.#countMatches(candidates.terms, most);
+    if (!candidates.isNegated) return this.#countValues(candidates, most);
+    // The rows of the other values find all entities without these, if each has exactly one value.
+    const { field, sortKeys } = candidates;
+    if (sortKeys === undefined || this.fieldOf(field)?.hasArrays) return Infinity;
+    const count = this.#tallyOf(undefined) - this.#countValues({ field, sortKeys }, Infinity);
+    if (count > most) return count;
+    const others = this.#countValues({ field, intervals: intervalsOf(candidates) }, most);
+    return others === count ? count : Infinity;
+  }
+
+  #countValues({ field, sortKeys, intervals = [] }: IndexedValues, most: number): number {
+    const id = this.fieldOf(field)?.id ?? null;
+    if (sortKeys !== undefined) {
       const sql = `select total(count) from list_tally
         where field = ? and value in (select value from json_each(?))`;
-      return Number(this.#query(sql, id, JSON.stringify([...candidates.sortKeys]))[0]?.[0]);
+      return Number(this.#query(sql, id, JSON.stringify([...sortKeys]))[0]?.[0]);
     }
     const sql = `select count(*) from
       (select 1 from list_value where field = ? and value >= ? and value < ? limit ? + 0)`;
-    return (candidates.intervals ?? []).reduce(
+    return intervals.reduce(
       (sum, [low, high]) => sum + Number(this.#query(sql, id, low, high, most + 1)[0]?.[0]),
       0,
     );
+  }
+
+  /**
+   * A query of FTS5 takes as long as a short scan. So while a wrong choice costs little, the words
+   * are taken to be independent.
+   */
+  #countMatches(terms: readonly SearchTerm[], most: number): number {
+    const { expression, counts } = this.tokenQueryOf(terms);
+    const countMax = Math.min(...counts);
+    if (countMax <= most || expression === undefined) return countMax;
+    if (most < guessed.entitiesMax) {
+      const total = this.#tallyOf(undefined);
+      const likely = counts.reduce((likely, count) => likely * count / total, total);
+      if (likely > most || countMax <= guessed.errorMax * most) return Math.ceil(likely);
+    }
+    const sql = "select count(*) from (select 1 from list_token(?) limit ? + 0)";
+    return Number(this.#query(sql, expression, most + 1)[0]?.[0]);
   }
 
   keyAt(range: KeyCandidates, offset: number): string | undefined {

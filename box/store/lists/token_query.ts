@@ -13,8 +13,8 @@ export interface TokenQuery {
   readonly expression: string | null | undefined;
   /** The terms that an entity may lack even though the expression finds it. */
   readonly unchecked: readonly SearchTerm[];
-  /** No more entities match than this. */
-  readonly countMax: number;
+  /** For each operand of the expression, how many entities it finds at most. */
+  readonly counts: readonly number[];
 }
 
 const limits = {
@@ -46,9 +46,9 @@ export function tokenQueryOf(query: RunQuery, terms: readonly SearchTerm[]): Tok
     if (!isExact || own.includes(undefined)) unchecked.push(term);
     operands.push(...own.filter((operand) => operand !== undefined));
   }
-  const countMax = Math.min(...operands.map(([, count]) => count));
+  const counts = operands.map(([, count]) => count);
   const expression = operands.map(([expression]) => expression).join(" AND ") || undefined;
-  return { expression: countMax === 0 ? null : expression, unchecked, countMax };
+  return { expression: counts.includes(0) ? null : expression, unchecked, counts };
 }
 
 function tokenOperandOf(query: RunQuery, token: string): Operand {

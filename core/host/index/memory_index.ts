@@ -1,6 +1,8 @@
 // An index in memory. It serves the stores that have no file, and the changes that any store still
-// lacks. It sorts and tallies a field only once a call needs that, and has no lookup by words.
+// lacks. It sorts and tallies a field only once a call needs that, and has no lookup by words or by
+// a negation.
 
+import { assert } from "../../error.ts";
 import { keyAfter } from "../../store.ts";
 import {
   type Aggregation,
@@ -110,6 +112,7 @@ export class MemoryIndex implements StoreIndex {
       const { value } = candidates;
       return value ? this.#sectionOf(value.field).tallies.get(value.sortKey) ?? 0 : this.size;
     }
+    if (candidates.isNegated) return Infinity;
     let count = 0;
     for (const interval of intervalsOf(candidates)) {
       for (const [, more] of this.tallies(candidates.field, interval, most + 1)) count += more;
@@ -159,6 +162,7 @@ export class MemoryIndex implements StoreIndex {
     const filter = candidates.kind === "words"
       ? { conditions, terms: [...terms, ...candidates.terms] }
       : scan;
+    assert(candidates.kind !== "values" || !candidates.isNegated, "a scan has what was counted");
     for (const rowKey of this.#keysOf(candidates)) {
       const entry = this.#entries.get(rowKey);
       if (entry === undefined || !passes(entry, filter)) continue;

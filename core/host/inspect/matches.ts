@@ -91,7 +91,7 @@ class Matches {
 
   constructor(query: IndexQuery, limit: number, budget: number) {
     const { index, index: { present } } = query;
-    const start = { rest: "", size: limit, limit: Math.min(limit, readMax.first), budget };
+    const start = { rest: "", size: 4 * limit, limit: Math.min(limit, readMax.first), budget };
     this.#query = query;
     this.#cursors = [{
       ...start,

@@ -113,12 +113,10 @@ function sourcesOf({ conditions, terms }: IndexFilter, from: string): Source[] {
   const ranges: Source[] = [];
   const others: Source[] = [];
   for (const condition of conditions) {
-    const { field, sortKeys, intervals, isNegated } = condition;
-    if (isNegated) continue;
     const left = { conditions: conditions.filter((each) => each !== condition), terms };
     const value = onlyValueOf(condition);
     if (value !== undefined) ranges.push({ ...left, candidates: { kind: "keys", value, from } });
-    else others.push({ ...left, candidates: { kind: "values", field, sortKeys, intervals } });
+    else others.push({ ...left, candidates: { kind: "values", ...condition } });
   }
   ranges.push({ conditions, terms, candidates: { kind: "keys", from } });
   if (terms.length === 0) return [...ranges, ...others];
