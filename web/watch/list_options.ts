@@ -24,7 +24,7 @@ export interface ListOptionsProps {
 
 const operatorWords: Record<keyof Operators, string> = {
   in: "is one of",
-  not: "is none of",
+  not: "is not one of",
   all: "has all of",
   gt: "is above",
   gte: "is at least",

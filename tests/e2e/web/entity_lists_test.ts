@@ -146,9 +146,9 @@ browserTest(
         await field("Second order").selectOption("at, descending");
         await field("Count").selectOption("sum of at");
         await see(".counts", "10 entities match. The sum of at is 45.");
-        await add("tags", "is none of", "t0");
+        await add("tags", "is not one of", "t0");
         await add("tags", "has all of", markup);
-        await add("postedAt", "is none of", "2027-01-02");
+        await add("postedAt", "is not one of", "2027-01-02");
         await page.reload();
         await see(".counts", "4 entities match. The sum of at is 21.");
         await see("tbody", /^a7.*a8.*a4.*a2/);
