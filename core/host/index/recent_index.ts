@@ -19,6 +19,7 @@ interface Entities {
   readonly observer: { recentIndex?: RecentIndex };
   readonly unwrittenKeys: readonly string[];
   isUnwritten(key: string): boolean;
+  keys(from: string, limit: number): string[];
   peek(key: string): unknown;
   unindexedRowOf(key: string): string;
 }
@@ -112,7 +113,7 @@ export class RecentIndex {
       const rowKey = rowKeyOf(key);
       const entry = this.#entities.isUnwritten(key)
         ? this.#unwrittenEntryOf(definition, key)
-        : this.#index.entryOf(rowKey, this.#hasWords);
+        : this.#writtenEntryOf(rowKey);
       length += entry?.words.length ?? 0;
       if (!this.#rowKeys.has(rowKey)) this.#stored?.unread.add(rowKey);
       this.#rowKeys.add(rowKey);
@@ -155,6 +156,14 @@ export class RecentIndex {
 
   #isRecent(key: string): boolean {
     return this.#entities.isUnwritten(key) || this.#index.isPending(rowKeyOf(key));
+  }
+
+  #writtenEntryOf(rowKey: string): IndexEntry | undefined {
+    const entry = this.#index.entryOf(rowKey, this.#hasWords);
+    if (entry !== undefined) return entry;
+    // An entity without fields has no `fields` row either.
+    const exists = this.#entities.keys(rowKey, 1)[0] === rowKey;
+    return exists ? indexEntryOf(parseFields(noFields)) : undefined;
   }
 
   #unwrittenEntryOf(definition: AgentDefinition, key: string): IndexEntry | undefined {

@@ -150,11 +150,14 @@ export class IndexReader {
   rowOf(rowKey: string, durable?: unknown): FieldsRow | undefined {
     const { index, entities } = this.#base;
     const { definition, definition: { sortable = [] } } = this.#step.instance;
+    const isCompared = index.from === undefined || rowKey < index.from;
     if (this.isRecent(rowKey)) {
       const row = this.present.get(rowKey)?.row;
-      return row && { ...row, fields: copyJson(row.fields) };
+      if (row === undefined) return undefined;
+      // Before a reload, other code may have written the rows that wait for a flush.
+      const isCurrent = isCompared || dataOf(this.#step).entities.isUnwritten(textOfRowKey(rowKey));
+      if (isCurrent) return { ...row, fields: copyJson(row.fields) };
     }
-    const isCompared = index.from === undefined || rowKey < index.from;
     if (durable === undefined && (isCompared || !index.isBuilding)) {
       return parseFields(index.textOf(rowKey));
     }

@@ -6,6 +6,7 @@ import { keysIn, rowKeyOf } from "../../store.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
 import { valueBytesMax, wrapperBytesMax } from "../../data/lengths.ts";
 import { withDerived } from "../../contract/own_parts.ts";
+import { MemoryIndex } from "../index/memory_index.ts";
 
 const indexes = [
   ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
@@ -378,3 +379,43 @@ for (const limits of [null, {}]) {
     );
   });
 }
+
+/** Encodes the rows of all changed entities, as a flush does before the store has them. */
+function encodeRows({ data: { entities } }) {
+  for (const key of entities.unwrittenKeys) entities.rowOf(key);
+}
+
+Deno.test("an entity that has lost its last field is listed before its flush has ended", () => {
+  const index = ({ notes }) => ({ owner: notes.length === 1 ? notes[0] : undefined });
+  const agent = new Accounts(accountOf({ index }));
+  for (const key of ["a", "b", "c"]) agent.act(key, "note:ann");
+  agent.checkpoint();
+  agent.act("a", "note:nobody");
+  agent.act("b", "delete");
+  encodeRows(agent);
+  const where = { owner: { not: { in: ["ann", "bob"] } } };
+  assertEquals(keysOf(listAll(agent)), ["a", "c"]);
+  assertEquals(listAll(agent, { where }), [{ key: "a", index: {} }]);
+  assertEquals(agent.inspect("count", { where }).count, 1);
+});
+
+Deno.test("after a reload, a page has the new fields of an entity whose rows wait for a flush", () => {
+  const agent = filled(100, ({ notes }) => ({ last: notes.at(-1) }));
+  agent.act("z", "note:x");
+  const definition = accountOf({ index: ({ notes }) => ({ last: notes.at(-1)?.toUpperCase() }) });
+  agent.data.recode({ ...agent.data.entities.code, definition });
+  assertEquals(listAll(agent, { prefix: "z" }, "entities"), [{ key: "z", index: { last: "X" } }]);
+});
+
+Deno.test("a list of a store that is being migrated lacks an entity that has only its old rows", () => {
+  const index = ({ notes }) => ({ at: notes[1] });
+  const agent = new Accounts(accountOf({ index, sortable: ["at"] }));
+  for (const key of ["a", "b"]) agent.act(key, "note:x");
+  agent.checkpoint();
+  agent.act("a", "delete");
+  agent.checkpoint();
+  const { store } = agent.data;
+  store.commit(["a", "b"].map((key) => ["indexed", `order ["at"] 0 ${key}`, ""]));
+  store.readIndex = (read) => read(new MemoryIndex(false));
+  assertEquals(keysOf(listAll(agent, { orderBy: { at: "asc" } })), ["b"]);
+});

@@ -43,7 +43,9 @@ export function scanOf(
     const rowKey = rowKeyOf(place);
     if (conditions.length + order.length === 0 && !index.isRecent(rowKey)) return rowKey;
     const entry = index.entryOf(rowKey);
-    const isMatch = entry !== undefined && passes(entry, { conditions, terms: [] }) &&
+    // Each entity has a sort key for a sortable field, unless it was deleted.
+    if (entry === undefined || (order.length > 0 && entry.sortKeys.size === 0)) return undefined;
+    const isMatch = passes(entry, { conditions, terms: [] }) &&
       placeOfEntry(order, rowKey, entry) === place;
     return isMatch ? rowKey : undefined;
   };
