@@ -17,7 +17,9 @@ import { exists } from "../if_there.ts";
 import { FileStore } from "./folder.ts";
 import { isLoss, parseLine } from "./row_lines.ts";
 import { loadModules } from "./database.ts";
+import { isOldIndexRow } from "./legacy/format7_index.ts";
 import { createListTables, hasListTables } from "./lists/tables.ts";
+import { listParts } from "./lists/update.ts";
 import { openToWrite } from "./sqlite.ts";
 
 /** How many characters of rows share a transaction of a copy. */
@@ -32,6 +34,8 @@ export class StoreCopy implements Disposable {
   #rest = "";
   /** The rows whose latest lines say that they are lost. */
   readonly #lost = new Map<string, LostRow>();
+  /** Whether the copy derives its own index, and needs none of the rows of format 7. */
+  #hasListTables = false;
 
   constructor(folder: string, name: string) {
     this.#store = new FileStore(folder, name);
@@ -44,6 +48,9 @@ export class StoreCopy implements Disposable {
     this.#rest = lines.pop() ?? "";
     for (const line of lines) {
       const change = parseLine(line);
+      this.#hasListTables ||= listParts.setsIndexedFormat(listParts, change);
+      // The old rows still have the values of deleted entities, which would stay in free pages.
+      if (this.#hasListTables && isOldIndexRow(change)) continue;
       const row: LostRow = [change[0], change[1]];
       this.#changes.push(change);
       if (isLoss(change)) this.#lost.set(lostKeyOf(row), row);

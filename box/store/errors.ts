@@ -42,7 +42,9 @@ export function vanishedError(path: string): OvidError | undefined {
 export const isFileFault = (why: string): boolean =>
   remedyOf(why) === undefined && (/malformed|not a database|no such (table|column)/.test(why) ||
     // A flipped bit in the file's header or schema causes these errors.
-    /file format|readonly database|constraint|columns but|datatype mismatch/.test(why));
+    /file format|readonly database|constraint|columns but|datatype mismatch/.test(why) ||
+    // Damage to the tables of an index causes these.
+    /^fts5: corrupt|^duplicate column name|has no column named/.test(why));
 
 const remedyOf = (why: string): string | undefined =>
   remedies.find(([start]) => why.startsWith(start))?.[1];

@@ -2,6 +2,7 @@
 // tables of ../lists/ get all entities. Until then lists also read the old rows
 // (core/host/inspect/legacy/format7_rows.ts), so those are deleted last.
 
+import type { RowChange } from "../../../core/store.ts";
 import type { Database } from "../database.ts";
 import type { ListParts } from "../lists/update.ts";
 
@@ -9,6 +10,10 @@ import type { ListParts } from "../lists/update.ts";
 export const selectUnmigrated = `select 1 from list_build
   union all select 1 from indexed where key >= 'order [' and key < 'order!'
   union all select 1 from indexed where key >= 'value [' and key < 'value!' limit 1`;
+
+export function isOldIndexRow([table, key]: RowChange): boolean {
+  return table === "indexed" && (key.startsWith("order [") || key.startsWith("value ["));
+}
 
 /** Sent to the writer's thread as source code, so it must be self-contained. */
 export function migrateIndexSlice(parts: ListParts, database: Database): void {

@@ -193,3 +193,69 @@ slow.test("an old store gets its tables with its first flush, while it is writte
   assertEquals(["value", "order"].flatMap((kind) => [...keysIn(store, "indexed", kind)]), []);
   await rig.scrub();
 });
+
+Deno.test("a rewrite during a migration leaves no old row of a deleted entity", async () => {
+  await using rig = rigOf(1);
+  const fields = formatFields({ sortable: [], fields: { name: "secretname" } });
+  await rig.write([
+    rig.metaOf(1),
+    ["indexed", "fields a", fields],
+    ["indexed", 'value ["name","secretname"] a', ""],
+    ["indexed", 'order ["at"] 0 a', ""],
+  ]);
+  await rig.write([rig.metaOf(indexedStoreVersion), ["indexed", "fields a", null]]);
+  await rig.stores.rewrite(rig.store.name);
+  assert(!Deno.readTextFileSync(rig.store.path).includes("secret"));
+});
+
+Deno.test("a slice of a migration has few entities if they are large", async () => {
+  await using rig = rigOf(1);
+  const fields = formatFields({ sortable: [], fields: {}, hasWords: true });
+  const rows = ["a", "b", "c"].flatMap((key) => [
+    ["indexed", `fields ${key}`, fields],
+    ["indexed", `words ${key}`, ` ${key.repeat(600_000)} `],
+  ]);
+  rig.store.commit([rig.metaOf(1), ...rows]);
+  rig.store.commit([rig.metaOf(indexedStoreVersion)]);
+  const counts = [];
+  while (rig.store.reader.isMigrating) {
+    rig.store.commit([]);
+    counts.push(rig.store.readIndex((index) => index.count(everyKey, Infinity)));
+  }
+  assertEquals(counts, [2, 3]);
+  await rig.scrub();
+});
+
+Deno.test("a flush that meets damage to the tables reports it, and is not just refused", async () => {
+  for (
+    const sql of [
+      "delete from list_token_data",
+      "update list_token_data set block = x'ffffffffffffffff' where id = 10",
+      "update list_field set has_column = 0",
+      "update list_field set id = id + 7",
+    ]
+  ) {
+    await using rig = rigOf();
+    const fields = formatFields({ sortable: [], fields: { name: "x" }, hasWords: true });
+    const rowsOf = (
+      key,
+    ) => [["indexed", `fields ${key}`, fields], ["indexed", `words ${key}`, " x "]];
+    rig.store.commit([rig.metaOf(indexedStoreVersion), ...rowsOf("a")]);
+    rig.store.release();
+    {
+      using database = new (loadModules().DatabaseSync)(rig.store.path, { defensive: false });
+      database.exec(sql);
+    }
+    assertEquals(assertThrows(() => rig.store.commit(rowsOf("b"))).code, "store.corrupt", sql);
+  }
+});
+
+Deno.test("a copy during a migration has no old row of a deleted entity, even in free pages", async () => {
+  await using rig = rigOf();
+  using copy = new StoreCopy(rig.folder, "store-copy.sqlite");
+  const old = ['value ["name","secretname"] a', 'order ["at"] 5secretdate a'];
+  const rows = [rig.metaOf(indexedStoreVersion), ...old.map((key) => ["indexed", key, ""])];
+  copy.write(rows.map(lineOf).join(""));
+  copy.finish();
+  assert(!Deno.readTextFileSync(`${rig.folder}/store-copy.sqlite`).includes("secret"));
+});

@@ -47,6 +47,7 @@ export const listParts = {
   entityReaderOf,
   fieldRegistryOf,
   formerRowsOf,
+  setsIndexedFormat,
   updateEntities,
   updateListTables,
   updateTallies,
@@ -82,6 +83,15 @@ interface Writing {
   readonly rest: () => void;
 }
 
+/** Whether a change writes the metadata of a store that has the tables. */
+function setsIndexedFormat(
+  parts: { readonly metaKey: string; readonly indexedStoreVersion: number },
+  [table, key, value]: RowChange,
+): boolean {
+  return table === "meta" && key === parts.metaKey && value !== null && value.startsWith("{") &&
+    JSON.parse(value).format === parts.indexedStoreVersion;
+}
+
 /**
  * Call this before `changes` are written, since it reads the rows that they replace. The first
  * transaction that gives a store the format of an index creates the tables.
@@ -93,10 +103,7 @@ function updateListTables(
   rest: () => void,
 ): void {
   if (!parts.hasListTables(database)) {
-    const isIndexed = ([table, key, value]: RowChange) =>
-      table === "meta" && key === parts.metaKey && value?.startsWith("{") &&
-      JSON.parse(value).format === parts.indexedStoreVersion;
-    if (!changes.some(isIndexed)) return;
+    if (!changes.some((change) => parts.setsIndexedFormat(parts, change))) return;
     parts.createListTables(database);
   }
   const textsOf = (prefix: string): Texts => {
@@ -118,13 +125,24 @@ function buildListTables(parts: ListParts, database: Database): boolean {
   if (!parts.hasListTables(database)) return false;
   const [from] = query("select next from list_build")()[0] ?? [];
   if (from === undefined) return false;
-  const limit = 2048;
-  const rowsOf = query(`select key, checksum, value from indexed
-    where key >= ?1 || ?2 and key < rtrim(?1) || '!' order by key limit ${limit}`);
-  const textsOf = (prefix: string, through?: string): Texts => {
+  const sliceMax = { entities: 2048, bytes: 1_000_000 };
+  const sizes = query(`select substr(own.key, length(?1) + 1),
+      octet_length(own.value) + ifnull(octet_length(words.value), 0)
+    from indexed own left join indexed words on words.key = ?3 || substr(own.key, length(?1) + 1)
+    where own.key >= ?1 || ?2 and own.key < rtrim(?1) || '!'
+    order by own.key limit ${sliceMax.entities}`)(parts.fieldsPrefix, from, parts.wordsPrefix);
+  let bytes = 0;
+  const [last] =
+    (sizes as [string, number][]).find(([, size], at) =>
+      (bytes += size) >= sliceMax.bytes || at === sliceMax.entities - 1
+    ) ?? [];
+  const rowsOf = query("select key, checksum, value from indexed where key >= ? and key < ?");
+  const textsOf = (prefix: string): Texts => {
     const texts = new Map<string, string>();
-    for (const [key, checksum, value] of rowsOf(prefix, from) as [string, number, string][]) {
-      if (through !== undefined && key > prefix + through) break;
+    const below = last === undefined ? `${prefix.trimEnd()}!` : `${prefix}${last}\x01`;
+    for (
+      const [key, checksum, value] of rowsOf(prefix + from, below) as [string, number, string][]
+    ) {
       if (parts.checksumOf(key, String(value)) !== checksum) {
         throw new Error(`the row ${JSON.stringify(key.slice(0, 1000))} is malformed`);
       }
@@ -132,10 +150,8 @@ function buildListTables(parts: ListParts, database: Database): boolean {
     }
     return texts;
   };
-  const fields = textsOf(parts.fieldsPrefix);
-  const last = [...fields.keys()][limit - 1];
-  parts.updateEntities(parts, database, fields, () => {});
-  parts.updateTokens(parts, database, textsOf(parts.wordsPrefix, last), () => {});
+  parts.updateEntities(parts, database, textsOf(parts.fieldsPrefix), () => {});
+  parts.updateTokens(parts, database, textsOf(parts.wordsPrefix), () => {});
   if (last === undefined) database.exec("delete from list_build");
   else query("update list_build set next = ?")(`${last}\x01`);
   return true;
