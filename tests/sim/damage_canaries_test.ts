@@ -28,8 +28,8 @@ const canaries = [
   ['a missing row that reads as "no such entity"', /lose entity/, differs, 31, busy],
   // A row must be flushed twice before the damage, and be read after it.
   ["a reverted entity", /revert entity/, differs, 93, busy],
-  ["a lost idempotency key", /lose answer/, differs, 87],
-  ["a lost row of the index", /lose indexed/, /list|count/, 87],
+  ["a lost idempotency key", /lose answer/, differs, 87, busy],
+  ["a lost row of the index", /lose indexed/, /list|count/, 87, busy],
 ] as const;
 
 for (const [what, unchecked, failure, recorded, sizes] of canaries) {

@@ -2,6 +2,9 @@
 // their answers with a model.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { indexLimits } from "../../../core/contract/index_fields.ts";
+import { filterOf } from "../../../core/host/inspect/conditions.ts";
+import { queryLimits } from "../../../core/messages/list_query.ts";
 import { encodeData } from "../../../core/data/data.ts";
 import { sortKeyOf } from "../../../core/data/sort_key.ts";
 import { formatFields } from "../../../core/host/index/index_rows.ts";
@@ -128,6 +131,27 @@ Deno.test("a rewrite leaves no token of a deleted text", async () => {
   await rig.write(rows.map(([table, key]) => [table, key, null]));
   await rig.stores.rewrite(rig.store.name);
   assert(!Deno.readTextFileSync(rig.store.path).includes("secret"));
+});
+
+Deno.test("the largest filter that a caller may send is within SQLite's limits", async () => {
+  await using rig = rigOf();
+  const listOf = (length: number) => Array.from({ length }, (_, at) => `${at}`);
+  const names = listOf(indexLimits.fields).map((at) => `f${at}`);
+  const fields = Object.fromEntries(names.map((name) => [name, listOf(queryLimits.all)]));
+  const search = listOf(queryLimits.searchWords).join(" ");
+  await rig.write([
+    rig.metaOf(indexedStoreVersion),
+    ["indexed", "fields a", formatFields({ sortable: [], fields, hasWords: true })],
+    ["indexed", "words a", formatWords(search)],
+  ]);
+  const operators = {
+    in: listOf(queryLimits.in),
+    all: listOf(queryLimits.all),
+    not: { in: listOf(queryLimits.in).map((each) => `not ${each}`) },
+  };
+  const where = Object.fromEntries(names.map((name) => [name, operators]));
+  const scan = { ...all, ...filterOf({ where, search }), candidates: everyKey };
+  assertEquals(rig.store.readIndex((index) => index.places(scan, 9)), ["a"]);
 });
 
 const damages = [

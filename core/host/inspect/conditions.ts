@@ -16,7 +16,9 @@ import {
   type FieldCondition,
   type IndexFilter,
   type Interval,
+  placeOf,
   type SortOrder,
+  splitPlace,
 } from "../../store_index.ts";
 import { termsOf } from "../../text/words.ts";
 import { InspectionRefusal } from "./refusal.ts";
@@ -44,6 +46,18 @@ export function fieldsIn({ conditions, terms }: IndexFilter): string[] {
 
 export function orderOf(orderBy: Ordering = {}): SortOrder {
   return Object.entries(orderBy).map(([field, way]) => ({ field, isDescending: way === "desc" }));
+}
+
+/** @throws {Refusal} unless a scan in this order can begin at a place that a caller has sent. */
+export function requirePlace(order: SortOrder, place: string, option: string): void {
+  const { sortKeys, rowKey } = splitPlace(order, place);
+  const isPlace = placeOf(order, sortKeys, rowKey) === place && !rowKey.includes("\0") &&
+    sortKeys.every((sortKey) => /^[!-~]+ $/.test(sortKey));
+  if (isPlace) return;
+  throw new InspectionRefusal({
+    why: `${option}: expected that of an earlier result`,
+    field: option,
+  });
 }
 
 /** A condition has `intervals` exactly if it has a range operator, also beside `sortKeys`. */

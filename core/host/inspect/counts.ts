@@ -7,7 +7,7 @@ import { valueOfSortKey } from "../../data/sort_key.ts";
 import type { Inspections, Relay, Results } from "../../messages/inspection.ts";
 import type { IndexFilter, SortOrder } from "../../store_index.ts";
 import type { ListReads, Step } from "../step.ts";
-import { fieldsIn, filterOf } from "./conditions.ts";
+import { fieldsIn, filterOf, requirePlace } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { type Found, sharedProblems } from "./pages.ts";
 import { totalsOf } from "./totals.ts";
@@ -48,6 +48,7 @@ export function countEntities(
   const reads = { filter, fields, shown: [], isOutOfBudget: false };
   if (shard < (start?.shard ?? 0)) return { ...before, reads };
   const from = shard === start?.shard ? start.from : "";
+  requirePlace(order, from, "resume");
   const room = lengths.page - jsonLength(before.counts);
   const own = totalsOf({ ...filter, index, order, by, sum, from, room });
   // Check again: reading an entity may have revealed that a field's index must be rebuilt.

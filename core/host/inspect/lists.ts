@@ -13,7 +13,7 @@ import {
 import { rowKeyOf, textOfRowKey } from "../../store.ts";
 import type { ListReads, Step } from "../step.ts";
 import { askerOf } from "./ask.ts";
-import { fieldsIn, filterOf, orderOf } from "./conditions.ts";
+import { fieldsIn, filterOf, orderOf, requirePlace } from "./conditions.ts";
 import { IndexReader } from "./index_reader.ts";
 import { type IndexQuery, scanOf } from "./matches.ts";
 import {
@@ -176,6 +176,7 @@ function findFailing(query: IndexQuery, question: Question, step: Step): Found<s
 function limitsOf(question: Question): { readonly from: string; readonly limit: number } {
   const { after, orderBy, prefix = "", limit = pageLimits.usual } = question;
   const start = parseCursor(after, orderBy) ?? "";
+  requirePlace(orderOf(orderBy), start, "after");
   const first = orderBy === undefined ? rowKeyOf(prefix).slice(0, placeLength) : "";
   return { from: start > first ? start : first, limit };
 }

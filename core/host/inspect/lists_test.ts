@@ -7,6 +7,7 @@ import { slow } from "../../../tests/rigs/slow.ts";
 import { valueBytesMax, wrapperBytesMax } from "../../data/lengths.ts";
 import { withDerived } from "../../contract/own_parts.ts";
 import { MemoryIndex } from "../index/memory_index.ts";
+import { formatCursor } from "../../messages/cursor.ts";
 
 const indexes = [
   ({ notes }) => ({ last: notes.at(-1), count: notes.length % 3 }),
@@ -276,6 +277,19 @@ slow.test("a page reads few rows, and a step ends though two filters hardly meet
   assertEquals([agent.inspect("list", { where }).items, keysOf(listAll(agent, { where }))], [[], [
     "109998",
   ]]);
+});
+
+Deno.test("a cursor that is no place in the order is refused", () => {
+  const agent = new Accounts(accountOf({ index: () => ({ at: 1 }), sortable: ["at"] }));
+  agent.act("a", "note:x");
+  for (const orderBy of [{ at: "asc" }, { at: "desc" }] as const) {
+    for (const place of ["zzzz", "é ~"]) {
+      const after = formatCursor(place, orderBy);
+      assertEquals(agent.inspect("list", { orderBy, after }).code, "invalid");
+    }
+  }
+  const resume = { shard: 0, shards: 1, from: "zzzz" };
+  assertEquals(agent.inspect("count", { where: { at: { gt: 0 } }, resume }).code, "invalid");
 });
 
 Deno.test("a page of long keys ends where a message does", () => {

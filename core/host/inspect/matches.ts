@@ -73,8 +73,6 @@ interface Cursor {
   places: string[];
   /** Where the next read begins; undefined at the end. */
   rest: string | undefined;
-  /** The latest place that it was told to skip ahead to. */
-  skippedTo?: string;
   /** The size of its next stretch, and how many places that gives at most. */
   size: number;
   limit: number;
@@ -125,8 +123,7 @@ class Matches {
       if (first === undefined || next === undefined || first.places.length > 0) return next;
       const head = headOfPlace(this.#query.order, next);
       if (first.budget <= 0 && head > from) return void (this.stoppedAt = head);
-      // A forged cursor is no place, so a stretch from there may begin and end before it.
-      this.#fill(first, next > from || first.skippedTo === from ? next : first.skippedTo = from);
+      this.#fill(first, next > from ? next : from);
     }
   };
 

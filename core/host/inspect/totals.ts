@@ -91,6 +91,8 @@ function scannedTotals(
 ): StepTotals | undefined {
   const { index, index: { present }, conditions, terms, order, by, sum, from } = query;
   const field = by ?? sum;
+  const listed = stored.count({ kind: "keys", from }, Infinity) - stale.size + present.size;
+  if (field === undefined && findsBlank(query) && listed < index.size) return undefined;
   const size = sizeFor(query, stored);
   if (size === undefined) return undefined;
   const request = { conditions, terms, order, from, totals: { readsFields: field !== undefined } };
@@ -102,9 +104,7 @@ function scannedTotals(
   if (totals === undefined) return undefined;
   const recent = present.totals(wholeOf(present), query, [], rest);
   for (const [sortKey, count] of recent.counts) addTo(totals.counts, sortKey, count);
-  const listed = () => stored.count({ kind: "keys", from }, Infinity) - stale.size + present.size;
-  const blank = from === "" && findsBlank(query) ? index.size - listed() : 0;
-  const count = totals.count + recent.count + blank;
+  const count = totals.count + recent.count;
   return { count, sum: totals.sum + recent.sum, counts: totals.counts, rest };
 }
 

@@ -29,6 +29,11 @@ export class RunCounts {
     this.#alarms = ledger.rowCounts = new RowCounts("work", alarms, ledger.queues.size === 0);
   }
 
+  /** Whether {@linkcode scan} has rows to count. Afterwards it may still wait for a migration. */
+  get hasRows(): boolean {
+    return !this.#alarms.isComplete;
+  }
+
   get isComplete(): boolean {
     return this.#alarms.isComplete && this.#statuses !== undefined;
   }
