@@ -28,8 +28,6 @@ const canaries = [
   ['a missing row that reads as "no such entity"', /lose entity/, differs, 31, busy],
   // A row must be flushed twice before the damage, and be read after it.
   ["a reverted entity", /revert entity/, differs, 93, busy],
-  ["a lost idempotency key", /lose answer/, differs, 87, busy],
-  ["a lost row of the index", /lose indexed/, /list|count/, 87, busy],
 ] as const;
 
 for (const [what, unchecked, failure, recorded, sizes] of canaries) {
@@ -45,9 +43,12 @@ for (const [what, unchecked, failure, recorded, sizes] of canaries) {
   });
 }
 
-/** A run whose only fault is this damage on the first box, which restarts so that no cache hides it. */
-function runWith(scenario: Scenario, damage: string) {
-  const [box] = homes.vr.boxes;
+/**
+ * A run whose only faults are this damage on one box, which restarts so that no cache hides it, and
+ * a restart of the first leader if that is another box.
+ */
+function runWith(scenario: Scenario, damage: string, box = homes.vr.boxes[0]) {
+  const [leader] = homes.vr.boxes;
   const notes = new Set<string>();
   const play: Scenario["play"] = (stage) => {
     const { world } = stage;
@@ -57,6 +58,12 @@ function runWith(scenario: Scenario, damage: string) {
       damageNamedRow(world, [box, ...damage.split(" ")]);
       world.start(box);
     });
+    if (box !== leader) {
+      world.at(900, () => {
+        world.crash(leader, "written");
+        world.start(leader);
+      });
+    }
     return scenario.play(stage);
   };
   const changes = { without: faultNames };
@@ -69,6 +76,14 @@ Deno.test("canary: lost work is noticed", () => {
   assertMatch(runWith(broken, "lose work").failure ?? "", differs);
   const { failure, notes } = runWith(scenario, "lose work");
   assertEquals([failure, notes.has("store.copied")], [undefined, true]);
+});
+
+Deno.test("canary: a lost idempotency key is noticed", () => {
+  const scenario = tillScenario(homes.vr);
+  const broken = { ...scenario, storeRules: { isCompared: () => false } };
+  const [, nextLeader] = homes.vr.boxes;
+  assertMatch(runWith(broken, "lose answer", nextLeader).failure ?? "", differs);
+  assertEquals(runWith(scenario, "lose answer", nextLeader).failure, undefined);
 });
 
 verySlow.test("damage to one replica fails no request, and loses or doubles no bill", () => {

@@ -279,6 +279,17 @@ slow.test("a page reads few rows, and a step ends though two filters hardly meet
   ]]);
 });
 
+Deno.test("a page reports damage if the store's index has an entity whose fields do not match", () => {
+  const agent = filled(4, indexes[0]);
+  const { store } = agent.data;
+  const where = { last: "0" };
+  assertEquals(keysOf(listAll(agent, { where })), ["100000", "100002"]);
+  const get = store.get.bind(store);
+  store.get = (table, key) => get(table, key === "fields 100002" ? "fields 100001" : key);
+  assertEquals(agent.inspect("list", { where })?.items, undefined);
+  assertMatch(agent.errors.join(), /its index disagrees with the fields of the entity "100002"/);
+});
+
 Deno.test("a cursor that is no place in the order is refused", () => {
   const agent = new Accounts(accountOf({ index: () => ({ at: 1 }), sortable: ["at"] }));
   agent.act("a", "note:x");
