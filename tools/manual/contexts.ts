@@ -66,7 +66,11 @@ export const contexts: Readonly<Record<string, Readonly<Record<string, string>>>
   "docs/services/entities.md": { "await": using("carts as client") },
   "docs/services/lists.md": {
     "index: ({ email": inAgent(durable("email: z.string().optional()")),
-    "index": inAgent(durable("author: z.string(), tags: z.array(z.string()), at: z.int()")),
+    "index": inAgent(
+      durable(
+        "author: z.string(), tags: z.array(z.string()), at: z.int(), likes: z.int(), title: z.string(), body: z.string()",
+      ),
+    ),
     "const { entities, next } = yield*": using(
       "type FlowOf",
       `import type tickets from "./refunds/ticket.ts";

@@ -36,9 +36,11 @@ export const article = defineAgent({
   keyedBy: "slug",
   protocol: { get: z.object({ slug: z.string(), viewer: z.string() }), article: z.object({}) },
   queries: { get: "article" },
-  durable: z.object({ author: z.string(), tags: z.array(z.string()), at: z.int() }).partial(),
-  index: ({ author, tags, at }) => ({ author, tags, at }),
+  durable: z.object({ author: z.string(), tags: z.array(z.string()), at: z.int(), likes: z.int() })
+    .partial(),
+  index: ({ author, tags, at, likes }) => ({ author, tags, at, likes }),
   sortable: ["at"],
+  search: ({ author }) => [author],
   on: { get() {} },
 });
 

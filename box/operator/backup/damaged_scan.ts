@@ -11,7 +11,7 @@ import { type Pages, pagesOf, type RecoveredRow } from "../../store/pages.ts";
 import { lostValue } from "../../store/row_lines.ts";
 import { type ChecksumComparison, judgeRows } from "../../store/salvage_table.ts";
 import { loadModules } from "../../store/database.ts";
-import { type SqliteReader } from "../../store/sqlite.ts";
+import type { SqliteReader } from "../../store/sqlite.ts";
 import type { Cursor } from "./protocol.ts";
 import { type KeyPage, type Slice, sliceMax, sliceOf } from "./scan.ts";
 

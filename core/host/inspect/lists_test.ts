@@ -415,7 +415,7 @@ Deno.test("an entity that has lost its last field is listed before its flush has
   const agent = new Accounts(accountOf({ index }));
   for (const key of ["a", "b", "c"]) agent.act(key, "note:ann");
   agent.checkpoint();
-  agent.act("a", "note:nobody");
+  agent.act("a", "note:second");
   agent.act("b", "delete");
   encodeRows(agent);
   const where = { owner: { not: { in: ["ann", "bob"] } } };

@@ -19,7 +19,7 @@ export default defineAgent({
     cents: z.int().default(0),
     status: z.enum(["unsold", "sold", "refunding", "refunded", "refused"]).default("unsold"),
   }),
-  index: ({ concert, status }) => ({ concert, status }),
+  index: ({ concert, status, cents }) => ({ concert, status, cents }),
   on: {
     sell({ durable }, { concert, cents }, ctx) {
       if (durable.status === "unsold") ctx.update({ concert, cents, status: "sold" });
