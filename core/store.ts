@@ -31,7 +31,7 @@ export function lengthOfValues(changes: readonly RowChange[]): number {
 }
 
 /**
- * Reads a store. Both methods throw what {@linkcode storeError} makes if it is damaged.
+ * Reads a store. The methods throw what {@linkcode storeError} makes if it is damaged.
  *
  * @internal
  */
@@ -40,7 +40,26 @@ export interface StoreReader {
   get(table: Table, key: string): string | undefined;
   /** The first keys that are not below `from`, ascending unless `range` says otherwise. */
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[];
+  /**
+   * The first rows that are not below `from`, ascending; none only at the end of the table. They are
+   * checked as by `get`, in a fraction of its time.
+   */
+  rows(table: Table, from: string, most: BatchSize): StoredRow[];
 }
+
+/**
+ * A row and its value, which is null if a salvage has marked the row as lost.
+ *
+ * @internal
+ */
+export type StoredRow = readonly [key: string, value: string | null];
+
+/**
+ * A batch ends at so many rows, or with the row at which its values have so many characters.
+ *
+ * @internal
+ */
+export type BatchSize = { readonly rows: number; readonly length: number };
 
 /**
  * The upper end of a scan. A descending scan begins there.
@@ -173,16 +192,53 @@ export function* keysIn(
   }
 }
 
+const usualBatch: BatchSize = { rows: 1024, length: 1_000_000 };
+
+/** The rows of a table in batches, ascending. Rows may change between two batches. */
+export function* batchesIn(
+  reader: Pick<StoreReader, "rows">,
+  table: Table,
+  most: BatchSize = usualBatch,
+): Generator<StoredRow[], void> {
+  for (let from = "";;) {
+    const rows = reader.rows(table, from, most);
+    const last = rows.at(-1);
+    if (last === undefined) return;
+    yield rows;
+    from = keyAfter(last[0]);
+  }
+}
+
+/** {@linkcode StoreReader.rows} by reading each row alone. */
+export function rowsOneByOne(
+  reader: Pick<StoreReader, "keys" | "get">,
+  table: Table,
+  from: string,
+  most: BatchSize,
+): StoredRow[] {
+  const rows: StoredRow[] = [];
+  let length = 0;
+  for (const key of reader.keys(table, from, most.rows)) {
+    const value = valueUnlessLost(reader, table, key) ?? null;
+    rows.push([key, value]);
+    if ((length += value?.length ?? 0) >= most.length) break;
+  }
+  return rows;
+}
+
 /** All rows of a store that does not change meanwhile. */
 export function* rowsIn(view: StoreReader): Generator<RowChange, void> {
   for (const table of tables) {
-    for (const key of keysIn(view, table)) yield [table, key, view.get(table, key) ?? null];
+    for (const rows of batchesIn(view, table)) {
+      // Reading a lost row throws its error.
+      for (const [key, value] of rows) yield [table, key, value ?? view.get(table, key) ?? null];
+    }
   }
 }
 
 /** The value of a row; null if it is lost. */
 export function valueUnlessLost(
-  store: StoreReader,
+  store: Pick<StoreReader, "get">,
   table: Table,
   key: string,
 ): string | undefined | null {

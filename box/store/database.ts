@@ -10,6 +10,7 @@ export interface Database {
 export interface Statement {
   get(...values: unknown[]): unknown;
   all(...values: unknown[]): unknown[];
+  iterate(...values: unknown[]): Iterable<unknown>;
   run(...values: unknown[]): unknown;
   setReturnArrays(isOn: boolean): void;
 }

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { OvidError } from "../../core/error.ts";
 import { randomInteger, seededRandom } from "../../core/random.ts";
-import { isStoreError, tables } from "../../core/store.ts";
+import { batchesIn, isStoreError, tables } from "../../core/store.ts";
 import { testSeed } from "../../tests/rigs/seed.ts";
 import { commitTo, loadCommitParts, openToWrite, restartLog, SqliteReader } from "./sqlite.ts";
 
@@ -70,10 +70,25 @@ Deno.test("a row that is lost, reverted or back from its deletion is an error, a
       assertThrows(() => reader.get(table, "d"), OvidError, "is not in its checksum table");
       assertThrows(() => reader.keys(table, "", 3), OvidError, `"b" of table ${table} is missing`);
       assertThrows(() => reader.keys(table, "c", 3), OvidError, `"d" of table ${table} is not in`);
+      const rowsFrom = (from, rows) => reader.rows(table, from, { rows, length: 9 });
+      assertThrows(() => rowsFrom("", 2), OvidError, `"b" of table ${table} is missing`);
+      assertThrows(() => rowsFrom("c", 1), OvidError, "is not the one last written");
+      assertThrows(() => rowsFrom("d", 2), OvidError, `"d" of table ${table} is not in`);
+      assertEquals([rowsFrom("", 1), rowsFrom("e", 9)], [[["", "2"]], [["z", "2"]]]);
       assertEquals([reader.get(table, ""), reader.get(table, "bb")], ["2", undefined]);
       assertEquals([reader.keys(table, "", 1), reader.keys(table, "e", 9)], [[""], ["z"]]);
     }
   });
+});
+
+Deno.test("a batch that ends at its length leaves no read open", () => {
+  using store = storeWith([..."abc"].map((key) => ["entity", key, "12"]));
+  using open = new DisposableStack();
+  const reader = open.adopt(new SqliteReader(store.path, "live"), (reader) => reader.close());
+  assertEquals(reader.rows("entity", "", { rows: 9, length: 3 }), [["a", "12"], ["b", "12"]]);
+  reader.refresh();
+  store.commit([["entity", "a", "new"]]);
+  assertEquals(reader.get("entity", "a"), "new");
 });
 
 Deno.test("a store that 0.1.0 has written to is read whole, and checked again after a transaction", () => {
@@ -119,6 +134,10 @@ Deno.test("after a wrong bit, or a page that is zeroed or out of date, each read
       store.read((reader) => {
         for (const table of names) {
           unlessNoticed(() => assertEquals(reader.keys(table, "", 99), keys));
+          unlessNoticed(() => {
+            const rows = [...batchesIn(reader, table, { rows: 25, length: 60 })].flat();
+            assertEquals(rows, keys.map((key) => [key, "new"]));
+          });
           for (const key of keys) unlessNoticed(() => assert(reader.get(table, key) === "new"));
         }
       })

@@ -3,9 +3,11 @@
 
 import { assert } from "../../error.ts";
 import {
+  type BatchSize,
   keyAfter,
   type RowChange,
   type ScanBound,
+  type StoredRow,
   type StoreReader,
   type Table,
 } from "../../store.ts";
@@ -106,6 +108,34 @@ export class Rows implements StoreReader {
       (from, limit, range) => this.#next.get(table)?.keys(from, limit, range) ?? [],
     ];
     return mergeKeys(sources, { from, limit, range }, (key) => this.#changed(table, key) !== null);
+  }
+
+  rows(table: Table, from: string, most: BatchSize): StoredRow[] {
+    if (table === "work" || table === "queue") this.#insertDeferred();
+    for (;;) {
+      this.reads++;
+      const stored = this.reading(() => this.#store.rows(table, from, most));
+      const last = stored.at(-1)?.[0];
+      const range = last === undefined ? undefined : { below: keyAfter(last) };
+      const changed = [this.#flushing, this.#next]
+        .map((changes) => changes?.get(table)?.keys(from, most.rows, range) ?? []);
+      if (changed.every((keys) => keys.length === 0)) return stored;
+      // Beyond the first `most.rows` merged keys, a source may have unread ones.
+      const values = new Map(stored);
+      const keys = [[...values.keys()], ...changed].reduce((a, b) => merged(a, b, undefined))
+        .slice(0, most.rows);
+      const rows: StoredRow[] = [];
+      let length = 0;
+      for (const key of keys) {
+        const change = this.#changed(table, key);
+        if (change === null) continue;
+        const value = change ?? values.get(key) ?? null;
+        rows.push([key, value]);
+        if ((length += value?.length ?? 0) >= most.length) break;
+      }
+      if (rows.length > 0) return rows;
+      from = keyAfter(keys.at(-1) ?? "");
+    }
   }
 
   /** Whether a row has a change that the store may still lack. */

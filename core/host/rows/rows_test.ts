@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { testSeed } from "../../../tests/rigs/seed.ts";
 import { randomInteger, seededRandom } from "../../random.ts";
+import { batchesIn } from "../../store.ts";
 import { MapStore } from "../store/map_store.ts";
 import { finish } from "../../data/capture.ts";
 import { Rows } from "./rows.ts";
@@ -35,6 +36,10 @@ Deno.test("Rows: reads see all changes, whether they wait, are being flushed, or
       [...model.keys()].sort().filter((key) => key >= from).slice(0, limit),
     );
     assertEquals(rows.get("queue", from), model.get(from));
+    assertEquals(
+      [...batchesIn(rows, "queue", { rows: limit, length: 1 + draw(20) })].flat(),
+      [...model].sort(([a], [b]) => a < b ? -1 : 1),
+    );
   }
 });
 

@@ -2,10 +2,13 @@
 
 import type { AgentId } from "../../id.ts";
 import {
+  type BatchSize,
   type RowChange,
   rowsIn,
+  rowsOneByOne,
   type ScanBound,
   type Store,
+  type StoredRow,
   storeError,
   type Stores,
   type StoreView,
@@ -34,6 +37,10 @@ export class MapStore implements Store {
 
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
     return this.#tables.get(table)?.keys(from, limit, range) ?? [];
+  }
+
+  rows(table: Table, from: string, most: BatchSize): StoredRow[] {
+    return rowsOneByOne(this, table, from, most);
   }
 
   commit(changes: Iterable<RowChange>): void {

@@ -7,10 +7,13 @@ import { MapStore } from "../../../core/host/store/map_store.ts";
 import { mergeKeys } from "../../../core/host/rows/rows.ts";
 import { SortedMap } from "../../../core/host/rows/sorted_map.ts";
 import {
+  type BatchSize,
   keysIn,
   type RowChange,
+  rowsOneByOne,
   type ScanBound,
   type Store,
+  type StoredRow,
   type Table,
 } from "../../../core/store.ts";
 import { checkedKeys, checkedValue, type FoundRow } from "../../../core/store_check.ts";
@@ -77,6 +80,10 @@ export class SimulatedStore implements Store {
     const scan = (field: "value" | "expected") =>
       mergeKeys(sources, { from, limit, range }, (key) => damaged.get(key)?.[field] !== null);
     return checkedKeys(this.name, table, { keys: scan("value"), expected: scan("expected") });
+  }
+
+  rows(table: Table, from: string, most: BatchSize): StoredRow[] {
+    return rowsOneByOne(this, table, from, most);
   }
 
   readIndex<T>(read: (index: StoreIndex) => T): T {
