@@ -55,7 +55,7 @@ export interface StoreReader {
 export type StoredRow = readonly [key: string, value: string | null];
 
 /**
- * A batch ends at so many rows, or with the row at which its values have so many characters.
+ * A batch ends at so many rows, and no later than the row at which its values have so many characters.
  *
  * @internal
  */
