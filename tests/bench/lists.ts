@@ -49,7 +49,7 @@ class Service {
   async orders(): Promise<Stored<DatedOrder, OrderLists>> {
     assert(this.#tickets === undefined, "the rows of orders come before those of tickets");
     if (this.#orders !== undefined) return this.#orders;
-    const entities = drawOrders(this.#site);
+    const entities = [...drawOrders(this.#site)];
     return this.#orders = { entities, lists: await this.#product.storeOrders(entities) };
   }
 

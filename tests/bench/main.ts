@@ -2,6 +2,7 @@
 
 import { UsageError } from "../../cli/shell/command.ts";
 import { runTool } from "../../tools/arguments.ts";
+import { benchmark as admin } from "./admin.ts";
 import { benchmark as counter } from "./counter.ts";
 import { benchmark as gobby } from "./gobby.ts";
 import type { Benchmark } from "./harness/benchmark.ts";
@@ -14,7 +15,7 @@ import { benchmark as workflows } from "./workflows.ts";
 
 /** By the names of their files. */
 const benchmarks = new Map<string, Benchmark>(
-  Object.entries({ orders, lists, workflows, gobby, counter, outages }),
+  Object.entries({ orders, lists, admin, workflows, gobby, counter, outages }),
 );
 
 await runTool(async () => {

@@ -1,4 +1,4 @@
-// An order with a sortable time, whose counts and pages are measured.
+// An order with a sortable time, for `bench lists` and `bench admin`.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
@@ -19,11 +19,12 @@ export default defineAgent({
   keyedBy: "key",
   protocol: {
     create: z.object({ key, order }),
+    move: z.object({ key, address: z.string() }),
     get: z.object({ key }),
     done: z.object({}),
     found: order,
   },
-  requests: { create: "done" },
+  requests: { create: "done", move: "done" },
   queries: { get: "found" },
   durable: order,
   index: ({ customer, status, at }) => ({ customer, status, at }),
@@ -31,6 +32,10 @@ export default defineAgent({
   on: {
     create(_, { order }, ctx) {
       ctx.update(order);
+      ctx.answer({ type: "done" });
+    },
+    move(_, { address }, ctx) {
+      ctx.update({ address });
       ctx.answer({ type: "done" });
     },
     get: ({ durable }, _, ctx) => ctx.answer({ type: "found", ...durable }),

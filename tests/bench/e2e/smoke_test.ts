@@ -3,6 +3,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { ovidCommand, programCommand, projectPath, Workspace } from "../../e2e/shared/support.ts";
 import { findProgram } from "../../rigs/programs.ts";
+import { benchmark as admin } from "../admin.ts";
 import { installSteps } from "../harness/needs.ts";
 import { benchmark as lists } from "../lists.ts";
 import { benchmark as outages } from "../outages.ts";
@@ -49,6 +50,11 @@ Deno.test("bench orders measures each kind of row, and says how to get a peer", 
 Deno.test("bench lists measures all its rows", { ignore }, async () => {
   const rows = lists.rows.map(({ name }) => name);
   assertMeasured(await bench("lists", "--ovid=new"), rows, ["ovid1"]);
+});
+
+Deno.test("bench admin measures all its rows", { ignore }, async () => {
+  const rows = admin.rows.map(({ name }) => name);
+  assertMeasured(await bench("admin", "--ovid=new"), rows, ["ovid1"]);
 });
 
 Deno.test("bench workflows compares two builds", { ignore }, async () => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { TurnSite } from "./benchmark.ts";
 import type { ServerOptions } from "./servers.ts";
+import { costOf } from "./usage.ts";
 
 type BoxesSite = Pick<TurnSite, "servers" | "ovid" | "sources">;
 
@@ -46,4 +47,12 @@ export class BenchBoxes {
 /** Waits until boxes have flushed their stores, which they do after a pause in the writes. */
 export function awaitFlush(writes: number): Promise<void> {
   return sleep(Math.min(6000, 1000 + writes / 10));
+}
+
+/** Waits for {@linkcode awaitFlush}, as often as it takes until the servers are idle meanwhile. */
+export async function awaitIdle(writes: number): Promise<void> {
+  for (let isIdle = false; !isIdle;) {
+    const { elapsedMs, processorUs } = await costOf(() => awaitFlush(writes));
+    isIdle = processorUs / 1000 < elapsedMs / 20;
+  }
 }

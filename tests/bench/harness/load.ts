@@ -46,10 +46,11 @@ export async function closedLoop(
 /** Runs `callers` loops, which make one call for each item. */
 export async function callForEach<Item>(
   callers: number,
-  items: readonly Item[],
+  items: Iterable<Item>,
   call: (item: Item) => Promise<unknown>,
 ): Promise<void> {
-  const remaining = items.values();
+  const iterator = items[Symbol.iterator]();
+  const remaining = { [Symbol.iterator]: () => iterator };
   await Promise.all(Array.from({ length: callers }, async () => {
     for (const item of remaining) await call(item);
   }));
@@ -57,12 +58,13 @@ export async function callForEach<Item>(
 
 /** Begins calls as a Poisson process. A call that fails is an unhandled rejection. */
 async function openLoop(
-  { rate, endAt }: { readonly rate: number; readonly endAt: number },
+  rate: number,
+  isDue: (at: number) => boolean,
   call: (beganAt: number, caller: number) => Promise<void>,
 ): Promise<void> {
   const drawGapMs = (): number => -Math.log1p(-Math.random()) * 1000 / rate;
   const open = new Set<Promise<unknown>>();
-  for (let [dueAt, caller] = [performance.now(), 0]; dueAt < endAt; dueAt += drawGapMs()) {
+  for (let [dueAt, caller] = [performance.now(), 0]; isDue(dueAt); dueAt += drawGapMs()) {
     while (performance.now() < dueAt || open.size >= openCallsMax) await sleep(1);
     const beganAt = Math.min(performance.now(), dueAt + timerSlackMs);
     const answered: Promise<unknown> = call(beganAt, caller++).then(() => open.delete(answered));
@@ -78,9 +80,27 @@ function runLoad(
   call: (beganAt: number, caller: number) => Promise<void>,
 ): Promise<void> {
   const endAt = performance.now() + ms;
-  if ("rate" in arrivals) return openLoop({ rate: arrivals.rate, endAt }, call);
+  if ("rate" in arrivals) return openLoop(arrivals.rate, (at) => at < endAt, call);
   const hasMore = (): boolean => performance.now() < endAt;
   return closedLoop(arrivals.callers, hasMore, (_, caller) => call(performance.now(), caller));
+}
+
+/** Sends `rate` calls a second until a job has ended, and returns their latencies in ms. */
+export async function latenciesDuring(
+  rate: number,
+  job: Promise<unknown>,
+  call: () => Promise<unknown>,
+): Promise<number[]> {
+  const latencies: number[] = [];
+  let endAt = Infinity;
+  await Promise.all([
+    job.finally(() => endAt = performance.now()),
+    openLoop(rate, (at) => at < endAt, async (beganAt) => {
+      await call();
+      latencies.push(performance.now() - beganAt);
+    }),
+  ]);
+  return latencies;
 }
 
 /** Measures a load after its warm-up. `--ms` changes both durations by the same factor. */

@@ -4,6 +4,7 @@ import assert from "node:assert";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -70,12 +71,21 @@ export class Servers {
   }
 
   /** Kills those of these servers that are running; by default, all. */
-  async crash(names: readonly string[] = [...this.#names]): Promise<void> {
+  crash(names: readonly string[] = [...this.#names]): Promise<void> {
+    return this.#end(names);
+  }
+
+  /** Stops all servers gracefully. */
+  stop(): Promise<void> {
+    return this.#end([...this.#names], "SIGTERM");
+  }
+
+  async #end(names: readonly string[], signal?: "SIGTERM"): Promise<void> {
     await Promise.all(names.map(async (name) => {
       const server = this.#running.get(name);
       if (server === undefined) return;
       this.#running.delete(name);
-      server.child.kill(server.options.crashSignal ?? "SIGKILL");
+      server.child.kill(signal ?? server.options.crashSignal ?? "SIGKILL");
       await once(server.child, "exit");
     }));
   }
@@ -118,3 +128,12 @@ export async function whenReady<Result>(attempt: () => Promise<Result>): Promise
 }
 
 export const portOf = (address: string): number => Number(address.split(":")[1]);
+
+/** Waits until a server accepts connections. */
+export function whenListening(address: string): Promise<void> {
+  return whenReady(async () => {
+    const socket = connect({ host: "127.0.0.1", port: portOf(address) });
+    await once(socket, "connect");
+    socket.destroy();
+  });
+}

@@ -50,3 +50,13 @@ export function memoryMb(): number {
   const kibibytesOf = (pid: number) => /^Pss: +(\d+)/m.exec(read(pid, "smaps_rollup"))?.[1] ?? 0;
   return sum(descendantsOf(process.pid).map(kibibytesOf).map(Number)) * 1024 / 1e6;
 }
+
+const samplingMs = 100;
+
+/** The most that {@linkcode memoryMb} has been during some work, from a sample every 100 ms. */
+export async function peakMbOf(work: () => Promise<unknown>): Promise<number> {
+  let peakMb = 0;
+  const sampler = setInterval(() => peakMb = Math.max(peakMb, memoryMb()), samplingMs);
+  await work().finally(() => clearInterval(sampler));
+  return Math.max(peakMb, memoryMb());
+}

@@ -30,20 +30,24 @@ export interface OrderLists {
 
 type OrderQuery = CheckedQuery<OrderLists>;
 
-/** The orders in the order of their keys. `size` is rounded up to whole customers. */
-export function drawOrders({ size, seed }: Pick<Settings, "size" | "seed">): DatedOrder[] {
-  const random = seededRandom(BigInt(seed));
-  const customerCount = Math.ceil(size / ordersPerCustomer);
-  const count = customerCount * ordersPerCustomer;
-  return Array.from({ length: count }, (_, number) => {
+/** `size`, rounded up to whole customers. */
+export const orderCountOf = ({ size }: Pick<Settings, "size">): number =>
+  Math.ceil(size / ordersPerCustomer) * ordersPerCustomer;
+
+/** The orders in the order of their keys. */
+export function* drawOrders(settings: Pick<Settings, "size" | "seed">): Generator<DatedOrder> {
+  const random = seededRandom(BigInt(settings.seed));
+  const count = orderCountOf(settings);
+  const customerCount = count / ordersPerCustomer;
+  for (let number = 0; number < count; number++) {
     const ofCustomer = Math.floor(number / customerCount);
-    return {
+    yield {
       key: keyOf(number),
       status: statuses[ofCustomer % statuses.length] ?? "",
       at: ordersPerCustomer * randomInteger(random, 0, 1e6) + ofCustomer,
       ...contentsOf(number, count),
     };
-  });
+  }
 }
 
 export function countsOfStatus(orders: readonly DatedOrder[]): OrderQuery[] {

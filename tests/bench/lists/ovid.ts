@@ -7,11 +7,11 @@ import { join } from "node:path";
 import type datedOrder from "../agents/dated_order.ts";
 import type ticket from "../agents/ticket.ts";
 import type { TurnSite } from "../harness/benchmark.ts";
-import { awaitFlush, BenchBoxes } from "../harness/boxes.ts";
+import { awaitIdle, BenchBoxes } from "../harness/boxes.ts";
 import { loadOvidClient } from "../harness/clients.ts";
 import { callForEach } from "../harness/load.ts";
 import { whenReady } from "../harness/servers.ts";
-import { costOf, sum } from "../harness/usage.ts";
+import { sum } from "../harness/usage.ts";
 import { pageSize as limit } from "../orders/orders.ts";
 import type { DatedOrder, OrderLists } from "./orders.ts";
 import type { ListsProduct } from "./product.ts";
@@ -107,9 +107,8 @@ async function startBox(site: TurnSite, agent: string, type: string): Promise<St
 async function settle(data: string, writes: number): Promise<void> {
   for (let isSettled = false; !isSettled;) {
     const bytesBefore = bytesOf(data);
-    const { elapsedMs, processorUs } = await costOf(() => awaitFlush(writes));
-    const isIdle = processorUs / 1000 < elapsedMs / 20;
-    isSettled = isIdle && bytesOf(data) === bytesBefore && bytesOf(data, "-wal") === 0;
+    await awaitIdle(writes);
+    isSettled = bytesOf(data) === bytesBefore && bytesOf(data, "-wal") === 0;
   }
 }
 

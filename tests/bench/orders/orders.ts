@@ -36,7 +36,7 @@ export const pageSize = 20;
 export const statuses = ["paid", "packed", "sent", "received", "returned"];
 
 export const keyOf = (number: number): string => `order-${1e7 + number}`;
-const customerOf = (number: number, count: number): string =>
+export const customerOf = (number: number, count: number): string =>
   `customer-${number % (count / ordersPerCustomer)}`;
 
 /** One of `count` orders. Its texts are digests, which no product can compress much. */
