@@ -1,6 +1,8 @@
 // The part of `node:sqlite` that stores use. These functions are also sent to threads as source
 // code, so they must be self-contained.
 
+import type { BatchSize } from "../../core/store.ts";
+
 export interface Database {
   exec(sql: string): void;
   prepare(sql: string): Statement;
@@ -62,4 +64,39 @@ export function runInBatches(
       rest();
     }
   }
+}
+
+export type ChecksummedRow = [key: string, checksum: number, value: string];
+
+/** The first rows in a range of keys, unchecked, and where the next begin if there may be more. */
+export function readBatch(
+  database: Database,
+  table: string,
+  { from, below }: { readonly from: string; readonly below?: string },
+  most: BatchSize,
+): { readonly rows: ChecksummedRow[]; readonly next: string | undefined } {
+  const bounds = below === undefined ? [from] : [from, below];
+  const range = `from ${table} where key >= ? ${below === undefined ? "" : "and key < ?"}
+    order by key limit ? + 0`;
+  const query = (sql: string, limit: number): unknown[][] => {
+    const statement = database.prepare(sql);
+    statement.setReturnArrays(true);
+    return statement.all(...bounds, limit) as unknown[][];
+  };
+  // SQLite knows the size of a value without reading it.
+  const sizesOf = (limit: number): number[] =>
+    JSON.parse(String(
+      query(
+        `select json_group_array(size) from (select ifnull(octet_length(value), 0) as size ${range})`,
+        limit,
+      )[0]?.[0],
+    ));
+  // The first rows tell about how many fit, so that few sizes are read in vain.
+  const first = sizesOf(64);
+  const fitting = Math.ceil(most.length * 64 / first.reduce((sum, size) => sum + size, 1));
+  const limit = Math.min(most.rows, fitting);
+  let length = 0;
+  const count = sizesOf(limit).findIndex((size) => (length += size) >= most.length) + 1 || limit;
+  const rows = query(`select key, checksum, value ${range}`, count) as ChecksummedRow[];
+  return { rows, next: rows.length < count ? undefined : `${rows.at(-1)?.[0]}\x01` };
 }

@@ -16,15 +16,20 @@ export function makeSortKeyOf(): (value: Sortable) => string {
   };
   // Allocating the scratch space for each number would take most of the time of its key.
   const view = new DataView(new ArrayBuffer(8));
-  const hex = (bits: number): string => (bits >>> 0).toString(16).padStart(8, "0");
+  const hex = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
   // A number's IEEE 754 bits sort as the number does once the sign bit is flipped, and for a
   // negative number all other bits too.
   const bitsOf = (number: number): string => {
     // Adding 0 turns -0 into 0.
     view.setFloat64(0, number + 0);
-    const mask = number < 0 ? -1 : 0;
-    return (hex(view.getInt32(0) ^ (mask | 1 << 31)) + hex(view.getInt32(4) ^ mask))
-      .replace(/0+$/, "");
+    const mask = number < 0 ? 0xff : 0;
+    view.setUint8(0, view.getUint8(0) ^ (~mask & 0x80));
+    // Zeros at the end are left out.
+    let last = 7;
+    while (last > 0 && view.getUint8(last) === mask) last--;
+    let text = "";
+    for (let at = 0; at <= last; at++) text += hex[view.getUint8(at) ^ mask];
+    return text.endsWith("0") ? text.slice(0, -1) : text;
   };
   return (value) => {
     if (typeof value === "string") return `5${value.replace(/[^"-}]/g, escaped)} `;

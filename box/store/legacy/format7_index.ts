@@ -17,7 +17,9 @@ export function isOldIndexRow([table, key]: RowChange): boolean {
 
 /** Sent to the writer's thread as source code, so it must be self-contained. */
 export function migrateIndexSlice(parts: ListParts, database: Database): void {
-  if (!parts.hasListTables(database) || parts.buildListTables(parts, database)) return;
+  // Flushes wait for a slice.
+  const most = { rows: 2048, length: 1_000_000 };
+  if (!parts.hasListTables(database) || parts.buildListTables(parts, database, most)) return;
   for (const kind of ["order", "value"]) {
     const all = `key >= '${kind} [' and key < '${kind}!'`;
     const sql =

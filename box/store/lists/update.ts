@@ -13,8 +13,14 @@ import {
   wordsPrefix,
 } from "../../../core/host/index/index_rows.ts";
 import { indexedStoreVersion, metaKey } from "../../../core/host/store/meta.ts";
-import type { RowChange } from "../../../core/store.ts";
-import { type Database, queryOf, runInBatches, type SqliteModules } from "../database.ts";
+import type { BatchSize, RowChange } from "../../../core/store.ts";
+import {
+  type Database,
+  queryOf,
+  readBatch,
+  runInBatches,
+  type SqliteModules,
+} from "../database.ts";
 import {
   createListTables,
   hasListTables,
@@ -36,6 +42,7 @@ export const listParts = {
   makeSortKeyOf,
   metaKey,
   queryOf,
+  readBatch,
   runInBatches,
   selectField,
   sortKeysOf,
@@ -44,6 +51,7 @@ export const listParts = {
   tokensOf,
   wordsPrefix,
   buildListTables,
+  compareEntity,
   entityReaderOf,
   fieldRegistryOf,
   formerRowsOf,
@@ -58,30 +66,35 @@ export const listParts = {
 
 export type ListParts = typeof listParts & SqliteModules;
 
-/** The new text of some rows by the key of their entity; null for a deleted one. */
+/** The new text of some rows by the key of their entity, in key order; null for a deleted one. */
 type Texts = ReadonlyMap<string, string | null>;
 
-/** The changes of the count and the checksum for each value of one field. */
-type TallyChanges = Map<string, [count: number, checksum: number]>;
+/** The change of one tally. */
+type TallyChange = readonly [field: number, value: string, count: number, checksum: number];
 
-type ReadEntity = FieldsRow & { readonly sortKeys: ReadonlyMap<string, readonly string[]> };
+type ReadEntity = Pick<FieldsRow, "fields" | "sortable"> & {
+  readonly sortKeys: ReadonlyMap<string, readonly string[]>;
+};
 
-/** An entity as the tables have it, and as they must have it; undefined for none. */
-interface EntityChange {
-  readonly key: string;
-  readonly before: ReadEntity | undefined;
-  readonly after: ReadEntity | undefined;
+/** What a transaction changes for one field. */
+interface FieldChanges {
+  /** The field's two columns in the new rows of `list_entity`, with holes for nulls. */
+  readonly sortKeys: (string | undefined)[];
+  readonly summands: (number | undefined)[];
+  /** The keys of the entities that gain each value, and of those that lose it, in their order. */
+  readonly gained: Map<string, string[]>;
+  readonly lost: Map<string, string[]>;
+}
+
+/** What a transaction changes in `list_entity` and `list_value`. */
+interface EntityChanges {
+  readonly written: string[];
+  readonly deleted: string[];
+  readonly fields: Map<ListField, FieldChanges>;
 }
 
 /** Finds a field, and registers it or what is new about it. */
 type FieldRegistry = (name: string, isSortable: boolean, hasArray: boolean) => ListField;
-
-interface Writing {
-  readonly database: Database;
-  readonly fieldOf: FieldRegistry;
-  /** Called between statements, so that the caller can pause. */
-  readonly rest: () => void;
-}
 
 /** Whether a change writes the metadata of a store that has the tables. */
 function setsIndexedFormat(
@@ -107,11 +120,16 @@ function updateListTables(
     parts.createListTables(database);
   }
   const textsOf = (prefix: string): Texts => {
-    const texts = new Map<string, string | null>();
+    const rows = new Map<string, string | null>();
     for (const [table, key, value] of changes) {
       if (table !== "indexed" || !key.startsWith(prefix)) continue;
       // A copy marks a row that it could not read by a text of its own.
-      texts.set(key.slice(prefix.length), value?.startsWith("!") ? null : value);
+      rows.set(key, value?.startsWith("!") ? null : value);
+    }
+    // In key order, each page is read and written once.
+    const texts = new Map<string, string | null>();
+    for (const key of [...rows.keys()].sort()) {
+      texts.set(key.slice(prefix.length), rows.get(key) ?? null);
     }
     return texts;
   };
@@ -119,41 +137,40 @@ function updateListTables(
   parts.updateTokens(parts, database, textsOf(parts.wordsPrefix), rest);
 }
 
-/** Adds the next entities that the tables lack, if they are incomplete. Returns whether they were. */
-function buildListTables(parts: ListParts, database: Database): boolean {
+/**
+ * Adds the next entities that the tables lack, if they are incomplete. Returns whether they were.
+ * A larger slice costs less for each entity, since more of them share a page of `list_value`.
+ */
+function buildListTables(
+  parts: ListParts,
+  database: Database,
+  most: BatchSize = { rows: 16_384, length: 1_000_000 },
+): boolean {
   const query = (sql: string) => parts.queryOf(database, sql);
   if (!parts.hasListTables(database)) return false;
   const [from] = query("select next from list_build")()[0] ?? [];
   if (from === undefined) return false;
-  const sliceMax = { entities: 2048, bytes: 1_000_000 };
-  const sizes = query(`select substr(own.key, length(?1) + 1),
-      octet_length(own.value) + ifnull(octet_length(words.value), 0)
-    from indexed own left join indexed words on words.key = ?3 || substr(own.key, length(?1) + 1)
-    where own.key >= ?1 || ?2 and own.key < rtrim(?1) || '!'
-    order by own.key limit ${sliceMax.entities}`)(parts.fieldsPrefix, from, parts.wordsPrefix);
-  let bytes = 0;
-  const [last] =
-    (sizes as [string, number][]).find(([, size], at) =>
-      (bytes += size) >= sliceMax.bytes || at === sliceMax.entities - 1
-    ) ?? [];
-  const rowsOf = query("select key, checksum, value from indexed where key >= ? and key < ?");
-  const textsOf = (prefix: string): Texts => {
+  /** Where the next slice begins, unless this is the last. */
+  let next: string | undefined;
+  const textsOf = (prefix: string): Map<string, string> => {
+    const below = next === undefined ? `${prefix.trimEnd()}!` : prefix + next;
+    const batch = parts.readBatch(database, "indexed", { from: prefix + from, below }, most);
     const texts = new Map<string, string>();
-    const below = last === undefined ? `${prefix.trimEnd()}!` : `${prefix}${last}\x01`;
-    for (
-      const [key, checksum, value] of rowsOf(prefix + from, below) as [string, number, string][]
-    ) {
+    for (const [key, checksum, value] of batch.rows) {
       if (parts.checksumOf(key, String(value)) !== checksum) {
         throw new Error(`the row ${JSON.stringify(key.slice(0, 1000))} is malformed`);
       }
       texts.set(key.slice(prefix.length), value);
     }
+    next = batch.next?.slice(prefix.length) ?? next;
     return texts;
   };
+  const words = textsOf(parts.wordsPrefix);
   parts.updateEntities(parts, database, textsOf(parts.fieldsPrefix), () => {});
-  parts.updateTokens(parts, database, textsOf(parts.wordsPrefix), () => {});
-  if (last === undefined) database.exec("delete from list_build");
-  else query("update list_build set next = ?")(`${last}\x01`);
+  for (const key of words.keys()) if (next !== undefined && key >= next) words.delete(key);
+  parts.updateTokens(parts, database, words, () => {});
+  if (next === undefined) database.exec("delete from list_build");
+  else query("update list_build set next = ?")(next);
   return true;
 }
 
@@ -163,7 +180,8 @@ function entityReaderOf(parts: ListParts): (text: string) => ReadEntity {
   const sortKeyOf = parts.makeSortKeyOf();
   return (text) => {
     const row = parts.fieldsRowOf(readJson(text));
-    return { ...row, sortKeys: parts.sortKeysOf(row, sortKeyOf) };
+    const { fields, sortable } = row;
+    return { fields, sortable, sortKeys: parts.sortKeysOf(row, sortKeyOf) };
   };
 }
 
@@ -197,7 +215,7 @@ function fieldRegistryOf(parts: ListParts, database: Database): FieldRegistry {
   };
 }
 
-/** For those of the keys that a table has: the row from which it has them, and a text's id. */
+/** For those of the sorted keys that a table has: the row from which it has them, and a text's id. */
 function formerRowsOf(
   parts: ListParts,
   database: Database,
@@ -212,6 +230,9 @@ function formerRowsOf(
       left join indexed row on row.key = ?1 || own.key`,
   );
   const rows = new Map<string, { text: string; id: number }>();
+  // A build, a copy and an import add keys after all that the table has.
+  const later = parts.queryOf(database, `select 1 from ${table} where key >= ? limit 1`);
+  if (later(keys[0] ?? "").length === 0) return rows;
   for (let at = 0; at < keys.length; at += 256) {
     for (const found of find(prefix, JSON.stringify(keys.slice(at, at + 256)))) {
       const [key, checksum, text, id] = found as [string, unknown, unknown, number];
@@ -231,97 +252,117 @@ function updateEntities(
   rest: () => void,
 ): void {
   if (texts.size === 0) return;
-  // In key order, each page is read and written once.
-  const keys = [...texts.keys()].sort();
-  const former = parts.formerRowsOf(parts, database, "list_entity", keys);
+  const former = parts.formerRowsOf(parts, database, "list_entity", [...texts.keys()]);
   const entityOf = parts.entityReaderOf(parts);
-  const changes: EntityChange[] = [];
-  for (const key of keys) {
-    const text = texts.get(key) ?? undefined;
-    const formerText = former.get(key)?.text;
-    if (text === formerText) continue;
-    const [before, after] = [formerText, text].map((each) => each ? entityOf(each) : undefined);
-    if (changes.push({ key, before, after }) % 64 === 0) rest();
-  }
   const fieldOf = parts.fieldRegistryOf(parts, database);
-  parts.writeEntityRows(parts, { database, fieldOf, rest }, changes);
-  parts.writeValueRows(parts, { database, fieldOf, rest }, changes);
+  const changes: EntityChanges = { written: [], deleted: [], fields: new Map() };
+  let growth = 0;
+  let count = 0;
+  for (const [key, text] of texts) {
+    const formerText = former.get(key)?.text ?? null;
+    if (text === formerText) continue;
+    const before = formerText ? entityOf(formerText) : undefined;
+    const after = text ? entityOf(text) : undefined;
+    parts.compareEntity(parts, changes, fieldOf, key, before, after);
+    growth += Number(!before) - Number(!after);
+    if (++count % 64 === 0) rest();
+  }
+  parts.writeEntityRows(parts, database, changes, rest);
+  const tallies = parts.writeValueRows(parts, database, changes, rest);
+  tallies.push([parts.listLayout.totalField, "", growth, -growth]);
+  parts.updateTallies(parts, database, tallies, rest);
+}
+
+/** Adds to `changes` what differs between an entity as the tables have it, and as they must. */
+function compareEntity(
+  parts: ListParts,
+  { written, deleted, fields }: EntityChanges,
+  fieldOf: FieldRegistry,
+  key: string,
+  before: ReadEntity | undefined,
+  after: ReadEntity | undefined,
+): void {
+  const changesOf = (field: ListField): FieldChanges =>
+    fields.get(field) ??
+      fields.getOrInsert(field, { sortKeys: [], summands: [], gained: new Map(), lost: new Map() });
+  const addOnly = (
+    to: Map<string, string[]>,
+    own: readonly string[],
+    other?: readonly string[],
+  ) => {
+    const kept = other !== undefined && other.length > 1 ? new Set(other) : undefined;
+    for (const sortKey of own) {
+      if (kept?.has(sortKey) ?? sortKey === other?.[0]) continue;
+      const keys = to.get(sortKey);
+      if (keys === undefined) to.set(sortKey, [key]);
+      else keys.push(key);
+    }
+  };
+  before?.sortKeys.forEach((sortKeys, name) =>
+    addOnly(changesOf(fieldOf(name, false, false)).lost, sortKeys, after?.sortKeys.get(name))
+  );
+  if (after === undefined) return void deleted.push(key);
+  const at = written.push(key) - 1;
+  after.sortKeys.forEach((sortKeys, name) => {
+    const field = fieldOf(name, after.sortable.includes(name), sortKeys.length > 1);
+    const changes = changesOf(field);
+    addOnly(changes.gained, sortKeys, before?.sortKeys.get(name));
+    if (!field.hasColumn) return;
+    changes.sortKeys[at] = sortKeys.length === 1 ? sortKeys[0] : sortKeys.join("");
+    const summand = parts.summandOf(after.fields, name);
+    if (summand !== undefined) changes.summands[at] = summand;
+  });
 }
 
 function writeEntityRows(
   parts: ListParts,
-  { database, fieldOf, rest }: Writing,
-  changes: readonly EntityChange[],
+  database: Database,
+  { written, deleted, fields }: EntityChanges,
+  rest: () => void,
 ): void {
-  const rows: Map<string, string | number>[] = [];
-  const columns = new Set(["key"]);
-  const deleted: string[] = [];
-  for (const { key, after } of changes) {
-    if (after === undefined) {
-      deleted.push(key);
-      continue;
-    }
-    const row = new Map<string, string | number>([["key", key]]);
-    for (const [name, sortKeys] of after.sortKeys) {
-      const { id, hasColumn } = fieldOf(name, after.sortable.includes(name), sortKeys.length > 1);
-      if (!hasColumn) continue;
-      const summand = parts.summandOf(after.fields, name);
-      row.set(`c${id}`, sortKeys.join(""));
-      if (summand !== undefined) row.set(`n${id}`, summand);
-    }
-    for (const column of row.keys()) columns.add(column);
-    rows.push(row);
+  const byName = new Map<string, readonly unknown[]>([["key", written]]);
+  for (const [{ id }, { sortKeys, summands }] of fields) {
+    if (sortKeys.length > 0) byName.set(`c${id}`, sortKeys);
+    if (summands.length > 0) byName.set(`n${id}`, summands);
+  }
+  const [names, columns] = [[...byName.keys()], [...byName.values()]];
+  const values: unknown[] = [];
+  for (let at = 0; at < written.length; at++) {
+    for (const column of columns) values.push(column[at] ?? null);
   }
   const run = parts.runInBatches.bind(null, database, rest);
-  const names = [...columns];
-  const values = rows.flatMap((row) => names.map((name) => row.get(name) ?? null));
   run(deleted, 1, (keys) => `delete from list_entity where key in (${keys})`);
   run(values, names.length, (rows) => `replace into list_entity (${names}) values ${rows}`);
 }
 
+/** Returns how the tallies of the values change. */
 function writeValueRows(
   parts: ListParts,
-  { database, fieldOf, rest }: Writing,
-  changes: readonly EntityChange[],
-): void {
-  const tallies = new Map<number, TallyChanges>();
-  /** The parameters of the rows that one side of the changes has, and the other lacks. */
-  const rowsOnlyIn = (own: "before" | "after", other: "before" | "after", change: 1 | -1) => {
-    const byField = new Map<string, string[]>();
-    for (const each of changes) {
-      for (const [name, sortKeys] of each[own]?.sortKeys ?? []) {
-        const others = each[other]?.sortKeys.get(name);
-        if (sortKeys.length === 1 && sortKeys[0] === others?.[0]) continue;
-        const kept = others && new Set(others);
-        const rows = byField.getOrInsertComputed(name, () => []);
-        for (const sortKey of sortKeys) if (!kept?.has(sortKey)) rows.push(sortKey + each.key);
-      }
-    }
-    const parameters: unknown[] = [];
-    for (const [name, rows] of byField) {
-      const { id } = fieldOf(name, false, false);
-      const ofField = tallies.getOrInsertComputed(id, () => new Map());
-      for (const row of rows.sort()) {
-        const sortKey = row.slice(0, row.indexOf(" ") + 1);
-        const count = (ofField.get(sortKey)?.[0] ?? 0) + change;
-        parameters.push(id, sortKey, row.slice(sortKey.length));
-        ofField.set(sortKey, [count, -count]);
-      }
-    }
-    return parameters;
-  };
+  database: Database,
+  { fields }: EntityChanges,
+  rest: () => void,
+): TallyChange[] {
   const run = parts.runInBatches.bind(null, database, rest);
-  const deletion = (rows: string) =>
-    `delete from list_value where (field, value, key) in (select * from (values ${rows}))`;
-  run(rowsOnlyIn("before", "after", -1), 3, deletion);
-  run(
-    rowsOnlyIn("after", "before", 1),
-    3,
-    (rows) => `insert or fail into list_value values ${rows}`,
-  );
-  const growth = changes.reduce((sum, each) => sum + Number(!each.before) - Number(!each.after), 0);
-  tallies.set(parts.listLayout.totalField, new Map([["", [growth, -growth]]]));
-  parts.updateTallies(parts, database, tallies, rest);
+  const tallies: TallyChange[] = [];
+  for (const [{ id }, { gained, lost }] of fields) {
+    const deleted: unknown[] = [];
+    const inserted: unknown[] = [];
+    const all = [...gained.keys()];
+    for (const value of lost.keys()) if (!gained.has(value)) all.push(value);
+    for (const value of all.sort()) {
+      const gainers = gained.get(value) ?? [];
+      const losers = lost.get(value) ?? [];
+      for (const key of gainers) inserted.push(id, value, key);
+      for (const key of losers) deleted.push(id, value, key);
+      const count = gainers.length - losers.length;
+      tallies.push([id, value, count, -count]);
+    }
+    const deletion = (rows: string) =>
+      `delete from list_value where (field, value, key) in (select * from (values ${rows}))`;
+    run(deleted, 3, deletion);
+    run(inserted, 3, (rows) => `insert or fail into list_value values ${rows}`);
+  }
+  return tallies;
 }
 
 function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: () => void): void {
@@ -329,16 +370,16 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
   database.exec(`create virtual table if not exists list_token using fts5
     (tokens, content = '', contentless_delete = 1, detail = none, tokenize = ascii)`);
   const { tokenField, tokenLength } = parts.listLayout;
-  const keys = [...texts.keys()].sort();
+  const keys = [...texts.keys()];
   const former = parts.formerRowsOf(parts, database, "list_text", keys);
-  const tallies: TallyChanges = new Map();
+  const tallies = new Map<string, [field: number, token: string, count: number, ids: number]>();
   /** Counts the tokens of a text in or out, and returns them. */
   const tally = (words: string, id: number, change: 1 | -1): string[] => {
     const tokens = parts.tokensOf(words, tokenLength);
     for (const token of tokens) {
-      const known = tallies.getOrInsertComputed(token, () => [0, 0]);
-      known[0] += change;
-      known[1] += change * id;
+      const known = tallies.getOrInsertComputed(token, () => [tokenField, token, 0, 0]);
+      known[2] += change;
+      known[3] += change * id;
     }
     return tokens;
   };
@@ -361,7 +402,8 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
   const ids = added.flatMap(([id, key]) => [id, key]);
   run(removed.sort((a, b) => a - b), 1, (ids) => `delete from list_text where id in (${ids})`);
   run(ids, 2, (rows) => `insert or fail into list_text values ${rows}`);
-  parts.updateTallies(parts, database, new Map([[tokenField, tallies]]), rest);
+  const sorted = [...tallies.values()].sort((a, b) => a[1] < b[1] ? -1 : 1);
+  parts.updateTallies(parts, database, sorted, rest);
   const remove = database.prepare("delete from list_token where rowid = ?");
   const insert = database.prepare("insert into list_token (rowid, tokens) values (?, ?)");
   for (const id of removed) remove.run(BigInt(id));
@@ -374,17 +416,14 @@ function updateTokens(parts: ListParts, database: Database, texts: Texts, rest: 
 function updateTallies(
   parts: ListParts,
   database: Database,
-  tallies: ReadonlyMap<number, TallyChanges>,
+  tallies: readonly TallyChange[],
   rest: () => void,
 ): void {
   const changed: unknown[] = [];
   const lowered: unknown[] = [];
-  for (const [field, changes] of tallies) {
-    for (const value of [...changes.keys()].sort()) {
-      const [count = 0, checksum = 0] = changes.get(value) ?? [];
-      if (count !== 0 || checksum !== 0) changed.push(field, value, count, checksum);
-      if (count < 0) lowered.push(field, value);
-    }
+  for (const [field, value, count, checksum] of tallies) {
+    if (count !== 0 || checksum !== 0) changed.push(field, value, count, checksum);
+    if (count < 0) lowered.push(field, value);
   }
   const run = parts.runInBatches.bind(null, database, rest);
   run(
