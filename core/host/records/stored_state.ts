@@ -3,7 +3,7 @@
 // be worse than failing to start.
 
 import { withinLimit } from "../../contract/time_limit.ts";
-import { type Data, type Fields, isFields } from "../../data/data.ts";
+import { type Data, type Fields, isFields, isPlainObject } from "../../data/data.ts";
 import { fieldsOf } from "../../data/record.ts";
 import type { AgentDefinition } from "../../contract/definition.ts";
 import { messageOf, OvidError } from "../../error.ts";
@@ -199,11 +199,31 @@ function kindOf(value: unknown): string {
   return Array.isArray(value) ? "an array" : "an object";
 }
 
+/** A state of up to this many values, as most entities are, is searched by recursion first. */
+const quickValuesMax = 256;
+
+/**
+ * Subtracts the number of values in `value` from `left`. The result is negative if they are more,
+ * or if one of them is NaN, a Map, a Set or bytes.
+ */
+function countUnlessNaN(value: unknown, left: number): number {
+  if (--left < 0 || Number.isNaN(value)) return -1;
+  if (typeof value !== "object" || value === null) return left;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length && left >= 0; at++) left = countUnlessNaN(value[at], left);
+    return left;
+  }
+  if (!isPlainObject(value)) return -1;
+  for (const key in value) if ((left = countUnlessNaN(value[key], left)) < 0) break;
+  return left;
+}
+
 /**
  * Returns the quoted name of a top-level field that contains NaN at any depth. The search uses
  * little memory, since a box with a large state may have none to spare.
  */
 export function* findNaN(state: unknown): Generator<void, string | undefined> {
+  if (countUnlessNaN(state, quickValuesMax) >= 0) return undefined;
   const fields = kindOf(state) === "an object" ? Object.entries(fieldsOf(state)) : [["it", state]];
   let checked = 0;
   // The objects to skip: the current path, which breaks cycles, and large objects that were
