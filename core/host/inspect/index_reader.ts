@@ -33,6 +33,21 @@ import { InspectionRefusal } from "./refusal.ts";
 /** The sort keys of all values. */
 const anyValue: Interval = [endOf(missingSortKey), allSortKeys[1]];
 
+/** @throws {Refusal} while the index for this field is being built. */
+export function requireReady(
+  { index, entities }: KeyedData,
+  field: string,
+  needsOrder = false,
+): void {
+  if (index.isReady(field, needsOrder)) return;
+  const what = field === searchField ? "search" : `the field ${JSON.stringify(field)}`;
+  throw new InspectionRefusal(
+    `its index is being built for ${what}, and has had ` +
+      `${index.count} of ${entities.size} entities; ask again later`,
+    "indexing",
+  );
+}
+
 export class IndexReader {
   readonly #step: Step;
   readonly #base: KeyedData;
@@ -222,14 +237,7 @@ export class IndexReader {
 
   /** @throws {Refusal} while the index for this field is being built. */
   requireReady(field: string, needsOrder = false): void {
-    const { index, entities } = this.#base;
-    if (index.isReady(field, needsOrder)) return;
-    const what = field === searchField ? "search" : `the field ${JSON.stringify(field)}`;
-    throw new InspectionRefusal(
-      `its index is being built for ${what}, and has had ` +
-        `${index.count} of ${entities.size} entities; ask again later`,
-      "indexing",
-    );
+    requireReady(this.#base, field, needsOrder);
   }
 
   /**
