@@ -94,7 +94,7 @@ export function onStoreTimer(step: GroupStep, key = ""): void {
   if (!hasGroupsCode(store)) return;
   if (key === "settle") return store.reading(() => reportUnsettled(step, store));
   const sweep = sweepOf(step, store);
-  const waitMs = store.reading(() => sweep.advance((event, detail) => ctx.note(event, detail)));
+  const waitMs = store.reading(() => sweep.advance(ctx, ctx.system.budget?.sweeps));
   if (sweep.hasMore) setTimer(step, "sweep", waitMs ?? settleMs.none);
 }
 

@@ -7,6 +7,7 @@
 
 import { bulkGrace } from "../messages/bulk.ts";
 import { type Backpressure, noBackpressure } from "./backpressure.ts";
+import { SweepPace } from "./sweep_pace.ts";
 
 /** How long handlers may run between two renewals of the budget. The last handler may overrun. */
 export const budgetMs = 16;
@@ -59,6 +60,7 @@ export interface BudgetClock {
  */
 export class Budget {
   readonly backpressure: Backpressure;
+  readonly sweeps: SweepPace;
   readonly #clock: BudgetClock;
   #leftMs = budgetMs;
   #refundedMs = 0;
@@ -81,6 +83,7 @@ export class Budget {
 
   constructor(clock: BudgetClock, backpressure: Backpressure = noBackpressure) {
     this.backpressure = backpressure;
+    this.sweeps = new SweepPace(clock);
     this.#clock = clock;
   }
 

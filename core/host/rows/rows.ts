@@ -11,6 +11,7 @@ import {
   type StoreReader,
   type Table,
 } from "../../store.ts";
+import { ReadAhead, type RowPlace } from "./read_ahead.ts";
 import { SortedMap } from "./sorted_map.ts";
 
 /** The changed rows of each table. Null is a tombstone for a deleted row. */
@@ -48,6 +49,8 @@ export class Rows implements StoreReader {
   /** The number of rows in `#next`, plus `rowsOfWork` for each entry of `#deferred`. */
   #count = 0;
   #length = 0;
+  /** Undefined outside {@linkcode withReadAhead}. */
+  #readAhead: ReadAhead | undefined;
 
   /**
    * @param onError Called for each failed read of the store, even if the reader catches the error.
@@ -76,12 +79,26 @@ export class Rows implements StoreReader {
     if (table === "work") this.undefer(key)?.();
     const changed = this.#changed(table, key);
     if (changed !== undefined) return changed ?? undefined;
-    this.reads++;
+    if (this.#readAhead === undefined) this.reads++;
     try {
-      return this.#store.get(table, key);
+      return (this.#readAhead ?? this.#store).get(table, key);
     } catch (error) {
       this.#onError?.(error);
       throw error;
+    }
+  }
+
+  /**
+   * Reads a batch of rows from each of these places, and runs `act`, in which `get` and `keys` find
+   * them in memory.
+   */
+  withReadAhead<T>(starts: readonly RowPlace[], most: BatchSize, act: () => T): T {
+    if (starts.length === 0) return act();
+    this.#readAhead = new ReadAhead(this.#store, starts, most);
+    try {
+      return act();
+    } finally {
+      this.#readAhead = undefined;
     }
   }
 
@@ -97,7 +114,7 @@ export class Rows implements StoreReader {
 
   #storedKeys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
     this.reads++;
-    return this.reading(() => this.#store.keys(table, from, limit, range));
+    return this.reading(() => (this.#readAhead ?? this.#store).keys(table, from, limit, range));
   }
 
   keys(table: Table, from: string, limit: number, range?: ScanBound): string[] {
@@ -234,6 +251,7 @@ export class Rows implements StoreReader {
   /** Drops the changes of the current flush, which the store now has. */
   endFlush(): void {
     assert(this.#flushing !== undefined, "a flush has begun");
+    assert(this.#readAhead === undefined, "rows that were read ahead do not outlast a flush");
     this.#flushing = undefined;
   }
 

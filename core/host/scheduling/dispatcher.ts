@@ -166,7 +166,8 @@ export class Dispatcher {
           : definition.onDevice?.[item.event.device];
         if (handler === undefined) return;
         if (item.event.device === "http") {
-          const { tracing } = this.#effects;
+          const { tracing, budget, now } = this.#effects;
+          budget?.sweeps.noteCall(now);
           tracing.enter(tracing.spans?.httpEvent(item.agent, item.event.event));
         }
         const limited = limitedEvent(context, handler, item.event);
@@ -238,7 +239,7 @@ export class Dispatcher {
     this.#host.counters.delivered++;
     if (sender !== undefined) {
       context.instance.writes = Math.max(context.instance.writes, sender.writes);
-    }
+    } else this.#effects.budget?.sweeps.noteMessage(this.#effects.now, envelope);
     if (typeof message.id === "number") context.asked = message.id;
     if (typeof trace === "string") this.#effects.tracing.current = trace;
     const limited = limitedMail(context, handler, envelope, deferredMail);

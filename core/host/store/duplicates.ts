@@ -9,7 +9,7 @@ import { allSortKeys, endOf, type StoreIndex } from "../../store_index.ts";
 import { MemoryIndex } from "../index/memory_index.ts";
 import { presentFields } from "../index/present.ts";
 import type { KeyedData, SweepFindings } from "./keyed_data.ts";
-import { sweptAtOnce } from "./rules.ts";
+import { sweptAtOnce } from "../sweep_pace.ts";
 
 /** The value itself may be private, and is not reported. */
 type Duplicate = NonNullable<SweepFindings["duplicate"]>;

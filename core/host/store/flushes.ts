@@ -190,7 +190,10 @@ export class Flushes {
     }
     for (const [data, flush] of this.#flushes) {
       // An agent that has ended cannot start again until its flush is over.
-      if (data.load >= hurryLoad || !this.#duties.stored().has(data)) this.#duties.hurry?.();
+      const hasEnded = !this.#duties.stored().has(data);
+      if (data.load >= hurryLoad || hasEnded || data.begun <= data.hurriedFlush) {
+        this.#duties.hurry?.();
+      }
       if (flush.wake !== undefined && !this.#isPaced(data, flush)) {
         this.#duties.after(0, flush.wake);
       }
@@ -276,6 +279,7 @@ export class Flushes {
 
   #isPaced(data: KeyedData, { length }: Flush): boolean {
     return length >= pacing.lengthMin && data.load < pacing.loadMax &&
+      data.begun > data.hurriedFlush &&
       !this.#waiters.some(({ isUrgent }) => isUrgent());
   }
 

@@ -7,10 +7,18 @@ import { searchField } from "../../contract/search_text.ts";
 import { usesOuterNames } from "../../definitions/index_code.ts";
 import { isLostRow, rowKeyOf, textOfRowKey } from "../../store.ts";
 import { allSortKeys, type StoreIndex } from "../../store_index.ts";
-import { differingFields, parseFields } from "../index/index_rows.ts";
+import {
+  differingFields,
+  fieldsPrefix,
+  parseFields,
+  projectionPrefix,
+  wordsPrefix,
+} from "../index/index_rows.ts";
+import type { RowPlace } from "../rows/read_ahead.ts";
 import type { KeyedData } from "./keyed_data.ts";
 import { presentFields, presentWords } from "../index/present.ts";
-import { builtAtOnce, sweptAtOnce } from "./rules.ts";
+import { type SweepBatch, sweptAtOnce } from "../sweep_pace.ts";
+import { builtAtOnce } from "./rules.ts";
 
 /**
  * Limits on the sample. It takes one entity for each of a field's first `values` values, up to a
@@ -22,10 +30,10 @@ const sampleMax = { values: 32, entities: 512, length: 2_000_000 };
  * Compares the next batch of entities with the index, and repairs the index. If a handler is
  * running, it must not have changed any entity yet.
  */
-export function sweepIndex(data: KeyedData): void {
+export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce): void {
   const { index, entities } = data;
   if (index.from === undefined || entities.isOutdated) return;
-  const atOnce = Math.min(sweptAtOnce.rows, data.options.limits.rows);
+  const atOnce = Math.min(batch.rows, data.options.limits.rows);
   const differing = new Set<string>();
   let length = 0;
   const repair = (rowKey: string, isChanged = false) =>
@@ -36,19 +44,32 @@ export function sweepIndex(data: KeyedData): void {
       return row === undefined ? [] : entities.reindex(key, isChanged);
     });
   for (const rowKey of index.findSkipped(atOnce)) {
-    if (length >= sweptAtOnce.length) return;
+    if (length >= batch.length) return;
     repair(rowKey, true);
     index.forgetSkipped(rowKey);
   }
   if (index.findSkipped(1).length > 0) return;
-  for (const rowKey of entities.keys(index.from, atOnce)) {
-    if (length >= sweptAtOnce.length) break;
-    for (const field of repair(rowKey) ?? []) differing.add(field);
-    index.advancePast(rowKey);
-  }
+  const { from } = index;
+  const starts = batch.box ? comparedRows(data, from) : [];
+  data.rows.withReadAhead(starts, { rows: atOnce, length: batch.length }, () => {
+    for (const rowKey of entities.keys(from, atOnce)) {
+      if (length >= batch.length) break;
+      for (const field of repair(rowKey) ?? []) differing.add(field);
+      index.advancePast(rowKey);
+    }
+  });
   index.markStale([...differing]);
   if (index.isBuilding) data.touch();
   if (entities.keys(index.from, 1).length === 0) index.finish();
+}
+
+/** Where the rows begin that are read to compare the entities from a row key on. */
+function comparedRows({ entities }: KeyedData, from: string): RowPlace[] {
+  const { search, derived } = entities.code.definition;
+  const starts: RowPlace[] = [["entity", from], ["indexed", fieldsPrefix + from]];
+  if (search !== undefined) starts.push(["indexed", wordsPrefix + from]);
+  if (derived?.projection !== undefined) starts.push(["indexed", projectionPrefix + from]);
+  return starts;
 }
 
 /**

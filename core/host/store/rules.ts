@@ -8,9 +8,6 @@ import type { RowChange } from "../../store.ts";
  */
 export const cacheMbDefault = { box: 80, agentMin: 32 } as const;
 
-/** The batch size of a background sweep, in rows and in characters. */
-export const sweptAtOnce = { rows: 64, length: 100_000 } as const;
-
 /** In a store with up to this many entities, a call that needs the index finishes its build. */
 export const builtAtOnce = 4096;
 
