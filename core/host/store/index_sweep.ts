@@ -29,8 +29,10 @@ const sampleMax = { values: 32, entities: 512, length: 2_000_000 };
 /**
  * Compares the next batch of entities with the index, and repairs the index. If a handler is
  * running, it must not have changed any entity yet.
+ *
+ * @param below A row key before which the batch ends.
  */
-export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce): void {
+export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, below?: string): void {
   const { index, entities } = data;
   if (index.from === undefined || entities.isOutdated) return;
   const atOnce = Math.min(batch.rows, data.options.limits.rows);
@@ -53,7 +55,7 @@ export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce): vo
   const starts = batch.box ? comparedRows(data, from) : [];
   data.rows.withReadAhead(starts, { rows: atOnce, length: batch.length }, () => {
     for (const rowKey of entities.keys(from, atOnce)) {
-      if (length >= batch.length) break;
+      if (length >= batch.length || (below !== undefined && rowKey >= below)) break;
       for (const field of repair(rowKey) ?? []) differing.add(field);
       index.advancePast(rowKey);
     }
