@@ -177,8 +177,13 @@ class OvidAdmin implements AdminProduct {
       run: async () => {
         await begin?.();
         const options = { agent: "orders", boxes: [this.#box], deadlineMs: 3_600_000 };
-        const client = new this.#library.AgentClient({ ...options, retryMs: pollMs });
-        count = await client.count({ where: { [field]: rareSuffix } });
+        const client = new this.#library.AgentClient(options);
+        while (count === undefined) {
+          count = await client.count({ where: { [field]: rareSuffix } }).catch((error) => {
+            if (error.code !== "indexing") throw error;
+            return sleep(pollMs, undefined);
+          });
+        }
         await client.close();
       },
       verify: () => Promise.resolve(assert.equal(count, ordersPerCustomer)),
