@@ -90,10 +90,10 @@ export class Rows implements StoreReader {
 
   /**
    * Reads a batch of rows from each of these places, and runs `act`, in which `get` and `keys` find
-   * them in memory.
+   * them in memory. A call within `act` reads no further batches.
    */
   withReadAhead<T>(starts: readonly RowPlace[], most: BatchSize, act: () => T): T {
-    if (starts.length === 0) return act();
+    if (starts.length === 0 || this.#readAhead !== undefined) return act();
     this.#readAhead = new ReadAhead(this.#store, starts, most);
     try {
       return act();

@@ -66,7 +66,7 @@ export function sweepIndex(data: KeyedData, batch: SweepBatch = sweptAtOnce, bel
 }
 
 /** Where the rows begin that are read to compare the entities from a row key on. */
-function comparedRows({ entities }: KeyedData, from: string): RowPlace[] {
+export function comparedRows({ entities }: KeyedData, from: string): RowPlace[] {
   const { search, derived } = entities.code.definition;
   const starts: RowPlace[] = [["entity", from], ["indexed", fieldsPrefix + from]];
   if (search !== undefined) starts.push(["indexed", wordsPrefix + from]);
