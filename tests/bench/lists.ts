@@ -5,12 +5,20 @@ import { pick, seededRandom } from "../../core/random.ts";
 import type { Benchmark, BenchRow, TurnSite } from "./harness/benchmark.ts";
 import { callForEach, measureLoad } from "./harness/load.ts";
 import {
+  countOfAll,
   countsOfAllStatuses,
+  countsOfCustomer,
+  countsOfRange,
   countsOfStatus,
+  countsOfTopCustomers,
   customerPages,
   type DatedOrder,
   drawOrders,
   type OrderLists,
+  pagesAfter,
+  pagesOfFiftyCustomers,
+  statusPages,
+  summaryPages,
 } from "./lists/orders.ts";
 import { ovidLists } from "./lists/ovid.ts";
 import { postgresLists } from "./lists/postgres.ts";
@@ -103,7 +111,7 @@ export const benchmark: Benchmark<Service> = {
   details: "--size is the number of orders, and there are half as many tickets.\n" +
     "On disk, Ovid counts with its box's whole folder, once the box is idle. PostgreSQL counts with\n" +
     "the table, its indexes and its TOAST data after a vacuum, and without its write-ahead log.\n" +
-    "With the defaults, this takes about five minutes.",
+    "With the defaults, this takes about seven minutes.",
   runtime: "node",
   rounds: 1,
   // PostgreSQL goes first, so that each row of Ovid is printed with its ratio.
@@ -128,6 +136,24 @@ export const benchmark: Benchmark<Service> = {
       "a customer's page by time",
       (all) => customerPages(all, "newestFirst"),
       16,
+    ),
+    ordersRow("orders-count-all", "the count of all", countOfAll, 16),
+    ordersRow("orders-count-few", "the count of one customer", countsOfCustomer, 16),
+    ordersRow("orders-count-range", "the count of a fifth of all times", countsOfRange),
+    ordersRow("orders-count-top", "the customers with the most orders", countsOfTopCustomers),
+    ordersRow("orders-summaries", "a customer's page without contents", summaryPages, 16),
+    ordersRow("orders-two-fields", "a customer's orders of one status", statusPages, 16),
+    ordersRow("orders-in", "a page of 50 customers by time", pagesOfFiftyCustomers),
+    ordersRow(
+      "orders-offset",
+      "a page by time, at an offset of up to 10,000",
+      (all) =>
+        pagesAfter(all, { offset: Math.min(10_000, Math.floor(all.length / 10)), limit: 20 }),
+    ),
+    ordersRow(
+      "orders-long-page",
+      "a page of 1,000 by time",
+      (all) => pagesAfter(all, { offset: 0, limit: 1000 }),
     ),
     ticketsRow("tickets-count-by", "a tenant's counts by status", tenantCounts),
     ticketsRow("tickets-sum", "a tenant's sum of reply times", tenantSum),

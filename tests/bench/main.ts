@@ -4,6 +4,8 @@ import { UsageError } from "../../cli/shell/command.ts";
 import { runTool } from "../../tools/arguments.ts";
 import { benchmark as admin } from "./admin.ts";
 import { benchmark as counter } from "./counter.ts";
+import { benchmark as entities } from "./entities.ts";
+import { benchmark as gateway } from "./gateway.ts";
 import { benchmark as gobby } from "./gobby.ts";
 import type { Benchmark } from "./harness/benchmark.ts";
 import { helpOf, helpOfAll, parseFlags } from "./harness/flags.ts";
@@ -11,11 +13,25 @@ import { runRounds } from "./harness/rounds.ts";
 import { benchmark as lists } from "./lists.ts";
 import { benchmark as orders } from "./orders.ts";
 import { benchmark as outages } from "./outages.ts";
+import { benchmark as tools } from "./tools.ts";
+import { benchmark as work } from "./work.ts";
 import { benchmark as workflows } from "./workflows.ts";
 
 /** By the names of their files. */
 const benchmarks = new Map<string, Benchmark>(
-  Object.entries({ orders, lists, admin, workflows, gobby, counter, outages }),
+  Object.entries({
+    orders,
+    lists,
+    entities,
+    admin,
+    workflows,
+    work,
+    gobby,
+    counter,
+    gateway,
+    tools,
+    outages,
+  }),
 );
 
 await runTool(async () => {

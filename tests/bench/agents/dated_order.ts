@@ -1,4 +1,4 @@
-// An order with a sortable time, for `bench lists` and `bench admin`.
+// An order with a sortable time, for several benchmarks.
 
 import { defineAgent } from "ovid";
 import { z } from "zod";
@@ -20,11 +20,12 @@ export default defineAgent({
   protocol: {
     create: z.object({ key, order }),
     move: z.object({ key, address: z.string() }),
+    remove: z.object({ key }),
     get: z.object({ key }),
     done: z.object({}),
     found: order,
   },
-  requests: { create: "done", move: "done" },
+  requests: { create: "done", move: "done", remove: "done" },
   queries: { get: "found" },
   durable: order,
   index: ({ customer, status, at }) => ({ customer, status, at }),
@@ -36,6 +37,10 @@ export default defineAgent({
     },
     move(_, { address }, ctx) {
       ctx.update({ address });
+      ctx.answer({ type: "done" });
+    },
+    remove(_state, _message, ctx) {
+      ctx.delete();
       ctx.answer({ type: "done" });
     },
     get: ({ durable }, _, ctx) => ctx.answer({ type: "found", ...durable }),

@@ -4,9 +4,13 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { ovidCommand, programCommand, projectPath, Workspace } from "../../e2e/shared/support.ts";
 import { findProgram } from "../../rigs/programs.ts";
 import { benchmark as admin } from "../admin.ts";
+import { benchmark as entities } from "../entities.ts";
+import { benchmark as gateway } from "../gateway.ts";
 import { installSteps } from "../harness/needs.ts";
 import { benchmark as lists } from "../lists.ts";
 import { benchmark as outages } from "../outages.ts";
+import { benchmark as tools } from "../tools.ts";
+import { benchmark as work } from "../work.ts";
 
 const ignore = Deno.build.os !== "linux" || ["node", "cc"].some((name) => !findProgram(name));
 
@@ -55,6 +59,34 @@ Deno.test("bench lists measures all its rows", { ignore }, async () => {
 Deno.test("bench admin measures all its rows", { ignore }, async () => {
   const rows = admin.rows.map(({ name }) => name);
   assertMeasured(await bench("admin", "--ovid=new"), rows, ["ovid1"]);
+});
+
+Deno.test("bench lists measures an agent with shards", { ignore }, async () => {
+  const entry = '--entry={"shard":{"by":"key","into":2}}';
+  const result = await bench("lists", "--ovid=new", "--rows=orders-sorted-page", entry);
+  assertMeasured(result, ["orders-sorted-page"], ["ovid1"]);
+});
+
+Deno.test("bench entities measures all its rows", { ignore }, async () => {
+  const rows = entities.rows.map(({ name }) => name);
+  assertMeasured(await bench("entities", "--ovid=new"), rows, ["ovid1"]);
+});
+
+Deno.test("bench work measures all its rows", { ignore }, async () => {
+  const rows = work.rows.map(({ name }) => name);
+  assertMeasured(await bench("work", "--ovid=new"), rows, ["ovid1", "ovid3"]);
+});
+
+Deno.test("bench gateway measures all its rows", { ignore }, async () => {
+  const result = await bench("gateway", "--ovid=new");
+  assertMeasured(result, gateway.rows.map(({ name }) => name), ["ovid-http"]);
+  assertMeasured(result, ["get", "streams"], ["bare"]);
+  assertMeasured(result, ["increment"], ["ovid-client"]);
+});
+
+Deno.test("bench tools measures all its rows", { ignore }, async () => {
+  const rows = tools.rows.map(({ name }) => name);
+  assertMeasured(await bench("tools", "--ovid=new"), rows, ["ovid"]);
 });
 
 Deno.test("bench workflows compares two builds", { ignore }, async () => {

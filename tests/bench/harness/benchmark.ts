@@ -63,6 +63,8 @@ export interface TurnPlan extends Settings {
   readonly rows: readonly string[];
   /** The executable of Ovid. */
   readonly ovid: string;
+  /** The executable of Deno. */
+  readonly deno: string;
   /** The folder tests/bench. A bundled driver cannot find it by itself. */
   readonly sources: string;
   /** The folder of the bundles for Node. */

@@ -25,8 +25,10 @@ export class BenchBoxes {
     this.addresses = addresses;
     this.#site = site;
     const { servers: { folder }, sources } = site;
-    const place = addresses.length === 1 ? { box: addresses[0] } : { boxes: addresses };
-    const grid = Object.entries(agents).map(([id, entry]) => [id, { ...entry, ...place }]);
+    const grid = Object.entries(agents).map(([id, entry]) => {
+      const isReplicated = addresses.length > 1 || "shard" in entry;
+      return [id, { ...entry, ...isReplicated ? { boxes: addresses } : { box: addresses[0] } }];
+    });
     writeFileSync(join(folder, "grid.json"), JSON.stringify({ agents: Object.fromEntries(grid) }));
     for (const path of Object.values(agents).flatMap((entry) => [entry.type, entry.activities])) {
       if (path?.startsWith("./")) copyFileSync(join(sources, "agents", path), join(folder, path));

@@ -132,3 +132,9 @@ export async function measureLoad(
     ...Object.fromEntries(medians),
   };
 }
+
+/** Measures a job that runs once, and divides its cost by the `count` of its parts. */
+export async function measureEach(count: number, job: () => Promise<unknown>): Promise<RowFigures> {
+  const { elapsedMs, processorUs } = await costOf(job);
+  return { "processor µs each": processorUs / count, "elapsed µs each": 1000 * elapsedMs / count };
+}

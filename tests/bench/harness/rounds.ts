@@ -104,6 +104,7 @@ async function planTurn(
     contender: contender.name,
     rows: flags.rows.map(({ name }) => name),
     ovid,
+    deno: Deno.execPath(),
     sources,
     programs,
     folder,

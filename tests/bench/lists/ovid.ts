@@ -36,18 +36,27 @@ async function storeOrders(site: TurnSite, orders: readonly DatedOrder[]): Promi
     ({ key, ...order }) => client.ask({ type: "create", key, order }),
   );
   await settle(data, orders.length);
+  const list = async (options: Omit<Parameters<typeof client.list>[0] & object, "ask">) => {
+    const { entities } = await client.list({ limit, ...options, ask: { type: "get" } });
+    return entities.map(({ key, answer: { type: _, ...contents } }) => ({ key, ...contents }));
+  };
   return {
     count: (status) => client.count({ where: { status } }),
+    countAll: () => client.count(),
+    countOfCustomer: (customer) => client.count({ where: { customer } }),
+    countBetween: (gte, lt) => client.count({ where: { at: { gte, lt } } }),
     countByStatus: async () => byValue(await client.countBy("status")),
-    async page(customer, order) {
-      const { entities } = await client.list({
-        where: { customer },
-        ...order === "newestFirst" && { orderBy: { at: "desc" } },
-        limit,
-        ask: { type: "get" },
-      });
-      return entities.map(({ key, answer: { type: _, ...contents } }) => ({ key, ...contents }));
+    countByCustomer: async () => byValue(await client.countBy("customer", { limit })),
+    page: (customer, order) =>
+      list({ where: { customer }, ...order === "newestFirst" && { orderBy: { at: "desc" } } }),
+    async summaries(customer) {
+      const { entities } = await client.list({ where: { customer }, limit });
+      return entities.map(({ key, index }) => ({ key, ...index }));
     },
+    pageOfStatus: (customer, status) => list({ where: { customer, status } }),
+    pageOfCustomers: (customers) =>
+      list({ where: { customer: { in: customers } }, orderBy: { at: "asc" } }),
+    pageAfter: (offset, limit) => list({ orderBy: { at: "asc" }, offset, limit }),
   };
 }
 
@@ -99,7 +108,8 @@ async function startBox(site: TurnSite, agent: string, type: string): Promise<St
   const [box] = site.takeAddresses(1);
   assert(box !== undefined, "the box has an address");
   const data = join(site.folder, agent);
-  new BenchBoxes(site, [box], { [agent]: { type, ...site.entry } }).start(box, [`--data=${data}`]);
+  new BenchBoxes(site, [box], { [agent]: { type, ...site.entry } })
+    .start(box, ["--new", `--data=${data}`]);
   return { options: { agent, boxes: [box], deadlineMs: 120_000 }, data };
 }
 

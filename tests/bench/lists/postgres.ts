@@ -5,12 +5,12 @@ import type { TurnSite } from "../harness/benchmark.ts";
 import { callForEach } from "../harness/load.ts";
 import { pageSize } from "../orders/orders.ts";
 import { poolSize, type Postgres, startPostgres } from "../peers/postgres.ts";
-import type { DatedOrder, OrderLists } from "./orders.ts";
+import type { DatedOrder, OrderLists, OrderSummary } from "./orders.ts";
 import type { ListsProduct } from "./product.ts";
 import type { CountsByValue } from "./queries.ts";
 import type { DeskTicket, TicketLists, TicketSummary } from "./tickets.ts";
 
-const ordersSchema = `
+export const ordersSchema = `
   create table orders (
     key text primary key, customer text, status text, at integer, address text, lines jsonb);
   create index on orders (customer, key);
@@ -45,11 +45,23 @@ const ticketsOfTenant = `
 const statements = {
   createOrder: "insert into orders values ($1, $2, $3, $4, $5, $6)",
   countOrders: "select count(*) from orders where status = $1",
-  countOrdersByStatus: "select status, count(*) from orders group by status",
+  countOrdersByStatus: "select status as value, count(*) from orders group by status",
+  countAll: "select count(*) from orders",
+  countOfCustomer: "select count(*) from orders where customer = $1",
+  countBetween: "select count(*) from orders where at >= $1 and at < $2",
+  countByCustomer: `select customer as value, count(*) from orders
+    group by 1 order by 2 desc, 1 limit ${pageSize}`,
+  summaries: `select key, customer, status, at from orders
+    where customer = $1 order by key limit ${pageSize}`,
+  pageOfStatus: `${ordersOfCustomer} and status = $2 order by key limit ${pageSize}`,
+  pageOfCustomers:
+    `select * from orders where customer = any($1) order by at, key limit ${pageSize}`,
+  pageAfter: "select * from orders order by at, key offset $1 limit $2",
   byKey: `${ordersOfCustomer} order by key limit ${pageSize}`,
   newestFirst: `${ordersOfCustomer} order by at desc limit ${pageSize}`,
   createTicket: "insert into tickets values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)",
-  countTicketsByStatus: "select status, count(*) from tickets where tenant = $1 group by status",
+  countTicketsByStatus:
+    "select status as value, count(*) from tickets where tenant = $1 group by status",
   sum: `select sum("replyMs") from tickets where tenant = $1`,
   search: `${ticketsOfTenant} and words @@ to_tsquery('simple', $2)
     order by "updatedAt" desc limit ${pageSize}`,
@@ -59,7 +71,7 @@ const statements = {
 };
 
 /** The client returns counts and sums as strings. */
-type Totals = Record<"status" | "count" | "sum" | "bytes", string>;
+type Totals = Record<"value" | "count" | "sum" | "bytes", string>;
 
 export async function postgresLists(site: TurnSite): Promise<ListsProduct> {
   const postgres = await startPostgres(site, 1);
@@ -86,9 +98,19 @@ async function storeOrders(postgres: Postgres, orders: readonly DatedOrder[]): P
     return run(postgres, "createOrder", key, customer, status, at, address, JSON.stringify(lines));
   });
   await postgres.settle();
+  const count = async (name: keyof typeof statements, ...values: unknown[]): Promise<number> =>
+    Number((await run(postgres, name, ...values))[0]?.count);
   return {
-    count: async (status) => Number((await run(postgres, "countOrders", status))[0]?.count),
-    countByStatus: async () => byStatus(await run(postgres, "countOrdersByStatus")),
+    count: (status) => count("countOrders", status),
+    countAll: () => count("countAll"),
+    countOfCustomer: (customer) => count("countOfCustomer", customer),
+    countBetween: (earliest, end) => count("countBetween", earliest, end),
+    countByCustomer: async () => byValue(await run(postgres, "countByCustomer")),
+    summaries: (customer) => run<OrderSummary>(postgres, "summaries", customer),
+    pageOfStatus: (customer, status) => run<DatedOrder>(postgres, "pageOfStatus", customer, status),
+    pageOfCustomers: (customers) => run<DatedOrder>(postgres, "pageOfCustomers", customers),
+    pageAfter: (offset, limit) => run<DatedOrder>(postgres, "pageAfter", offset, limit),
+    countByStatus: async () => byValue(await run(postgres, "countOrdersByStatus")),
     page: (customer, order) => run<DatedOrder>(postgres, order, customer),
   };
 }
@@ -104,7 +126,7 @@ async function storeTickets(
   });
   await postgres.settle();
   return {
-    countByStatus: async (tenant) => byStatus(await run(postgres, "countTicketsByStatus", tenant)),
+    countByStatus: async (tenant) => byValue(await run(postgres, "countTicketsByStatus", tenant)),
     sumReplyMs: async (tenant) => Number((await run(postgres, "sum", tenant))[0]?.sum),
     search: (tenant, word, prefix) =>
       run<TicketSummary>(postgres, "search", tenant, `${word} & ${prefix}:*`),
@@ -113,6 +135,6 @@ async function storeTickets(
   };
 }
 
-function byStatus(rows: readonly Totals[]): CountsByValue {
-  return Object.fromEntries(rows.map(({ status, count }) => [status, Number(count)]));
+function byValue(rows: readonly Totals[]): CountsByValue {
+  return Object.fromEntries(rows.map(({ value, count }) => [value, Number(count)]));
 }

@@ -1,4 +1,4 @@
-// Starts one node of Restate, and the process of its handlers.
+// Starts the nodes of Restate, and the process of its handlers.
 
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -26,31 +26,37 @@ export interface Restate {
   readonly ingress: string;
   /** Calls a handler of restate_handlers.ts through Restate's own client. */
   call(
-    call: { service: string; handler: string; key: string; parameter?: number },
+    call: { service: string; handler: string; key: string; parameter?: number | string },
   ): Promise<number>;
 }
 
-export async function startRestate(site: TurnSite): Promise<Restate> {
+/** Several nodes keep each log and each partition on a majority, as a group does. */
+export async function startRestate(site: TurnSite, nodeCount = 1): Promise<Restate> {
   const { folder, packages, programs, servers } = site;
-  const [ingress = "", admin = "", handlers = "", node = ""] = site.takeAddresses(4);
+  const [handlers = "", ...nodes] = site.takeAddresses(1 + nodeCount);
+  const [ingresses, admins] = [site.takeAddresses(nodeCount), site.takeAddresses(nodeCount)];
+  const [[ingress = ""], [admin = ""]] = [ingresses, admins];
   // The server itself, without the Node process that its package would put around it.
   const server = `node_modules/@restatedev/restate-server-linux-${process.arch}/bin/restate-server`;
-  servers.start(node, join(packages, server), ["--no-logo"], {
-    env: {
-      RESTATE_DISABLE_TELEMETRY: "true",
-      DO_NOT_TRACK: "1",
-      RESTATE_LOG_FILTER: "error",
-      RESTATE_BASE_DIR: folder,
-      RESTATE_LISTEN_MODE: "tcp",
-      RESTATE_BIND_IP: "127.0.0.1",
-      RESTATE_BIND_ADDRESS: node,
-      RESTATE_ADVERTISED_ADDRESS: `http://${node}/`,
-      RESTATE_INGRESS__BIND_ADDRESS: ingress,
-      RESTATE_ADMIN__BIND_ADDRESS: admin,
-      // The default of 24 is meant for a cluster.
-      RESTATE_DEFAULT_NUM_PARTITIONS: `${availableParallelism()}`,
-    },
-  });
+  nodes.forEach((node, at) =>
+    servers.start(node, join(packages, server), ["--no-logo"], {
+      env: {
+        RESTATE_DISABLE_TELEMETRY: "true",
+        DO_NOT_TRACK: "1",
+        RESTATE_LOG_FILTER: "error",
+        RESTATE_BASE_DIR: folder,
+        RESTATE_LISTEN_MODE: "tcp",
+        RESTATE_BIND_IP: "127.0.0.1",
+        RESTATE_BIND_ADDRESS: node,
+        RESTATE_ADVERTISED_ADDRESS: `http://${node}/`,
+        RESTATE_INGRESS__BIND_ADDRESS: ingresses[at] ?? "",
+        RESTATE_ADMIN__BIND_ADDRESS: admins[at] ?? "",
+        // The default of 24 is meant for a cluster.
+        RESTATE_DEFAULT_NUM_PARTITIONS: `${availableParallelism()}`,
+        ...nodeCount > 1 && clusterSettings(nodes, at),
+      },
+    })
+  );
   servers.start(handlers, "node", [join(programs, "restate_handlers.mjs"), packages, handlers], {
     env: { RESTATE_LOGGING: "ERROR" },
   });
@@ -63,4 +69,14 @@ export async function startRestate(site: TurnSite): Promise<Restate> {
   const client = loadPackage(site, "@restatedev/restate-sdk-clients")
     .connect({ url: `http://${ingress}` });
   return { ingress, call: (call) => client.call(call) };
+}
+
+function clusterSettings(nodes: readonly string[], at: number): Record<string, string> {
+  return {
+    RESTATE_NODE_NAME: `node${at + 1}`,
+    RESTATE_FORCE_NODE_ID: `${at + 1}`,
+    RESTATE_AUTO_PROVISION: `${at === 0}`,
+    RESTATE_DEFAULT_REPLICATION: `${Math.floor(nodes.length / 2) + 1}`,
+    RESTATE_METADATA_CLIENT__ADDRESSES: JSON.stringify(nodes.map((node) => `http://${node}/`)),
+  };
 }

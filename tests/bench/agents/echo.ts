@@ -1,0 +1,3 @@
+// The activity of worker.ts.
+
+export default { echo: (text: string): Promise<string> => Promise.resolve(text) };
