@@ -76,6 +76,8 @@ interface Cursor {
   /** The size of its next stretch, and how many places that gives at most. */
   size: number;
   limit: number;
+  /** How many more entities it would look up to fill a read, at the rate of its last stretch. */
+  likelySize: number;
   /** How many more entities its stretches may look up. */
   budget: number;
 }
@@ -91,7 +93,8 @@ class Matches {
 
   constructor(query: IndexQuery, limit: number, budget: number) {
     const { index, index: { present } } = query;
-    const start = { rest: "", size: 4 * limit, limit: Math.min(limit, readMax.first), budget };
+    const sizes = { size: 4 * limit, limit: Math.min(limit, readMax.first), likelySize: Infinity };
+    const start = { ...sizes, rest: "", budget };
     this.#query = query;
     this.#cursors = [{
       ...start,
@@ -129,12 +132,12 @@ class Matches {
 
   #fill(cursor: Cursor, from: string): void {
     const { conditions, terms, order, index } = this.#query;
-    const { limit } = cursor;
+    const { limit, likelySize } = cursor;
     const size = Math.min(cursor.size, Math.ceil(index.scannedMax / 4));
     const { places, rest } = cursor.read((stored) => {
       const value = valueScanOf(this.#query, from);
       const { scan, rest } = value === undefined
-        ? stretchOf(stored, { conditions, terms, order, from, size })
+        ? stretchOf(stored, { conditions, terms, order, from, size, limit, likelySize })
         : { scan: value, rest: undefined };
       return { places: stored.places(scan, limit), rest };
     });
@@ -142,10 +145,13 @@ class Matches {
     cursor.rest = last === undefined ? rest : keyAfter(last);
     cursor.places = places.filter((place) => !cursor.isStale(place.slice(keyStartIn(order, place))))
       .reverse();
-    // A stretch whose read was cut short has had many matches, which the caller counts itself.
-    if (last === undefined) cursor.budget -= size;
     cursor.size = 4 * size;
-    if (last === undefined) return;
+    // A stretch whose read was cut short has had many matches, which the caller counts itself.
+    if (last === undefined) {
+      cursor.budget -= size;
+      cursor.likelySize = size * (limit - places.length) / places.length;
+      return;
+    }
     cursor.limit = Math.min(
       4 * limit,
       readMax.later,

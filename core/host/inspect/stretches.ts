@@ -4,6 +4,8 @@
 //   - If one condition has few entities, or the search has, one stretch reads them all.
 //   - Otherwise many entities probably match, and the stretches follow the order of the list. If
 //     many entities have the same value there, the next field of the order cuts them further.
+//
+// How few is few enough depends on what the second way is expected to cost.
 
 import { inverted } from "../../data/sort_key.ts";
 import { keyAfter } from "../../store.ts";
@@ -11,6 +13,7 @@ import {
   allSortKeys,
   type Candidates,
   endOf,
+  type FieldCondition,
   type IndexFilter,
   type IndexScan,
   type Interval,
@@ -28,6 +31,10 @@ export interface StretchRequest extends IndexFilter {
   readonly from: string;
   /** How many entities it may look up one by one. */
   readonly size: number;
+  /** How many places a list reads of it at most. */
+  readonly limit?: number;
+  /** How many more entities a list would look up in its order, judging by its last stretch. */
+  readonly likelySize?: number;
   /** Set for a count, which reads the whole stretch and sorts nothing. */
   readonly totals?: { readonly readsFields: boolean };
 }
@@ -59,7 +66,7 @@ function stretchWithin(index: StoreIndex, request: StretchRequest, head: string)
   const depth = splitPlace(order, head).sortKeys.length;
   const start = splitPlace(order, from.startsWith(head) ? from : head);
   const sources = sourcesOf(request, depth === order.length ? start.rowKey : "");
-  const whole = cheapestOf(index, request, sources, request.totals ? size : wholeFactor * size);
+  const whole = cheapestOf(index, request, sources, wholeMaxOf(request));
   if (whole !== undefined) return { scan: { ...whole, order, from }, rest: undefined };
   if (depth < order.length) return stretchOfValues(index, request, head, start.sortKeys[depth]);
   const ranges = sources.filter(({ candidates }) => candidates.kind === "keys");
@@ -73,6 +80,24 @@ function stretchWithin(index: StoreIndex, request: StretchRequest, head: string)
   };
 }
 
+/** The most work for which reading a source whole is better than following the order. */
+function wholeMaxOf(request: StretchRequest): number {
+  const { size, likelySize = Infinity, totals } = request;
+  if (totals !== undefined) return size;
+  return sureSizeOf(request) ?? Math.min(wholeFactor * size, Math.max(size, likelySize));
+}
+
+/**
+ * The size of a stretch that fills a read, if a list only bounds the first field of its order. Every
+ * entity of a stretch then matches. It is twice the limit, since a stretch ends before any ties.
+ */
+function sureSizeOf({ conditions, terms, order, size, limit }: StretchRequest): number | undefined {
+  if (limit === undefined || order.length === 0 || terms.length > 0) return undefined;
+  const isBound = ({ field, sortKeys, intervals, isNegated }: FieldCondition): boolean =>
+    field === order[0]?.field && !isNegated && sortKeys === undefined && intervals?.length === 1;
+  return conditions.every(isBound) ? Math.min(size, 2 * limit) : undefined;
+}
+
 /** A stretch of the values of the first field that `head` leaves open, from the sort key `start`. */
 function stretchOfValues(
   index: StoreIndex,
@@ -80,7 +105,8 @@ function stretchOfValues(
   head: string,
   start: string | undefined,
 ): Stretch {
-  const { conditions, terms, order, from, size } = request;
+  const { conditions, terms, order, from } = request;
+  const size = sureSizeOf(request) ?? request.size;
   const by = order[splitPlace(order, head).sortKeys.length] as SortOrder[number];
   const { field, isDescending } = by;
   const startOf = (sortKey: string) => head + (isDescending ? inverted(sortKey) : sortKey);
