@@ -97,7 +97,8 @@ export function listEntities(
     return summary;
   };
   const shorten = (item: EntitySummary) => withinMessage(withinPage(item), question);
-  const { found, texts } = mergeFound(earlier, { ...own, problems }, question, summaryOf, shorten);
+  const maker = { complete: summaryOf, shorten };
+  const { found, texts } = mergeFound(earlier, { ...own, problems }, question, maker);
   // Check again: reading an entity may have revealed that a field's index must be rebuilt.
   if (needsIndex) index.require(question, filter, order);
   const unplaced = findUnplaced(step, index, fields, earlier?.unplaced);
@@ -108,23 +109,29 @@ export function listEntities(
   return { found, texts, reads: { filter, fields, shown, isOutOfBudget: isOutOfBudget(own) } };
 }
 
+/** A page with the JSON of each entity. A packed result needs only that, so a proxy decodes none. */
+interface EncodedPage extends Omit<Found<never>, "items"> {
+  readonly texts: readonly string[];
+  itemsOf(): Found<EntitySummary>["items"];
+}
+
 /**
  * The result for a page that has the entities of all shards.
  *
  * @throws {Refusal} if all shards have found the same problem.
  */
 export function listResultOf(
-  { found, texts }: Merged<EntitySummary>,
+  { rest, problems, unplaced = [], texts, itemsOf }: EncodedPage,
   question: Inspections["ovid.entities"] & { readonly type: string },
   { sortable = [], search }: ListedAgent,
 ): Results["ovid.entities"] {
   const packed = question.mayPack ? `[${texts.join()}]` : undefined;
   // Packed items travel as one JSON string, in which escaping can double their length.
   const isPacked = packed !== undefined && packed.length < lengths.part / 2;
-  const lost =
-    found.unplaced?.filter(({ key }) => !found.items.some(([, item]) => item.key === key)) ?? [];
+  const items = isPacked && unplaced.length === 0 ? [] : itemsOf();
+  const lost = unplaced.filter(({ key }) => !items.some(([, item]) => item.key === key));
   const page = {
-    ...pageOf(found, question.orderBy),
+    ...pageOf({ items, rest, problems }, question.orderBy),
     ...isPacked && { items: [], packed },
     ...lost.length > 0 && { lost },
   };

@@ -113,19 +113,25 @@ function cutAfter<Item>(items: Found<Item>["items"]): Found<Item> {
  */
 export type Merged<Item> = { readonly found: Found<Item>; readonly texts: readonly string[] };
 
+/** How a page makes its items. */
+interface ItemMaker<Own, Item> {
+  /** Builds a full item. It may run a query, so it is called only within the page's limit. */
+  complete(item: Own): Item;
+  /** Replaces an item that may be too large for a message. */
+  shorten?(item: Item): Item;
+  /** The JSON of an item that has it already. */
+  textOf?(item: Item): string;
+}
+
 /**
  * Merges this shard's items with the earlier shards' into one page. The page ends at `limit`, at
  * the size limit of a message, or at the lowest position where any shard's scan has stopped.
- *
- * @param complete Builds a full item. It may run a query, so it is called only within `limit`.
- * @param shorten Replaces an item that may be too large for a message.
  */
 export function mergeFound<Own, Item>(
   earlier: Found<Item> | undefined,
   own: Found<Own>,
   { limit = pageLimits.usual }: { readonly limit?: number | undefined },
-  complete: (item: Own) => Item,
-  shorten?: (item: Item) => Item,
+  { complete, shorten, textOf = JSON.stringify }: ItemMaker<Own, Item>,
 ): Merged<Item> {
   const [rest] = [own.rest, earlier?.rest].sort();
   const problems = sharedProblems(own, earlier);
@@ -140,8 +146,8 @@ export function mergeFound<Own, Item>(
     if (rest !== undefined && place >= rest) break;
     if (items.length === limit) return cut();
     let item = completed.has(entry) ? found as Item : complete(found as Own);
-    let text = JSON.stringify(item);
-    if (text.length > lengths.answer && shorten) text = JSON.stringify(item = shorten(item));
+    let text = textOf(item);
+    if (text.length > lengths.answer && shorten) text = textOf(item = shorten(item));
     // `place` counts twice, since JSON escaping may double its length.
     length += text.length + 2 * place.length + 6;
     if (length > lengths.part && items.length > 0) return cut();
