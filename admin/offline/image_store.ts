@@ -5,8 +5,8 @@ import { assert, OvidError } from "../../core/error.ts";
 import { checkpointOf } from "../../core/host/records/image.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
-import { isStoreError, keysIn, storeError, tables, valueUnlessLost } from "../../core/store.ts";
-import { lineOf, lostValue } from "../../box/store/row_lines.ts";
+import { batchesIn, isStoreError, type RowChange, storeError, tables } from "../../core/store.ts";
+import { lostValue } from "../../box/store/row_lines.ts";
 import { inStretches } from "../../box/turns.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
 
@@ -46,7 +46,7 @@ export async function readStore(
   image: DurableImage,
   name: string,
   { copy, onProgress, signal }: ReadStoreOptions & {
-    readonly copy?: { write(line: string): void };
+    readonly copy?: { apply(changes: readonly RowChange[]): void };
   },
 ): Promise<void> {
   using open = new DisposableStack();
@@ -60,11 +60,10 @@ export async function readStore(
   let length = 0;
   let count = 0;
   for (const table of tables) {
-    for (const key of keysIn(view, table)) {
-      const line = lineOf([table, key, valueUnlessLost(view, table, key) ?? lostValue]);
-      copy?.write(line);
-      length += line.length;
-      if (table === "entity") count++;
+    for (const rows of batchesIn(view, table)) {
+      copy?.apply(rows.map(([key, value]) => [table, key, value ?? lostValue]));
+      for (const [key, value] of rows) length += key.length + (value?.length ?? 0);
+      if (table === "entity") count += rows.length;
       tell(() => `${copy === undefined ? "checked" : "copied"} ${megabytes(length)} of ${name}`);
       await pause();
       signal?.throwIfAborted();

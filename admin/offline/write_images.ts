@@ -5,7 +5,9 @@ import { assert } from "../../core/error.ts";
 import { piecesNaming, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import { openJournal } from "../../box/journal/journal.ts";
-import { StoreCopy } from "../../box/store/copy.ts";
+import { indexCopy, StoreCopy } from "../../box/store/copy.ts";
+import { inStretches } from "../../box/turns.ts";
+import { sometimes } from "../progress.ts";
 import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
 
 /** How many characters of records are written at once. */
@@ -28,9 +30,7 @@ export async function writeImages(
       const durable = name === undefined ? piecesOf(image) : piecesNaming(image, name);
       parts.set(agent, { version: image.snapshot.version, durable });
       if (name === undefined) continue;
-      using copy = new StoreCopy(folder, name);
-      await readStore(image, name, { ...options, copy });
-      copy.finish();
+      await copyStore(image, name, folder, options);
       names.add(name);
     }
     assert(stores !== undefined, "a journal in a folder has stores");
@@ -51,5 +51,23 @@ export async function writeImages(
     journal.append(waiting);
   } finally {
     await journal.close();
+  }
+}
+
+async function copyStore(
+  image: DurableImage,
+  name: string,
+  folder: string,
+  options: ReadStoreOptions,
+): Promise<void> {
+  const tell = sometimes(options.onProgress);
+  using copy = new StoreCopy(folder, name);
+  await readStore(image, name, { ...options, copy });
+  copy.finish();
+  const pause = inStretches();
+  for (const count of indexCopy(copy.path)) {
+    tell(() => `indexed ${count} entities of ${name}`);
+    await pause();
+    options.signal?.throwIfAborted();
   }
 }

@@ -207,7 +207,7 @@ Deno.test("a start reads from a store's log, and leaves its copy to the writer's
   const view = viewStore(folder, name);
   killed.close();
   view.close();
-  await stores.buildChecksumTables(name, () => {});
+  await stores.buildMissingTables(name, () => {});
   assert(Deno.statSync(path).size < 100_000);
   assertEquals(stores.open(name).get("entity", "a")?.length, 100_000);
   assertEquals(stores.busy, [name]);

@@ -1,7 +1,7 @@
 // The rows of a store as lines of text: the table, the key and the value, between tabs. The line of a deleted row has no
 // value. Neither a key nor a value has a tab or a line feed.
 
-import { type RowChange, type Table, tables } from "../../core/store.ts";
+import { type RowChange, tables } from "../../core/store.ts";
 import { isLostEntity, missedRow } from "../../core/host/records/entity_row.ts";
 
 /** The value of an unreadable row. A space and the row's original checksum may follow. */
@@ -23,7 +23,12 @@ export const lineOf = ([table, key, value]: RowChange): string =>
 
 /** Reads a line without its line feed. */
 export function parseLine(line: string): RowChange {
-  const [table, key, value = null] = line.split("\t") as [Table, string?, string?];
-  if (tables.includes(table) && key !== undefined) return [table, key, value];
-  throw new Error(`Cannot copy a store: ${JSON.stringify(line.slice(0, 80))} is not a row`);
+  const keyAt = line.indexOf("\t") + 1;
+  const table = tables.find((name) => name.length === keyAt - 1 && line.startsWith(name));
+  if (table === undefined) {
+    throw new Error(`Cannot copy a store: ${JSON.stringify(line.slice(0, 80))} is not a row`);
+  }
+  const keyEnd = line.indexOf("\t", keyAt);
+  if (keyEnd < 0) return [table, line.slice(keyAt), null];
+  return [table, line.slice(keyAt, keyEnd), line.slice(keyEnd + 1)];
 }

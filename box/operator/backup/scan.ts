@@ -7,16 +7,16 @@ import {
   keyAfter,
   type Store,
   type StoreReader,
+  type Table,
   tables,
   unlessDamaged,
-  valueUnlessLost,
 } from "../../../core/store.ts";
 import { lineOf, lostValue } from "../../store/row_lines.ts";
 import { loadModules } from "../../store/database.ts";
 import type { Cursor, InputOf } from "./protocol.ts";
 
-/** A slice ends after so many characters, or rows. That takes about 10 ms. */
-export const sliceMax = { length: 400_000, rows: 2048 };
+/** A slice ends after so many characters, or rows. Calls wait for it, for about 2 ms. */
+export const sliceMax = { length: 200_000, rows: 512 };
 
 export interface Slice {
   readonly lines: string;
@@ -31,12 +31,12 @@ export interface KeyPage {
 }
 
 /** @throws {OvidError} `store.corrupt` */
-export function scanSlice(store: StoreReader, cursor: Cursor): Slice {
-  const keys = store.keys(cursor.table, cursor.from, sliceMax.rows);
-  return sliceOf(cursor, { keys, last: keys[sliceMax.rows - 1] }, (key) => {
-    const value = valueUnlessLost(store, cursor.table, key);
-    return value === null ? lostValue : value;
-  });
+export function scanSlice(store: StoreReader, { table, from }: Cursor): Slice {
+  const rows = store.rows(table, from, sliceMax);
+  const last = rows.at(-1)?.[0];
+  let lines = "";
+  for (const [key, value] of rows) lines += lineOf([table, key, value ?? lostValue]);
+  return { lines, next: cursorAfter(table, last) };
 }
 
 export function sliceOf(
@@ -50,9 +50,14 @@ export function sliceOf(
     const value = valueOf(key);
     if (value !== undefined) lines += lineOf([table, key, value]);
   }
-  if (last !== undefined) return { lines, next: { table, from: keyAfter(last) } };
+  return { lines, next: cursorAfter(table, last) };
+}
+
+/** Where a scan goes on after the key `last`, or without it after the whole table. */
+function cursorAfter(table: Table, last: string | undefined): Cursor | undefined {
+  if (last !== undefined) return { table, from: keyAfter(last) };
   const later = tables[tables.indexOf(table) + 1];
-  return { lines, next: later && { table: later, from: "" } };
+  return later && { table: later, from: "" };
 }
 
 /** Calls `read`, and names the moment of the store that it has seen, if that is known. At one moment, replicas have equal entities. */

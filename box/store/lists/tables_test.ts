@@ -17,7 +17,7 @@ import { allSortKeys } from "../../../core/store_index.ts";
 import { formatWords, termsOf } from "../../../core/text/words.ts";
 import { Workspace } from "../../../tests/e2e/shared/support.ts";
 import { slow } from "../../../tests/rigs/slow.ts";
-import { StoreCopy } from "../copy.ts";
+import { indexCopy, StoreCopy } from "../copy.ts";
 import { loadModules } from "../database.ts";
 import { StoreFolder } from "../folder.ts";
 import { lineOf } from "../row_lines.ts";
@@ -117,10 +117,22 @@ slow.test("the tables follow the rows through transactions, a rewrite and a copy
   assertEquals(contentsOf(store), contentsOf(model));
   await rig.scrub();
 
-  using copy = new StoreCopy(rig.folder, "store-copy.sqlite");
-  copy.write(Array.from(rowsIn(store), lineOf).join(""));
-  copy.finish();
-  assertEquals(contentsOf(stores.open("store-copy.sqlite")), contentsOf(model));
+  for (const name of ["store-restored.sqlite", "store-started.sqlite"]) {
+    using copy = new StoreCopy(rig.folder, name);
+    copy.write(Array.from(rowsIn(store), lineOf).join(""));
+    copy.finish();
+    const isRestored = name.includes("restored");
+    if (isRestored) {
+      assertEquals(
+        [...indexCopy(copy.path)].at(-1),
+        [...keysIn(store, "indexed", "fields ")].length,
+      );
+    }
+    const built = new Set();
+    await stores.buildMissingTables(name, (kind) => built.add(kind));
+    assertEquals([...built], isRestored ? [] : ["list"]);
+    assertEquals(contentsOf(stores.open(name)), contentsOf(model));
+  }
 });
 
 Deno.test("a rewrite leaves no token of a deleted text", async () => {
