@@ -30,6 +30,9 @@ export async function writeSums(folder: string, files: readonly string[]): Promi
   replaceFile(join(folder, name), lines.join(""));
 }
 
+/** Whether {@linkcode requireWhole} proves that the files of a folder are as a backup wrote them. */
+export const hasSums = (folder: string): boolean => exists(join(folder, name));
+
 /**
  * Checks all files that have a checksum. A copy of the data of a stopped grid has none.
  *

@@ -1,6 +1,5 @@
 // The rows that a backup could not read: it asks the other replicas for them, and keeps track of those that stay lost.
 
-import { Buffer } from "node:buffer";
 import { entryOfData } from "../../core/grid/parts.ts";
 import { concat } from "../../core/host/journal/journal_format.ts";
 import { lostField } from "../../core/host/records/entity_row.ts";
@@ -18,14 +17,16 @@ import { type BackupLink, Unavailable } from "./box_link.ts";
 import { onlyUnavailable } from "./boxes.ts";
 import type { Point } from "./target.ts";
 
-/** A quick test, which spares sound rows from being parsed. */
-function mayHaveLoss({ buffer, byteOffset, length }: Uint8Array): boolean {
-  const lines = Buffer.from(buffer, byteOffset, length);
-  return lines.includes(lostValue) || lines.includes(lostField.slice(1));
+const decoder = new TextDecoder();
+
+/** A quick test, which spares sound rows from being parsed. Text is searched faster than bytes. */
+function mayHaveLoss(lines: Uint8Array): boolean {
+  const text = decoder.decode(lines);
+  return text.includes(lostValue) || text.includes(lostField.slice(1));
 }
 
 const changesIn = (lines: Uint8Array) =>
-  new TextDecoder().decode(lines).split("\n").slice(0, -1).map(parseLine);
+  decoder.decode(lines).split("\n").slice(0, -1).map(parseLine);
 
 /** The lost rows of a store after these lines; undefined for none. */
 export function lostAfter(

@@ -5,7 +5,14 @@ import { assert, OvidError } from "../../core/error.ts";
 import { checkpointOf } from "../../core/host/records/image.ts";
 import { readMeta } from "../../core/host/store/meta.ts";
 import { requireInStep } from "../../core/host/store/open.ts";
-import { batchesIn, isStoreError, type RowChange, storeError, tables } from "../../core/store.ts";
+import {
+  batchesIn,
+  isStoreError,
+  type RowChange,
+  storeError,
+  type StoreView,
+  tables,
+} from "../../core/store.ts";
 import { lostValue } from "../../box/store/row_lines.ts";
 import { inStretches } from "../../box/turns.ts";
 import { megabytes, type OnProgress, sometimes } from "../progress.ts";
@@ -15,7 +22,7 @@ export interface ReadStoreOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-function viewOf({ stores }: DurableImage, name: string, open: DisposableStack) {
+export function viewOf({ stores }: DurableImage, name: string, open: DisposableStack): StoreView {
   assert(stores !== undefined, "an image with a checkpoint has its store");
   return open.adopt(stores.view(name), (view) => view.close());
 }

@@ -5,10 +5,8 @@ import { assert } from "../../core/error.ts";
 import { piecesNaming, piecesOf, recordsOf } from "../../core/host/records/image.ts";
 import type { AgentId } from "../../core/id.ts";
 import { openJournal } from "../../box/journal/journal.ts";
-import { indexCopy, StoreCopy } from "../../box/store/copy.ts";
-import { inStretches } from "../../box/turns.ts";
-import { sometimes } from "../progress.ts";
-import { readStore, type ReadStoreOptions, storeInUse } from "./image_store.ts";
+import { copyStore, type CopyStoreOptions } from "./copy_store.ts";
+import { storeInUse } from "./image_store.ts";
 
 /** How many characters of records are written at once. */
 const stretchLength = 4 * 1024 * 1024;
@@ -17,7 +15,7 @@ const stretchLength = 4 * 1024 * 1024;
 export async function writeImages(
   folder: string,
   images: ReadonlyMap<AgentId, DurableImage>,
-  options: ReadStoreOptions = {},
+  options: CopyStoreOptions = {},
 ): Promise<void> {
   const { journal, journal: { stores } } = await openJournal(folder);
   try {
@@ -51,23 +49,5 @@ export async function writeImages(
     journal.append(waiting);
   } finally {
     await journal.close();
-  }
-}
-
-async function copyStore(
-  image: DurableImage,
-  name: string,
-  folder: string,
-  options: ReadStoreOptions,
-): Promise<void> {
-  const tell = sometimes(options.onProgress);
-  using copy = new StoreCopy(folder, name);
-  await readStore(image, name, { ...options, copy });
-  copy.finish();
-  const pause = inStretches();
-  for (const count of indexCopy(copy.path)) {
-    tell(() => `indexed ${count} entities of ${name}`);
-    await pause();
-    options.signal?.throwIfAborted();
   }
 }

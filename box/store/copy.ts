@@ -31,8 +31,8 @@ import { loadCommitParts, openToWrite } from "./sqlite.ts";
 /** How many characters of rows are inserted at once. */
 const batchLength = 500_000;
 
-/** How many are synced at once. One long sync would delay the boxes that use the same disk. */
-const transactionLength = 8_000_000;
+/** How much of a copy is synced at once. One long sync would delay the boxes that use the same disk. */
+export const syncLength = 8_000_000;
 
 /** Writes a new store from changes of rows, in any order. */
 export class StoreCopy implements Disposable {
@@ -155,7 +155,7 @@ export class StoreCopy implements Disposable {
     this.#waiting.clear();
     this.#unsyncedLength += this.#waitingLength;
     this.#waitingLength = 0;
-    if (this.#unsyncedLength < transactionLength) return;
+    if (this.#unsyncedLength < syncLength) return;
     database.exec("commit; begin");
     this.#unsyncedLength = 0;
   }
